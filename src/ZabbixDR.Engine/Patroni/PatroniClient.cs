@@ -131,6 +131,18 @@ public sealed class PatroniClient : IDisposable
         return new PatroniChanges(_members[node.Name], permit);
     }
 
+    /// <summary>Verifies that a node's Patroni would accept a change from this machine. Changes nothing.</summary>
+    /// <exception cref="DrException">
+    /// <c>PatroniLoginRefused</c>, <c>PatroniForbidden</c>, <c>PatroniPasswordUnprotected</c>, and those of reading the
+    /// password.
+    /// </exception>
+    public async Task TryLoginAsync(INode node, CancellationToken cancellation)
+    {
+        // The password goes only to a Patroni of this cluster.
+        await GetStatusDocumentAsync(node, cancellation).ConfigureAwait(false);
+        await _members[node.Name].TryLoginAsync(cancellation).ConfigureAwait(false);
+    }
+
     /// <inheritdoc/>
     public void Dispose()
     {

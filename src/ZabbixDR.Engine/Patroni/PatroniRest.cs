@@ -100,9 +100,28 @@ internal sealed class PatroniRest : IDisposable
     /// <c>PatroniTimedOut</c>, <c>PatroniCertificateRefused</c>, <c>PatroniCertificateUnreadable</c>,
     /// <c>PatroniPasswordUnprotected</c>, those of reading the password, and those of <see cref="INode"/>.
     /// </exception>
-    public async Task<PatroniAnswer> SendAsync(PatroniCall call, ChangePermit permit, CancellationToken cancellation)
+    public Task<PatroniAnswer> SendAsync(PatroniCall call, ChangePermit permit, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(permit);
+        return SendAsync(call, cancellation);
+    }
+
+    /// <summary>
+    /// Sends an empty patch of the configuration. Patroni checks the allowlist, the client certificate and the password
+    /// first. Then it rejects the empty body with 400, before it reads the DCS (patroni/api.py, _read_json_content).
+    /// </summary>
+    public async Task TryLoginAsync(CancellationToken cancellation)
+    {
+        var call = new PatroniCall(HttpMethod.Patch, "config", "Logging in to Patroni's REST API", [], AnswerLimit);
+        var answer = await SendAsync(call, cancellation).ConfigureAwait(false);
+        if (answer is { IsYes: false, Status: not 400 })
+        {
+            throw PatroniRefusals.From(Node, call, answer);
+        }
+    }
+
+    private async Task<PatroniAnswer> SendAsync(PatroniCall call, CancellationToken cancellation)
+    {
         try
         {
             using var request = Request(call.Method, call.Path);
