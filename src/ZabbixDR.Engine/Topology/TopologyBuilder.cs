@@ -34,6 +34,7 @@ internal sealed class TopologyBuilder
             Sites = sites,
             Nodes = nodes,
             Postgres = ReadPostgres(root.Section("postgres")),
+            Pooler = ReadPooler(root.Section("pooler")),
             Patroni = ReadPatroni(root.Section("patroni")),
             Etcd = ReadEtcd(root.Section("etcd")),
             PgBackRest = new PgBackRestSection(Secret, nodes).Read(root.Section("pgbackrest")),
@@ -60,11 +61,28 @@ internal sealed class TopologyBuilder
                 site.Error("frontend", $"sites.{name}.frontend must be an absolute URL, such as https://10.1.0.100.");
             }
 
-            sites.Add(new DrSite(name, Uri.TryCreate(text, UriKind.Absolute, out var frontend) ? frontend : null));
+            sites.Add(new DrSite(name, Uri.TryCreate(text, UriKind.Absolute, out var frontend) ? frontend : null)
+            {
+                Database = ReadDatabaseAddress(site.Section("database")),
+            });
             site.RejectOthers();
         }
 
         return sites;
+    }
+
+    private static DatabaseAddress? ReadDatabaseAddress(YamlSection? section)
+    {
+        if (section is null)
+        {
+            return null;
+        }
+
+        var address = new DatabaseAddress(
+            section.RequiredName("address", AddressCharacters)?.Trim('[', ']') ?? "",
+            section.RequiredInteger("port", 1, 65535) ?? 0);
+        section.RejectOthers();
+        return address;
     }
 
     // machine-id(5): 32 lower-case hexadecimal digits.
@@ -147,6 +165,24 @@ internal sealed class TopologyBuilder
             Database = section.Name("database") ?? defaults.Database,
             User = section.Name("user") ?? defaults.User,
             MonitorUser = section.Name("monitorUser"),
+        };
+        section.RejectOthers();
+        return settings;
+    }
+
+    private static PoolerSettings? ReadPooler(YamlSection? section)
+    {
+        if (section is null)
+        {
+            return null;
+        }
+
+        var defaults = new PoolerSettings();
+        var settings = new PoolerSettings
+        {
+            Port = section.Integer("port", 1, 65535) ?? defaults.Port,
+            Unit = section.Name("unit", UnitCharacters) ?? defaults.Unit,
+            ConfigFile = section.NodePath("configFile") ?? defaults.ConfigFile,
         };
         section.RejectOthers();
         return settings;

@@ -21,6 +21,7 @@ public static class TopologyText
         WriteSites(text, topology.Sites);
         WriteNodes(text, topology.Nodes);
         WritePostgres(text, topology.Postgres);
+        WritePooler(text, topology.Pooler);
         WritePatroni(text, topology.Patroni);
         WriteEtcd(text, topology.Etcd);
         PgBackRestText.Write(text, topology.PgBackRest);
@@ -63,9 +64,25 @@ public static class TopologyText
         {
             foreach (var site in sites)
             {
-                text.Section(site.Name, null, () => text.Value("frontend", site.Frontend?.OriginalString));
+                text.Section(site.Name, null, () =>
+                {
+                    text.Value("frontend", site.Frontend?.OriginalString);
+                    WriteDatabaseAddress(text, site.Database);
+                });
             }
         });
+    }
+
+    private static void WriteDatabaseAddress(YamlWriter text, DatabaseAddress? database)
+    {
+        if (database is not null)
+        {
+            text.Section("database", "The virtual address through which Zabbix reaches the primary.", () =>
+            {
+                text.Value("address", database.Address);
+                text.Value("port", database.Port);
+            });
+        }
     }
 
     private static void WriteNodes(YamlWriter text, IReadOnlyList<DrTopologyNode> nodes)
@@ -102,6 +119,19 @@ public static class TopologyText
                 text.Value("database", postgres.Database);
                 text.Value("user", postgres.User);
                 text.Value("monitorUser", postgres.MonitorUser);
+            });
+        }
+    }
+
+    private static void WritePooler(YamlWriter text, PoolerSettings? pooler)
+    {
+        if (pooler is not null)
+        {
+            text.Section("pooler", "The connection pooler on all nodes with the role postgres.", () =>
+            {
+                text.Value("port", pooler.Port);
+                text.Value("unit", pooler.Unit);
+                text.Value("configFile", pooler.ConfigFile);
             });
         }
     }

@@ -5,4 +5,10 @@ namespace ZabbixDR;
 /// <param name="Frontend">
 /// The URL of the Zabbix frontend at this site, also with a virtual address; null if there is none.
 /// </param>
-public sealed record DrSite(string Name, Uri? Frontend);
+public sealed record DrSite(string Name, Uri? Frontend)
+{
+    /// <summary>
+    /// The virtual address through which Zabbix reaches the primary from this site; null if there is none.
+    /// </summary>
+    public DatabaseAddress? Database { get; init; }
+}

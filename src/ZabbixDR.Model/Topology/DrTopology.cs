@@ -23,6 +23,9 @@ public sealed record DrTopology
     /// <summary>PostgreSQL settings for all nodes with role postgres; null if the deployment has none.</summary>
     public PostgresSettings? Postgres { get; init; }
 
+    /// <summary>The connection pooler on the nodes with role postgres; null if the file has none.</summary>
+    public PoolerSettings? Pooler { get; init; }
+
     /// <summary>Patroni settings; null if the deployment has none.</summary>
     public PatroniSettings? Patroni { get; init; }
 

@@ -39,7 +39,7 @@ public sealed class TopologyReaderTests
             topology.Access);
         Assert.Equal(
             [
-                new DrSite("A", new Uri("https://10.1.0.100")),
+                new DrSite("A", new Uri("https://10.1.0.100")) { Database = new("10.1.0.200", 6433) },
                 new DrSite("B", new Uri("https://10.2.0.100")),
                 new DrSite("C", null),
             ],
@@ -483,7 +483,7 @@ public sealed class TopologyReaderTests
         Assert.Equal("TopologyInvalid", error.Id);
         Assert.Equal(DrErrorKind.InvalidInput, error.Kind);
         Assert.Contains("3 errors", error.Message, StringComparison.Ordinal);
-        Assert.Equal([4, 15, 40], Read(text).Diagnostics.Where(IsError).Select(finding => finding.Line));
+        Assert.Equal([4, 15, 41], Read(text).Diagnostics.Where(IsError).Select(finding => finding.Line));
     }
 
     [Theory]

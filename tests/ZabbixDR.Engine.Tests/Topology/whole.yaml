@@ -2,7 +2,7 @@
 version: 1
 name: zabbix-prod
 access:    { user: zabbixdr, identityFile: ~/.ssh/id_ed25519, identityPassphrase: env:SSH_PASSPHRASE, knownHostsFile: hosts, sshConfigFile: ssh_config, becomeMethod: sudo, becomePassword: env:SUDO_PASSWORD, connectTimeout: 7 }
-sites:     { A: { frontend: https://10.1.0.100 }, B: { frontend: https://10.2.0.100 }, C: {} }
+sites:     { A: { frontend: https://10.1.0.100, database: { address: 10.1.0.200, port: 6433 } }, B: { frontend: https://10.2.0.100 }, C: {} }
 nodes:
   pg-siteA:         { site: A, address: 10.1.0.11, roles: [postgres] }
   pg-siteB:         { site: B, address: 10.2.0.11, roles: [postgres], sshPort: 2222, machineId: 0123456789abcdef0123456789abcdef }
@@ -13,6 +13,7 @@ nodes:
   zabbix-node-siteB: { site: B, address: 10.2.0.31, roles: [zabbix-server, frontend] }
   backup-1:         { site: C, address: 10.3.0.41, roles: [repository] }
 postgres:  { version: 16, dataDirectory: /var/lib/pgsql/16/data, binDirectory: /usr/pgsql-16/bin, port: 5433, socketDirectory: /run/pg, database: zbx, user: pgowner, monitorUser: watcher }
+pooler:    { port: 6433, unit: pgbouncer@zabbix.service, configFile: /etc/pgbouncer/zabbix.ini }
 patroni:   { scope: zabbix-cluster, namespace: /other, configFile: /etc/patroni.yml, unit: patroni@zabbix.service, rest: { port: 8009, via: direct, caFile: patroni-ca.pem, certFile: patroni.pem, keyFile: patroni.key, user: patroni, password: vault:patroni-rest } }
 etcd:      { clientPort: 2380, unit: etcd3.service, dataDirectory: /var/lib/etcd/three, via: ssh, caFile: ca.pem, certFile: client.pem, keyFile: client.key, user: root, password: env:ETCD_ROOT_PASSWORD, snapshots: { directory: /var/lib/etcd/backup, copies: [etcd-1, etcd-2], nodeDirectory: /srv/etcd, keepDays: 8 } }
 pgbackrest:
