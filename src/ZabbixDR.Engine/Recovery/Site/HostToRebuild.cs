@@ -160,7 +160,7 @@ internal sealed record HostToRebuild(INode Node)
         ArchivedSource source, NewHost host, string run, CancellationToken cancellation)
     {
         var (node, unit) = (host.Node, host.Paths.EtcdUnit);
-        var config = await EtcdMemberConfig.ReadAsync(node, unit, ReadAsync, cancellation).ConfigureAwait(false);
+        var config = await EtcdMemberConfig.ReadAsync(node, unit, [], ReadAsync, cancellation).ConfigureAwait(false);
         config.RequireVariables(node, unit);
         return new MemberToRejoin(node, unit, config, run);
 
