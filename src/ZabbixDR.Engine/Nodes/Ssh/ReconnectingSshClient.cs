@@ -9,6 +9,7 @@ internal sealed class ReconnectingSshClient : IAsyncDisposable
     private readonly SemaphoreSlim _connecting = new(1, 1);
     private readonly List<SshConnection> _left = [];
     private SshConnection? _connection;
+    private volatile DrException? _failure;
 
     public ReconnectingSshClient(Func<SshTarget> target) => _target = target;
 
@@ -16,17 +17,29 @@ internal sealed class ReconnectingSshClient : IAsyncDisposable
     /// <exception cref="DrException">One of <see cref="SshErrors"/>.</exception>
     public async Task<SshClient> ConnectedAsync(CancellationToken cancellation)
     {
+        var earlier = _failure;
         await _connecting.WaitAsync(cancellation).ConfigureAwait(false);
         try
         {
             if (_connection is not { Client.IsConnected: true })
             {
+                // Commands that waited for the same attempt share its failure. A dead host costs one time limit.
+                if (_failure is { } shared && shared != earlier)
+                {
+                    throw shared;
+                }
+
                 _connection?.Dispose();
                 _connection = null;
                 _connection = await SshConnection.OpenAsync(_target(), cancellation).ConfigureAwait(false);
             }
 
             return _connection.Client;
+        }
+        catch (DrException failure) when (failure.Kind is DrErrorKind.Unreachable or DrErrorKind.Timeout)
+        {
+            _failure = failure;
+            throw;
         }
         finally
         {
