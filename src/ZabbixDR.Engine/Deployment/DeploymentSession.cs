@@ -27,7 +27,7 @@ public sealed class DeploymentSession : IAsyncDisposable
         Warnings = warnings;
         Nodes = new NodeSet(topology, access);
         Configuration = new ConfigurationArchives(topology, Nodes, _access.Secrets);
-        _etcd = new(() => new EtcdCluster(topology, Require(topology.Etcd, "etcd"), access.Secrets), Once);
+        _etcd = new(() => new EtcdCluster(topology, Require(topology.Etcd, "etcd"), Nodes, access.Secrets), Once);
         _patroni = new(
             () => new PatroniClient(
                 Require(topology.Patroni, "patroni"), Nodes.With(NodeRole.Postgres), access.Secrets),
@@ -44,7 +44,7 @@ public sealed class DeploymentSession : IAsyncDisposable
         Nodes = new NodeSet(topology, reach.Node);
         Configuration = new ConfigurationArchives(topology, Nodes, _access.Secrets);
         Journals = reach.Journals;
-        _etcd = new(() => new EtcdCluster(topology, topology.Etcd!, _access.Secrets, reach.Etcd), Once);
+        _etcd = new(() => new EtcdCluster(topology, topology.Etcd!, Nodes, _access.Secrets, reach.Etcd), Once);
         _patroni = new(
             () => new PatroniClient(topology.Patroni!, Nodes.With(NodeRole.Postgres), reach.Patroni), Once);
         _pgBackRest = new(MakePgBackRest, Once);
@@ -73,7 +73,7 @@ public sealed class DeploymentSession : IAsyncDisposable
     public ConfigurationArchives Configuration { get; }
 
     /// <summary>etcd's members.</summary>
-    /// <exception cref="DrException"><c>SectionMissing</c>, <c>EtcdViaSshUnavailable</c>.</exception>
+    /// <exception cref="DrException"><c>SectionMissing</c>.</exception>
     public EtcdCluster Etcd => _etcd.Value;
 
     /// <summary>Patroni's members.</summary>

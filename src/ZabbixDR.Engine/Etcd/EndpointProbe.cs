@@ -27,7 +27,8 @@ internal static class EndpointProbe
         EtcdConnection? connection = null;
         try
         {
-            connection = EtcdConnection.To(target);
+            connection = await EtcdConnection.ToAsync(target, cancellation).ConfigureAwait(false);
+            found = found with { Endpoint = connection.Target.Endpoint };
             found = Describe(found, await connection.StatusAsync(cancellation).ConfigureAwait(false));
             found = found with { Quota = (await connection.MetricsAsync(cancellation).ConfigureAwait(false))?.Quota };
             found = found.State == EtcdEndpointState.Healthy && found.IsLearner is false

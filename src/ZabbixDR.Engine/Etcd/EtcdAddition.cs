@@ -99,7 +99,7 @@ public sealed class EtcdAddition
 
     private async Task<EtcdConnection> ConnectAsync(CancellationToken cancellation)
     {
-        var connection = EtcdConnection.To(_voice);
+        var connection = await EtcdConnection.ToAsync(_voice, cancellation).ConfigureAwait(false);
         try
         {
             await connection.LogInAsync(cancellation).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Etcd;
@@ -9,25 +10,26 @@ public sealed class EtcdCluster
     private readonly EtcdSettings _settings;
 
     /// <summary>Prepares the client. Opens no connection yet.</summary>
-    /// <exception cref="DrException"><c>EtcdViaSshUnavailable</c>.</exception>
-    public EtcdCluster(DrTopology topology, EtcdSettings settings, SecretReader secrets)
-        : this(topology, settings, secrets, EtcdWire.To)
+    public EtcdCluster(DrTopology topology, EtcdSettings settings, NodeSet nodes, SecretReader secrets)
+        : this(topology, settings, nodes, secrets, EtcdWire.To)
     {
     }
 
     /// <summary>Prepares the client over a given transport.</summary>
     internal EtcdCluster(
-        DrTopology topology, EtcdSettings settings, SecretReader secrets, Func<EtcdTarget, EtcdWire> wire)
+        DrTopology topology, EtcdSettings settings, NodeSet nodes, SecretReader secrets,
+        Func<EtcdTarget, EtcdWire> wire)
     {
         _settings = settings;
-        if (_settings.Via == AccessRoute.Ssh)
-        {
-            throw EtcdViaSshUnavailable(topology);
-        }
+        var isTunneled = settings.Via == AccessRoute.Ssh;
 
-        var connectTimeout = topology.Access.ConnectTimeout ?? AccessSettings.DefaultConnectTimeout;
-        _members = [.. topology.NodesWith(NodeRole.Etcd)
-            .Select(node => new EtcdTarget(node, _settings, connectTimeout, secrets) { Wire = wire })];
+        // Through SSH there are two connections: to the node, and from there to the member.
+        var limit = (topology.Access.ConnectTimeout ?? AccessSettings.DefaultConnectTimeout) * (isTunneled ? 2 : 1);
+        _members = [.. nodes.With(NodeRole.Etcd).Select(one => new EtcdTarget(one.Definition, settings, limit, secrets)
+        {
+            Wire = wire,
+            Tunnel = isTunneled ? new EtcdTunnel(one, settings) : null,
+        })];
         Membership = new EtcdMembership(_members, Find);
     }
 
@@ -57,10 +59,22 @@ public sealed class EtcdCluster
     /// <exception cref="DrException">Those of a connection to the member.</exception>
     public async Task<IReadOnlyList<EtcdMemberEntry>> ListMembersAsync(string member, CancellationToken cancellation)
     {
-        using var connection = EtcdConnection.To(Find(member));
+        using var connection = await EtcdConnection.ToAsync(Find(member), cancellation).ConfigureAwait(false);
         var members = await connection.MembersAsync(linearizable: false, cancellation).ConfigureAwait(false);
         return [.. members.Select(entry => new EtcdMemberEntry(entry.Name, [.. entry.ClientURLs]))];
     }
+
+    /// <summary>Logs in to a member, and verifies that the user has the role root, which snapshots need.</summary>
+    /// <exception cref="DrException">
+    /// <c>EtcdPasswordWrong</c>, <c>EtcdPermissionDenied</c>, and those of a connection to the member.
+    /// </exception>
+    internal Task TryLoginAsync(string member, CancellationToken cancellation) =>
+        WithAsync(member, connection => EtcdUsers.ListAsync(connection, cancellation), cancellation);
+
+    /// <summary>A member's own TLS settings; null where the topology's count.</summary>
+    /// <exception cref="DrException">Those of <see cref="EtcdTarget.CompleteAsync"/>.</exception>
+    internal async Task<EtcdListener?> ListenerAsync(string member, CancellationToken cancellation) =>
+        (await Find(member).CompleteAsync(cancellation).ConfigureAwait(false)).Listener;
 
     /// <summary>Finds a healthy member: the first one that answers a linearizable read.</summary>
     /// <exception cref="DrException">
@@ -81,7 +95,7 @@ public sealed class EtcdCluster
     internal async Task<T> WithAsync<T>(
         string member, Func<EtcdConnection, Task<T>> work, CancellationToken cancellation)
     {
-        using var connection = EtcdConnection.To(Find(member));
+        using var connection = await EtcdConnection.ToAsync(Find(member), cancellation).ConfigureAwait(false);
         await connection.LogInAsync(cancellation).ConfigureAwait(false);
         return await work(connection).ConfigureAwait(false);
     }
@@ -94,7 +108,7 @@ public sealed class EtcdCluster
     /// <exception cref="DrException">Those of a connection to the member.</exception>
     internal async Task<string?> ReadAsItIsAsync(string member, string key, CancellationToken cancellation)
     {
-        using var connection = EtcdConnection.To(Find(member));
+        using var connection = await EtcdConnection.ToAsync(Find(member), cancellation).ConfigureAwait(false);
         return await EtcdKeys.ReadAsync(connection, key, linearizable: false, cancellation).ConfigureAwait(false);
     }
 
@@ -102,9 +116,8 @@ public sealed class EtcdCluster
     /// <exception cref="DrException">Those of a connection to the member, except its refusal.</exception>
     internal async Task<string?> AgainstReadingWithoutLoginAsync(string member, CancellationToken cancellation)
     {
-        var target = Find(member);
-        var settings = target.Settings with { User = null, Password = null };
-        using var connection = EtcdConnection.To(target with { Settings = settings });
+        var target = Find(member) with { Settings = _settings with { User = null, Password = null } };
+        using var connection = await EtcdConnection.ToAsync(target, cancellation).ConfigureAwait(false);
         try
         {
             await EtcdKeys.ReadAsync(connection, "/nothing", linearizable: false, cancellation).ConfigureAwait(false);
@@ -160,7 +173,8 @@ public sealed class EtcdCluster
 
         var survey = await EtcdSurvey.OfAsync(_members, cancellation).ConfigureAwait(false);
         var source = survey.Best ?? survey.Freshest;
-        if (source is null || (source.Latency is null && !IsRootByCertificate(source.Name)))
+        if (source is null
+            || (source.Latency is null && !await IsRootAsync(source.Name, cancellation).ConfigureAwait(false)))
         {
             throw survey.NoMember(
                 "Choosing the etcd member to take the snapshot from",
@@ -184,21 +198,14 @@ public sealed class EtcdCluster
         }
     }
 
-    private bool IsRootByCertificate(string member)
+    private async Task<bool> IsRootAsync(string member, CancellationToken cancellation)
     {
-        using var connection = EtcdConnection.To(Find(member));
+        using var connection = await EtcdConnection.ToAsync(Find(member), cancellation).ConfigureAwait(false);
         return connection.IsRootByCertificate;
     }
 
-    private static DrException EtcdViaSshUnavailable(DrTopology topology) => DrException.Of(
-        DrErrorKind.Precondition,
-        null,
-        $"Reading how to connect to etcd in {topology.Path}",
-        "etcd.via: ssh is not available in this version",
-        "Open the members' client port to this machine, and set etcd.via: direct.");
-
     private EtcdTarget Find(string member) =>
         _members.Find(target => string.Equals(target.Name, member, StringComparison.OrdinalIgnoreCase)
-            || (Uri.TryCreate(member, UriKind.Absolute, out var endpoint) && endpoint == target.Endpoint))
+            || (Uri.TryCreate(member, UriKind.Absolute, out var url) && url.Authority == target.Endpoint.Authority))
         ?? throw EtcdMemberNotInTopology(member);
 }

@@ -44,8 +44,9 @@ internal sealed class EtcdConnection : IDisposable
     private Etcdserverpb.Cluster.ClusterClient ClusterCalls => new(_wire.Calls);
 
     /// <summary>Prepares the connection.</summary>
-    /// <exception cref="DrException">Those of <see cref="EtcdTls.Load"/>.</exception>
-    public static EtcdConnection To(EtcdTarget target) => new(target);
+    /// <exception cref="DrException">Those of <see cref="EtcdTarget"/> and <see cref="EtcdTls.Load"/>.</exception>
+    public static async Task<EtcdConnection> ToAsync(EtcdTarget target, CancellationToken cancellation) =>
+        new(await target.CompleteAsync(cancellation).ConfigureAwait(false));
 
     /// <summary>The member's own status. It needs no quorum, unless the member requires a login by password.</summary>
     public async Task<StatusResponse> StatusAsync(CancellationToken cancellation)
@@ -159,7 +160,16 @@ internal sealed class EtcdConnection : IDisposable
         CallAsync(tried, options => start(new Auth.AuthClient(_wire.Calls), options), cancellation);
 
     /// <summary>The error for a failed call.</summary>
-    public DrException Failure(string tried, RpcException error) => EtcdErrors.From(Target, _wire.Tls, tried, error);
+    public DrException Failure(string tried, RpcException error)
+    {
+        // Only a failure of the transport has an exception beneath it; etcd's own refusals have none.
+        if (error.Status.DebugException is not null)
+        {
+            Target.Tunnel?.Forget();
+        }
+
+        return EtcdErrors.From(Target, _wire.Tls, tried, error);
+    }
 
     /// <inheritdoc/>
     public void Dispose() => _wire.Dispose();
@@ -175,7 +185,7 @@ internal sealed class EtcdConnection : IDisposable
             return;
         }
 
-        if (Target.Settings.CaFile is null && !Target.Endpoint.IsLoopback)
+        if (Target is { UsesTls: false, Tunnel: null, Endpoint.IsLoopback: false })
         {
             throw EtcdErrors.EtcdPasswordUnprotected(Target);
         }

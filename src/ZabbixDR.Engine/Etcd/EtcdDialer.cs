@@ -15,7 +15,10 @@ internal static class EtcdDialer
         limited.CancelAfter(target.ConnectTimeout);
         try
         {
-            return await OpenAsync(target, tls, limited.Token).ConfigureAwait(false);
+            var stream = target.Tunnel is { } tunnel
+                ? await tunnel.ConnectAsync(target.Listener?.Host, limited.Token).ConfigureAwait(false)
+                : await OpenAsync(target, limited.Token).ConfigureAwait(false);
+            return tls is null ? stream : await SecureAsync(stream, tls, limited.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -24,24 +27,21 @@ internal static class EtcdDialer
         }
     }
 
-    private static async ValueTask<Stream> OpenAsync(EtcdTarget target, EtcdTls? tls, CancellationToken cancellation)
+    private static async ValueTask<Stream> OpenAsync(EtcdTarget target, CancellationToken cancellation)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        Stream stream;
         try
         {
             // IdnHost has an IPv6 address without its brackets.
             await socket.ConnectAsync(target.Endpoint.IdnHost, target.Endpoint.Port, cancellation)
                 .ConfigureAwait(false);
-            stream = new ReadAheadStream(new NetworkStream(socket, ownsSocket: true));
+            return new ReadAheadStream(new NetworkStream(socket, ownsSocket: true));
         }
         catch
         {
             socket.Dispose();
             throw;
         }
-
-        return tls is null ? stream : await SecureAsync(stream, tls, cancellation).ConfigureAwait(false);
     }
 
     private static async ValueTask<Stream> SecureAsync(Stream stream, EtcdTls tls, CancellationToken cancellation)

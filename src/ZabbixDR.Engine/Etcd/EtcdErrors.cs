@@ -24,7 +24,7 @@ internal static class EtcdErrors
     /// <param name="tried">The action, as a noun phrase.</param>
     /// <param name="error">The exception from gRPC.</param>
     public static DrException From(EtcdTarget target, EtcdTls? tls, string tried, RpcException error) =>
-        HandshakeFailure(target, tls, error) ?? error.StatusCode switch
+        TunnelFailure(target, error) ?? HandshakeFailure(target, tls, error) ?? error.StatusCode switch
         {
             _ when Beneath<TimeoutException>(error) is { } timeout => EtcdMemberUnreachable(target, timeout.Message),
             _ when Says(error, WrongPassword) => EtcdPasswordWrong(target, error),
@@ -40,6 +40,34 @@ internal static class EtcdErrors
                 EtcdMemberUnreachable(target, Innermost(error)),
             _ => EtcdRequestFailed(target, tried, error),
         };
+
+    /// <summary>The error for a failure of SSH, or of the relay on the node.</summary>
+    public static DrException OfTunnel(EtcdTarget target, DrException failure) =>
+        failure.Kind is DrErrorKind.Unreachable or DrErrorKind.Timeout
+            ? EtcdMemberUnreachable(target, failure.Finding)
+            : failure;
+
+    private static DrException? TunnelFailure(EtcdTarget target, RpcException error)
+    {
+        if (Beneath<DrException>(error) is { } failure)
+        {
+            return OfTunnel(target, failure);
+        }
+
+        // The port is open, but does not answer without TLS.
+        return target.Listener?.Obstacle is { } obstacle && Beneath<IOException>(error) is not null
+            ? EtcdViaSshUnavailable(target, obstacle)
+            : null;
+    }
+
+    private static DrException EtcdViaSshUnavailable(EtcdTarget target, DrException cause) => DrException.Of(
+        DrErrorKind.Permission,
+        target.Name,
+        "Connecting to etcd through SSH",
+        $"the member does not answer without TLS, and its TLS settings cannot be read ({cause.Finding})",
+        "Reading them needs the sudo profile Operate. Or name certificates on this machine in etcd.caFile, "
+        + "etcd.certFile and etcd.keyFile.",
+        cause);
 
     private static DrException? HandshakeFailure(EtcdTarget target, EtcdTls? tls, RpcException error)
     {

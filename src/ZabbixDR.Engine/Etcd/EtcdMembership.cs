@@ -136,7 +136,7 @@ public sealed class EtcdMembership
     private async Task<EtcdMemberList> ListAsync(
         EtcdTarget target, bool linearizable, CancellationToken cancellation)
     {
-        using var connection = EtcdConnection.To(target);
+        using var connection = await EtcdConnection.ToAsync(target, cancellation).ConfigureAwait(false);
         return await ListAsync(connection, linearizable, cancellation).ConfigureAwait(false);
     }
 

@@ -31,7 +31,7 @@ public sealed class EtcdRemoval
     public async Task RunAsync(ChangePermit permit, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(permit);
-        using var connection = EtcdConnection.To(_voice);
+        using var connection = await EtcdConnection.ToAsync(_voice, cancellation).ConfigureAwait(false);
         await connection.LogInAsync(cancellation).ConfigureAwait(false);
         await EtcdPatience.WhileUnsettledAsync(() => connection.RemoveAsync(IdOf(Member), cancellation), cancellation)
             .ConfigureAwait(false);

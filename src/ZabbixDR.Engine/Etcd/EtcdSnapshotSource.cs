@@ -40,7 +40,7 @@ public sealed class EtcdSnapshotSource
     {
         var clock = Stopwatch.StartNew();
         var started = DateTimeOffset.UtcNow;
-        using var connection = EtcdConnection.To(_target);
+        using var connection = await EtcdConnection.ToAsync(_target, cancellation).ConfigureAwait(false);
         var status = await connection.StatusAsync(cancellation).ConfigureAwait(false);
         await connection.LogInAsync(cancellation).ConfigureAwait(false);
 
@@ -55,7 +55,7 @@ public sealed class EtcdSnapshotSource
             {
                 Path = file.Path,
                 Member = Name,
-                Endpoint = _target.Endpoint,
+                Endpoint = connection.Target.Endpoint,
                 MemberId = status.Header.MemberId.ToString("x", CultureInfo.InvariantCulture),
                 ClusterId = status.Header.ClusterId.ToString("x", CultureInfo.InvariantCulture),
                 Revision = revision,

@@ -12,11 +12,35 @@ internal sealed record EtcdTarget(
 {
     public string Name => Node.Name;
 
-    public Uri Endpoint { get; } = new UriBuilder(
-        Settings.CaFile is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps,
+    /// <summary>The route through the node; null for a direct connection.</summary>
+    public EtcdTunnel? Tunnel { get; init; }
+
+    /// <summary>The member's own TLS settings; null where the topology's count.</summary>
+    public EtcdListener? Listener { get; init; }
+
+    public bool UsesTls => Settings.CaFile is not null || Listener?.ServerCertificate is not null;
+
+    public Uri Endpoint => new UriBuilder(
+        UsesTls ? Uri.UriSchemeHttps : Uri.UriSchemeHttp,
         Node.IsLocal ? "localhost" : Node.Address,
         Settings.ClientPort).Uri;
 
     /// <summary>Makes the transport for one operation.</summary>
     public Func<EtcdTarget, EtcdWire> Wire { get; init; } = EtcdWire.To;
+
+    /// <summary>Adds the member's own TLS settings, where it is reached by SSH and the topology names no CA.</summary>
+    /// <exception cref="DrException"><c>EtcdMemberUnreachable</c>; the node refuses the login.</exception>
+    public async Task<EtcdTarget> CompleteAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return Tunnel is null || Settings.CaFile is not null
+                ? this
+                : this with { Listener = await Tunnel.ListenerAsync(cancellation).ConfigureAwait(false) };
+        }
+        catch (DrException failure)
+        {
+            throw EtcdErrors.OfTunnel(this, failure);
+        }
+    }
 }

@@ -52,18 +52,20 @@ internal sealed class EtcdTls
     /// <summary>Records a failed read. The first failure is the cause; the others follow from it.</summary>
     public void Heard(Exception failure) => Failure ??= failure;
 
-    /// <summary>Reads the files; null where the topology has no TLS for etcd.</summary>
+    /// <summary>Reads the files; null where the member is reached without TLS.</summary>
     /// <exception cref="DrException">
     /// <c>EtcdCertificateUnreadable</c>, <c>EtcdClientCertificateExpired</c>.
     /// </exception>
     public static EtcdTls? Load(EtcdTarget target)
     {
-        if (target.Settings.CaFile is not { } caFile)
+        if (!target.UsesTls)
         {
             return null;
         }
 
-        var policy = Reading(target, caFile, () => PemFiles.Trust(caFile));
+        var policy = Reading(target, AuthorityOf(target), () => target.Listener is { } own
+            ? PemFiles.Trust(PemFiles.AllIn($"{own.Authority}\n{own.ServerCertificate}"))
+            : PemFiles.Trust(target.Settings.CaFile!));
         return new EtcdTls(target, new SslClientAuthenticationOptions
         {
             ApplicationProtocols = [SslApplicationProtocol.Http2],
@@ -73,8 +75,19 @@ internal sealed class EtcdTls
         });
     }
 
+    private static string AuthorityOf(EtcdTarget target) =>
+        target.Settings.CaFile ?? target.Listener?.Files.CaFile ?? "the member's cert-file";
+
     private static SslStreamCertificateContext? ClientCertificate(EtcdTarget target)
     {
+        if (target.Listener is { Client: var (text, key), Files.CertFile: { } file })
+        {
+            return Reading(
+                target,
+                file,
+                () => PemFiles.Context(X509Certificate2.CreateFromPem(text, key.Reveal()), PemFiles.AllIn(text)));
+        }
+
         if (target.Settings is not { CertFile: { } certFile, KeyFile: { } keyFile })
         {
             return null;
@@ -95,8 +108,10 @@ internal sealed class EtcdTls
         {
             return read();
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
+        catch (Exception error)
+            when (error is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
+            target.Tunnel?.Forget();
             throw EtcdErrors.EtcdCertificateUnreadable(target, file, error);
         }
     }
@@ -104,7 +119,18 @@ internal sealed class EtcdTls
     private bool Accept(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         CertificateExpiresAt = certificate?.NotAfter.ToUniversalTime();
-        Refusal = PemFiles.Refusal(certificate, chain, errors, _target.Endpoint.Host, _target.Settings.CaFile);
+        if (_target.Listener?.ServerCertificate is { } own && CertificateExpiresAt > DateTimeOffset.UtcNow)
+        {
+            // SSH has verified the host, so the name need not match. The certificate in the member's own file needs no
+            // CA: trusted-ca-file is for its clients, and may be another one.
+            var file = new X509Certificate2Collection();
+            file.ImportFromPem(own);
+            errors = file.Any(one => one.RawDataMemory.Span.SequenceEqual(certificate!.RawDataMemory.Span))
+                ? SslPolicyErrors.None
+                : errors & ~SslPolicyErrors.RemoteCertificateNameMismatch;
+        }
+
+        Refusal = PemFiles.Refusal(certificate, chain, errors, _target.Endpoint.Host, AuthorityOf(_target));
         return Refusal is null;
     }
 }

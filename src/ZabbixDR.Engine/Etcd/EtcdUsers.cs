@@ -65,7 +65,8 @@ internal static class EtcdUsers
             (client, options) => client.AuthStatusAsync(new AuthStatusRequest(), options),
             cancellation);
 
-    private static async Task<IEnumerable<string>> ListAsync(
+    /// <summary>The names of the users. With authentication, only the role root may list them.</summary>
+    public static async Task<IEnumerable<string>> ListAsync(
         EtcdConnection connection, CancellationToken cancellation) =>
         (await connection.AuthAsync(
             "Listing etcd's users",

@@ -11,7 +11,10 @@ namespace ZabbixDR.Engine.Files;
 internal static class PemFiles
 {
     /// <summary>Trusts the certificate authorities in a file, and no others.</summary>
-    public static X509ChainPolicy Trust(string caFile)
+    public static X509ChainPolicy Trust(string caFile) => Trust(AllOf(caFile));
+
+    /// <summary>Trusts the given certificate authorities, and no others.</summary>
+    public static X509ChainPolicy Trust(X509Certificate2Collection authorities)
     {
         var policy = new X509ChainPolicy
         {
@@ -19,7 +22,7 @@ internal static class PemFiles
             RevocationMode = X509RevocationMode.NoCheck,
             DisableCertificateDownloads = true,
         };
-        policy.CustomTrustStore.AddRange(AllOf(caFile));
+        policy.CustomTrustStore.AddRange(authorities);
         return policy;
     }
 
@@ -27,13 +30,14 @@ internal static class PemFiles
     public static DateTimeOffset ExpiryOf(string certFile) => AllOf(certFile)[0].NotAfter.ToUniversalTime();
 
     /// <summary>Expiry date of the first certificate in a PEM text.</summary>
-    public static DateTimeOffset ExpiryIn(string text)
+    public static DateTimeOffset ExpiryIn(string text) => AllIn(text)[0].NotAfter.ToUniversalTime();
+
+    /// <summary>The certificates in a PEM text; at least one.</summary>
+    public static X509Certificate2Collection AllIn(string text)
     {
         var all = new X509Certificate2Collection();
         all.ImportFromPem(text);
-        return all.Count > 0
-            ? all[0].NotAfter.ToUniversalTime()
-            : throw new CryptographicException("the file holds no certificate");
+        return all.Count > 0 ? all : throw new CryptographicException("the file holds no certificate");
     }
 
     /// <summary>A certificate with its key. Only the owner of the key file may have access to it.</summary>
@@ -42,13 +46,17 @@ internal static class PemFiles
         : X509Certificate2.CreateFromPemFile(certFile, keyFile);
 
     /// <summary>The client certificate for TLS, with the intermediate certificates in its file.</summary>
-    public static SslStreamCertificateContext Context(X509Certificate2 certificate, string certFile)
+    public static SslStreamCertificateContext Context(X509Certificate2 certificate, string certFile) =>
+        Context(certificate, AllOf(certFile));
+
+    /// <summary>The client certificate for TLS, with its intermediate certificates.</summary>
+    public static SslStreamCertificateContext Context(X509Certificate2 certificate, X509Certificate2Collection chain)
     {
         // TLS on Windows cannot use a key that was never in a key store.
         var usable = OperatingSystem.IsWindows()
             ? new X509Certificate2(certificate.Export(X509ContentType.Pkcs12))
             : certificate;
-        return SslStreamCertificateContext.Create(usable, AllOf(certFile), offline: true);
+        return SslStreamCertificateContext.Create(usable, chain, offline: true);
     }
 
     /// <summary>Why a server's certificate is rejected, as a clause; null if it is accepted.</summary>
@@ -71,8 +79,11 @@ internal static class PemFiles
     /// Why a strict verifier rejects the certificate authorities in a file. Strict means OpenSSL's
     /// X509_V_FLAG_X509_STRICT (crypto/x509/x509_vfy.c), which Python's ssl module sets since 3.13.
     /// </summary>
-    public static IReadOnlyList<string> StrictFaults(string caFile) =>
-        [.. AllOf(caFile).SelectMany(StrictFaults).Distinct()];
+    public static IReadOnlyList<string> StrictFaults(string caFile) => StrictFaults(AllOf(caFile));
+
+    /// <summary>Why a strict verifier rejects the given certificate authorities.</summary>
+    public static IReadOnlyList<string> StrictFaults(X509Certificate2Collection authorities) =>
+        [.. authorities.SelectMany(StrictFaults).Distinct()];
 
     private static IEnumerable<string> StrictFaults(X509Certificate2 authority)
     {
@@ -97,10 +108,5 @@ internal static class PemFiles
         }
     }
 
-    private static X509Certificate2Collection AllOf(string file)
-    {
-        var all = new X509Certificate2Collection();
-        all.ImportFromPemFile(file);
-        return all.Count > 0 ? all : throw new CryptographicException("the file holds no certificate");
-    }
+    private static X509Certificate2Collection AllOf(string file) => AllIn(File.ReadAllText(file));
 }

@@ -5,12 +5,15 @@ namespace ZabbixDR.Engine.Nodes;
 
 /// <summary>
 /// Connects to a socket that only the node itself can reach. A small relay program on the node passes the data through
-/// the command channel. It needs python3, which is present wherever Patroni runs.
+/// the command channel. It needs python3, which is present wherever Patroni runs. For a TCP port, bash will do.
 /// </summary>
 public static class SocketRelay
 {
     /// <summary>The error id if the node was reached but nothing listens at the socket.</summary>
     public const string RefusedId = nameof(SocketRefused);
+
+    /// <summary>The error id if the node was reached but cannot connect for another reason.</summary>
+    public const string FailedId = nameof(SocketFailed);
 
     // The relay first answers with one line: "ok" or the reason of its failure. Then the conversation begins.
     private static readonly string s_script = EmbeddedText.Read("socket-relay.py").TrimEnd('\n');
@@ -32,7 +35,7 @@ public static class SocketRelay
     /// </exception>
     public static Task<Stream> ConnectUnixAsync(
         INode node, string path, string? user, CancellationToken cancellation) =>
-        ConnectAsync(node, path, user, cancellation, path);
+        ConnectAsync(node, path, user, cancellation, "python3", "-c", s_script, path);
 
     /// <summary>Connects to a TCP port from the node.</summary>
     /// <param name="node">The node.</param>
@@ -43,14 +46,26 @@ public static class SocketRelay
     /// <c>SocketRefused</c>, <c>SocketForbidden</c>, <c>SocketFailed</c>, <c>SocketTimedOut</c>, and those of
     /// <see cref="INode"/>.
     /// </exception>
-    public static Task<Stream> ConnectTcpAsync(
-        INode node, string host, int port, CancellationToken cancellation) =>
-        ConnectAsync(node, $"{host} port {port}", null, cancellation, host, $"{port}");
+    public static async Task<Stream> ConnectTcpAsync(INode node, string host, int port, CancellationToken cancellation)
+    {
+        try
+        {
+            return await ByAsync("python3", "-c", s_script).ConfigureAwait(false);
+        }
+        catch (DrException failure) when (failure.Id == "ProgramMissing")
+        {
+            return await ByAsync("bash", "--norc", "-c", EmbeddedText.Read("tcp-relay.sh"), "zabbixdr")
+                .ConfigureAwait(false);
+        }
+
+        Task<Stream> ByAsync(params string[] relay) =>
+            ConnectAsync(node, $"{host} port {port}", null, cancellation, [.. relay, host, $"{port}"]);
+    }
 
     private static async Task<Stream> ConnectAsync(
-        INode node, string target, string? user, CancellationToken cancellation, params string[] arguments)
+        INode node, string target, string? user, CancellationToken cancellation, params string[] vector)
     {
-        var stream = await node.ConverseAsync(Relay(target, user, arguments), cancellation).ConfigureAwait(false);
+        var stream = await node.ConverseAsync(Relay(target, user, vector), cancellation).ConfigureAwait(false);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(AnswerLimit);
         try
@@ -78,8 +93,8 @@ public static class SocketRelay
         }
     }
 
-    private static ObservingCommand Relay(string target, string? user, string[] arguments) =>
-        new("python3", ["-c", s_script, .. arguments]) { User = user, Title = $"a relay to {target} (python3)" };
+    private static ObservingCommand Relay(string target, string? user, string[] vector) =>
+        new(vector[0], vector[1..]) { User = user, Title = $"a relay to {target} ({vector[0]})" };
 
     // Reads byte by byte: the bytes after the line belong to the conversation.
     private static async Task<string> ReadLineAsync(Stream stream, CancellationToken cancellation)

@@ -37,7 +37,7 @@ public sealed class EtcdLoginTests : IDisposable
     public async Task A_call_that_is_refused_without_a_login_is_repeated_after_one()
     {
         var member = new Member();
-        using var connection = EtcdConnection.To(Target(member));
+        using var connection = await EtcdConnection.ToAsync(Target(member), default);
 
         await connection.StatusAsync(CancellationToken.None);
         await connection.AlarmsAsync(CancellationToken.None);
@@ -49,7 +49,7 @@ public sealed class EtcdLoginTests : IDisposable
     public async Task A_token_that_etcd_has_forgotten_is_renewed()
     {
         var member = new Member();
-        using var connection = EtcdConnection.To(Target(member));
+        using var connection = await EtcdConnection.ToAsync(Target(member), default);
         await connection.LogInAsync(CancellationToken.None);
         member.ForgetTokens();
 
@@ -61,7 +61,7 @@ public sealed class EtcdLoginTests : IDisposable
     [Fact]
     public async Task Without_a_password_the_refusal_is_the_error()
     {
-        using var connection = EtcdConnection.To(Target(new Member(), new EtcdSettings()));
+        using var connection = await EtcdConnection.ToAsync(Target(new Member(), new EtcdSettings()), default);
 
         var failure = await Assert.ThrowsAsync<DrException>(() => connection.StatusAsync(CancellationToken.None));
 

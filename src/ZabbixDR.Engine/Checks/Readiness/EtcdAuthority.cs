@@ -18,11 +18,27 @@ internal sealed class EtcdAuthority : ICheck
 
     public string Title => "Newer versions of Python accept the CA certificate of etcd";
 
-    public string? NotApplicable(DrTopology topology) =>
-        Sections.MissingEtcd(topology) ?? (topology.Etcd!.CaFile is null ? Sections.Missing("etcd.caFile") : null);
+    public string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology)
+        ?? (topology.Etcd is { CaFile: null, Via: AccessRoute.Direct } ? Sections.Missing("etcd.caFile") : null);
 
-    public Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation) =>
-        Task.FromResult<IReadOnlyList<DrCheck>>([Read(context.Deployment.Topology.Etcd!.CaFile!)]);
+    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    {
+        if (context.Deployment.Topology.Etcd!.CaFile is { } file)
+        {
+            return [Read(file, () => PemFiles.StrictFaults(file))];
+        }
+
+        var endpoints = await context.EtcdAsync(cancellation).ConfigureAwait(false);
+        if (endpoints.FirstOrDefault(endpoint => endpoint.Version is not null) is not { Name: var member })
+        {
+            return [Verdict.Unknown(null, "no member answers", "See Test-EtcdEndpoint.") with { Expected = Expected }];
+        }
+
+        var listener = await context.Deployment.Etcd.ListenerAsync(member, cancellation).ConfigureAwait(false);
+        return listener?.Authority is { } text
+            ? [Read($"{member}:{listener.Files.CaFile}", () => PemFiles.StrictFaults(PemFiles.AllIn(text)))]
+            : [Verdict.Skipped(null, "neither the topology nor etcd names a CA")];
+    }
 
     internal static DrCheck Judge(string file, IReadOnlyList<string> faults)
     {
@@ -32,11 +48,11 @@ internal sealed class EtcdAuthority : ICheck
             : Verdict.Warn(null, Expected, actual, $"{file}: {actual}. Python 3.13 and later rejects it", Remedy);
     }
 
-    private static DrCheck Read(string file)
+    private static DrCheck Read(string file, Func<IReadOnlyList<string>> faults)
     {
         try
         {
-            return Judge(file, PemFiles.StrictFaults(file));
+            return Judge(file, faults());
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
         {

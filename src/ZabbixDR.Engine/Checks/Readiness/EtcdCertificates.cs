@@ -12,12 +12,14 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// </summary>
 internal sealed class EtcdCertificates : ICheck
 {
+    private const string NoTls = "etcd is used without TLS";
+
     public string Id => "etcd.certificates";
 
     public string Title => "No certificate for etcd expires soon";
 
     public string? NotApplicable(DrTopology topology) =>
-        Sections.MissingEtcd(topology) ?? (topology.Etcd!.CaFile is null ? "etcd is used without TLS" : null);
+        Sections.MissingEtcd(topology) ?? (topology.Etcd is { CaFile: null, Via: AccessRoute.Direct } ? NoTls : null);
 
     public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
     {
@@ -29,7 +31,10 @@ internal sealed class EtcdCertificates : ICheck
         var ofPatroni = await Task.WhenAll(servers.Select(server => OfPatroniAsync(server, context, cancellation)))
             .ConfigureAwait(false);
         IEnumerable<DrCheck> own = topology.Etcd!.CertFile is { } file ? [OfThisMachine(file, context)] : [];
-        return [.. ofMembers, .. ofPatroni.OfType<DrCheck>(), .. own];
+        var none = endpoints.Any(endpoint => endpoint.Version is not null)
+            ? Verdict.Skipped(null, NoTls)
+            : Verdict.Unknown(null, "no member answers", "See Test-EtcdEndpoint.");
+        return [.. ofMembers.Concat(ofPatroni.OfType<DrCheck>()).Concat(own).DefaultIfEmpty(none)];
     }
 
     // Null if Patroni uses no client certificate.
