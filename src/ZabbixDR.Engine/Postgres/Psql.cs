@@ -14,19 +14,12 @@ internal static class Psql
     /// </summary>
     public const string MaintenanceDatabase = "postgres";
 
-    private const int FirstWithTransactionTimeout = 17;
-
-    // They win over the settings of a database or role, which its owner can make. A role would take the superuser's
-    // rights away, and a time limit would end the work. The module has time limits of its own.
-    private static readonly string s_settings = string.Join(
-        ' ',
-        new[]
-        {
-            "search_path=pg_catalog", "role=none", "statement_timeout=0", "lock_timeout=0",
-            "idle_in_transaction_session_timeout=0", "default_transaction_read_only=off",
-            "standard_conforming_strings=on", "client_encoding=UTF8",
-            @"default_transaction_isolation=read\\ committed", "default_transaction_deferrable=off",
-        }.Select(setting => $"-c{setting}"));
+    // The module has time limits of its own. A server refuses a login with a setting that it does not know.
+    private static readonly (int Since, string Setting)[] s_settings =
+    [
+        (0, "default_transaction_read_only=off"), (0, "statement_timeout=0"), (0, "lock_timeout=0"),
+        (14, "idle_session_timeout=0"), (17, "transaction_timeout=0"),
+    ];
 
     /// <summary>
     /// The arguments with which psql prints only results and stops at the first error. Names are resolved only in the
@@ -43,12 +36,11 @@ internal static class Psql
     /// <summary>The connection string for a database, for the -d of PostgreSQL's programs.</summary>
     public static string Connection(PostgresSettings postgres, string database)
     {
-        var settings = postgres.Version >= FirstWithTransactionTimeout
-            ? $"{s_settings} -ctransaction_timeout=0"
-            : s_settings;
-        var escaped = database.Replace("\\", "\\\\", StringComparison.Ordinal)
-            .Replace("'", "\\'", StringComparison.Ordinal);
-        return $"dbname='{escaped}' options='{settings}'";
+        var known = s_settings.Where(one => one.Since == 0 || postgres.Version >= one.Since).Select(one => one.Setting);
+        return $"dbname='{Escape(database)}' options='{Escape(SessionSettings.With(known))}'";
+
+        static string Escape(string value) =>
+            value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("'", "\\'", StringComparison.Ordinal);
     }
 
     /// <summary>The psql command, as the user that owns the server.</summary>

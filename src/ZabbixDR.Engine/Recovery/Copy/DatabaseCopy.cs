@@ -11,9 +11,6 @@ namespace ZabbixDR.Engine.Recovery.Copy;
 internal sealed record DatabaseCopy(
     IChangingNode Node, PostgresSettings Server, string BinDirectory, TimeSpan TimeLimit)
 {
-    // The text must not depend on the settings of a role or database.
-    private const string PlainText = "SET datestyle = iso; SET intervalstyle = postgres; SET extra_float_digits = 3";
-
     /// <summary>The role that reads; null for a superuser, who must plan no query on another role's tables.</summary>
     public string? Role { get; init; }
 
@@ -31,7 +28,7 @@ internal sealed record DatabaseCopy(
     /// <param name="cancellation">Ends it.</param>
     public Task ReadAsync(string source, Stream destination, CancellationToken cancellation)
     {
-        var copy = Psql.Arguments(Server, Server.Database, PlainText, $"COPY {source} TO STDOUT");
+        var copy = Psql.Arguments(Server, Server.Database, $"COPY {source} TO STDOUT");
         string[] role = Role is null ? [] : ["-U", Role];
         var command = new ObservingCommand("psql", [.. copy, .. role]) { User = Server.User, TimeLimit = TimeLimit };
         return Node.RunAsync(command, destination, cancellation);
