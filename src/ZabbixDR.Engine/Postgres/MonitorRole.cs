@@ -11,23 +11,23 @@ internal static class MonitorRole
     /// <param name="database">Zabbix's database.</param>
     public static string Sql(string role, string database)
     {
-        const string SettingsNote =
-            "-- Of Zabbix's settings this one alone: the session key is among the others. "
-            + "Since Zabbix 7.4 they are rows of one table and none is given.";
-        var grantDelay = $"GRANT SELECT (ha_failover_delay) ON public.config TO \"{role}\";";
-        var grantProxies = $"GRANT SELECT (proxyid, name, operating_mode) ON public.proxy TO \"{role}\"; "
-            + $"GRANT SELECT ON public.proxy_rtdata TO \"{role}\";";
         return $"""
             -- pg_hba.conf must let it in by peer authentication: local all all peer
             DO $$ BEGIN CREATE ROLE "{role}" LOGIN; EXCEPTION WHEN duplicate_object THEN NULL; END $$;
             ALTER ROLE "{role}" CONNECTION LIMIT 10; -- so that Zabbix always has one left
             GRANT pg_monitor TO "{role}";
             \connect "{database.Replace("\"", "\"\"", StringComparison.Ordinal)}"
-            GRANT SELECT ON public.ha_node, public.dbversion TO "{role}";
-            {SettingsNote}
-            DO $$ BEGIN {grantDelay} EXCEPTION WHEN undefined_table OR undefined_column THEN NULL; END $$;
-            -- Before Zabbix 7.0, the proxies are in the table of all hosts, and none is given.
-            DO $$ BEGIN {grantProxies} EXCEPTION WHEN undefined_table THEN NULL; END $$;
+            -- Of Zabbix's settings one alone: the session key is among the others. Since Zabbix 7.4 they are rows of
+            -- one table, and none is given. Before 7.0, the proxies are in the table of all hosts, and none is given.
+            SET search_path = pg_catalog;
+            SELECT format('GRANT USAGE ON SCHEMA %s TO "{role}"', relnamespace::regnamespace),
+                format('GRANT SELECT %s ON %s TO "{role}"', columns, oid::regclass)
+            FROM pg_class JOIN (VALUES
+                ('ha_node', ''), ('dbversion', ''), ('config', '(ha_failover_delay)'),
+                ('proxy', '(proxyid, name, operating_mode)'), ('proxy_rtdata', '')
+            ) granted (name, columns) ON relname = name AND relkind = 'r'
+            WHERE relnamespace IN (SELECT relnamespace FROM pg_class WHERE relname = 'ha_node' AND relpersistence = 'p')
+            \gexec
 
             """;
     }

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Globalization;
-using Npgsql;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Postgres;
@@ -345,29 +344,7 @@ public class PostgresClient(PostgresSettings settings)
         var session = await OpenAsync(node, database, cancellation).ConfigureAwait(false);
         await using (session.ConfigureAwait(false))
         {
-            try
-            {
-                var command = session.Connection.CreateCommand();
-                command.CommandText = query;
-                await using (command.ConfigureAwait(false))
-                {
-                    var row = await command.ExecuteReaderAsync(cancellation).ConfigureAwait(false);
-                    await using (row.ConfigureAwait(false))
-                    {
-                        var all = new List<T>();
-                        while (await row.ReadAsync(cancellation).ConfigureAwait(false))
-                        {
-                            all.Add(read(row));
-                        }
-
-                        return all;
-                    }
-                }
-            }
-            catch (Exception error) when (error is NpgsqlException or TimeoutException)
-            {
-                throw PostgresErrors.From(node, tried, error);
-            }
+            return await session.QueryAsync(tried, query, read, cancellation).ConfigureAwait(false);
         }
     }
 

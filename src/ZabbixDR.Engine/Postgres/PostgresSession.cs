@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Npgsql;
 using ZabbixDR.Engine.Nodes;
@@ -14,8 +15,9 @@ public sealed class PostgresSession : IAsyncDisposable
     private readonly NpgsqlDataSource _source;
     private readonly NpgsqlConnection _connection;
 
-    private PostgresSession(RelayedSocket socket, NpgsqlDataSource source, NpgsqlConnection connection)
+    private PostgresSession(INode node, RelayedSocket socket, NpgsqlDataSource source, NpgsqlConnection connection)
     {
+        Node = node;
         _socket = socket;
         _source = source;
         _connection = connection;
@@ -23,6 +25,9 @@ public sealed class PostgresSession : IAsyncDisposable
 
     /// <summary>The open connection.</summary>
     public DbConnection Connection => _connection;
+
+    /// <summary>The node of the server.</summary>
+    internal INode Node { get; }
 
     /// <summary>Opens a read-only session.</summary>
     internal static async Task<PostgresSession> OpenAsync(
@@ -33,7 +38,7 @@ public sealed class PostgresSession : IAsyncDisposable
         try
         {
             var connection = await source.OpenConnectionAsync(cancellation).ConfigureAwait(false);
-            return new PostgresSession(socket, source, connection);
+            return new PostgresSession(node, socket, source, connection);
         }
         catch (Exception error)
         {
@@ -57,21 +62,64 @@ public sealed class PostgresSession : IAsyncDisposable
     /// <param name="columns">The columns, in the order in which <paramref name="read"/> reads them.</param>
     /// <param name="read">Reads one row.</param>
     /// <param name="cancellation">Ends the wait.</param>
+    /// <exception cref="DrException">Those of <see cref="PostgresErrors.From"/>.</exception>
     internal async Task<IReadOnlyList<T>> CopyAsync<T>(
         string table, string columns, Func<NpgsqlBinaryExporter, T> read, CancellationToken cancellation)
     {
-        var rows = new List<T>();
-        var copy = $"COPY {table} ({columns}) TO STDOUT (FORMAT binary)";
-        var exporter = await _connection.BeginBinaryExportAsync(copy, cancellation).ConfigureAwait(false);
-        await using (exporter.ConfigureAwait(false))
+        try
         {
-            while (await exporter.StartRowAsync(cancellation).ConfigureAwait(false) >= 0)
+            var rows = new List<T>();
+            var copy = $"COPY {table} ({columns}) TO STDOUT (FORMAT binary)";
+            var exporter = await _connection.BeginBinaryExportAsync(copy, cancellation).ConfigureAwait(false);
+            await using (exporter.ConfigureAwait(false))
             {
-                rows.Add(read(exporter));
+                while (await exporter.StartRowAsync(cancellation).ConfigureAwait(false) >= 0)
+                {
+                    rows.Add(read(exporter));
+                }
             }
-        }
 
-        return rows;
+            return rows;
+        }
+        catch (Exception error) when (IsFailure(error))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            throw PostgresErrors.From(Node, $"Reading table {SafeText.Of(table)}", error);
+        }
+    }
+
+    /// <summary>Runs a query.</summary>
+    /// <param name="tried">Its purpose, for errors.</param>
+    /// <param name="query">The query.</param>
+    /// <param name="read">Reads one row.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    /// <param name="values">The values of $1, $2 and so on.</param>
+    /// <exception cref="DrException">Those of <see cref="PostgresErrors.From"/>.</exception>
+    internal async Task<IReadOnlyList<T>> QueryAsync<T>(
+        string tried, string query, Func<DbDataReader, T> read, CancellationToken cancellation, params string[] values)
+    {
+        try
+        {
+            using var command = _connection.CreateCommand();
+            command.CommandText = query;
+            command.Parameters.AddRange(Array.ConvertAll(values, value => new NpgsqlParameter { Value = value }));
+            var rows = new List<T>();
+            var reader = await command.ExecuteReaderAsync(cancellation).ConfigureAwait(false);
+            await using (reader.ConfigureAwait(false))
+            {
+                while (await reader.ReadAsync(cancellation).ConfigureAwait(false))
+                {
+                    rows.Add(read(reader));
+                }
+            }
+
+            return rows;
+        }
+        catch (Exception error) when (IsFailure(error))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            throw PostgresErrors.From(Node, tried, error);
+        }
     }
 
     /// <inheritdoc/>
@@ -82,6 +130,10 @@ public sealed class PostgresSession : IAsyncDisposable
         await _socket.DisposeAsync().ConfigureAwait(false);
     }
 
+    // Npgsql closes a connection that has broken, and then reports each use of it as a programming error.
+    private bool IsFailure(Exception error) => error is NpgsqlException or TimeoutException
+        || (error is InvalidOperationException or IOException && _connection.State != ConnectionState.Open);
+
     private static NpgsqlDataSource DataSource(string directory, PostgresSettings settings, string database)
     {
         var builder = new NpgsqlDataSourceBuilder(ConnectionString(directory, settings, database));
@@ -90,8 +142,7 @@ public sealed class PostgresSession : IAsyncDisposable
         return builder.Build();
     }
 
-    // The client's limits are higher than the server's, so that the server's own message is shown. Names are resolved
-    // only in the system schema: in any other, a role without superuser rights can create a function with a known name.
+    // The client's limits are higher than the server's, so that the server's own message is shown.
     // The server gets no password: Npgsql would otherwise send the operator's from PGPASSWORD or .pgpass.
     private static string ConnectionString(string directory, PostgresSettings settings, string database)
     {
@@ -102,8 +153,8 @@ public sealed class PostgresSession : IAsyncDisposable
             Username = settings.Reader,
             Database = database,
             ApplicationName = "zabbixdr",
-            Options = "-c default_transaction_read_only=on -c statement_timeout=30s -c lock_timeout=10s "
-                + "-c search_path=pg_catalog -c role=none",
+            Options = SessionSettings.With(
+                "default_transaction_read_only=on", "statement_timeout=30s", "lock_timeout=10s"),
             Timezone = "UTC",
             ClientEncoding = "UTF8",
             RequireAuth = "None",

@@ -91,6 +91,11 @@ internal sealed class Remainder
     {
         var servers = _status.Nodes.Where(node => node.Roles.Contains(NodeRole.ZabbixServer)).ToList();
         var active = servers.FirstOrDefault(node => Is(node, ZabbixHaStatus.Active));
+        if (servers.Count > 0 && _status.IsZabbixUnknown)
+        {
+            return new Fate(" The state of the Zabbix servers is not known.", outage);
+        }
+
         if (servers.Count == 0 || active is null || IsLeft(active.Name))
         {
             return new Fate("", outage);

@@ -21,19 +21,30 @@ internal sealed record ServerReading(
     /// <summary>Zabbix's proxies, from the same copy.</summary>
     public IReadOnlyList<ZabbixProxy> Proxies { get; private init; } = [];
 
+    /// <summary>Why Zabbix's servers are unknown; null if they were read.</summary>
+    public DrException? ZabbixFailure { get; private init; }
+
+    /// <summary>Why the proxies are unknown although the servers were read; otherwise null.</summary>
+    public DrException? ProxiesFailure { get; private init; }
+
     public static async Task<ServerReading> ReadAsync(DeploymentSession deployment, INode node, Deadline deadline)
     {
         var postgres = deployment.Postgres;
         var archiving = deadline.AskAsync(
             node.Name, "Asking PostgreSQL", stop => postgres.GetArchiverAsync(node, stop));
-        var (zabbix, _) = await deadline.AskAsync(
+        var (zabbix, unread) = await deadline.AskAsync(
             node.Name, "Reading Zabbix's servers", stop => ReadZabbixAsync(postgres, node, deadline, stop))
             .ConfigureAwait(false);
         var (archiver, failure) = await archiving.ConfigureAwait(false);
-        return new ServerReading(node, archiver, failure, zabbix.Nodes ?? []) { Proxies = zabbix.Proxies ?? [] };
+        return new ServerReading(node, archiver, failure, zabbix?.Nodes ?? [])
+        {
+            Proxies = zabbix?.Proxies ?? [],
+            ZabbixFailure = unread,
+            ProxiesFailure = zabbix?.ProxiesFailure,
+        };
     }
 
-    private static async Task<(IReadOnlyList<ZabbixHaNode> Nodes, IReadOnlyList<ZabbixProxy>? Proxies)> ReadZabbixAsync(
+    private static async Task<ZabbixReading> ReadZabbixAsync(
         PostgresClient postgres, INode node, Deadline deadline, CancellationToken cancellation)
     {
         var session = await postgres.OpenAsync(node, null, cancellation).ConfigureAwait(false);
@@ -42,10 +53,13 @@ internal sealed record ServerReading(
             var nodes = await ZabbixDatabase.ReadHaNodesAsync(session, node.Name, cancellation).ConfigureAwait(false);
 
             // If these are late, the nodes still count.
-            var (proxies, _) = await deadline.AskAsync(
+            var (proxies, failure) = await deadline.AskAsync(
                 node.Name, "Reading Zabbix's proxies", stop => ZabbixDatabase.ReadProxiesAsync(session, stop))
                 .ConfigureAwait(false);
-            return (nodes, proxies);
+            return new ZabbixReading(nodes, proxies, failure);
         }
     }
+
+    private sealed record ZabbixReading(
+        IReadOnlyList<ZabbixHaNode> Nodes, IReadOnlyList<ZabbixProxy>? Proxies, DrException? ProxiesFailure);
 }

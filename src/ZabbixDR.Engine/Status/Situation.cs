@@ -88,6 +88,9 @@ internal sealed class Situation(DrStatus status)
             .. Servers.Select(node => $"{node}: {node.Service ?? "PostgreSQL's state is not known"}"),
             .. Status.ZabbixNodes.Where(server => !IsSilent(server))
                 .Select(server => $"{NameOf(server)}: {ServiceText.Of(server)}"),
+            .. Status is { IsZabbixUnknown: true, Primary: not null }
+                ? ["Zabbix: not known, its tables could not be read (see Get-DrStatus)"]
+                : Array.Empty<string>(),
         ];
     }
 

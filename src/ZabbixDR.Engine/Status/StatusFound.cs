@@ -60,6 +60,7 @@ internal sealed record StatusFound
             Primary = primary,
             SyncStandbys = standbys,
             ZabbixNodes = zabbix,
+            IsZabbixUnknown = Servers.All(server => server.ZabbixFailure is not null),
             Frontends = Frontends,
             Proxies = proxies,
             LossBytes = LossBytes(primary, standbys),
@@ -171,7 +172,9 @@ internal sealed record StatusFound
         // The failures of a node that does not answer are in the list of nodes.
         var reached = Nodes.Where(node => node.State == NodeState.Reachable).Select(node => node.Node.Name);
         var servers = Servers.Where(server => server.AcceptsWrites is null && reached.Contains(server.Node.Name));
+        var zabbix = Servers.Where(server => server.Failure is null)
+            .Select(server => server.ZabbixFailure ?? server.ProxiesFailure);
         return new[] { Patroni.Failure, Backups.Failure }.Concat(servers.Select(server => server.Failure))
-            .OfType<DrException>().Select(failure => failure.Message);
+            .Concat(zabbix).OfType<DrException>().Select(failure => failure.Message);
     }
 }

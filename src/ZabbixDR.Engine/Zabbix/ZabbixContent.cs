@@ -10,26 +10,20 @@ namespace ZabbixDR.Engine.Zabbix;
 /// <param name="Newest">The time of the newest value; null if there is none.</param>
 internal sealed record ZabbixContent(string Version, string Hosts, string Items, DateTimeOffset? Newest)
 {
-    /// <summary>
-    /// Returns the role that owns Zabbix's tables; no row if the tables do not exist or the role may not log in. Run
-    /// <see cref="Query"/> as that role: a superuser would run functions that the owner put into an index or a view.
-    /// </summary>
-    public const string OwnerQuery =
-        "SELECT rolname FROM pg_class JOIN pg_roles ON pg_roles.oid = relowner "
-        + "WHERE pg_class.oid = to_regclass('public.dbversion') "
-        + "AND to_regclass('public.history_uint') IS NOT NULL AND rolcanlogin";
-
-    /// <summary>Lets that role log in, in a copy that accepts writes.</summary>
+    /// <summary>Lets the owner of Zabbix's tables log in, in a copy that accepts writes.</summary>
     public const string AdmitOwner =
         "DO $$ DECLARE role name; BEGIN FOR role IN "
         + "SELECT rolname FROM pg_class JOIN pg_roles ON pg_roles.oid = relowner "
-        + "WHERE pg_class.oid = to_regclass('public.dbversion') AND NOT rolcanlogin "
+        + "WHERE relname = 'dbversion' AND NOT rolcanlogin AND rolname !~ '^pg_' "
         + "LOOP EXECUTE format('ALTER ROLE %I LOGIN', role); END LOOP; END $$";
 
-    /// <summary>What PostgreSQL says if a table is locked.</summary>
-    public const string IsLocked = "canceling statement due to lock timeout";
+    /// <summary>A recovery that has stopped just before a transaction's commit still has its locks.</summary>
+    public const string ShortWaits = "SET lock_timeout = '3s'";
 
-    /// <summary>The finding if <see cref="OwnerQuery"/> returns no row.</summary>
+    /// <summary>The SQLSTATE if a table is locked. The message may be in any language.</summary>
+    public const string IsLocked = "55P03";
+
+    /// <summary>The finding if there is no <see cref="ZabbixSchema.Owner"/>.</summary>
     public const string NotThere = "has none of Zabbix's tables, or their owner may not log in";
 
     // An agent's clock may be ahead of the database's.
@@ -37,12 +31,11 @@ internal sealed record ZabbixContent(string Version, string Hosts, string Items,
 
     /// <summary>
     /// The query for <see cref="Parse"/>. It counts the rows of two tables and reads the newest values of a thousand
-    /// items. Its time hardly grows with the history. A recovery that has stopped just before a transaction's commit
-    /// still has its locks. The query does not wait for them.
+    /// items. Its time hardly grows with the history. Run it as the owner, with Zabbix's schema as search_path.
     /// </summary>
     public static string Query { get; } =
-        "SET lock_timeout = '3s'; SELECT (SELECT mandatory FROM public.dbversion), "
-        + "(SELECT count(*) FROM public.hosts), (SELECT count(*) FROM public.items), "
+        $"{ShortWaits}; SELECT (SELECT mandatory FROM dbversion), "
+        + "(SELECT count(*) FROM hosts), (SELECT count(*) FROM items), "
         + $"coalesce(greatest({NewestOf("history")}, {NewestOf("history_uint")}), 0)";
 
     /// <summary>The values with names for display.</summary>
@@ -78,7 +71,7 @@ internal sealed record ZabbixContent(string Version, string Hosts, string Items,
     public static DrException ZabbixTablesMissing(INode node, string database) => DrException.Of(
         DrErrorKind.InvalidData,
         node.Name,
-        $"Reading database {database} in the copy",
+        $"Reading database {database}",
         $"it {NotThere}",
         "Check postgres.database in the topology file. Nothing was changed.");
 
@@ -92,6 +85,6 @@ internal sealed record ZabbixContent(string Version, string Hosts, string Items,
 
     // The newest thousand items, each through its index. The tables have no index on the time alone.
     private static string NewestOf(string table) =>
-        "(SELECT max(last.clock) FROM (SELECT itemid FROM public.items ORDER BY itemid DESC LIMIT 1000) item, "
-        + $"LATERAL (SELECT clock FROM public.{table} WHERE itemid = item.itemid ORDER BY clock DESC LIMIT 1) last)";
+        "(SELECT max(last.clock) FROM (SELECT itemid FROM items ORDER BY itemid DESC LIMIT 1000) item, "
+        + $"LATERAL (SELECT clock FROM {table} WHERE itemid = item.itemid ORDER BY clock DESC LIMIT 1) last)";
 }

@@ -15,9 +15,9 @@ public static class ZabbixDatabase
     private static readonly (string Table, string Columns, int[] Kinds, string AccessTable, string AccessColumns)[]
         s_proxyTables =
         [
-            ("public.proxy", "proxyid, name, operating_mode", [0, 1], "public.proxy_rtdata", "proxyid, lastaccess"),
-            ("public.hosts", "hostid, host, status", [5, 6], "public.host_rtdata", "hostid, lastaccess"),
-            ("public.hosts", "hostid, host, status", [5, 6], "public.hosts", "hostid, lastaccess"),
+            ("proxy", "proxyid, name, operating_mode", [0, 1], "proxy_rtdata", "proxyid, lastaccess"),
+            ("hosts", "hostid, host, status", [5, 6], "host_rtdata", "hostid, lastaccess"),
+            ("hosts", "hostid, host, status", [5, 6], "hosts", "hostid, lastaccess"),
         ];
 
     /// <summary>
@@ -33,47 +33,54 @@ public static class ZabbixDatabase
         var database = session.Connection.Database;
         try
         {
-            var delay = await ReadFailoverDelayAsync(session, node, cancellation).ConfigureAwait(false);
-            var now = await ReadClockAsync(session.Connection, cancellation).ConfigureAwait(false);
+            var schema = await ZabbixSchema.FindAsync(session, cancellation).ConfigureAwait(false)
+                ?? throw ZabbixSchemaMissing(node, database, null);
+            var delay = await ReadFailoverDelayAsync(session, schema, node, cancellation).ConfigureAwait(false);
+            var now = await ReadClockAsync(session, cancellation).ConfigureAwait(false);
             var nodes = await session.CopyAsync(
-                "public.ha_node",
+                $"{schema.Quoted}.ha_node",
                 "lastaccess, name, address, port, status",
                 row => HaNode(row, now, delay, node),
                 cancellation).ConfigureAwait(false);
             return [.. nodes.OrderBy(one => one.Name, StringComparer.Ordinal)];
         }
-        catch (DbException error) when (error.SqlState is TableMissing or ColumnMissing)
+        catch (DrException error) when (StateOf(error) is TableMissing or ColumnMissing)
         {
             throw ZabbixSchemaMissing(node, database, error);
         }
-        catch (Exception error) when (error is DbException or InvalidCastException)
+        catch (Exception error) when (error is DrException { InnerException: not null } or InvalidCastException)
         {
-            cancellation.ThrowIfCancellationRequested();
             throw ZabbixUnreadable(node, database, error.GetBaseException().Message, error);
         }
     }
 
-    /// <summary>Reads the proxies. There are none where their tables cannot be read.</summary>
+    /// <summary>Reads the proxies. There are none where their tables are missing or not granted.</summary>
     /// <param name="session">An open session in Zabbix's database.</param>
     /// <param name="cancellation">Ends the wait.</param>
+    /// <exception cref="DrException">Those of <see cref="PostgresClient"/>: the proxies are unknown.</exception>
     public static async Task<IReadOnlyList<ZabbixProxy>> ReadProxiesAsync(
         PostgresSession session, CancellationToken cancellation)
     {
+        if (await ZabbixSchema.FindAsync(session, cancellation).ConfigureAwait(false) is not { } schema)
+        {
+            return [];
+        }
+
         foreach (var (table, columns, kinds, accessTable, accessColumns) in s_proxyTables)
         {
             try
             {
                 var hosts = await session.CopyAsync(
-                    table,
+                    $"{schema.Quoted}.{table}",
                     columns,
                     row => (Id: row.Read<long>(), Name: SafeText.Of(row.Read<string>()), Kind: row.Read<int>()),
                     cancellation).ConfigureAwait(false);
                 var accesses = await session.CopyAsync(
-                    accessTable,
+                    $"{schema.Quoted}.{accessTable}",
                     accessColumns,
                     row => (Id: row.Read<long>(), Seconds: row.Read<int>()),
                     cancellation).ConfigureAwait(false);
-                var now = await ReadClockAsync(session.Connection, cancellation).ConfigureAwait(false);
+                var now = await ReadClockAsync(session, cancellation).ConfigureAwait(false);
                 var seen = accesses.ToDictionary(access => access.Id, access => access.Seconds);
                 return
                 [
@@ -82,9 +89,10 @@ public static class ZabbixDatabase
                         .Select(proxy => Proxy(proxy.Name, seen.GetValueOrDefault(proxy.Id), now)),
                 ];
             }
-            catch (Exception error) when (error is DbException or InvalidCastException)
+            catch (Exception error) when (
+                StateOf(error) is TableMissing or ColumnMissing or NotPermitted || error is InvalidCastException)
             {
-                // Another version has other tables.
+                // Another version has other tables. Before 7.0, read-only users have no access to them.
             }
         }
 
@@ -119,15 +127,15 @@ public static class ZabbixDatabase
     }
 
     private static async Task<TimeSpan?> ReadFailoverDelayAsync(
-        PostgresSession session, string node, CancellationToken cancellation)
+        PostgresSession session, ZabbixSchema schema, string node, CancellationToken cancellation)
     {
         try
         {
-            var text = await ReadFailoverDelayTextAsync(session, cancellation).ConfigureAwait(false);
+            var text = await ReadFailoverDelayTextAsync(session, schema, cancellation).ConfigureAwait(false);
             return ZabbixDuration.Parse(text ?? "") ?? throw ZabbixUnreadable(
                 node, session.Connection.Database, $"ha_failover_delay is '{text}'", null);
         }
-        catch (DbException error) when (error.SqlState is NotPermitted)
+        catch (DrException error) when (StateOf(error) is NotPermitted)
         {
             // Read-only users have no access to table settings, because it also holds the session key.
             return null;
@@ -136,18 +144,19 @@ public static class ZabbixDatabase
 
     // The value is a column of table config in 6.0 and 7.0, and a row of table settings since 7.4.
     private static async Task<string?> ReadFailoverDelayTextAsync(
-        PostgresSession session, CancellationToken cancellation)
+        PostgresSession session, ZabbixSchema schema, CancellationToken cancellation)
     {
         try
         {
             var delays = await session.CopyAsync(
-                "public.config", "ha_failover_delay", row => row.Read<string>(), cancellation).ConfigureAwait(false);
+                $"{schema.Quoted}.config", "ha_failover_delay", row => row.Read<string>(), cancellation)
+                .ConfigureAwait(false);
             return delays is [var delay, ..] ? delay : null;
         }
-        catch (DbException error) when (error.SqlState is TableMissing or ColumnMissing)
+        catch (DrException error) when (StateOf(error) is TableMissing or ColumnMissing)
         {
             var settings = await session.CopyAsync(
-                "public.settings",
+                $"{schema.Quoted}.settings",
                 "name, value_str",
                 row => (Name: row.Read<string>(), Value: row.Read<string>()),
                 cancellation).ConfigureAwait(false);
@@ -155,21 +164,21 @@ public static class ZabbixDatabase
         }
     }
 
-    private static async Task<DateTimeOffset> ReadClockAsync(DbConnection connection, CancellationToken cancellation)
+    private static async Task<DateTimeOffset> ReadClockAsync(PostgresSession session, CancellationToken cancellation)
     {
-        var command = connection.CreateCommand();
-        command.CommandText = "SELECT clock_timestamp()";
-        await using (command.ConfigureAwait(false))
-        {
-            return (DateTime)(await command.ExecuteScalarAsync(cancellation).ConfigureAwait(false))!;
-        }
+        var times = await session.QueryAsync(
+            "Reading PostgreSQL's clock", "SELECT clock_timestamp()", row => row.GetDateTime(0), cancellation)
+            .ConfigureAwait(false);
+        return times[0];
     }
 
-    private static DrException ZabbixSchemaMissing(string node, string database, DbException cause) => DrException.Of(
+    private static string? StateOf(Exception error) => (error.InnerException as DbException)?.SqlState;
+
+    private static DrException ZabbixSchemaMissing(string node, string database, Exception? cause) => DrException.Of(
         DrErrorKind.InvalidData,
         node,
         $"Reading Zabbix's HA nodes from database {database}",
-        cause.GetBaseException().Message,
+        cause?.GetBaseException().Message ?? "no schema has Zabbix's tables, such as ha_node",
         "This is not a Zabbix database of version 6.0 or later. "
             + "Correct postgres.database in the topology file, or restore the database.",
         cause);

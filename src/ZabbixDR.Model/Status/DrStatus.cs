@@ -38,6 +38,9 @@ public sealed record DrStatus
     /// <summary>The Zabbix servers, from the database of the primary or of a standby.</summary>
     public IReadOnlyList<ZabbixHaNode> ZabbixNodes { get; init; } = [];
 
+    /// <summary>True if no copy of Zabbix's database could be read. Its servers and proxies are then unknown.</summary>
+    public bool IsZabbixUnknown { get; init; }
+
     /// <summary>The frontends that the topology names.</summary>
     public IReadOnlyList<ZabbixFrontend> Frontends { get; init; } = [];
 

@@ -99,7 +99,7 @@ internal sealed record DrillReport(DrillScript Script, DrillOutput Output, UnitR
         var (status, finding) = codes switch
         {
             (null, _) => NotRun(),
-            (0, _) when tables.Length == 0 => (CheckStatus.Skipped, notThere),
+            (0, _) when Output.SkipReason(DrillOutput.Content) is not null => (CheckStatus.Skipped, notThere),
             (0, 0) => Judge(Content!),
             (0, null) => (CheckStatus.Fail, WhyIncomplete(null)),
             (0, _) => (CheckStatus.Fail, Last(Output.TextOf(DrillOutput.Content))),

@@ -68,10 +68,10 @@ internal sealed record DrillScript(
             Scratch.Directory, postgres.User, Place.BinDirectory, Request.Keep ? "yes" : "no",
             $"{new UnitFolder(Unit).Path}/said",
             Restore(deployment), ShellQuoting.Quote(server.Command),
-            Psql(server, postgres, ZabbixContent.AdmitOwner, ZabbixContent.OwnerQuery),
-            Psql(server, postgres, ZabbixContent.Query),
+            Psql(server, postgres, ZabbixContent.AdmitOwner, ZabbixSchema.Query),
+            ShellQuoting.Quote(["-c", ZabbixContent.Query]),
             Unless(PgDrillSubject.Amcheck, amcheck), ShellQuoting.Quote([stop.Program, .. stop.Arguments]),
-            Unless(PgDrillSubject.Checksums, checksums));
+            Unless(PgDrillSubject.Checksums, checksums), Psql(server, postgres));
         var removal = AsOwner.Arguments("remove \"$@\"", Scratch.Directory, StandaloneServer.FolderOf(Id));
         return new UnitRequest(Unit, "sh", arguments)
         {

@@ -5,12 +5,13 @@
 # a connection attempt would write an error to its log.
 set -eu
 scratch=$1 user=$2 bin=$3 keep=$4 said=$5; shift 5
-restore=$1 serve=$2 tables=$3 content=$4 amcheck=$5 stop=$6 checksums=$7
+restore=$1 serve=$2 tables=$3 content=$4 amcheck=$5 stop=$6 checksums=$7 psql=$8
 tell() { printf '@%s %s\n' "$1" "$(date +%s.%N)"; }
 as() { eval "as_user \"\$user\" $1"; }
 check() {
     tell "begin $1"
-    if as "$2" >"$said" 2>&1; then code=0; else code=$?; fi
+    # A warning of the server, such as one about a collation's version, is no part of the answer.
+    if errors=$(as "$2" 2>&1 >"$said"); then code=0; else code=$?; printf '%s\n' "$errors" >>"$said"; fi
     tell "end $1"
     head -n 40 "$said" | sed "s/^/@said $1 /"
     echo "@code $1 $code"
@@ -23,6 +24,19 @@ start() {
         sleep 0.5
     done
 }
+in_schema() { echo "DO \$\$BEGIN PERFORM set_config('search_path', $1::regnamespace::text, false); END\$\$"; }
+# Of the schemas that find-schemas.sql lists, takes the one that a Zabbix server has reported to last.
+choose_schema() {
+    newest=-1
+    while IFS='|' read -r oid _ has_reports owner; do
+        last=0
+        if [ "$has_reports" = t ]; then
+            reports="-c \"SET lock_timeout = '3s'\" -c 'COPY ha_node (lastaccess) TO STDOUT (NULL \$\$0\$\$)'"
+            last=$(as "$psql -c \"\$(in_schema $oid)\" $reports" </dev/null | sort -n | tail -n 1)
+        fi
+        if [ "${last:-0}" -gt "$newest" ]; then newest=${last:-0} schema=$oid role=$owner; fi
+    done <"$said"
+}
 # Production goes first. With the lowest priority, a busy node would let the drill wait for hours.
 renice -n 5 -p $$ >/dev/null
 ionice -c 2 -n 7 -p $$ 2>/dev/null || echo "@warn the kernel gives no lower priority for input and output"
@@ -34,8 +48,11 @@ tell 'begin recover'
 start
 tell 'end recover'
 check tables "$tables"
-role=$(cat "$said")
-if [ "$code" = 0 ] && [ -n "$role" ]; then check content "$content -U \"\$role\""; fi
+role=
+if [ "$code" = 0 ]; then choose_schema; fi
+if [ -n "$role" ]; then check content "$psql -U \"\$role\" -c \"\$(in_schema $schema)\" $content"
+else echo "@skip content no role can read it"
+fi
 if [ -z "$amcheck" ]; then :
 elif [ -x "$bin/pg_amcheck" ]; then check amcheck "$amcheck"
 else echo "@skip amcheck $bin/pg_amcheck is not there"

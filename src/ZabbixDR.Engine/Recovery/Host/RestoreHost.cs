@@ -37,20 +37,25 @@ public sealed class RestoreHost
         + "still exist may not be reported again.";
 
     private const string ValueTables =
-        "SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p') "
-        + "AND NOT relispartition AND relname IN ('history', 'history_uint', 'history_str', 'history_text', "
+        "SELECT relname FROM pg_class WHERE relnamespace = quote_ident(:'schema')::regnamespace "
+        + "AND relkind IN ('r', 'p') AND NOT relispartition "
+        + "AND relname IN ('history', 'history_uint', 'history_str', 'history_text', "
         + "'history_log', 'history_bin', 'trends', 'trends_uint')";
 
     private readonly DeploymentSession _deployment;
     private readonly INode _primary;
+    private readonly ZabbixSchema _schema;
     private readonly string _transaction;
     private readonly string _hosts;
     private readonly RunDrill _drill;
 
-    private RestoreHost(DeploymentSession deployment, INode primary, uint transaction, string? hosts, RunDrill drill)
+    private RestoreHost(
+        DeploymentSession deployment, INode primary, ZabbixSchema schema, uint transaction, string? hosts,
+        RunDrill drill)
     {
         _deployment = deployment;
         _primary = primary;
+        _schema = schema;
         _hosts = hosts is null ? $"the Zabbix hosts that transaction {transaction} deleted" : $"Zabbix host {hosts}";
         _transaction = transaction.ToString(CultureInfo.InvariantCulture);
         _drill = drill;
@@ -75,9 +80,11 @@ public sealed class RestoreHost
         DeploymentSession deployment, HostRequest request, CancellationToken cancellation)
     {
         var (primary, timeline, _, _) = await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
+        var schema = await FindSchemaAsync(deployment, primary, cancellation).ConfigureAwait(false);
         var (transaction, hosts) = request.Transaction is { } known
             ? (known, null)
-            : await FindTransactionAsync(deployment, primary, request.Name!, cancellation).ConfigureAwait(false);
+            : await FindTransactionAsync(deployment, primary, schema, request.Name!, cancellation)
+                .ConfigureAwait(false);
         var copy = request.Copy with
         {
             Target = RecoveryTarget.ToTransaction(transaction, exclusive: true),
@@ -88,7 +95,7 @@ public sealed class RestoreHost
             Skipped = [PgDrillSubject.Amcheck, PgDrillSubject.Checksums],
         };
         var drill = await RunDrill.PrepareAsync(deployment, copy, cancellation).ConfigureAwait(false);
-        return new RestoreHost(deployment, primary, transaction, hosts, drill);
+        return new RestoreHost(deployment, primary, schema, transaction, hosts, drill);
     }
 
     /// <summary>Brings the hosts back. All of them are there afterwards, or nothing has changed.</summary>
@@ -132,10 +139,23 @@ public sealed class RestoreHost
         };
     }
 
-    private static async Task<(uint Number, string? Hosts)> FindTransactionAsync(
-        DeploymentSession deployment, INode primary, string host, CancellationToken cancellation)
+    private static async Task<ZabbixSchema> FindSchemaAsync(
+        DeploymentSession deployment, INode primary, CancellationToken cancellation)
     {
-        var find = new PsqlScript("the search in Zabbix's audit log", s_findTransaction, ("host", host));
+        var server = deployment.Topology.Postgres!;
+        return await ZabbixSchema.FindAsync(AskAsync).ConfigureAwait(false)
+            ?? throw ZabbixContent.ZabbixTablesMissing(primary, server.Database);
+
+        Task<string> AskAsync(string[] statements) =>
+            new PsqlScript("the search for Zabbix's schema", string.Join(";\n", statements))
+                .ReadAsync(primary, server, cancellation);
+    }
+
+    private static async Task<(uint Number, string? Hosts)> FindTransactionAsync(
+        DeploymentSession deployment, INode primary, ZabbixSchema schema, string host, CancellationToken cancellation)
+    {
+        var find = new PsqlScript(
+            "the search in Zabbix's audit log", schema.SetVariable + s_findTransaction, ("host", host));
         var found = await find.ReadAsync(primary, deployment.Topology.Postgres!, cancellation).ConfigureAwait(false);
         return found.Split(' ', 2) switch
         {
@@ -149,12 +169,16 @@ public sealed class RestoreHost
         DatabaseCopy database, ChangePermit permit, IProgress<OperationProgress>? progress,
         CancellationToken cancellation)
     {
-        var owner = await database.AskAsync(ZabbixContent.OwnerQuery, cancellation).ConfigureAwait(false);
-        var copy = owner.Length > 0
+        // The schema may have had another name then.
+        var schemas = await database.AskAsync(ZabbixSchema.Query, cancellation).ConfigureAwait(false);
+        var then = ZabbixSchema.Parse(schemas.Split('\n')).FirstOrDefault(schema => schema.Oid == _schema.Oid);
+        var copy = then?.Owner is { } owner
             ? database with { Role = owner }
             : throw ZabbixContent.ZabbixTablesMissing(database.Node, Server.Database);
-        var deleted = await copy.AskAsync(s_findDeleted, cancellation, ("xid", _transaction)).ConfigureAwait(false);
-        var tables = (await copy.AskAsync(ValueTables, cancellation).ConfigureAwait(false)).Split('\n');
+        var deleted = await copy.AskAsync(then.SetVariable + s_findDeleted, cancellation, ("xid", _transaction))
+            .ConfigureAwait(false);
+        var tables = (await copy.AskAsync(then.SetVariable + ValueTables, cancellation).ConfigureAwait(false))
+            .Split('\n');
 
         await WaitForHousekeeper.RunAsync(_deployment, progress, cancellation).ConfigureAwait(false);
 
@@ -169,10 +193,10 @@ public sealed class RestoreHost
         // The values first: the configuration needs locks that Zabbix must not wait for long.
         async Task FillAsync(CancellationToken stop)
         {
-            await transaction.SendAsync(Start, stop).ConfigureAwait(false);
+            await transaction.SendAsync(Start + _schema.SetVariable, stop).ConfigureAwait(false);
             foreach (var table in tables)
             {
-                await MergeValuesAsync(transaction, table, stop).ConfigureAwait(false);
+                await MergeValuesAsync(transaction, then.Quoted, table, stop).ConfigureAwait(false);
             }
 
             progress?.Report(new OperationProgress("Restoring the configuration of the hosts"));
@@ -181,16 +205,18 @@ public sealed class RestoreHost
         }
     }
 
-    private async Task MergeValuesAsync(CopyTransaction transaction, string table, CancellationToken cancellation)
+    private async Task MergeValuesAsync(
+        CopyTransaction transaction, string schema, string table, CancellationToken cancellation)
     {
         string[] key = table.StartsWith("history", StringComparison.Ordinal)
             ? ["itemid", "clock", "ns"]
             : ["itemid", "clock"];
         var isSame = string.Join(" AND ", key.Select(column => $"there.{column} = came.{column}"));
-        var items = $"ARRAY(SELECT itemid FROM public.items WHERE xmax = '{_transaction}')";
+        var items = $"ARRAY(SELECT itemid FROM {schema}.items WHERE xmax = '{_transaction}')";
         await transaction.SendAsync(For(s_prepareValues), cancellation).ConfigureAwait(false);
         await transaction.CopyAsync(
-            $"(SELECT * FROM public.{table} WHERE itemid = ANY ({items}))", "came", cancellation).ConfigureAwait(false);
+            $"(SELECT * FROM {schema}.{table} WHERE itemid = ANY ({items}))", "came", cancellation)
+            .ConfigureAwait(false);
         var merge = For(s_mergeValues).Replace("@same@", isSame, StringComparison.Ordinal);
         await transaction.SendAsync(merge, cancellation).ConfigureAwait(false);
 
@@ -208,7 +234,9 @@ public sealed class RestoreHost
             COPY lines (line) FROM STDIN;
             {rows}\.
             CREATE TEMP TABLE deleted ON COMMIT DROP AS
-            SELECT number, line->>'Table' AS relname, line->'Rows' AS content FROM lines;
+            SELECT number, line->>'Table' AS relname, line->'Rows' AS content,
+                to_regclass(format('%I.%I', :'schema', line->>'Table')) AS relation
+            FROM lines;
 
             """;
     }

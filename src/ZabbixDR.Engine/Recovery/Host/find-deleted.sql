@@ -3,9 +3,9 @@
 -- PostgreSQL has left its number on each old row. Values and events are not searched: no transaction of Zabbix deletes
 -- them together with a host. User rights are calculated anew (restore-rights.sql). The host's groups are printed too,
 -- since they may have been deleted later.
--- Variable of psql: xid, the transaction.
+-- Variables of psql: xid, the transaction; schema, Zabbix's schema.
 WITH RECURSIVE tables AS (
-    SELECT oid, relname FROM pg_class WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace
+    SELECT oid, relname FROM pg_class WHERE relkind = 'r' AND relnamespace = quote_ident(:'schema')::regnamespace
         AND has_table_privilege(oid, 'SELECT')
         AND relname !~ '^(history|trends|auditlog|events?|problem|alerts|acknowledges|ids|changelog|housekeeper)(_|$)'
         AND relname !~ '^(hgset|host_hgset|permission)(_|$)'
@@ -18,6 +18,6 @@ SELECT format(
     'SELECT jsonb_build_object(''Table'', %L, ''Rows'', jsonb_agg(found)) FROM %s found '
         || 'WHERE xmax = %L %s HAVING count(*) > 0',
     relname, oid::regclass, :'xid', CASE relname WHEN 'hstgrp' THEN
-        format('OR groupid IN (SELECT groupid FROM public.hosts_groups WHERE xmax = %1$L '
-            || 'UNION SELECT groupid FROM public.group_prototype WHERE xmax = %1$L)', :'xid') END)
+        format('OR groupid IN (SELECT groupid FROM %2$I.hosts_groups WHERE xmax = %1$L '
+            || 'UNION SELECT groupid FROM %2$I.group_prototype WHERE xmax = %1$L)', :'xid', :'schema') END)
 FROM tables JOIN ranks USING (oid) GROUP BY oid, relname ORDER BY max(rank), relname \gexec

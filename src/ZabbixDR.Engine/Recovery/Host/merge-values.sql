@@ -1,5 +1,5 @@
 -- Adds values that the copy has and production lacks: Zabbix deletes those of a deleted host bit by bit. The temporary
 -- table "came" has them. @table@ is the table, and @same@ compares the keys of two rows.
-INSERT INTO public.@table@ SELECT * FROM came
-WHERE NOT EXISTS (SELECT FROM public.@table@ there WHERE @same@);
+INSERT INTO :"schema".@table@ SELECT * FROM came
+WHERE NOT EXISTS (SELECT FROM :"schema".@table@ there WHERE @same@);
 DROP TABLE came;

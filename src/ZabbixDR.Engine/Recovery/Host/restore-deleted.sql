@@ -1,8 +1,9 @@
 -- Puts rows back that a transaction of Zabbix deleted together with a host. What exists is left as it is.
--- The temporary table "deleted" has the number and name of each table, and the content of its rows.
+-- The temporary table "deleted" has the number, name and relation of each table, and the content of its rows.
+-- Variable of psql, also for the other scripts of this transaction: schema, Zabbix's schema.
 SET LOCAL lock_timeout = '10s';
 CREATE TEMP TABLE warnings (warning text) ON COMMIT DROP;
-WITH dropped AS (DELETE FROM deleted WHERE to_regclass(format('public.%I', relname)) IS NULL RETURNING *)
+WITH dropped AS (DELETE FROM deleted WHERE relation IS NULL RETURNING *)
 INSERT INTO warnings
 SELECT format(
     'Rows of %s that were not restored: %s. The table no longer exists.', relname, jsonb_array_length(content))
@@ -15,7 +16,7 @@ SELECT number, conrelid, confrelid, deleted.relname AS child, other_table.relnam
     string_agg(format('there.%I = row.%I', other.attname, own.attname), ' AND ') AS is_same,
     string_agg(format('%s %%s', own.attname), ', ') AS columns,
     string_agg(format('row.%I', own.attname), ', ') AS "values"
-FROM deleted JOIN pg_constraint ON conrelid = to_regclass(format('public.%I', deleted.relname)) AND contype = 'f'
+FROM deleted JOIN pg_constraint ON conrelid = relation AND contype = 'f'
     JOIN pg_class other_table ON other_table.oid = confrelid
     CROSS JOIN LATERAL unnest(conkey, confkey) pair (conkey, confkey)
     JOIN pg_attribute own ON own.attrelid = conrelid AND own.attnum = pair.conkey
@@ -23,33 +24,34 @@ FROM deleted JOIN pg_constraint ON conrelid = to_regclass(format('public.%I', de
 GROUP BY number, deleted.relname, other_table.relname, pg_constraint.oid;
 
 -- Nobody writes to the tables that the rows go to or refer to. Zabbix goes on with the others.
-SELECT format('LOCK TABLE public.%I IN SHARE ROW EXCLUSIVE MODE', relname) FROM deleted ORDER BY number \gexec
+SELECT format('LOCK TABLE %s IN SHARE ROW EXCLUSIVE MODE', relation) FROM deleted ORDER BY number \gexec
 SELECT DISTINCT format('LOCK TABLE %s IN SHARE ROW EXCLUSIVE MODE', confrelid::regclass) FROM keys \gexec
-LOCK TABLE public.hosts, public.hstgrp, public.triggers, public.problem, public.changelog, public.housekeeper,
-    public.ids IN SHARE UPDATE EXCLUSIVE MODE;
-SELECT json_agg(name) AS tables FROM (
-    SELECT format('public.%I', relname) FROM deleted
-    UNION SELECT confrelid::regclass::text FROM keys
-    UNION SELECT 'public.' || unnest(
-        ARRAY['hosts', 'hstgrp', 'triggers', 'problem', 'changelog', 'housekeeper', 'ids'])
-) used (name) \gset
+CREATE TEMP TABLE others ON COMMIT DROP AS
+SELECT relation
+FROM unnest(ARRAY['hosts', 'hstgrp', 'triggers', 'problem', 'changelog', 'housekeeper', 'ids', 'actions']) name,
+    to_regclass(format('%I.%I', :'schema', name)) relation
+WHERE relation IS NOT NULL;
+SELECT format('LOCK TABLE %s IN SHARE UPDATE EXCLUSIVE MODE', relation) FROM others \gexec
+SELECT json_agg(relation::text) AS tables FROM (
+    SELECT relation FROM deleted UNION SELECT confrelid::regclass FROM keys UNION TABLE others
+) used \gset
 @refuse-functions@
 
 -- In Zabbix, the names of a host are unique, except for host prototypes (flag 2). Its database does not see to that.
 CREATE TEMP TABLE back ON COMMIT DROP AS
-SELECT host.hostid, host.host, host.name FROM deleted, jsonb_populate_recordset(NULL::public.hosts, content) host
+SELECT host.hostid, host.host, host.name FROM deleted, jsonb_populate_recordset(NULL:: :"schema".hosts, content) host
 WHERE relname = 'hosts' AND host.flags & 2 = 0
-    AND NOT EXISTS (SELECT FROM public.hosts same WHERE same.hostid = host.hostid);
+    AND NOT EXISTS (SELECT FROM :"schema".hosts same WHERE same.hostid = host.hostid);
 CREATE TEMP TABLE back_groups ON COMMIT DROP AS
-SELECT hg.* FROM deleted, jsonb_populate_recordset(NULL::public.hstgrp, content) hg
-WHERE relname = 'hstgrp' AND NOT EXISTS (SELECT FROM public.hstgrp same WHERE same.groupid = hg.groupid);
+SELECT hg.* FROM deleted, jsonb_populate_recordset(NULL:: :"schema".hstgrp, content) hg
+WHERE relname = 'hstgrp' AND NOT EXISTS (SELECT FROM :"schema".hstgrp same WHERE same.groupid = hg.groupid);
 SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''%%'', %L; END', problem)) FROM (
     SELECT format('There is a new host with the name %s. Rename it, and try again.', host)
-    FROM back JOIN public.hosts now USING (host)
+    FROM back JOIN :"schema".hosts now USING (host)
     UNION ALL SELECT format('There is a new host with the visible name %s. Rename it, and try again.', name)
-    FROM back JOIN public.hosts now USING (name) WHERE now.flags & 2 = 0
+    FROM back JOIN :"schema".hosts now USING (name) WHERE now.flags & 2 = 0
     UNION ALL SELECT format('There is a new host group with the name %s. Rename it, and try again.', name)
-    FROM back_groups JOIN public.hstgrp now USING (name)
+    FROM back_groups JOIN :"schema".hstgrp now USING (name)
     WHERE to_jsonb(now)->'type' IS NOT DISTINCT FROM to_jsonb(back_groups)->'type'
     UNION ALL SELECT 'This transaction deleted no host that is missing now.' WHERE NOT EXISTS (SELECT FROM back)
 ) refused (problem) LIMIT 1 \gexec
@@ -68,7 +70,7 @@ FROM (
         regexp_match(pg_get_expr(adbin, adrelid), '^(?:''([^'']*)''::[a-z ]+|(-?[0-9.]+))$') constant
     WHERE constant IS NOT NULL GROUP BY adrelid
 ) known
-WHERE adrelid = to_regclass(format('public.%I', relname));
+WHERE adrelid = relation;
 
 -- Parents come first. A row whose parent was deleted since would have been deleted with it, so it is left out.
 CREATE TEMP TABLE restored (number int, content jsonb) ON COMMIT DROP;
@@ -84,8 +86,7 @@ SELECT format(
     CASE WHEN conname IS NULL
         THEN format('AND NOT EXISTS (SELECT FROM %s there WHERE to_jsonb(there.*) = to_jsonb(row.*))', relation)
         ELSE format('ON CONFLICT ON CONSTRAINT %I DO NOTHING', conname) END)
-FROM deleted, to_regclass(format('public.%I', relname)) relation
-    LEFT JOIN pg_constraint ON conrelid = relation AND contype = 'p'
+FROM deleted LEFT JOIN pg_constraint ON conrelid = relation AND contype = 'p'
 ORDER BY number \gexec
 
 SELECT format(

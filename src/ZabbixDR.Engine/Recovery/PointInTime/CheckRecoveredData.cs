@@ -90,14 +90,13 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
 
     private async Task<ZabbixContent> ReadAsync(string database, CancellationToken cancellation)
     {
-        var owner = await Server.AskAsync(Changed, database, s_limit, cancellation, ZabbixContent.OwnerQuery)
-            .ConfigureAwait(false);
-        if (owner.Length == 0)
+        if (await FindSchemaAsync(s_limit, cancellation).ConfigureAwait(false) is not { Owner: { } owner } schema)
         {
             throw ZabbixContent.ZabbixTablesMissing(Seen, database);
         }
 
-        var answer = await Server.AskAsAsync(Changed, owner, database, s_limit, ZabbixContent.Query, cancellation)
+        var query = $"SET search_path = {schema.Quoted}; {ZabbixContent.Query}";
+        var answer = await Server.AskAsAsync(Changed, owner, database, s_limit, query, cancellation)
             .ConfigureAwait(false);
         return ZabbixContent.Parse(answer);
     }

@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
-using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
 
@@ -57,13 +56,13 @@ internal sealed record ConfirmExchange : StandaloneServerStep
     {
         await EnsureAsync(cancellation).ConfigureAwait(false);
         var target = await FindTargetAsync(cancellation).ConfigureAwait(false);
-        var (owner, _) = await DrException.TryAsync(() => Server.AskAsync(
-            Changed, Server.Settings.Database, s_query, cancellation, ZabbixContent.OwnerQuery)).ConfigureAwait(false);
+        var (schema, _) = await DrException.TryAsync(() => FindSchemaAsync(s_query, cancellation))
+            .ConfigureAwait(false);
         while (true)
         {
             var differences = await CompareAsync(cancellation).ConfigureAwait(false);
             var last = await ReadTimeAsync(LastCommit, cancellation).ConfigureAwait(false);
-            var question = Describe(target, last, differences, owner ?? "");
+            var question = Describe(target, last, differences, schema?.Owner ?? "");
             var answer = await RunNodes.Permit.AskAgainAsync(question).WaitAsync(cancellation).ConfigureAwait(false);
             if (answer.IsYes)
             {

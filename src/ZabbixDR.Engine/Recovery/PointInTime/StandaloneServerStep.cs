@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
 
@@ -36,6 +37,11 @@ internal abstract record StandaloneServerStep : NodeStep
             throw ServerEnded(reading.State, log);
         }
     }
+
+    /// <summary>Finds Zabbix's schema in the recovered database; null if there is none.</summary>
+    protected Task<ZabbixSchema?> FindSchemaAsync(TimeSpan limit, CancellationToken cancellation) =>
+        ZabbixSchema.FindAsync(
+            statements => Server.AskAsync(Changed, Server.Settings.Database, limit, cancellation, statements));
 
     /// <summary>The error for a server that does not accept connections.</summary>
     protected DrException ServerEnded(UnitState state, RecoveryLog log) =>

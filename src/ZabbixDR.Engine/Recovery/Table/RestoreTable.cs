@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Drill;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Table;
 
@@ -52,11 +53,7 @@ public sealed class RestoreTable
         DeploymentSession deployment, TableRequest request, CancellationToken cancellation)
     {
         var primary = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
-        if (!await IsFreeAsync(deployment, primary, request.Quote(request.Name), cancellation).ConfigureAwait(false))
-        {
-            throw TableErrors.TableExists(primary, request);
-        }
-
+        request = await PlaceAsync(deployment, primary, request, cancellation).ConfigureAwait(false);
         var copy = request.Copy with { Keep = true, Skipped = [PgDrillSubject.Amcheck, PgDrillSubject.Checksums] };
         var drill = await RunDrill.PrepareAsync(deployment, copy, cancellation).ConfigureAwait(false);
         return new RestoreTable(deployment, request, primary, drill);
@@ -142,21 +139,22 @@ public sealed class RestoreTable
         }
     }
 
-    private static async Task<bool> IsFreeAsync(
-        DeploymentSession deployment, INode primary, string name, CancellationToken cancellation)
+    // A name without a schema means Zabbix's schema. The name must be free there.
+    private static async Task<TableRequest> PlaceAsync(
+        DeploymentSession deployment, INode primary, TableRequest request, CancellationToken cancellation)
     {
         var session = await deployment.Postgres.OpenAsync(primary, null, cancellation).ConfigureAwait(false);
         await using (session.ConfigureAwait(false))
         {
-            var command = session.Connection.CreateCommand();
-            await using (command.ConfigureAwait(false))
-            {
-                command.CommandText = "SELECT to_regclass($1) IS NULL";
-                var parameter = command.CreateParameter();
-                parameter.Value = name;
-                command.Parameters.Add(parameter);
-                return await command.ExecuteScalarAsync(cancellation).ConfigureAwait(false) is true;
-            }
+            var schema = await ZabbixSchema.FindAsync(session, cancellation).ConfigureAwait(false);
+            var placed = schema is null ? request : request with { DefaultSchema = schema.Name };
+            var isFree = await session.QueryAsync(
+                $"Looking for {placed.FullName}",
+                "SELECT to_regclass($1) IS NULL",
+                row => row.GetBoolean(0),
+                cancellation,
+                placed.Quote(placed.Name)).ConfigureAwait(false);
+            return isFree[0] ? placed : throw TableErrors.TableExists(primary, placed);
         }
     }
 

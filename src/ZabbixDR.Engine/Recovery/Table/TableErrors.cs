@@ -24,7 +24,7 @@ internal static class TableErrors
         copy.Name,
         $"Finding {request.Quote(request.OldName)} in the copy",
         "the database did not have this table at the target time",
-        $"Check the name, also its case, and the target. {NothingChanged}");
+        $"Check the name, also its case and schema, and the target. {NothingChanged}");
 
     public static DrException TableUnfit(INode copy, TableRequest request, string problem) => DrException.Of(
         DrErrorKind.Precondition,

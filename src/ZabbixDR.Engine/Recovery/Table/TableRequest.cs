@@ -8,7 +8,8 @@ namespace ZabbixDR.Engine.Recovery.Table;
 /// <param name="Copy">The target, and where and how the copy is made.</param>
 public sealed record TableRequest(string Table, string? NewName, DrillRequest Copy)
 {
-    private const string DefaultSchema = "public";
+    /// <summary>The schema of a table that is named without one.</summary>
+    internal string DefaultSchema { get; init; } = "public";
 
     /// <summary>The schema of the table.</summary>
     public string Schema => Table.Contains('.', StringComparison.Ordinal) ? Table.Split('.')[0] : DefaultSchema;
@@ -20,8 +21,8 @@ public sealed record TableRequest(string Table, string? NewName, DrillRequest Co
     public string Name => NewName ?? OldName;
 
     /// <summary>The table's name in production, with the schema.</summary>
-    public string FullName => $"{Schema}.{Name}";
+    public string FullName => $"{SafeText.Of(Schema)}.{Name}";
 
     /// <summary>A name of the schema, quoted for SQL.</summary>
-    internal string Quote(string name) => $"\"{Schema}\".\"{name}\"";
+    internal string Quote(string name) => $"\"{Schema.Replace("\"", "\"\"", StringComparison.Ordinal)}\".\"{name}\"";
 }
