@@ -397,7 +397,7 @@ public sealed class PgBackRestClient
         string dataDirectory,
         bool withLinks = false)
     {
-        var restore = On(node).Restore(set.Repository, set.Label, target, timeline, dataDirectory);
+        var restore = On(node).Restore(set.Repository, set.Label, target, Beyond(set, timeline), dataDirectory);
         return [.. PageErrorOptions(set), .. withLinks ? PgBackRestCommands.WithLinks(restore) : restore];
     }
 
@@ -408,8 +408,10 @@ public sealed class PgBackRestClient
         INode node, PgBackRestBackup set, RecoveryTarget target, int timeline, ScratchPlace place, int processes) =>
     [
         .. PageErrorOptions(set),
-        .. On(node).RestoreBeside(set.Repository, set.Label, target, timeline, place, processes),
+        .. On(node).RestoreBeside(set.Repository, set.Label, target, Beyond(set, timeline), place, processes),
     ];
+
+    private static int? Beyond(PgBackRestBackup set, int timeline) => timeline == set.Timeline ? null : timeline;
 
     // A set with page errors is restored only if the user named it.
     private static IReadOnlyList<string> PageErrorOptions(PgBackRestBackup set) =>

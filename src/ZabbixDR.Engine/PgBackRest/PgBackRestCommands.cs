@@ -17,6 +17,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     public static readonly TimeSpan DefaultQueryLimit = TimeSpan.FromSeconds(60);
 
     private const string Program = "pgbackrest";
+    private const string KeepArchiveMode = "--archive-mode=preserve";
     private const string ManifestFilter = @"--filter=(^|/)backup\.(manifest|info)(\.copy)?$";
 
     // The range of pgBackRest's own exit codes (src/build/error/error.yaml). All others are from the shell, sudo or a
@@ -26,6 +27,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     private static readonly string s_harmlessOptions = EmbeddedText.Read("harmless-options.sed");
     private static readonly string s_findInWal = EmbeddedText.Read("find-in-wal.awk");
     private static readonly string[] s_keepAll = ["--no-expire-auto"];
+    private static readonly string[] s_fromPrimary = ["--no-backup-standby"];
     private static readonly string[] s_exclusive = ["--target-exclusive"];
     private static readonly string[] s_promote = ["--target-action=promote"];
 
@@ -46,6 +48,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
             .. Repository(request.Repository),
             $"--type={Name(request.Type)}",
             .. request.KeepsAll ? s_keepAll : [],
+            .. request.IsFromPrimary ? s_fromPrimary : [],
             .. request.Run is { } run ? new[] { $"--annotation={BackupRequest.RunAnnotation}={run}" } : [],
             "--log-level-console=detail",
             "--log-level-stderr=off",
@@ -61,9 +64,13 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     /// <summary>
     /// Restores a set into a data directory, for a server that recovers to a target (command reference, "Restore").
     /// </summary>
-    /// <remarks>With --delta pgBackRest fills an empty directory, and continues an interrupted restore.</remarks>
+    /// <remarks>
+    /// With --delta pgBackRest fills an empty directory, and continues an interrupted restore. The configuration file
+    /// must not leave databases out, add recovery settings, or turn archiving off. Without a timeline, the recovery
+    /// stays on that of the set.
+    /// </remarks>
     public IReadOnlyList<string> Restore(
-        int repository, string set, RecoveryTarget target, int timeline, string dataDirectory) =>
+        int repository, string set, RecoveryTarget target, int? timeline, string dataDirectory) =>
     [
         Program,
         .. Config,
@@ -73,6 +80,10 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         $"--set={set}",
         .. Options(target, timeline),
         "--delta",
+        "--reset-db-include",
+        "--reset-db-exclude",
+        "--reset-recovery-option",
+        KeepArchiveMode,
         "--log-level-console=detail",
         "--log-level-stderr=off",
         "--log-timestamp",
@@ -84,6 +95,15 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         [.. restore.SkipLast(1), "--link-all", restore[^1]];
 
     /// <summary>
+    /// A restore that leaves the files of the server in use alone. pgBackRest empties the spool at each restore, and a
+    /// link may lead to the WAL in use. Nothing creates the spool that is named here.
+    /// </summary>
+    public static IReadOnlyList<string> AsCopy(IReadOnlyList<string> restore, string dataDirectory) =>
+    [
+        .. restore.SkipLast(1), $"--spool-path={dataDirectory}/spool", "--no-link-all", "--reset-link-map", restore[^1],
+    ];
+
+    /// <summary>
     /// Restores a set to a scratch directory, for a server that recovers without disturbing the one in use. It uses its
     /// own lock, so that it does not block a real restore. Tablespaces and links stay within the directory, and
     /// archiving is off.
@@ -91,19 +111,20 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     /// <param name="repository">The repository.</param>
     /// <param name="set">The set.</param>
     /// <param name="target">The recovery target.</param>
-    /// <param name="timeline">The timeline to follow.</param>
+    /// <param name="timeline">The timeline to follow; null for that of the set.</param>
     /// <param name="place">The scratch directory, which only the drill uses.</param>
     /// <param name="processes">The number of processes that restore.</param>
     public IReadOnlyList<string> RestoreBeside(
-        int repository, string set, RecoveryTarget target, int timeline, ScratchPlace place, int processes)
+        int repository, string set, RecoveryTarget target, int? timeline, ScratchPlace place, int processes)
     {
-        var restore = Restore(repository, set, target, timeline, place.DataDirectory);
+        var restore = AsCopy(Restore(repository, set, target, timeline, place.DataDirectory), place.DataDirectory);
         return
         [
-            .. restore.SkipLast(1).Where(argument => argument != "--delta"),
+            .. restore.SkipLast(1).Where(argument => argument is not ("--delta" or KeepArchiveMode)),
+            "--no-delta",
             .. ScratchOptions(place.LockDirectory),
             $"--tablespace-map-all={place.TablespaceDirectory}",
-            "--no-link-all",
+            "--reset-tablespace-map",
             "--archive-mode=off",
             string.Create(CultureInfo.InvariantCulture, $"--process-max={processes}"),
             restore[^1],
@@ -118,7 +139,8 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     {
         var fetch = FetchSegment(repository);
         string[] options = [$"--pg1-path={dataDirectory}", .. ScratchOptions(lockDirectory)];
-        return $"{ShellQuoting.Quote([.. fetch.SkipLast(1), .. options, fetch[^1]])} %f \"%p\"";
+        var command = ShellQuoting.Quote([.. fetch.SkipLast(1), .. options, fetch[^1]]);
+        return $"{command.Replace("%", "%%", StringComparison.Ordinal)} %f \"%p\"";
     }
 
     /// <summary>Removes a set with all sets that depend on it, or all sets beyond retention.</summary>
@@ -429,15 +451,23 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     private static string[] Repository(int? repository) =>
         repository is { } key ? [$"--repo={key.ToString(CultureInfo.InvariantCulture)}"] : [];
 
-    private static IEnumerable<string> Options(RecoveryTarget target, int timeline) =>
+    private static IEnumerable<string> Options(RecoveryTarget target, int? timeline) =>
     [
         $"--type={(target.Kind == RecoveryTargetKind.Latest ? "default" : target.Kind.ToString().ToLowerInvariant())}",
-        .. target.Value is null ? Array.Empty<string>() : [$"--target={target.Value}"],
+        .. target.Value is null ? Array.Empty<string>() : [$"--target={AsSetting(target.Value)}"],
         .. target.IsExclusive ? s_exclusive : [],
         .. target.Kind == RecoveryTargetKind.Latest ? [] : s_promote,
         // pgBackRest refuses a timeline if the target is the end of the set, which is on the set's own timeline.
-        .. target.Kind == RecoveryTargetKind.Immediate ? [] : new[] { $"--target-timeline={timeline}" },
+        .. target.Kind == RecoveryTargetKind.Immediate ? [] : new[] { $"--target-timeline={TimelineName(timeline)}" },
     ];
+
+    // For a number, PostgreSQL demands the history file (validateRecoveryParameters in xlogrecovery.c). The archive
+    // lacks that of the timeline on which archiving began.
+    private static string TimelineName(int? timeline) => timeline?.ToString(CultureInfo.InvariantCulture) ?? "current";
+
+    // pgBackRest puts the value between single quotes into postgresql.auto.conf as it is (restoreRecoveryConf).
+    private static string AsSetting(string value) => value.Replace("\\", "\\\\", StringComparison.Ordinal)
+        .Replace("'", "''", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
 
     private static string Name(PgBackRestBackupType type) => type switch
     {

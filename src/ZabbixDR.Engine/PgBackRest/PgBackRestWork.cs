@@ -12,6 +12,10 @@ internal sealed class PgBackRestWork(PgBackRestCommands commands, IChangingNode 
     // attempt costs a start of pgBackRest.
     private static readonly TimeSpan PushInterval = TimeSpan.FromSeconds(0.5);
 
+    // These errors come before any file is copied (dbGet in src/db/helper.c, dbReplayWait in src/db/db.c).
+    private static readonly string[] s_standbyUnfit =
+        ["unable to find standby cluster", "timeout before standby", "standby is on timeline"];
+
     private readonly FailureExplainer _explainer = new(commands, node);
 
     /// <summary>
@@ -48,8 +52,8 @@ internal sealed class PgBackRestWork(PgBackRestCommands commands, IChangingNode 
     }
 
     /// <summary>
-    /// Archives the histories of the timelines from the primary again. PostgreSQL recovers along no timeline without
-    /// its history.
+    /// Archives the histories of the timelines from the primary again. PostgreSQL needs the history to recover from a
+    /// backup of an earlier timeline.
     /// </summary>
     /// <exception cref="DrException">
     /// Those of <see cref="PgBackRestErrors.From"/> and of <see cref="INode"/>.
@@ -101,6 +105,16 @@ internal sealed class PgBackRestWork(PgBackRestCommands commands, IChangingNode 
         }
 
         var text = console.Error ?? BackupConsole.ErrorIn(result.Error);
+        if (!request.IsFromPrimary && Array.Find(s_standbyUnfit, text.Contains) is { } cause)
+        {
+            messages?.Report(new OperationMessage(
+                IsWarning: true,
+                $"pgBackRest has backup-standby=y, but no standby is usable (\"{cause}\"). "
+                    + "This backup reads from the primary."));
+            return await BackUpAsync(request with { IsFromPrimary = true }, progress, messages, cancellation)
+                .ConfigureAwait(false);
+        }
+
         throw await _explainer.ExplainAsync(command, request.Repository, result.ExitCode, text, cancellation)
             .ConfigureAwait(false);
     }

@@ -90,7 +90,14 @@ internal sealed class TimelinePath
     }
 
     /// <summary>The position from which two paths have different WAL; null if the paths are equal.</summary>
-    public PgLsn? PartsFrom(TimelinePath other)
+    /// <remarks>Where a history file is missing, a path lacks its oldest timelines. They do not count.</remarks>
+    public PgLsn? PartsFrom(TimelinePath other) =>
+        Since(other._parts[0].Timeline).FirstDifference(other.Since(_parts[0].Timeline));
+
+    private TimelinePath Since(int timeline) =>
+        Timelines.Contains(timeline) ? new([.. _parts.SkipWhile(part => part.Timeline != timeline)]) : this;
+
+    private PgLsn? FirstDifference(TimelinePath other)
     {
         for (var part = 0; part < _parts.Count && part < other._parts.Count; part++)
         {

@@ -34,7 +34,8 @@ public sealed class PgBackRestCommandsTests
         RecoveryTargetKind.Xid, "48112", true, "--type=xid --target=48112 --target-exclusive --target-action=promote")]
     [InlineData(
         RecoveryTargetKind.Name, "before it's late", false,
-        "--type=name '--target=before it'\\''s late' --target-action=promote")]
+        "--type=name '--target=before it'\\'''\\''s late' --target-action=promote")]
+    [InlineData(RecoveryTargetKind.Name, @"C:\new", false, @"--type=name '--target=C:\\new' --target-action=promote")]
     [InlineData(RecoveryTargetKind.Immediate, null, false, "--type=immediate --target-action=promote")]
     [InlineData(RecoveryTargetKind.Latest, null, false, "--type=default")]
     public void A_restore_names_set_target_and_timeline(
@@ -46,8 +47,24 @@ public sealed class PgBackRestCommandsTests
         Assert.Equal(
             "pgbackrest --stanza=zabbix-cluster --pg1-path=/data --repo=2 --set=20260314-010203F "
                 + $"{options}{(kind == RecoveryTargetKind.Immediate ? "" : " --target-timeline=3")} --delta "
+                + "--reset-db-include --reset-db-exclude --reset-recovery-option --archive-mode=preserve "
                 + "--log-level-console=detail --log-level-stderr=off --log-timestamp restore",
             ZabbixDR.Engine.Nodes.ShellQuoting.Quote(command));
+    }
+
+    [Fact]
+    public void A_restore_beside_the_service_takes_no_path_from_the_configuration_and_needs_no_history()
+    {
+        var command = new PgBackRestCommands("zabbix-cluster", "postgres", null).RestoreBeside(
+            1, "20260314-010203F", RecoveryTarget.Latest, null, new ScratchPlace("/scratch"), 1);
+
+        string[] expected =
+        [
+            "--spool-path=/scratch/data/spool", "--lock-path=/scratch/lock", "--no-link-all", "--reset-link-map",
+            "--reset-tablespace-map", "--no-delta", "--archive-mode=off", "--target-timeline=current",
+        ];
+        Assert.Empty(expected.Except(command));
+        Assert.Empty(command.Intersect(["--delta", "--archive-mode=preserve"]));
     }
 
     [Fact]

@@ -135,12 +135,25 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
                 "Specify the right one with -TargetTimeline.");
         }
 
+        if (windows.Read.Cluster.Primary?.Timeline is { } own && windows.Spans.LastOrDefault(
+            span => span.Window.Timeline < own && !span.Archive.Histories.Contains(own)) is { } earlier)
+        {
+            return HistoryMissing(own, earlier.Window, others);
+        }
+
         var subject = search.Set is null ? "no backup set can" : $"{search.Set} cannot";
         var current = windows.Read.Cluster.Primary is { } primary ? $" ({primary.Timeline})" : "";
         return Ambiguous(
             $"{subject} be recovered along the cluster's current timeline{current}; there is {Names(others)}",
             OtherTimeline);
     }
+
+    private RecoveryVerdict HistoryMissing(int timeline, PgRecoveryWindow earlier, List<PgRecoveryWindow> others) =>
+        Ambiguous(
+            $"{timeline:X8}.history is missing in repository {earlier.Repository}, so no older backup set can be "
+                + $"recovered along the cluster's current timeline ({timeline}); there is {Names(others)}",
+            "Take a full backup, or archive the file from the primary, as PostgreSQL's user: pgbackrest "
+                + $"--stanza={earlier.Stanza} archive-push DATA/pg_wal/{timeline:X8}.history. {OtherTimeline}");
 
     private RecoveryVerdict NoSet() => Refused(search.Set is null
         ? "there is no backup set with all the WAL that it needs"

@@ -1,4 +1,3 @@
-using System.Globalization;
 using ZabbixDR.Engine.PgBackRest;
 
 namespace ZabbixDR.Engine.Recovery.Targets;
@@ -31,11 +30,6 @@ internal sealed class VerifyPath(
             return verdict;
         }
 
-        if (chosen.Timeline > 1 && !own.Archive.Histories.Contains(chosen.Timeline))
-        {
-            return HistoryMissing(chosen);
-        }
-
         var other = search.Timeline is null
             ? await new FindOtherAnswer(windows, path, commits).RunAsync(search.Target, chosen).ConfigureAwait(false)
             : null;
@@ -64,18 +58,6 @@ internal sealed class VerifyPath(
         }
 
         return null;
-    }
-
-    // PostgreSQL reads it even if the backup set is of the same timeline (readRecoverySignalFile,
-    // validateRecoveryParameters in src/backend/access/transam/xlogrecovery.c).
-    private static RecoveryVerdict HistoryMissing(RecoveryPath chosen)
-    {
-        var file = $"{chosen.Timeline.ToString("X8", CultureInfo.InvariantCulture)}.history";
-        return RecoveryVerdict.Refused(
-            $"{file} is missing in repository {chosen.Set.Repository}: PostgreSQL does not recover along a timeline "
-                + "without its history",
-            $"A server of the cluster has it in pg_wal. Archive it there again, as PostgreSQL's user: "
-                + $"pgbackrest --stanza={chosen.Set.Stanza} archive-push DATA/pg_wal/{file}");
     }
 
     private static RecoveryVerdict ClockSkewed(

@@ -185,7 +185,8 @@ internal sealed class ArchivedCluster
             Uploading = new HashSet<WalSegment>(),
             Histories = _histories.Keys.Except(_historiesLost).ToHashSet(),
             Ways = _histories.ToDictionary(
-                history => history.Key, history => TimelinePath.Parse(history.Value, history.Key)!),
+                history => history.Key,
+                history => TimelinePath.Parse(_historiesLost.Contains(history.Key) ? "" : history.Value, history.Key)!),
         };
         return new RepositoryContent(
             repository,

@@ -137,12 +137,30 @@ public sealed class RecoveryPathTests
         Assert.Equal(2, (await cluster.JudgeAsync(RecoveryTarget.To(At(7), exclusive: false))).Path?.Timeline);
     }
 
-    // PostgreSQL reads it though the set is of that timeline, and gave up on the lab after everything was stopped.
     [Fact]
-    public async Task A_timeline_whose_history_is_missing_is_refused()
+    public async Task The_timeline_on_which_archiving_began_needs_no_history()
     {
-        var cluster = new ArchivedCluster().Write(1, 1, 1, 5).Fork(1, 6, 2).Write(2, 6, 6, 6)
-            .Set("full", 2, 7, 7).Leads(2, 11);
+        var cluster = new ArchivedCluster().Fork(1, 6, 2).Write(2, 6, 6, 6).Set("full", 2, 7, 7).LoseHistory(2);
+
+        Assert.Equal(2, (await cluster.JudgeAsync(s_latest)).Path?.Timeline);
+        Assert.Equal(2, (await cluster.Leads(2, 11).JudgeAsync(s_latest, isArchiving: true)).Path?.Timeline);
+    }
+
+    [Fact]
+    public void A_path_without_its_history_parts_from_a_later_one_at_the_fork()
+    {
+        var first = Engine.PgBackRest.TimelinePath.Alone(2);
+        var later = Engine.PgBackRest.TimelinePath.Parse("1\t0/3000000\n2\t0/9000000\n", 3)!;
+
+        Assert.Equal(PgLsn.Parse("0/9000000"), first.PartsFrom(later));
+        Assert.Equal(PgLsn.Parse("0/9000000"), later.PartsFrom(first));
+    }
+
+    [Fact]
+    public async Task A_timeline_whose_history_is_missing_is_refused_from_an_older_set()
+    {
+        var cluster = new ArchivedCluster().Write(1, 1, 1, 5).Set("full", 1, 2, 2).Fork(1, 6, 2).Write(2, 6, 6, 6)
+            .Leads(2, 11);
         Assert.Equal(2, (await cluster.JudgeAsync(s_latest, isArchiving: true)).Path?.Timeline);
 
         var verdict = await cluster.LoseHistory(2).JudgeAsync(s_latest, isArchiving: true);
