@@ -21,6 +21,8 @@ internal sealed partial record RecoveryLog
 
     private const string TimeFormat = "yyyy-MM-dd HH:mm:ss.FFFFFF";
 
+    private static readonly string[] s_timeFormats = [$"{TimeFormat}zz", $"{TimeFormat}zzz", $"{TimeFormat} 'UTC'"];
+
     /// <summary>
     /// Whether the log shows a recovery from the archive. After a restart, a recovered server does not log it again.
     /// </summary>
@@ -70,6 +72,17 @@ internal sealed partial record RecoveryLog
     public RecoveryLog Then(string line) => Line().Match(line) is { Success: true } match
         ? With(match.Groups["level"].ValueSpan, match.Groups["text"].Value)
         : this with { RanOutOfSpace = RanOutOfSpace || FreeSpace.RanOut(line) };
+
+    /// <summary>This log with the server's own answer, which overrides what the messages say of its state.</summary>
+    public RecoveryLog With(StandaloneState? state) => state is null ? this : this with
+    {
+        IsReadable = true,
+        IsReady = state.Timeline is not null,
+        IsComplete = HasBegun && state.Timeline is not null,
+        IsPaused = state.IsPaused && Fatal != LimitTooLow,
+        Timeline = state.Timeline,
+        LastTransactionAt = state.LastTransactionAt ?? LastTransactionAt,
+    };
 
     /// <summary>
     /// This log with the recovery of an earlier server, for a server that continues after that recovery and does not
@@ -149,17 +162,15 @@ internal sealed partial record RecoveryLog
     private static string? After(string text, string prefix) =>
         text.StartsWith(prefix, StringComparison.Ordinal) ? text[prefix.Length..] : null;
 
-    private static DateTimeOffset? Time(string text)
-    {
-        var withoutZone = text.Split('+')[0].Replace(" UTC", "", StringComparison.Ordinal);
-        return DateTime.TryParseExact(
-            withoutZone, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
-            ? new DateTimeOffset(time, TimeSpan.Zero)
-            : null;
-    }
+    /// <summary>Reads a time in PostgreSQL's ISO style, with its offset; null if the text is none.</summary>
+    internal static DateTimeOffset? Time(string text) => DateTimeOffset.TryParseExact(
+        text, s_timeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+        ? time.ToUniversalTime()
+        : null;
 
     // With log_line_prefix '%m [%p] ': 2026-11-29 20:41:07.123 UTC [1234] LOG:  ...
-    [GeneratedRegex(@"^\S+ \S+ \S+ \[\d+\] (?<level>[A-Z]+):  (?<text>.*)$")]
+    // A role or database with log_error_verbosity=verbose puts the SQLSTATE before the text.
+    [GeneratedRegex(@"^\S+ \S+ \S+ \[\d+\] (?<level>[A-Z]+):  ([0-9A-Z]{5}: )?(?<text>.*)$")]
     private static partial Regex Line();
 
     [GeneratedRegex("^restored log file \"([0-9A-F]{24})\" from archive$")]

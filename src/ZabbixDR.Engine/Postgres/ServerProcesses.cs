@@ -6,13 +6,14 @@ namespace ZabbixDR.Engine.Postgres;
 internal static class ServerProcesses
 {
     // All processes of a server have its data directory as their working directory. The inode is compared, not the
-    // name: a copy in a container may use the same name for its own directory.
+    // name: a copy in a container may use the same name for its own directory. After a package update, the kernel
+    // marks the program of a running process as deleted.
     private const string Script =
         """
         [ -d "$1" ] || exit 0
         for process in /proc/[0-9]*; do
             if [ "$process/cwd" -ef "$1" ]; then
-                case $(readlink "$process/exe") in */postgres) echo "${process#/proc/}" ;; esac
+                case $(readlink "$process/exe") in */postgres | */'postgres (deleted)') echo "${process#/proc/}" ;; esac
             fi
         done
         """;

@@ -40,6 +40,8 @@ internal sealed record StandaloneServer(
     // At the stop, a checkpoint writes all buffers, and the archiver completes the current segment.
     private static readonly TimeSpan s_stopLimit = TimeSpan.FromMinutes(10);
 
+    private static readonly TimeSpan s_askInterval = TimeSpan.FromSeconds(10);
+
     /// <summary>The second part of the unit's name.</summary>
     public const string Step = "server";
 
@@ -69,34 +71,14 @@ internal sealed record StandaloneServer(
     /// </summary>
     public FreeSpace? Leaves { get; init; }
 
-    /// <summary>The server's command-line settings, which override those in its data directory.</summary>
-    /// <remarks>
-    /// With hot standby off, nobody can read from the server before it has recovered, and no limit can stop its
-    /// recovery (CheckRequiredParameterValues in xlogrecovery.c).
-    /// </remarks>
+    /// <summary>The server's arguments after those of <see cref="StandaloneSettings.Of"/>.</summary>
     public required IReadOnlyList<string> Options { get; init; }
 
-    /// <summary>
-    /// Settings for a server beside the service: it takes little memory, and no subscription or vacuum runs in it.
-    /// </summary>
-    public static readonly string[] Beside =
-    [
-        "shared_buffers=256MB", "huge_pages=off", "max_logical_replication_workers=0", "autovacuum=off",
-    ];
+    /// <summary>The folder of the postgresql.conf in use (Patroni's config_dir); null for the data directory.</summary>
+    public string? ConfigDirectory { get; init; }
 
     /// <summary>The socket folder of a run's server.</summary>
     public static string FolderOf(string run) => $"/var/lib/zabbixdr/server-{run}";
-
-    /// <summary>The command-line settings of every such server.</summary>
-    public static IEnumerable<string> OptionsFor(string folder) =>
-        new[]
-        {
-            "listen_addresses=", $"unix_socket_directories={folder}", "unix_socket_permissions=0700",
-            $"hba_file={folder}/hba.conf", "hot_standby=off", "synchronous_standby_names=",
-            "recovery_min_apply_delay=0", "recovery_end_command=", "archive_cleanup_command=", "ssl=off",
-            "logging_collector=off", "log_destination=stderr", "log_line_prefix=%m [%p] ", "log_timezone=UTC",
-            "lc_messages=C", "log_min_messages=info",
-        }.SelectMany(option => new[] { "-c", option });
 
     /// <summary>Starts the server if it does not run.</summary>
     /// <exception cref="DrException">Those of <see cref="NodeUnits.StartAsync"/>.</exception>
@@ -130,7 +112,7 @@ internal sealed record StandaloneServer(
         await NodeUnits.StartAsync(node, request, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>The state of the server's unit, and its log.</summary>
+    /// <summary>The state of the server's unit, and its log with what the server answers now.</summary>
     public async Task<(UnitReading Reading, RecoveryLog Log)> LookAsync(INode node, CancellationToken cancellation)
     {
         // Read the state before the log: the log of a stopped server is then complete.
@@ -140,9 +122,12 @@ internal sealed record StandaloneServer(
             return (reading, new RecoveryLog());
         }
 
+        var state = reading.State == UnitState.Running
+            ? await StandaloneState.ReadAsync(this, node, cancellation).ConfigureAwait(false)
+            : null;
         var text = await NodeUnits.OutputAsync(node, Unit, cancellation).ConfigureAwait(false);
-        var log = await WithEarlierAsync(node, RecoveryLog.Read(text.Split('\n')), cancellation).ConfigureAwait(false);
-        return (reading, log);
+        var log = RecoveryLog.Read(text.Split('\n')).With(state);
+        return (reading, await WithEarlierAsync(node, log, cancellation).ConfigureAwait(false));
     }
 
     /// <summary>The log, with the recovery of the previous server if it shows no recovery itself.</summary>
@@ -157,7 +142,7 @@ internal sealed record StandaloneServer(
         return log.After(RecoveryLog.Read((earlier ?? "").Split('\n')));
     }
 
-    /// <summary>Waits until the server's log shows a state, or the server has ended or cannot go on.</summary>
+    /// <summary>Waits until the server or its log shows a state, or the server has ended or cannot go on.</summary>
     /// <param name="node">The node.</param>
     /// <param name="isReached">Whether a log shows that state.</param>
     /// <param name="onLog">Receives the log after each new line.</param>
@@ -176,16 +161,38 @@ internal sealed record StandaloneServer(
                 ready.Cancel();
             }
         });
+        var asking = AskUntilAsync(node, state => isReached(log.With(state)), ready);
         try
         {
             return (await NodeUnits.FollowAsync(node, Unit, 0, lines, ready.Token).ConfigureAwait(false), log);
         }
-        catch (OperationCanceledException) when (IsOver() && !cancellation.IsCancellationRequested)
+        catch (OperationCanceledException) when (ready.IsCancellationRequested && !cancellation.IsCancellationRequested)
         {
-            return (new UnitReading(Unit, UnitState.Running), log);
+            return IsOver()
+                ? (new UnitReading(Unit, UnitState.Running), log)
+                : await LookAsync(node, cancellation).ConfigureAwait(false);
+        }
+        finally
+        {
+            await ready.CancelAsync().ConfigureAwait(false);
+            await asking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         bool IsOver() => isReached(log) || log.Fatal == RecoveryLog.LimitTooLow;
+    }
+
+    // The log ends the wait at once, but the wait must not depend on the text of a message.
+    private async Task AskUntilAsync(INode node, Predicate<StandaloneState> isReached, CancellationTokenSource reached)
+    {
+        StandaloneState? state;
+        do
+        {
+            await Task.Delay(s_askInterval, reached.Token).ConfigureAwait(false);
+            (state, _) = await DrException.TryAsync(() => StandaloneState.ReadAsync(this, node, reached.Token))
+                .ConfigureAwait(false);
+        }
+        while (state is null || !isReached(state));
+        await reached.CancelAsync().ConfigureAwait(false);
     }
 
     /// <summary>Stops the server cleanly if it runs. Its last record is then a shutdown checkpoint.</summary>
@@ -222,7 +229,7 @@ internal sealed record StandaloneServer(
         params string[] statements) =>
         AskAsync(node, Psql.Arguments(Reached, database, statements), limit, cancellation);
 
-    /// <summary>Runs one statement as another role.</summary>
+    /// <summary>Runs one statement as another role. An error has its SQLSTATE.</summary>
     public Task<string> AskAsAsync(
         IChangingNode node,
         string role,
@@ -230,7 +237,11 @@ internal sealed record StandaloneServer(
         TimeSpan limit,
         string statement,
         CancellationToken cancellation) =>
-        AskAsync(node, [.. Psql.Arguments(Reached, database, statement), "-U", role], limit, cancellation);
+        AskAsync(
+            node,
+            [.. Psql.Arguments(Reached, database, statement), "-v", "VERBOSITY=verbose", "-U", role],
+            limit,
+            cancellation);
 
     private async Task<string> AskAsync(
         IChangingNode node, string[] arguments, TimeSpan limit, CancellationToken cancellation)
@@ -240,8 +251,14 @@ internal sealed record StandaloneServer(
     }
 
     /// <summary>The server's command line for display in a plan.</summary>
-    public string Shown() => ShellQuoting.Quote([$"{BinDirectory}/postgres", "-D", DataDirectory, .. Options]);
+    public string Shown() => ShellQuoting.Quote([$"{BinDirectory}/postgres", "-D", DataDirectory, .. AllOptions()]);
+
+    private string[] AllOptions() =>
+        [.. StandaloneSettings.Arguments(StandaloneSettings.Of(Folder, DataDirectory, Settings)), .. Options];
 
     private string[] Arguments() =>
-        ["-c", s_startScript, "zabbixdr", BinDirectory, DataDirectory, Elsewhere ?? "", .. Options];
+    [
+        "-c", s_startScript, "zabbixdr", BinDirectory, DataDirectory, Elsewhere ?? "", ConfigDirectory ?? "", Folder,
+        .. AllOptions(),
+    ];
 }

@@ -1,22 +1,43 @@
 # shellcheck shell=dash
 # Becomes a PostgreSQL server without Patroni.
 set -eu
-bin=$1 data=$2 elsewhere=$3; shift 3
-# Debian keeps postgresql.conf in /etc. A server that only recovers needs none, but its program demands one.
-if [ ! -e "$data/postgresql.conf" ]; then set -- -c config_file=/dev/null "$@"; fi
+bin=$1 data=$2 elsewhere=$3 folder=$5
+[ -e "$elsewhere/PG_VERSION" ] || elsewhere=
+in_use=${4:-${elsewhere:-$data}}/postgresql.conf
+shift 5
+setting() { "$bin/postgres" -C "$1" -D "$3" -c "data_directory=$3" -c "config_file=$2" 2>/dev/null; }
+# Debian keeps postgresql.conf in /etc, and a file may include others that this host lacks. The last resort has only the
+# libraries, also from the copies that Patroni keeps in the data directory.
+grep -hsiE '^[[:blank:]]*(shared_preload_libraries|dynamic_library_path)' \
+    "$data/postgresql.base.conf.backup" "$data/postgresql.conf.backup" \
+    "$data/postgresql.base.conf" "$data/postgresql.conf" >"$folder/libraries.conf" || :
+for file in "$data/postgresql.conf" "$in_use" "$folder/libraries.conf"; do
+    if setting port "$file" "$data" >/dev/null; then break; fi
+done
 # The libraries that were loaded at the time of the backup may be uninstalled by now.
-if [ -n "$elsewhere" ] && libraries=$("$bin/postgres" -C shared_preload_libraries -D "$elsewhere" 2>/dev/null); then
-    set -- -c "shared_preload_libraries=$libraries" "$@"
+for name in shared_preload_libraries session_preload_libraries dynamic_library_path; do
+    if value=$(setting "$name" "$in_use" "${elsewhere:-$data}"); then set -- -c "$name=$value" "$@"; fi
+done
+# The archive lacks the history of the timeline on which archiving began. The recovery works without it. But the history
+# of the new timeline would then lack the older ones, and pg_rewind would find no common ancestor with a standby.
+if [ -n "$elsewhere" ] && [ -e "$data/backup_label" ]; then
+    history=pg_wal/$(awk '/^START TIMELINE: / { printf "%08X", $3 }' "$data/backup_label").history
+    if [ -f "$elsewhere/$history" ]; then cp -- "$elsewhere/$history" "$data/$history"; fi
 fi
 # A server stops its recovery if one of these limits is lower than the primary's was when it wrote the WAL (PostgreSQL,
 # "Hot Standby", Administrator's Overview). The control file has the primary's last values.
 control() {
     for d in "$data" "$elsewhere"; do
-        if [ -n "$d" ] && [ -e "$d/global/pg_control" ]; then "$bin/pg_controldata" -D "$d"; fi
+        if [ -n "$d" ] && [ -e "$d/global/pg_control" ]; then LC_ALL=C "$bin/pg_controldata" -D "$d"; fi
     done
 }
 largest() { control | awk -F: -v name="$1 setting" '$1 == name && $2 + 0 > most { most = $2 + 0 } END { print most + 0 }'; }
-exec "$bin/postgres" -D "$data" \
+# These shape the WAL that it writes. With track_commit_timestamp off, it would delete the commit times.
+for name in wal_level wal_log_hints track_commit_timestamp; do
+    value=$(control | sed -n "s/^$name setting: *//p" | tail -n 1)
+    if [ "${value:-minimal}" != minimal ]; then set -- -c "$name=$value" "$@"; fi
+done
+exec "$bin/postgres" -D "$data" -c "config_file=$file" \
     -c "max_connections=$(largest max_connections)" \
     -c "max_worker_processes=$(largest max_worker_processes)" \
     -c "max_wal_senders=$(largest max_wal_senders)" \

@@ -137,4 +137,29 @@ public sealed class RecoveryLogTests
 
     private static string[] Recorded(string name) =>
         File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "Postgres", "Recorded", name));
+
+    [Theory]
+    [InlineData("2026-03-14 03:03:46.5+00")]
+    [InlineData("2026-03-14 04:03:46.5+01")]
+    [InlineData("2026-03-13 22:03:46.5-05")]
+    [InlineData("2026-03-14 08:33:46.5+05:30")]
+    public void A_time_keeps_its_offset_also_in_a_verbose_log(string time)
+    {
+        var log = RecoveryLog.Read(
+            [$"2026-03-14 03:10:00.000 UTC [7] LOG:  00000: last completed transaction was at log time {time}"]);
+
+        Assert.Equal(new DateTimeOffset(2026, 3, 14, 3, 3, 46, 500, TimeSpan.Zero), log.LastTransactionAt);
+    }
+
+    [Theory]
+    [InlineData("", false, null)]
+    [InlineData("f||", false, null)]
+    [InlineData("t||2026-03-14 03:03:46+00", true, null)]
+    [InlineData("|0000001A|", true, 26)]
+    public void The_answer_of_the_server_tells_its_state_without_any_message(string answer, bool isThere, int? timeline)
+    {
+        var log = new RecoveryLog().With(StandaloneState.Parse(answer));
+
+        Assert.Equal((isThere, timeline), (log.IsAtTarget, log.Timeline));
+    }
 }

@@ -36,6 +36,9 @@ internal sealed record DrillPlace(
         command -v pgbackrest >/dev/null || echo "it has no pgbackrest"
         """;
 
+    /// <summary>The folder of the node's postgresql.conf; null for its data directory.</summary>
+    public string? ConfigDirectory { get; init; }
+
     /// <summary>
     /// Finds the first suitable node. Nodes of role scratch come first, then the standbys, then the primary, so that
     /// the drill disturbs the service as little as possible.
@@ -55,7 +58,9 @@ internal sealed record DrillPlace(
                     .ConfigureAwait(false);
                 if (problem is null)
                 {
-                    return place with { PassedOver = reasons };
+                    var config = await PostgresConfigDirectory.FindAsync(deployment.Topology, node, cancellation)
+                        .ConfigureAwait(false);
+                    return place with { PassedOver = reasons, ConfigDirectory = config };
                 }
 
                 reasons.Add($"{node.Name}: {problem}");

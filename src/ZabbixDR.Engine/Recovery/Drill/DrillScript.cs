@@ -28,13 +28,6 @@ internal sealed record DrillScript(
     private static readonly string s_prepare = NodeScript.Read("prepare-drill.sh");
     private static readonly string s_script = NodeScript.Read("drill.sh");
 
-    // Nor do jobs of extensions run. The limit for prepared transactions may have been raised since the backup, and a
-    // server that recovers needs it.
-    private static readonly string[] s_quiet =
-    [
-        "archive_mode=off", "max_worker_processes=0", "max_prepared_transactions=1000", .. StandaloneServer.Beside,
-    ];
-
     // The removal takes longer the more files were restored.
     private static readonly TimeSpan s_grace = TimeSpan.FromMinutes(10);
 
@@ -120,18 +113,13 @@ internal sealed record DrillScript(
 
     private StandaloneServer Server(DeploymentSession deployment)
     {
-        var folder = StandaloneServer.FolderOf(Id);
         var fetch = deployment.PgBackRest.FetchBesideCommand(
             Place.Node, Path.Set.Repository, Scratch.DataDirectory, Scratch.LockDirectory);
-        string[] own =
-        [
-            $"data_directory={Scratch.DataDirectory}", $"external_pid_file={folder}/pid",
-            $"restore_command={fetch}", .. s_quiet,
-        ];
         var postgres = deployment.Topology.Postgres!;
         return new StandaloneServer(Id, Place.BinDirectory, Scratch.DataDirectory, Place.DataDirectory, postgres)
         {
-            Options = [.. StandaloneServer.OptionsFor(folder), .. own.SelectMany(option => new[] { "-c", option })],
+            ConfigDirectory = Place.ConfigDirectory,
+            Options = StandaloneSettings.Arguments([.. StandaloneSettings.ForDrill, $"restore_command={fetch}"]),
         };
     }
 }

@@ -77,7 +77,7 @@ public static class ClusterRestorePlan
         var postgres = deployment.Topology.Postgres!;
         var (latest, timeline) = (RecoveryTarget.Latest, found.Path.Timeline);
         var request = new PointInTimeRequest(latest, set.Label, set.Repository, timeline, target.Node.Name);
-        var server = PointInTimePlan.Standalone(target, target.DataDirectory, postgres);
+        var server = target.Standalone(deployment, set, target.DataDirectory);
         var restore = deployment.PgBackRest.RestoreCommand(target.Node, set, latest, timeline, target.DataDirectory);
         var backupNode = RepositoryHost.Of(deployment, set.Repository) ?? target.Node;
         var backup = PointInTimePlan.BackupCommand(deployment, backupNode, set, run);

@@ -19,7 +19,7 @@ internal sealed record EndRecovery : StandaloneServerStep
         Why = "Patroni starts only data that has left recovery at its target. Otherwise it would replay on.",
         Commands = [$"(psql) {Statement}"],
         Idempotent = true,
-        Proof = "PostgreSQL's log says that the recovery is complete, and that it accepts connections.",
+        Proof = "PostgreSQL accepts connections, and is not in recovery any more.",
         Undo = "Nothing to undo: the recovered data is not in use yet.",
         TimeLimit = s_limit,
         Server = standalone,

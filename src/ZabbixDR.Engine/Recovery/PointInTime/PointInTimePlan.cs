@@ -17,9 +17,6 @@ public static class PointInTimePlan
     /// <summary>The observation that names the backup set.</summary>
     internal const string SetObserved = "set";
 
-    // PostgreSQL 15 introduced archive_library.
-    private const int FirstWithLibrary = 15;
-
     private const string ZabbixWouldWrite =
         "Its database is about to be replaced. Zabbix would write into it, or at best buffer its values.";
     private const string PatroniWouldStart =
@@ -195,7 +192,8 @@ public static class PointInTimePlan
         var (target, path, data) = (found.Target, found.Path, server.DataDirectory);
         var restore = deployment.PgBackRest.RestoreCommand(
             target.Node, path.Set, found.Request.Target, path.Timeline, data, withLinks: found.Request.InPlace);
-        return RestoreBackupSet.Plan(target, data, server.Settings.User, restore, path.Set) with
+        var command = found.Request.InPlace ? restore : PgBackRestCommands.AsCopy(restore, data);
+        return RestoreBackupSet.Plan(target, data, server.Settings.User, command, path.Set) with
         {
             IsBackground = !found.StopsFirst,
             Leaves = found.Leaves,
@@ -203,12 +201,13 @@ public static class PointInTimePlan
         };
     }
 
-    /// <summary>The command of the full backup after a recovery. It expires nothing.</summary>
+    /// <summary>The command of the full backup after a recovery. It expires nothing, and needs no standby.</summary>
     internal static ChangingCommand BackupCommand(
         DeploymentSession deployment, INode node, PgBackRestBackup set, string run)
     {
         var request = new BackupRequest(PgBackRestBackupType.Full, set.Repository, BackupRequest.DefaultTimeLimit);
-        return deployment.PgBackRest.BackupCommand(node, request with { KeepsAll = true, Run = run });
+        return deployment.PgBackRest.BackupCommand(
+            node, request with { KeepsAll = true, IsFromPrimary = true, Run = run });
     }
 
     /// <summary>
@@ -235,40 +234,14 @@ public static class PointInTimePlan
     {
         var (target, request) = (found.Target, found.Request);
         var data = request.InPlace ? target.DataDirectory : target.CopyPath;
-        var server = Standalone(target, data, deployment.Topology.Postgres!);
 
-        // It pauses at the target, and can be read there. Without a target, it recovers to the end of the archive.
-        string[] pause = request.Target.Kind == RecoveryTargetKind.Latest
-            ? []
-            : ["-c", "hot_standby=on", "-c", "recovery_target_action=pause"];
-
-        // pgBackRest's spool and lock belong to the server in use.
-        string[] beside = found.StopsFirst
-            ? []
-            : [.. StandaloneServer.Beside.Append($"restore_command={Fetch()}").SelectMany(one => new[] { "-c", one })];
-        return server with
+        // Without a target, it recovers to the end of the archive.
+        var pause = request.Target.Kind == RecoveryTargetKind.Latest ? [] : StandaloneSettings.Pausing;
+        var beside = found.StopsFirst ? [] : StandaloneSettings.Beside;
+        return target.Standalone(deployment, found.Path.Set, data, [.. pause, .. beside]) with
         {
-            Elsewhere = request.InPlace ? null : target.DataDirectory,
             IsBackground = !found.StopsFirst,
             Leaves = found.Leaves,
-            Options = [.. server.Options, .. pause, .. beside],
-        };
-
-        string Fetch() => deployment.PgBackRest.FetchBesideCommand(
-            target.Node, found.Path.Set.Repository, data, $"{server.Folder}/lock");
-    }
-
-    /// <summary>
-    /// The server that recovers. It archives nothing, but marks what is to be archived: Patroni's server does that.
-    /// </summary>
-    internal static StandaloneServer Standalone(ServerToRecover target, string data, PostgresSettings postgres)
-    {
-        string[] archiving = postgres.Version >= FirstWithLibrary
-            ? ["-c", "archive_mode=on", "-c", "archive_command=", "-c", "archive_library="]
-            : ["-c", "archive_mode=on", "-c", "archive_command="];
-        return new StandaloneServer(target.Run, target.BinDirectory, data, null, postgres)
-        {
-            Options = [.. StandaloneServer.OptionsFor(StandaloneServer.FolderOf(target.Run)), .. archiving],
         };
     }
 

@@ -40,6 +40,8 @@ internal static class PointInTimeResult
     private static DateTimeOffset? Time(string? text)
     {
         const DateTimeStyles Utc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
-        return text is null ? null : DateTimeOffset.Parse(text, CultureInfo.InvariantCulture, Utc);
+
+        // The journal of an earlier version may have it in the cluster's DateStyle.
+        return text is [_, _, _, _, '-', ..] ? DateTimeOffset.Parse(text, CultureInfo.InvariantCulture, Utc) : null;
     }
 }

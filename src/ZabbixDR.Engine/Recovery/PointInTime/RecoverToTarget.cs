@@ -173,6 +173,9 @@ internal sealed record RecoverToTarget : StandaloneServerStep
         }
 
         var exitCode = reading.ExitCode is { } code ? $", exit code {code}" : "";
+        var old = Server.Elsewhere is null
+            ? $"{Server.DataDirectory} has the restored data. Fix the cause and resume the run, or see Undo-DrRun."
+            : "The data in use is kept: see Undo-DrRun.";
         return DrException.Of(
             DrErrorKind.InvalidData,
             Node,
@@ -181,8 +184,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             log.Fatal == RecoveryLog.LimitTooLow
                 ? "A setting such as max_connections was higher at that time than it is now. Raise it on the cluster "
                     + "(the log names it), and resume the run."
-                : "The data in use is kept: see Undo-DrRun. "
-                    + "If the target was not reached, it is after the last commit in the archive.");
+                : $"{old} If the target was not reached, it is after the last commit in the archive.");
     }
 
     private DrException RecoveryMissed(RecoveryLog log) => DrException.Of(

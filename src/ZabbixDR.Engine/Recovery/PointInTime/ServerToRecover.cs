@@ -30,6 +30,9 @@ internal sealed record ServerToRecover(
         echo "$real"
         """;
 
+    /// <summary>The folder of postgresql.conf; null for the data directory.</summary>
+    public string? ConfigDirectory { get; init; }
+
     /// <summary>Where the backup is restored and recovered, beside the data in use.</summary>
     public string CopyPath => $"{DataDirectory}.new-{Run}";
 
@@ -58,6 +61,25 @@ internal sealed record ServerToRecover(
         return new(Node, Unit, IsWritable, timeline, position, Status?.SystemIdentifier) { Evidence = State.Evidence };
     }
 
+    /// <summary>The server that recovers a restored set on this node, without Patroni.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="set">The set.</param>
+    /// <param name="data">The directory that it is restored into.</param>
+    /// <param name="settings">Further settings, from <see cref="StandaloneSettings"/>.</param>
+    public StandaloneServer Standalone(
+        DeploymentSession deployment, PgBackRestBackup set, string data, params IEnumerable<string> settings)
+    {
+        var locks = $"{StandaloneServer.FolderOf(Run)}/lock";
+        var fetch = deployment.PgBackRest.FetchBesideCommand(Node, set.Repository, data, locks);
+        var elsewhere = data == DataDirectory ? null : DataDirectory;
+        return new StandaloneServer(Run, BinDirectory, data, elsewhere, deployment.Topology.Postgres!)
+        {
+            ConfigDirectory = ConfigDirectory,
+            Options = StandaloneSettings.Arguments(
+                [.. StandaloneSettings.ForService, $"restore_command={fetch}", .. settings]),
+        };
+    }
+
     /// <summary>Reads the state of the server.</summary>
     /// <exception cref="DrException">
     /// <c>DataDirectoryForeign</c>; the node or the server did not answer, and the server may take writes.
@@ -76,7 +98,9 @@ internal sealed record ServerToRecover(
 
         var user = deployment.Topology.Postgres!.User;
         var real = await FollowAsync(node, data, user, cancellation).ConfigureAwait(false);
-        return new ServerToRecover(node, paths.PatroniUnit, real, bin, state, run);
+        var config = await PostgresConfigDirectory.FindAsync(deployment.Topology, node, cancellation)
+            .ConfigureAwait(false);
+        return new ServerToRecover(node, paths.PatroniUnit, real, bin, state, run) { ConfigDirectory = config };
     }
 
     /// <summary>The path of a data directory without links.</summary>

@@ -108,7 +108,7 @@ public sealed class DrillReportTests
     [Theory]
     [InlineData(
         "@said tables t",
-        "",
+        "@skip content no role can read it",
         "drill.zabbix",
         CheckStatus.Skipped,
         "database zabbix has none of Zabbix's tables, or their owner may not log in")]

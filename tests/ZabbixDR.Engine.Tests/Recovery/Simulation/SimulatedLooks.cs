@@ -57,6 +57,9 @@ internal static class SimulatedLooks
                 node.Deployment.Patroni.Serves(node, data) || SimulatedPostgres.OwnServer(node, data) is not null
                     ? "42\n"
                     : ""),
+            ("sh", ["-c", var script, _, var data, ..])
+                when SimulatedScripts.NameOf(script) == SimulatedScripts.AskState =>
+                SimulatedPostgres.State(node, data),
             ("sh", ["-c", var script, _, .. var paths])
                 when SimulatedScripts.NameOf(script) == SimulatedScripts.AreThere =>
                 Ok(string.Concat(paths.Select(path => node.Files.Has(path) ? "yes\n" : "no\n"))),

@@ -118,6 +118,18 @@ internal sealed class SimulatedPostgres(Action<string> violate)
         return SimulatedLooks.Ok("");
     }
 
+    /// <summary>What a run's own server answers about its state.</summary>
+    public static CommandResult State(SimulatedNode node, string data)
+    {
+        if (OwnServer(node, data) is not { } server || server.Done < server.Phases.Count)
+        {
+            return new CommandResult(1, "", "");
+        }
+
+        var served = node.Files.Find(data)!.Cluster!;
+        return SimulatedLooks.Ok(served.IsRestored ? "t||\n" : $"|{served.Timeline:X8}|\n");
+    }
+
     /// <summary>pg_ctl stop: fails where there is no server.</summary>
     public static CommandResult Stop(SimulatedNode node, string data)
     {

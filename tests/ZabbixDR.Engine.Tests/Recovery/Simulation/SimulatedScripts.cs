@@ -32,6 +32,7 @@ internal static class SimulatedScripts
     public const string WhoServes = "StopLeftoverServer: lists the processes of PostgreSQL on a data directory";
     public const string RestoreSet = "RestoreBackupSet: restores a set";
     public const string Serve = "StandaloneServer: becomes the server";
+    public const string AskState = "StandaloneState: asks the server for its state";
     public const string ServerFolder = "StandaloneServer: makes the folder of its socket";
     public const string Join = "JoinMember: starts a member of the new cluster";
 
@@ -80,9 +81,10 @@ internal static class SimulatedScripts
         ["CC918BEE8F49D137"] = PutInPlace,
         ["3DAEF296ABE2E9AE"] = Join,
         ["AFA7409033DBBFA7"] = ServerFolder,
-        ["65D25BB692255E47"] = Serve,
+        ["E257EDA4093385E2"] = Serve,
+        ["988BA15C4C1FAE96"] = AskState,
         ["C140C133F51F8B56"] = RestoreSet,
-        ["2B7C06118DD1B03C"] = WhoServes,
+        ["6E50AB1C9E29F479"] = WhoServes,
         ["B41B4DC4D6DC6C79"] = RestartService,
         ["D208154325C04AED"] = AfterPut,
         ["A6C86278A488D6C5"] = PutFiles,
