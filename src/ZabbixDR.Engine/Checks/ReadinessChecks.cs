@@ -23,6 +23,8 @@ public static class ReadinessChecks
         new ClusterPrimary(),
         new ClusterSyncStandby(),
         new ClusterCandidate(),
+        new ClusterRewind(),
+        new PatroniLogin(),
         new ClusterUnpaused(),
         new PatroniFailsafe(),
         new PatroniAfterCrash(),

@@ -23,6 +23,9 @@ public sealed class ResetPatroniMember
     /// <summary>The member.</summary>
     public PatroniMember Member => _target.Member;
 
+    /// <summary>Its node.</summary>
+    public INode Node => _target.Node;
+
     /// <summary>Finds the member and checks that it can be reinitialized. Changes nothing.</summary>
     /// <exception cref="DrException">
     /// <c>PatroniMemberUnknown</c>; <c>LeaderNotReset</c>; <c>NoLeaderToCopy</c>.

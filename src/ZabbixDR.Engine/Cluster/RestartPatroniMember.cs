@@ -22,6 +22,9 @@ public sealed class RestartPatroniMember
     /// <summary>The member.</summary>
     public PatroniMember Member => _target.Member;
 
+    /// <summary>Its node.</summary>
+    public INode Node => _target.Node;
+
     /// <summary>True where the member is the leader: its restart interrupts service.</summary>
     public bool Leads => _target.Leads;
 

@@ -36,6 +36,9 @@ public sealed class SwitchPatroniOver
     /// <summary>The member that becomes the leader.</summary>
     public string Candidate => _candidate.Member.Name;
 
+    /// <summary>The nodes of the leader and of the candidate.</summary>
+    public IReadOnlyList<INode> Nodes => [_leader.Node, _candidate.Node];
+
     /// <summary>The node of the current leader.</summary>
     internal string LeaderNode => _leader.Node.Name;
 
@@ -90,16 +93,18 @@ public sealed class SwitchPatroniOver
         IProgress<OperationProgress> progress,
         CancellationToken cancellation)
     {
-        INode[] nodes = [_leader.Node, _candidate.Node];
-        var work = await PatroniWork.BeginAsync(_deployment, nodes, permit, 2 * timeLimit, cancellation)
+        var work = await PatroniWork.BeginAsync(_deployment, Nodes, permit, 2 * timeLimit, cancellation)
             .ConfigureAwait(false);
         await using (work.ConfigureAwait(false))
         {
-            return await RunAsync(work.Changes, timeLimit, progress, cancellation).ConfigureAwait(false);
+            var clock = Stopwatch.StartNew();
+            var result = await RunAsync(work.Changes, timeLimit, progress, cancellation).ConfigureAwait(false);
+            await OldLeaderBackAsync(timeLimit, progress, cancellation).ConfigureAwait(false);
+            return result with { Elapsed = clock.Elapsed };
         }
     }
 
-    /// <summary>Does the same for a run, which holds the lock already.</summary>
+    /// <summary>Switches over for a run, which holds the lock already and waits for the old leader itself.</summary>
     internal async Task<PatroniSwitchover> RunAsync(
         PatroniChanges changes,
         TimeSpan timeLimit,
@@ -118,7 +123,6 @@ public sealed class SwitchPatroniOver
             progress.Report(new OperationProgress($"Waiting for PostgreSQL on {Candidate}"));
             var primary = await NewPrimaryAsync(timeLimit, cancellation).ConfigureAwait(false);
             await Task.WhenAll(lastWrite, firstWrite).WaitAsync(timeLimit, cancellation).ConfigureAwait(false);
-            await OldLeaderBackAsync(timeLimit, progress, cancellation).ConfigureAwait(false);
             return new PatroniSwitchover
             {
                 Scope = _cluster.Scope,

@@ -12,9 +12,9 @@ internal static partial class ZabbixServerLog
     private const string Start = "Starting Zabbix Server";
     private const string Lines = "400";
 
-    /// <summary>The last error since the server's last start; empty where there is none.</summary>
+    /// <summary>The last error since the server's last start, with its remedy; null where there is none.</summary>
     /// <exception cref="DrException">The node or the log cannot be read.</exception>
-    public static async Task<string> ReadErrorAsync(
+    public static async Task<ServiceError?> ReadErrorAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
         var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
@@ -23,7 +23,14 @@ internal static partial class ZabbixServerLog
             .ConfigureAwait(false) ?? "";
         var file = Setting(configuration, "LogFile");
         var command = await CommandAsync(node, file, paths.ZabbixServerUnit, cancellation).ConfigureAwait(false);
-        return ErrorIn((await node.RunAsync(command, cancellation).ConfigureAwait(false)).Output);
+        var log = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+        if (ErrorIn(log.Output) is not { Length: > 0 } error)
+        {
+            return null;
+        }
+
+        var line = log.Lines.Last(one => one.Contains(error, StringComparison.Ordinal)).Trim();
+        return new ServiceError($"{line}. {RemedyFor(error)}", Permanent().IsMatch(error));
     }
 
     /// <summary>The last error in a log since the server's last start; empty where there is none.</summary>
@@ -44,7 +51,7 @@ internal static partial class ZabbixServerLog
             || error.Contains("upgrade", StringComparison.Ordinal) =>
             "The recovery target is older than an upgrade of Zabbix: install the old version again, or start a single "
             + "server to upgrade the database.",
-        _ => "Correct the cause on that node. The server then starts by itself; if not, start it.",
+        _ => "If it lasts, correct the cause on that node. The server then starts by itself; if not, start it.",
     };
 
     // Reads as the log's owner: root must not follow a link that another account may have put there.
@@ -58,6 +65,9 @@ internal static partial class ZabbixServerLog
     internal static string? Setting(string configuration, string name) => configuration.Split('\n')
         .Select(line => line.Split('=', 2))
         .LastOrDefault(parts => parts.Length == 2 && parts[0].Trim() == name)?[1].Trim();
+
+    [GeneratedRegex("authentication failed|no pg_hba.conf entry|does not match|database upgrade (failed|in HA mode)")]
+    private static partial Regex Permanent();
 
     // Matches after the process id, date and time: an error number of the database layer (Z3001), or a reason to exit.
     [GeneratedRegex(

@@ -143,6 +143,10 @@ public sealed class PatroniClient : IDisposable
         await _members[node.Name].TryLoginAsync(cancellation).ConfigureAwait(false);
     }
 
+    /// <inheritdoc cref="PatroniRest.RequireLoginOf"/>
+    internal void RequireLoginOf(INode node, PatroniOnNode configuration, CancellationToken cancellation) =>
+        _members[node.Name].RequireLoginOf(configuration, cancellation);
+
     /// <inheritdoc/>
     public void Dispose()
     {

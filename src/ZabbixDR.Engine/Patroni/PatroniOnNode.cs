@@ -34,6 +34,15 @@ internal sealed class PatroniOnNode
     public Secret? EtcdPassword() =>
         _layers.Text("etcd3", "password") is { Length: > 0 } password ? new Secret(password) : null;
 
+    /// <summary>The REST login as user:password; null where there is none.</summary>
+    public Secret? RestLogin()
+    {
+        // The variables PATRONI_RESTAPI_USERNAME and _PASSWORD come first.
+        string? Part(string key) => Text("restapi", key) ?? Text("restapi", "authentication", key);
+        var login = Part("username") is { } user ? $"{user}:{Part("password")}" : Text("restapi", "auth");
+        return login is null ? null : new Secret(login);
+    }
+
     /// <summary>Reads it where the topology, the node's platform and Patroni's unit place it.</summary>
     /// <returns>Null where there is none.</returns>
     /// <exception cref="DrException">

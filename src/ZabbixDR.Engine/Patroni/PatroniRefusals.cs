@@ -22,6 +22,10 @@ internal static class PatroniRefusals
         _ => PatroniCallFailed(node, call, answer),
     };
 
+    /// <summary>Whether Patroni has refused the password, the client certificate or the address.</summary>
+    public static bool IsOfLogin(DrException failure) =>
+        failure.Id is nameof(PatroniLoginRefused) or nameof(PatroniForbidden);
+
     private static DrException Unavailable(INode node, PatroniCall call, PatroniAnswer answer) => answer.Text switch
     {
         _ when call.Path == "config" => PatroniConfigurationGone(node, call),

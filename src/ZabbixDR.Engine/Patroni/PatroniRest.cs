@@ -120,6 +120,31 @@ internal sealed class PatroniRest : IDisposable
         }
     }
 
+    /// <summary>Compares the topology's login with the configuration of a Patroni that does not run.</summary>
+    /// <exception cref="DrException">
+    /// <c>PatroniLoginRefused</c>, and those of reading the password and the certificates.
+    /// </exception>
+    public void RequireLoginOf(PatroniOnNode configuration, CancellationToken cancellation)
+    {
+        var sent = Authorization(cancellation)?.Parameter;
+        if (configuration.RestLogin() is { } login
+            && sent != Convert.ToBase64String(Encoding.UTF8.GetBytes(login.Reveal())))
+        {
+            throw PatroniLoginRefused(configuration, "restapi.authentication", "user and password");
+        }
+
+        if (configuration.File.RestUsesTls && _tls.Value is null)
+        {
+            throw PatroniLoginRefused(configuration, "restapi.certfile", "caFile");
+        }
+
+        if (configuration.File.RestUsesTls && _settings.RestCertFile is null
+            && configuration.Text("restapi", "verify_client") is "required" or "optional")
+        {
+            throw PatroniLoginRefused(configuration, "restapi.verify_client", "certFile and keyFile");
+        }
+    }
+
     private async Task<PatroniAnswer> SendAsync(PatroniCall call, CancellationToken cancellation)
     {
         try
@@ -299,6 +324,13 @@ internal sealed class PatroniRest : IDisposable
         var tls = _settings.RestCaFile is null ? "" : ", TLS";
         return $"{tried} at {Addresses[0]} port {_settings.RestPort} ({route}{tls})";
     }
+
+    private DrException PatroniLoginRefused(PatroniOnNode configuration, string setting, string keys) => DrException.Of(
+        DrErrorKind.Authentication,
+        Node.Name,
+        "Checking the login to Patroni's REST API",
+        $"the topology does not match {setting} in {configuration.Path}",
+        $"Set {keys} under patroni.rest in the topology file. Nothing was changed.");
 
     private DrException PatroniPasswordUnprotected() => DrException.Of(
         DrErrorKind.Precondition,

@@ -35,6 +35,9 @@ internal sealed record CommitTestMessage : RunStep
         Statement = [.. Arguments(postgres, run)],
     };
 
+    public override IEnumerable<Prerequisite> Needs() =>
+        Servers.Select(server => new PsqlLoginNeeded(server) { IsOptional = true });
+
     public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(
         _committed is null ? StepState.NotDone("nothing was committed yet") : StepState.Done(_committed));
 

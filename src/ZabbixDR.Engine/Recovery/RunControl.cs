@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
@@ -187,7 +188,10 @@ public static class RunControl
             .ConfigureAwait(false);
         history.RequireKnownTo(left.Select(step => step.Node!).Where(nodes.IsReached));
         var journal = new JournalCopies(nodes, deployment.Journals, history.Lines, messages);
-        var executor = new RunExecutor(WorkOf, history, journal, nodes, onStep);
+        var executor = new RunExecutor(WorkOf, history, journal, nodes, onStep)
+        {
+            Services = step => ServiceWatch.Of(deployment, nodes, history.Plan.Id, (RunStep)step).ReadAsync,
+        };
         return await executor.RunAsync(messages, cancellation).ConfigureAwait(false);
 
         IStepWork WorkOf(DrPlanStep step) =>

@@ -15,4 +15,7 @@ internal interface IStepWork
     /// <param name="cancellation">Cancels the step.</param>
     /// <exception cref="DrException">The step failed.</exception>
     Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation);
+
+    /// <summary>Ends work on the node that has made no progress within the step's time limit.</summary>
+    Task AbandonAsync(CancellationToken cancellation) => Task.CompletedTask;
 }

@@ -91,7 +91,7 @@ internal sealed class RunErrors(RunHistory history)
         DrErrorKind.Timeout,
         step.Node,
         step.What,
-        $"it was not done after {step.TimeLimit.TotalSeconds:0} s; last state: {lastState}",
+        $"it was not done after {step.TimeLimit.TotalSeconds:0} s without progress; last state: {lastState}",
         "Check the node: the work may still be in progress.",
         cause);
 

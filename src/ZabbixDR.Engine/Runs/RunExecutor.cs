@@ -48,6 +48,10 @@ internal sealed class RunExecutor
         _onStep = onStep;
     }
 
+    /// <summary>Returns the reader of the services behind a step. Default: there are none.</summary>
+    public Func<IStepWork, Func<CancellationToken, Task<WaitReport>>> Services { get; init; } =
+        _ => _ => Task.FromResult(WaitReport.Nothing);
+
     private DrPlan Plan => _history.Plan;
 
     /// <summary>Runs the plan to its end.</summary>
@@ -181,37 +185,60 @@ internal sealed class RunExecutor
 
         cancellation.ThrowIfCancellationRequested();
         var clock = Stopwatch.StartNew();
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(step.TimeLimit);
+        var watch = Watch(step, messages);
         try
         {
-            var work = _work(step);
-            var before = await LookAsync(work, limit.Token).ConfigureAwait(false);
-            if (before.IsDone)
-            {
-                await EndAsync(step, DrStepStatus.AlreadyDone, before, clock.Elapsed).ConfigureAwait(false);
-                return;
-            }
-
-            JournalLine Begin(JournalLine line) => line with { Status = DrStepStatus.Begun, Detail = before.Detail };
-            await WriteAsync(JournalEvent.Begun, step, Begin, limit.Token).ConfigureAwait(false);
-            _onStep(_history.Result(step));
-            var after = await DoAsync(step, work, messages, limit.Token).ConfigureAwait(false);
-            await EndAsync(step, DrStepStatus.Done, after, clock.Elapsed).ConfigureAwait(false);
+            var (status, state) = await watch.RunAsync(WorkAsync, cancellation).ConfigureAwait(false);
+            await EndAsync(step, status, state, clock.Elapsed).ConfigureAwait(false);
         }
         catch (Exception error) when (error is DrException or OperationCanceledException)
         {
-            var failure = error as DrException
-                ?? await ExplainAsync(step, error, cancellation.IsCancellationRequested).ConfigureAwait(false);
+            var failure = error switch
+            {
+                DrException known => known,
+                _ when cancellation.IsCancellationRequested => _errors.StepStopped(step, error),
+                _ => await TimeOutAsync(step, watch.Last, error).ConfigureAwait(false),
+            };
             await EndAsync(step, DrStepStatus.Failed, StepState.NotDone(failure.Message), clock.Elapsed)
                 .ConfigureAwait(false);
             throw failure;
         }
+
+        async Task<(DrStepStatus, StepState)> WorkAsync(CancellationToken limit)
+        {
+            var work = _work(step);
+            var before = await LookAsync(work, limit).ConfigureAwait(false);
+            if (before.IsDone)
+            {
+                return (DrStepStatus.AlreadyDone, before);
+            }
+
+            JournalLine Begin(JournalLine line) => line with { Status = DrStepStatus.Begun, Detail = before.Detail };
+            await WriteAsync(JournalEvent.Begun, step, Begin, limit).ConfigureAwait(false);
+            _onStep(_history.Result(step));
+            return (DrStepStatus.Done, await DoAsync(step, work, watch, limit).ConfigureAwait(false));
+        }
     }
 
-    private async Task<DrException> ExplainAsync(DrPlanStep step, Exception error, bool isStopped) => isStopped
-        ? _errors.StepStopped(step, error)
-        : RunErrors.StepTimedOut(step, await LastStateAsync(step).ConfigureAwait(false), error);
+    private WaitWatch Watch(DrPlanStep step, IProgress<OperationMessage>? messages)
+    {
+        // Most steps end before the first reading.
+        Func<CancellationToken, Task<WaitReport>>? services = null;
+        return new WaitWatch(step.What, step.Node, messages)
+        {
+            Limit = step.TimeLimit,
+            ReadServices = step.Asks ? null : stop => (services ??= Services(_work(step)))(stop),
+            ReadState = async stop => (await _work(step).LookAsync(stop).ConfigureAwait(false)).Detail,
+        };
+    }
+
+    private async Task<DrException> TimeOutAsync(DrPlanStep step, WaitReport services, Exception error)
+    {
+        var state = await LastStateAsync(step).ConfigureAwait(false);
+        using var limit = new CancellationTokenSource(s_lastCheck);
+        await TryAsync(() => _work(step).AbandonAsync(limit.Token)).ConfigureAwait(false);
+        return RunErrors.StepTimedOut(step, string.Join("; ", services.Errors.Prepend(state)), error);
+    }
 
     // Returns the error for the user: the current state, and the next command.
     private async Task<DrException> BreakOffAsync(DrException? failure)

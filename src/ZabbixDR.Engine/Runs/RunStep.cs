@@ -19,6 +19,18 @@ internal abstract record RunStep : DrPlanStep, IStepWork
     /// <summary>The step, ready to work in a run.</summary>
     public RunStep In(DeploymentSession deployment, RunNodes nodes) => this with { Context = (deployment, nodes) };
 
+    /// <summary>What must work before the plan begins, because this step uses it.</summary>
+    public virtual IEnumerable<Prerequisite> Needs() => [];
+
+    /// <summary>
+    /// The services that the step waits for. Their progress extends its time limit, and their permanent errors end it.
+    /// Null if it waits for no particular one.
+    /// </summary>
+    public virtual IEnumerable<AwaitedService>? Awaits() => null;
+
+    /// <inheritdoc/>
+    public virtual Task AbandonAsync(CancellationToken cancellation) => Task.CompletedTask;
+
     /// <inheritdoc/>
     public abstract Task<StepState> LookAsync(CancellationToken cancellation);
 

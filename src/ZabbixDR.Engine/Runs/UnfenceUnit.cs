@@ -21,6 +21,8 @@ internal sealed record UnfenceUnit : NodeStep
         Unit = unit,
     };
 
+    public override IEnumerable<Prerequisite> Needs() => [new UnitNeeded(Node!, Unit)];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         if (!(await UnitFence.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsLifted)

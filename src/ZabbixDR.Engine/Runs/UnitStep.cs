@@ -14,6 +14,11 @@ internal abstract record UnitStep : NodeStep
     /// <summary>The unit, named after the run and the step.</summary>
     protected UnitName WorkUnit => new(Run, Id);
 
+    public override IEnumerable<Prerequisite> Needs() => [new ProgramNeeded(Node!, "root", "systemd-run")];
+
+    public override Task AbandonAsync(CancellationToken cancellation) =>
+        NodeUnits.CancelAsync(Changed, WorkUnit, cancellation);
+
     /// <summary>
     /// Starts the unit if it does not run, and follows it to its end. Its record stays on the node until
     /// <see cref="ForgetAsync"/>.

@@ -58,7 +58,7 @@ public record DrPlanStep
     /// <summary>How to undo the step, or why this is not needed.</summary>
     public required string Undo { get; init; }
 
-    /// <summary>The maximum duration.</summary>
+    /// <summary>The maximum time without progress.</summary>
     public required TimeSpan TimeLimit { get; init; }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery;
 
 namespace ZabbixDR.Pipeline;
@@ -32,7 +33,7 @@ public abstract class RunCmdlet : ArchiveCmdlet
     /// <returns>False after a no, and with -WhatIf.</returns>
     protected async Task<bool> RunPlanAsync(DrPlan plan, string? details, CancellationToken cancellation)
     {
-        if (AskToRun(plan, details) is not { } permit)
+        if (await TryAndAskAsync(plan, details, cancellation) is not { } permit)
         {
             return false;
         }
@@ -40,6 +41,14 @@ public abstract class RunCmdlet : ArchiveCmdlet
         using var progress = Progress(plan.Title);
         WriteObject(await RunControl.StartAsync(Deployment, plan, permit, Steps(progress), Messages(), cancellation));
         return true;
+    }
+
+    /// <summary>Tries the logins and programs that a new plan needs. Then shows the plan, and asks.</summary>
+    /// <returns>Null after a no, and with -WhatIf.</returns>
+    protected async Task<ChangePermit?> TryAndAskAsync(DrPlan plan, string? details, CancellationToken cancellation)
+    {
+        await PlanPrerequisites.TryAsync(Deployment, plan, Messages(), cancellation);
+        return AskToRun(plan, details);
     }
 
     private static string Line(DrStepResult step)

@@ -9,7 +9,9 @@ internal sealed class RecordingHandler(string node, Action<string, string> recor
     protected override Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        if (request.Method == HttpMethod.Get)
+        // The empty patch tries the login.
+        if (request.Method == HttpMethod.Get
+            || (request.Method == HttpMethod.Patch && request.Content?.Headers.ContentLength == "{}".Length))
         {
             return base.SendAsync(request, cancellationToken);
         }

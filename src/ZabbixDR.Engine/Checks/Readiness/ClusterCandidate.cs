@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Cluster;
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>A standby streams from the primary and may be promoted.</summary>
@@ -13,27 +15,50 @@ internal sealed class ClusterCandidate : ICheck
 
     public string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation) =>
-        [Judge(await context.ClusterAsync(cancellation).ConfigureAwait(false))];
+    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    {
+        var cluster = await context.ClusterAsync(cancellation).ConfigureAwait(false);
+        var idle = new List<string>();
+        foreach (var member in cluster.Members.Where(MayStream))
+        {
+            var node = PatroniTarget.Of(context.Deployment, cluster, member.Name).Node;
+            var receiver = await context.Deployment.Postgres.GetReceiverAsync(node, cancellation).ConfigureAwait(false);
+            if (receiver is not { Status: "streaming" })
+            {
+                idle.Add(member.Name);
+            }
+        }
 
-    internal static DrCheck Judge(PatroniCluster cluster)
+        return [Judge(cluster, idle)];
+    }
+
+    /// <param name="cluster">The cluster.</param>
+    /// <param name="idle">The members whose PostgreSQL reports that it receives no stream.</param>
+    internal static DrCheck Judge(PatroniCluster cluster, params IReadOnlyList<string> idle)
     {
         var standbys = cluster.Members.Where(member => !member.IsPrimary).ToList();
-        var able = standbys.Where(member => WhyNot(member, cluster) is null).ToList();
+        var able = standbys.Where(member => WhyNot(member, cluster, idle) is null).ToList();
         if (able.Count > 0)
         {
             return Verdict.Pass(able[0].Name, Expected, string.Join(", ", able));
         }
 
-        var reasons = standbys.Select(member => $"{member.Name} {WhyNot(member, cluster)}");
+        var reasons = standbys.Select(member => $"{member.Name} {WhyNot(member, cluster, idle)}");
         var finding = standbys.Count == 0 ? "there is no standby" : string.Join("; ", reasons);
         return Verdict.Fail(standbys.FirstOrDefault()?.Name, Expected, "none", finding, Remedy);
     }
 
-    private static string? WhyNot(PatroniMember member, PatroniCluster cluster) => member switch
+    // Before 3.0.4, Patroni calls a standby running whether it streams or not.
+    private static bool MayStream(PatroniMember member) =>
+        member is { IsPrimary: false, IsAnswering: true, State: PatroniState.Running }
+        && Version.TryParse(member.PatroniVersion, out var version) && version < new Version(3, 0, 4);
+
+    private static string? WhyNot(
+        PatroniMember member, PatroniCluster cluster, IReadOnlyList<string> idle) => member switch
     {
         { IsAnswering: false } => $"does not answer ({member.Reason})",
-        { State: not PatroniState.Streaming } => $"is in state {member.State} and does not stream",
+        { State: not PatroniState.Streaming } when !MayStream(member) || idle.Contains(member.Name) =>
+            $"is in state {member.State} and does not stream",
         _ when "true".Equals(member.Tags.GetValueOrDefault("nofailover"), StringComparison.OrdinalIgnoreCase) =>
             "has the tag nofailover",
         { LagBytes: { } lag } when lag > cluster.MaximumLagOnFailover =>

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Patroni;
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>
@@ -16,7 +18,7 @@ internal static class PlanRefusals
         {
             return Verdict.Pass(node, expected, await read().ConfigureAwait(false));
         }
-        catch (DrException refusal) when (IsRefusal(refusal.Kind))
+        catch (DrException refusal) when (IsRefusal(refusal.Kind) || PatroniRefusals.IsOfLogin(refusal))
         {
             return Verdict.Fail(refusal.Node ?? node, expected, "refused", refusal.Finding, refusal.Remedy);
         }

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.PointInTime;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
@@ -23,6 +24,11 @@ internal sealed class PointInTimePossible : ICheck
         var result = await PlanRefusals.JudgeAsync(null, Expected, async () =>
         {
             var plan = await PointInTimePlan.MakeAsync(context.Deployment, request, cancellation).ConfigureAwait(false);
+            if (Sections.OnlyObserves(context.Deployment.Topology) is null)
+            {
+                await PlanPrerequisites.TryAsync(context.Deployment, plan, null, cancellation).ConfigureAwait(false);
+            }
+
             return plan.Observed.First(fact => fact.Name == PointInTimePlan.SetObserved).Value;
         }).ConfigureAwait(false);
         return [result];

@@ -16,4 +16,7 @@ internal static class Sections
         ?? (topology.Etcd!.SnapshotDirectory is null ? Missing("etcd.snapshots.directory") : null);
 
     public static string Missing(string section) => $"the topology file has no {section}";
+
+    public static string? OnlyObserves(DrTopology topology) =>
+        topology.Postgres?.MonitorUser is null ? null : "this check needs the rights of the profile operate";
 }

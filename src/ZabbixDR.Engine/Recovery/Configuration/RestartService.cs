@@ -49,6 +49,14 @@ internal sealed record RestartService : NodeStep
         Kind = service.Kind,
     };
 
+    public override IEnumerable<AwaitedService>? Awaits() =>
+        Kind switch
+        {
+            ServiceKind.Etcd => [new(Node!, NodeRole.Etcd)],
+            ServiceKind.Patroni => [new(Node!, NodeRole.Postgres)],
+            _ => null,
+        };
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         if (await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is null)

@@ -72,7 +72,7 @@ internal sealed record CopyMember : UnitStep
         }
 
         var arguments = AsOwner.Arguments(Script, Unit, From, To);
-        var request = new UnitRequest(WorkUnit, "sh", arguments) { TimeLimit = TimeLimit };
+        var request = new UnitRequest(WorkUnit, "sh", arguments);
         var (end, said) = await FollowAsync(request, cancellation).ConfigureAwait(false);
         await ForgetAsync(cancellation).ConfigureAwait(false);
         if (!end.Succeeded)

@@ -52,6 +52,10 @@ internal sealed record ForceNewCluster : NodeStep
         };
     }
 
+    public override IEnumerable<Prerequisite> Needs() => [new EtcdLoginNeeded(Node!), new UnitNeeded(Node!, Unit)];
+
+    public override IEnumerable<AwaitedService> Awaits() => [new(Node!, NodeRole.Etcd)];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var listing = () => Deployment.Etcd.ListMembersAsync(Node!, cancellation);

@@ -30,6 +30,8 @@ internal sealed record PromoteLearner : RunStep
         Member = member.Node.Name,
     };
 
+    public override IEnumerable<AwaitedService> Awaits() => [new(Member, NodeRole.Etcd)];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         switch (await FindAsync(cancellation).ConfigureAwait(false))

@@ -39,6 +39,10 @@ internal sealed record ReplacePatroni : NodeStep
         Leads = leads,
     };
 
+    public override IEnumerable<Prerequisite> Needs() => [new UnitNeeded(Node!, Unit)];
+
+    public override IEnumerable<AwaitedService> Awaits() => [new(Node!, NodeRole.Postgres)];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var report = await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false);

@@ -81,7 +81,7 @@ internal sealed record RestoreBeside : UnitStep
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         var arguments = AsOwner.Arguments(Script, [New, .. Command]);
-        var request = new UnitRequest(WorkUnit, "sh", arguments) { TimeLimit = TimeLimit };
+        var request = new UnitRequest(WorkUnit, "sh", arguments);
         var (end, said) = await FollowAsync(request, cancellation).ConfigureAwait(false);
         if (!end.Succeeded)
         {

@@ -22,6 +22,8 @@ internal sealed record StartUnit : NodeStep
         Unit = unit,
     };
 
+    public override IEnumerable<Prerequisite> Needs() => [new UnitNeeded(Node!, Unit)];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var report = await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false);

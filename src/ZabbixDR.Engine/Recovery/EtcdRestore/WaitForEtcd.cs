@@ -45,6 +45,9 @@ internal sealed record WaitForEtcd : RunStep
         };
     }
 
+    public override IEnumerable<AwaitedService> Awaits() =>
+        Members.Select(member => new AwaitedService(member, NodeRole.Etcd));
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var looking = Members.Select(member => Deployment.Etcd.LookAsync(member, cancellation));

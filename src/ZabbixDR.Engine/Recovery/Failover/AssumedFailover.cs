@@ -43,9 +43,11 @@ public static class AssumedFailover
         var found = new FailoverFound(to, left, voter, repair is null ? [] : [lost], off, AreOthersOff: true, repair);
         var steps = FailoverPlan.Steps(deployment, run, found);
         var request = new FailoverRequest(to, [lost], Force: false);
-        return NewPlan.Of(deployment, run, request, $"Fail over to site {to}", [.. steps]) with
+        var plan = NewPlan.Of(deployment, run, request, $"Fail over to site {to}", [.. steps]) with
         {
             Observed = [new("assumed", $"site {lost} is lost, and you keep its hosts off")],
         };
+        await PlanPrerequisites.TryAsync(deployment, plan, null, cancellation).ConfigureAwait(false);
+        return plan;
     }
 }

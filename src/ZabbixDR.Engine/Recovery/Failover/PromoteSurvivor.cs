@@ -74,6 +74,17 @@ internal sealed record PromoteSurvivor : RunStep
         };
     }
 
+    public override IEnumerable<Prerequisite> Needs() =>
+        Servers.SelectMany(server => new Prerequisite[]
+        {
+            // It only verifies the promotion, and must not keep the service down.
+            new PsqlLoginNeeded(server) { IsOptional = true },
+            new PatroniLoginNeeded(server) { IsOptional = !MayLackCommits },
+        });
+
+    public override IEnumerable<AwaitedService> Awaits() =>
+        Servers.Select(server => new AwaitedService(server, NodeRole.Postgres, HasAlternative: true));
+
     public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(
         _committed is null ? StepState.NotDone("nothing was committed yet") : StepState.Done(_committed));
 

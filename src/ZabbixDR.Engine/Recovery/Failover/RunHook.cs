@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes.Local;
 using ZabbixDR.Engine.Runs;
 
@@ -66,12 +67,16 @@ internal sealed record RunHook : RunStep
         return found;
     }
 
+    public override IEnumerable<Prerequisite> Needs() => [new HookNeeded(Hook) { IsOptional = true }];
+
+    public override IEnumerable<AwaitedService> Awaits() => [];
+
     public override Task<StepState> LookAsync(CancellationToken cancellation) =>
         Task.FromResult(_end is null ? StepState.NotDone("it has not run yet") : StepState.Done(_end));
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        var command = CommandIn(Deployment.Topology.Hooks);
+        var command = CommandIn(Deployment.Topology.Hooks, Hook);
         var isKnown = Deployment.Topology.Sites.Any(site => site.Name == Site) && RunIdentity.IsId(Run);
         if (command is null || !isKnown)
         {
@@ -97,7 +102,7 @@ internal sealed record RunHook : RunStep
         _end = $"it failed with exit code {exitCode}";
     }
 
-    private string? CommandIn(HookSettings? hooks) => Hook switch
+    private static string? CommandIn(HookSettings? hooks, string hook) => hook switch
     {
         nameof(HookSettings.Fence) => hooks?.Fence,
         nameof(HookSettings.DnsUpdate) => hooks?.DnsUpdate,
@@ -133,4 +138,24 @@ internal sealed record RunHook : RunStep
         What,
         $"exit code {exitCode}{(said.Length == 0 ? "" : $": {said}")}",
         $"Run it yourself: {line}");
+
+    // Optional: the search knows no shell syntax. The only hook that stops a run is its first step.
+    private sealed record HookNeeded(string Hook) : Prerequisite(Node: null)
+    {
+        public override async Task TryAsync(DeploymentSession deployment, CancellationToken cancellation)
+        {
+            if (CommandIn(deployment.Topology.Hooks, Hook) is { } command
+                && !await ThisMachine.HasProgramAsync(command, cancellation).ConfigureAwait(false))
+            {
+                throw HookProgramMissing(command);
+            }
+        }
+
+        private DrException HookProgramMissing(string command) => DrException.Of(
+            DrErrorKind.Precondition,
+            null,
+            $"Looking for the hook {Hook}",
+            $"this machine has no program for: {command}",
+            "Install the program, or correct hooks in the topology file.");
+    }
 }

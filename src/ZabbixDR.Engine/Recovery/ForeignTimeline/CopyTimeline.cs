@@ -44,6 +44,8 @@ internal sealed record CopyTimeline : UnitStep
         };
     }
 
+    public override IEnumerable<Prerequisite> Needs() => [.. base.Needs(), new ProgramNeeded(Node!, User, Command[0])];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await NodeFiles.StatAsync(Seen, Mark, cancellation).ConfigureAwait(false) is null
             ? StepState.NotDone($"{To} is missing or incomplete")
@@ -54,7 +56,7 @@ internal sealed record CopyTimeline : UnitStep
         await MakeDirectoryAsync(AsOwner.FolderOf(To), User, cancellation).ConfigureAwait(false);
         await MakeDirectoryAsync(To, User, cancellation).ConfigureAwait(false);
         string[] arguments = ["-c", s_script, "sh", Archive, Timeline, To, .. Command];
-        var request = new UnitRequest(WorkUnit, "sh", arguments) { User = User, TimeLimit = TimeLimit };
+        var request = new UnitRequest(WorkUnit, "sh", arguments) { User = User };
         var (end, said) = await FollowAsync(request, cancellation).ConfigureAwait(false);
         await ForgetAsync(cancellation).ConfigureAwait(false);
         if (!end.Succeeded)

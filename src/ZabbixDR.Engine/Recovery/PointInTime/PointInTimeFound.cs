@@ -1,7 +1,9 @@
+using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
@@ -36,6 +38,10 @@ internal sealed record PointInTimeFound(
     /// </summary>
     public bool StopsFirst =>
         Request.StopFirst || Request.InPlace || Primary is null || Request.Target.Kind == RecoveryTargetKind.Latest;
+
+    /// <summary>Whether Zabbix can write only once a standby streams.</summary>
+    public bool CommitsNeedStandby =>
+        PatroniWords.IsTrue(JsonNode.Parse(Configuration.Json)?["synchronous_mode_strict"]?.ToString());
 
     /// <summary>The space that the recovery must leave to the running service; null if it stops first.</summary>
     public FreeSpace? Leaves { get; init; }

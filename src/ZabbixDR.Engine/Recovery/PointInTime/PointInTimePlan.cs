@@ -71,6 +71,7 @@ public static class PointInTimePlan
         var backupNode = RepositoryHost.Of(deployment, set.Repository) ?? target.Node;
         var chosen = request with { Set = set.Label, Repository = set.Repository, Timeline = path.Timeline };
         var backup = BackupCommand(deployment, backupNode, set, run);
+        var waitForZabbix = zabbix.Count == 0 ? null : WaitForZabbix.Plan();
         var savePasswords = primary is null ? null : SavePasswords.Plan(target.Node, primary.Node, postgres, run);
         IEnumerable<DrPlanStep?> steps =
         [
@@ -108,12 +109,13 @@ public static class PointInTimePlan
             .. zabbix.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp)),
             .. replicas.Select(
                 server => UnfenceUnit.Plan(server.Node, server.Unit, ReplicaCanFollow) with { MayWait = true }),
-            zabbix.Count == 0 ? null : WaitForZabbix.Plan(),
+            found.CommitsNeedStandby ? null : waitForZabbix,
 
             // 6. Back up the new timeline. Then wait for the replicas: one that must be rebuilt needs this backup.
             TakeFullBackup.Plan(backupNode, backup, set.Repository, set.DatabaseSize, run),
             .. replicas.Select(
                 server => WaitForReplica.Plan(server.Node, target.Node, set.DatabaseSize) with { MayWait = true }),
+            found.CommitsNeedStandby ? waitForZabbix : null,
             CommitTestMessage.Plan([target.Node, .. replicas.Select(server => server.Node)], postgres, run),
             .. DeleteWorkFiles(target, backupNode),
         ];

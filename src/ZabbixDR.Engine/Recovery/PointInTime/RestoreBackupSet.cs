@@ -64,6 +64,8 @@ internal sealed record RestoreBackupSet : UnitStep
     /// <summary>The step's id, which is also the name of its unit.</summary>
     public static string IdOn(INode node) => $"restore-{node.Name}";
 
+    public override IEnumerable<Prerequisite> Needs() => [.. base.Needs(), new ProgramNeeded(Node!, User, Command[0])];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is null
             ? StepState.NotDone($"{Data} is empty or incomplete")
@@ -74,7 +76,6 @@ internal sealed record RestoreBackupSet : UnitStep
         var arguments = AsOwner.Arguments(Script, [Data, User, Mark, .. Command]);
         var request = new UnitRequest(WorkUnit, "sh", arguments)
         {
-            TimeLimit = TimeLimit,
             IsBackground = IsBackground,
             Leaves = Leaves,
             Afterwards = Leaves is null ? "" : FreeSpace.Clear(Data, Mark),

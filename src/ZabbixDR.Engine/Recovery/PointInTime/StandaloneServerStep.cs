@@ -11,6 +11,14 @@ internal abstract record StandaloneServerStep : NodeStep
     /// <summary>The server.</summary>
     public required StandaloneServer Server { get; init; }
 
+    public override IEnumerable<Prerequisite> Needs() =>
+        [
+            new ProgramNeeded(Node!, Server.Settings.User, $"{Server.BinDirectory}/postgres"),
+            new ProgramNeeded(Node!, Server.Settings.User, $"{Server.BinDirectory}/pg_controldata"),
+        ];
+
+    public override IEnumerable<AwaitedService> Awaits() => [];
+
     /// <summary>
     /// Waits until the server accepts connections. Starts it if a reboot of the node has stopped it: it then recovers
     /// from its own WAL to the same state.

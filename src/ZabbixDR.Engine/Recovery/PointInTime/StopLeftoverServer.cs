@@ -41,6 +41,8 @@ internal sealed record StopLeftoverServer : NodeStep
         User = user,
     };
 
+    public override IEnumerable<Prerequisite> Needs() => [new ProgramNeeded(Node!, User, $"{Bin}/pg_ctl")];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await ServerProcesses.ListAsync(Seen, Data, cancellation).ConfigureAwait(false) is { Count: > 0 } processes
             ? StepState.NotDone($"{processes.Count} processes run on {Data}, such as {processes[0]}")

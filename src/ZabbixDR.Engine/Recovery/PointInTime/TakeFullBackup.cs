@@ -45,6 +45,8 @@ internal sealed record TakeFullBackup : UnitStep
             Repository = repository,
         };
 
+    public override IEnumerable<Prerequisite> Needs() => [.. base.Needs(), new ProgramNeeded(Node!, User, Command[0])];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         if (_done is not null)
@@ -71,7 +73,7 @@ internal sealed record TakeFullBackup : UnitStep
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         string[] arguments = [.. Command.Skip(1)];
-        var request = new UnitRequest(WorkUnit, Command[0], arguments) { User = User, TimeLimit = TimeLimit };
+        var request = new UnitRequest(WorkUnit, Command[0], arguments) { User = User };
         var (end, said) = await FollowAsync(request, cancellation).ConfigureAwait(false);
         var console = Read(said);
         if (!end.Succeeded)

@@ -45,6 +45,10 @@ internal sealed record WaitForPrimary : NodeStep
         Timeline = after.ToString(CultureInfo.InvariantCulture),
     };
 
+    public override IEnumerable<Prerequisite> Needs() => [new PatroniLoginNeeded(Node!), new PsqlLoginNeeded(Node!)];
+
+    public override IEnumerable<AwaitedService> Awaits() => [new(Node!, NodeRole.Postgres)];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         (await ReadAsync(cancellation).ConfigureAwait(false)).State;
 

@@ -1,13 +1,11 @@
-using System.Diagnostics;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
 
 /// <summary>
 /// Waits until a Zabbix server reports in the database that it is active, or until all servers that were started have
-/// reported. Tells the errors in the logs of those that do not start.
+/// reported.
 /// </summary>
 internal sealed record WaitForZabbix : RunStep
 {
@@ -16,9 +14,6 @@ internal sealed record WaitForZabbix : RunStep
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
-
-    // Errors in the log of a server that starts successfully are over by then.
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
 
     /// <summary>The servers that must report; empty if one active server is enough.</summary>
     public IReadOnlyList<StartedZabbix> Servers { get; init; } = [];
@@ -50,43 +45,16 @@ internal sealed record WaitForZabbix : RunStep
         TimeLimit = s_limit,
     };
 
+    public override IEnumerable<AwaitedService> Awaits() =>
+        Servers.Count == 0
+            ? Deployment.Nodes.With(NodeRole.ZabbixServer)
+                .Select(node => new AwaitedService(node.Name, NodeRole.ZabbixServer, HasAlternative: true))
+            : Servers.Select(server => new AwaitedService(server.Node, NodeRole.ZabbixServer));
+
+    public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
+        this.UntilDoneAsync(s_pause, cancellation);
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
-    {
-        var look = await AskAsync(cancellation).ConfigureAwait(false);
-        if (look.IsDone)
-        {
-            return look;
-        }
-
-        var errors = await ErrorsAsync(cancellation).ConfigureAwait(false);
-        var seen = errors.Select(one => $"{one.Node}: {one.Error}").Prepend(look.Detail);
-        return StepState.NotDone(string.Join("; ", seen));
-    }
-
-    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
-    {
-        var told = new HashSet<string>(StringComparer.Ordinal);
-        var since = Stopwatch.StartNew();
-        while (!(await AskAsync(cancellation).ConfigureAwait(false)).IsDone)
-        {
-            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
-            if (since.Elapsed < s_patience)
-            {
-                continue;
-            }
-
-            var errors = await ErrorsAsync(cancellation).ConfigureAwait(false);
-            foreach (var (node, error) in errors.Where(one => told.Add(one.Node + one.Error)))
-            {
-                var text = $"The Zabbix server on {node} does not start: {error}. {ZabbixServerLog.RemedyFor(error)}";
-                messages?.Report(new OperationMessage(IsWarning: true, text));
-            }
-
-            since.Restart();
-        }
-    }
-
-    private async Task<StepState> AskAsync(CancellationToken cancellation)
     {
         var (read, failure) = await DrException.TryAsync(() => ReadZabbixHaNodes.RunAsync(Deployment, cancellation))
             .ConfigureAwait(false);
@@ -113,20 +81,4 @@ internal sealed record WaitForZabbix : RunStep
     /// <summary>Whether a server runs, by its last report.</summary>
     internal static bool IsRunning(ZabbixHaNode node) =>
         node.Status is ZabbixHaStatus.Active or ZabbixHaStatus.Standby && node.Age <= s_fresh;
-
-    // The errors in the servers' logs. A log that cannot be read counts as empty.
-    private async Task<IReadOnlyList<(string Node, string Error)>> ErrorsAsync(CancellationToken cancellation)
-    {
-        var nodes = Deployment.Nodes.With(NodeRole.ZabbixServer)
-            .Where(node => Servers.Count == 0 || Servers.Any(server => server.Node == node.Name));
-        var read = await Task.WhenAll(nodes.Select(ReadAsync)).ConfigureAwait(false);
-        return [.. read.Where(one => one.Error.Length > 0)];
-
-        async Task<(string Node, string Error)> ReadAsync(INode node)
-        {
-            var reading = () => ZabbixServerLog.ReadErrorAsync(Deployment, node, cancellation);
-            var (error, _) = await DrException.TryAsync(reading).ConfigureAwait(false);
-            return (node.Name, error ?? "");
-        }
-    }
 }

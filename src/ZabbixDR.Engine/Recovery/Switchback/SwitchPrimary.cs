@@ -23,13 +23,18 @@ internal sealed record SwitchPrimary : NodeStep
         What = $"Switch the primary from {switchover.Leader} to {switchover.Candidate}",
         Why = "The standby has every commit, so nothing is lost. No server accepts writes for some seconds.",
         Commands = [$"(Patroni) POST /switchover, leader {switchover.Leader}, candidate {switchover.Candidate}"],
-        Proof = $"PostgreSQL on {switchover.CandidateNode} accepts writes, and {switchover.Leader} is its replica.",
+        Proof = $"PostgreSQL on {switchover.CandidateNode} accepts writes.",
         Undo = "Run Invoke-DrSwitchback with the other site.",
         TimeLimit = timeLimit,
         Leader = switchover.Leader,
         Candidate = switchover.Candidate,
         CandidateNode = switchover.CandidateNode,
     };
+
+    public override IEnumerable<Prerequisite> Needs() => [new PatroniLoginNeeded(Node!)];
+
+    public override IEnumerable<AwaitedService> Awaits() =>
+        [new(CandidateNode, NodeRole.Postgres), new(Node!, NodeRole.Postgres, HasAlternative: true)];
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {

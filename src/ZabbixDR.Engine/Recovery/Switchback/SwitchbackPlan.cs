@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Recovery.Site;
 using ZabbixDR.Engine.Runs;
 
@@ -54,6 +55,8 @@ public static class SwitchbackPlan
         if (switchover is not null)
         {
             yield return SwitchPrimary.Plan(switchover, timeLimit);
+            var (old, primary) = (switchover.Nodes[0], switchover.Nodes[1]);
+            yield return WaitForReplica.Plan(old, primary, 0) with { TimeLimit = timeLimit };
             yield return WaitForSyncStandby.Plan() with { TimeLimit = timeLimit };
         }
 

@@ -57,7 +57,14 @@ public sealed class InvokePatroniSwitchoverCommand : DeploymentCmdlet
             return;
         }
 
-        using var progress = Progress($"Handing over the lead from {switchover.Leader} to {switchover.Candidate}");
-        WriteObject(await switchover.RunAsync(permit, Timeout, progress, cancellation));
+        var what = $"Handing over the lead from {switchover.Leader} to {switchover.Candidate}";
+        using var progress = Progress(what);
+        WriteObject(await ServiceWatch.OfPatroniAsync(
+            Deployment,
+            what,
+            switchover.Nodes,
+            stop => switchover.RunAsync(permit, Timeout, progress, stop),
+            Messages(),
+            cancellation));
     }
 }

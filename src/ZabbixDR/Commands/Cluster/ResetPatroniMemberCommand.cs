@@ -81,7 +81,14 @@ public sealed class ResetPatroniMemberCommand : DeploymentCmdlet
             return;
         }
 
-        using var progress = Progress($"Rebuilding {reset.Member.Name}");
-        WriteObject(await reset.RunAsync(permit, Force, wait ? Timeout : null, progress, cancellation));
+        var what = $"Rebuilding {reset.Member.Name}";
+        using var progress = Progress(what);
+        WriteObject(await ServiceWatch.OfPatroniAsync(
+            Deployment,
+            what,
+            [reset.Node],
+            stop => reset.RunAsync(permit, Force, wait ? Timeout : null, progress, stop),
+            Messages(),
+            cancellation));
     }
 }

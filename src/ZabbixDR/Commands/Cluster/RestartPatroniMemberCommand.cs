@@ -122,7 +122,14 @@ public sealed class RestartPatroniMemberCommand : DeploymentCmdlet
             return null;
         }
 
-        using var progress = Progress($"Restarting PostgreSQL on {restart.Member.Name}");
-        return await restart.RunAsync(permit, Pending, Timeout, progress, cancellation);
+        var what = $"Restarting PostgreSQL on {restart.Member.Name}";
+        using var progress = Progress(what);
+        return await ServiceWatch.OfPatroniAsync(
+            Deployment,
+            what,
+            [restart.Node],
+            stop => restart.RunAsync(permit, Pending, Timeout, progress, stop),
+            Messages(),
+            cancellation);
     }
 }

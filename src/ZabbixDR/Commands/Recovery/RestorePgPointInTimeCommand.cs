@@ -129,7 +129,7 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
             InPlace = InPlace,
         };
         var plan = await PointInTimePlan.MakeAsync(Deployment, request, cancellation);
-        if (AskToRun(plan) is not { } permit)
+        if (await TryAndAskAsync(plan, details: null, cancellation) is not { } permit)
         {
             return;
         }

@@ -44,7 +44,7 @@ public sealed class InvokeDrPlanCommand : RunCmdlet
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
         var plan = await PlanControl.CheckAsync(Deployment, Plan ?? PlanFile.Read(FileSystemPath(Path)), cancellation);
-        if (AskToRun(plan.Plan) is not { } permit)
+        if (await TryAndAskAsync(plan.Plan, details: null, cancellation) is not { } permit)
         {
             return;
         }

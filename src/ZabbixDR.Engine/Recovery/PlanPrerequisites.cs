@@ -1,0 +1,69 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.Configuration;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery;
+
+/// <summary>Tries what the steps of a plan will use, while nothing is stopped yet.</summary>
+public static class PlanPrerequisites
+{
+    /// <summary>Tries them. Changes nothing.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="plan">The plan.</param>
+    /// <param name="messages">Receives the failures that are not thrown.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    /// <exception cref="DrException">The failure of the first one that the recovery cannot do without.</exception>
+    public static async Task TryAsync(
+        DeploymentSession deployment,
+        DrPlan plan,
+        IProgress<OperationMessage>? messages,
+        CancellationToken cancellation)
+    {
+        var tried = await Task.WhenAll(Of(plan).GroupBy(need => need.Node).Select(TryInOrderAsync))
+            .ConfigureAwait(false);
+        var failures = tried.SelectMany(found => found).OrderBy(one => one.IsOptional)
+            .DistinctBy(one => one.Failure.Message).ToList();
+        var refusal = failures.Find(one => !one.IsOptional).Failure;
+        foreach (var (failure, _) in failures.Where(one => one.Failure != refusal))
+        {
+            messages?.Report(new OperationMessage(IsWarning: true, $"A later step may fail. {failure.Message}"));
+        }
+
+        if (refusal is not null)
+        {
+            throw refusal;
+        }
+
+        async Task<List<(DrException Failure, bool IsOptional)>> TryInOrderAsync(IEnumerable<Prerequisite> needs)
+        {
+            var found = new List<(DrException, bool)>();
+            foreach (var need in needs)
+            {
+                try
+                {
+                    await need.TryAsync(deployment, cancellation).ConfigureAwait(false);
+                }
+                catch (DrException failure)
+                {
+                    found.Add((failure, need.IsOptional));
+                }
+            }
+
+            return found;
+        }
+    }
+
+    /// <summary>
+    /// The prerequisites, each once. A node whose files the plan restores has other units and logins afterwards: the
+    /// plan checks those in the archive. An undo is never refused, since the service is down until it runs.
+    /// </summary>
+    internal static IEnumerable<Prerequisite> Of(DrPlan plan)
+    {
+        var restored = plan.Steps.OfType<ExchangeFiles>().Select(step => step.Node).ToHashSet();
+        return from step in plan.Steps.OfType<RunStep>()
+               from need in step.Needs()
+               where !restored.Contains(need.Node)
+               group need.IsOptional || step.MayWait by need with { IsOptional = false } into same
+               select same.Key with { IsOptional = plan.Undoes is not null || !same.Contains(false) };
+    }
+}
