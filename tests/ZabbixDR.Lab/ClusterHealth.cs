@@ -97,10 +97,12 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
         foreach (var fields in query.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => line.Split('|')))
         {
-            if (await ServerStartAsync(fields[0], cancellation) is not { } start
+            var host = lab.Hosts.FirstOrDefault(host => lab.Plan.HaNodeName(host.Name) == fields[0]);
+            if (host is null
+                || await ServerStartAsync(host.Name, cancellation) is not { } start
                 || long.Parse(fields[2], CultureInfo.InvariantCulture) < start)
                 continue;
-            nodes[fields[0]] = int.Parse(fields[1], CultureInfo.InvariantCulture) switch
+            nodes[host.Name] = int.Parse(fields[1], CultureInfo.InvariantCulture) switch
             {
                 0 => "standby",
                 1 => "stopped",

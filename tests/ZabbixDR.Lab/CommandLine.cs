@@ -15,7 +15,7 @@ internal static class CommandLine
 
     private static readonly Option<string> GenerationName = new Option<string>("--generation")
     {
-        Description = "What the hosts run: a Debian release, or one in the shape of Rocky Linux 9.",
+        Description = "What the hosts run: a Debian release, the shape of Rocky Linux 9, or the reference deployment.",
         DefaultValueFactory = _ => Generation.Default.Name,
     }.AcceptOnlyFromAmong([.. Generation.All.Select(generation => generation.Name)]);
 

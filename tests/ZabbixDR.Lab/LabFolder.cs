@@ -30,7 +30,9 @@ internal sealed class LabFolder(LabPlan plan)
 
     public string HostFolder(string host, string part) => System.IO.Path.Combine(Path, "hosts", host, part);
 
-    /// <summary>Variables for programs started on the host: etcdctl and patronictl need no options there.</summary>
+    public string HostName(LabHost host) => plan.HostName(host.Name);
+
+    /// <summary>Variables for programs started on the host: etcdctl, patronictl and psql need no options.</summary>
     public Dictionary<string, string> EnvironmentOf(LabHost host) => host.Role switch
     {
         LabPlan.EtcdRole => new()
@@ -39,11 +41,17 @@ internal sealed class LabFolder(LabPlan plan)
             ["ETCDCTL_ENDPOINTS"] = string.Join(
                 ',', plan.WithRole(LabPlan.EtcdRole).Select(member => $"https://{member.Address}:2379")),
             ["ETCDCTL_CACERT"] = "/etc/etcd/pki/ca.crt",
-            ["ETCDCTL_CERT"] = "/etc/etcd/pki/root.crt",
-            ["ETCDCTL_KEY"] = "/etc/etcd/pki/root.key",
+            ["ETCDCTL_CERT"] = plan.Generation.Paths.EtcdRootPair + ".crt",
+            ["ETCDCTL_KEY"] = plan.Generation.Paths.EtcdRootPair + ".key",
         },
-        LabPlan.PostgresRole => new() { ["PATRONICTL_CONFIG_FILE"] = plan.Generation.Paths.PatroniFile },
-        _ => [],
+        _ => new()
+        {
+            ["PATRONICTL_CONFIG_FILE"] = plan.Generation.Paths.PatroniFile,
+            ["PGPORT"] = $"{plan.Generation.PostgresPort}",
+            ["PGTZ"] = "UTC",
+            ["PGDATESTYLE"] = "ISO, MDY",
+            ["PGOPTIONS"] = plan.Generation.IsReference ? "" : $"-c search_path=public,{plan.Generation.ZabbixSchema}",
+        },
     };
 
     public void Write(Record record)

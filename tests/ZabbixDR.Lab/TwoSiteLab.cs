@@ -170,6 +170,10 @@ public sealed class TwoSiteLab
     /// <summary>Ends what <see cref="StartEdgeAsync"/> has started.</summary>
     public Task StopEdgeAsync(CancellationToken cancellation = default) => Edge.StopAsync(cancellation);
 
+    /// <summary>Lets the management host reach all ports, or closes them again, where hosts have a firewall.</summary>
+    public Task SetFirewallAsync(bool isOpen) => Task.WhenAll(Hosts.Where(_ => Plan.Generation.IsReference)
+        .Select(host => ExecCheckedAsync(host.Name, "systemctl", isOpen ? "stop" : "start", "nftables")));
+
     /// <summary>Stops a host's sshd in mid-flight: connections open and nothing is ever said on them.</summary>
     public Task HangAsync(string host)
     {

@@ -25,6 +25,10 @@ internal sealed class BareHost(LabFolder folder, string saved, LabHost host)
             .Where(file => file.StartsWith("etc/", StringComparison.Ordinal)
                 || file.StartsWith("home/", StringComparison.Ordinal))
             .Where(file => !file.StartsWith(HostKey, StringComparison.Ordinal));
+
+        // What the lab's own commands need is no part of the deployment.
+        if (Directory.Exists(Path.Combine(SavedState.LayerOf(saved, host.Name), "opt/lab")))
+            given = given.Append("opt/lab");
         await new ExternalCommand(["cp", "-a", "--parents", "--", .. given, Upper])
         {
             WorkingDirectory = SavedState.LayerOf(saved, host.Name),

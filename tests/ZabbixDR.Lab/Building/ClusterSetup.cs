@@ -4,26 +4,52 @@ namespace ZabbixDR.Lab;
 internal sealed class ClusterSetup(TwoSiteLab lab, LabSecrets secrets, Phases phases, CancellationToken cancellation)
 {
     /// <summary>Changes with this file's steps, so that a saved state made by older ones is not taken.</summary>
-    public const string Revision = "1";
+    public const string Revision = "2";
 
     private const string ZabbixSql = "/usr/share/zabbix-server-pgsql/";
 
-    private static readonly TimeSpan StepLimit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan StepLimit = TimeSpan.FromMinutes(5);
+
+    private readonly ReferenceSetup _reference = new(lab, cancellation);
 
     public async Task RunAsync()
     {
         await phases.RunAsync("etcd: three members, root user, authentication", SetUpEtcdAsync);
-        await phases.RunAsync("pg-siteA: Patroni's first leader", () => StartPatroniAsync("pg-siteA", standby: false));
-        await phases.RunAsync("pgBackRest: repository, stanza", CreateStanzaAsync);
-        await phases.RunAsync("Zabbix: database", LoadZabbixAsync);
+        await (lab.Plan.Generation.IsReference ? AdoptDatabaseAsync() : BootstrapDatabaseAsync());
         await phases.RunAsync("Zabbix: server at site A", () => EnableAsync("zbx-siteA", "zabbix-server"));
         await phases.RunAsync("pgBackRest: full backup", () => PgBackRestAsync("--type=full", "backup"));
         foreach (var standby in lab.Plan.WithRole(LabPlan.PostgresRole).Skip(1))
             await phases.RunAsync(
-                $"{standby.Name}: standby out of the backup", () => StartPatroniAsync(standby.Name, standby: true));
+                $"{standby.Name}: standby", () => StartPatroniAsync(standby.Name, standby: true));
         await phases.RunAsync("Zabbix: server at site B", () => EnableAsync("zbx-siteB", "zabbix-server"));
         await phases.RunAsync(
             "everything healthy, sync standby included", () => lab.WaitHealthyAsync(cancellation: cancellation));
+        if (lab.Plan.Generation.IsReference)
+            await phases.RunAsync("cron jobs: a snapshot, tar archives", _reference.RunCronJobsAsync);
+    }
+
+    private async Task BootstrapDatabaseAsync()
+    {
+        await phases.RunAsync("pg-siteA: Patroni's first leader", () => StartPatroniAsync("pg-siteA", standby: false));
+        var data = lab.HostPaths.PostgresData;
+
+        // pg_createcluster leaves none of initdb's there.
+        if (lab.HostPaths.PostgresConfig != data)
+            await CheckedAsync(
+                "pg-siteA", ["rm", $"{data}/postgresql.conf", $"{data}/pg_hba.conf", $"{data}/pg_ident.conf"]);
+        await phases.RunAsync("pgBackRest: repository, stanza", CreateStanzaAsync);
+        await phases.RunAsync("Zabbix: database", LoadZabbixAsync);
+    }
+
+    private async Task AdoptDatabaseAsync()
+    {
+        await phases.RunAsync("firewall, PgBouncer, Patroni's etcd user", () => _reference.PrepareHostsAsync(secrets));
+        await phases.RunAsync("pg-siteA: initdb", () => _reference.CreateDatabaseAsync(secrets));
+        await phases.RunAsync("Zabbix: database", LoadZabbixAsync);
+        await phases.RunAsync("TimescaleDB: hypertables", _reference.HandOverAsync);
+        await phases.RunAsync("pg-siteA: Patroni adopts it", () => StartPatroniAsync("pg-siteA", standby: false));
+        await phases.RunAsync("pgBackRest: repository, stanza", CreateStanzaAsync);
+        await phases.RunAsync("pg-siteA: archiving begins", _reference.BeginArchivingAsync);
     }
 
     private async Task SetUpEtcdAsync()
@@ -45,10 +71,12 @@ internal sealed class ClusterSetup(TwoSiteLab lab, LabSecrets secrets, Phases ph
     {
         await EnableAsync(host, "patroni");
         await Wait.UntilAsync($"{host} to run as {(standby ? "standby" : "leader")}", StepLimit, async token =>
-            await lab.Health.PatroniAsync(host, token) is { IsRunning: true } member && member.IsLeader != standby
-                ? null
-                : $"Patroni says {await lab.Health.PatroniAsync(host, token)}",
-            cancellation);
+        {
+            // pg_basebackup asks for a spread checkpoint, which takes minutes unless another one is asked for.
+            if (standby) await lab.QueryAsync("pg-siteA", "postgres", "checkpoint", token);
+            var member = await lab.Health.PatroniAsync(host, token);
+            return member is { IsRunning: true } && member.IsLeader != standby ? null : $"Patroni says {member}";
+        }, cancellation);
     }
 
     private async Task CreateStanzaAsync()
@@ -70,11 +98,15 @@ internal sealed class ClusterSetup(TwoSiteLab lab, LabSecrets secrets, Phases ph
             $"create role zabbix login password '{secrets.Shared["zabbixPassword"]}'",
             cancellation);
         await lab.QueryAsync("pg-siteA", "postgres", "create database zabbix owner zabbix", cancellation);
+        var schema = lab.Plan.Generation.ZabbixSchema;
+        await lab.QueryAsync(
+            "pg-siteA", "zabbix", $"create schema if not exists {schema} authorization zabbix", cancellation);
         await CheckedAsync("pg-siteA",
         [
             "runuser", "-u", "postgres", "--", "sh", "-c",
             $"zcat {ZabbixSql}schema.sql.gz {ZabbixSql}images.sql.gz {ZabbixSql}data.sql.gz | PGOPTIONS='-c "
-                + "role=zabbix -c synchronous_commit=off' psql -q -1 -v ON_ERROR_STOP=1 -d zabbix >/dev/null",
+                + $"role=zabbix -c search_path={schema} -c synchronous_commit=off' "
+                + "psql -q -1 -v ON_ERROR_STOP=1 -d zabbix >/dev/null",
         ]);
 
         // The shortest that Zabbix takes: a test of its failover should not wait for a minute.

@@ -5,7 +5,7 @@ namespace ZabbixDR.Lab;
 
 /// <summary>
 /// Writes the files of hosts/common and hosts/ROLE into a host's layer before its first boot: names filled in, in paths
-/// too, owner and mode as the folder's manifest says.
+/// too, owner and mode as the folder's manifest says. Then those of hosts/KIND: common, ROLE and the host's name.
 /// </summary>
 internal sealed class HostFiles(LabPlan plan, string tree, LabSecrets secrets)
 {
@@ -19,7 +19,9 @@ internal sealed class HostFiles(LabPlan plan, string tree, LabSecrets secrets)
     public async Task WriteAsync(LabHost host, string upper, CancellationToken cancellation)
     {
         var values = ValuesFor(host);
-        foreach (var folder in new[] { "common", host.Role }.Select(name => LabHome.Description("hosts/" + name)))
+        var kind = plan.Generation.Kind;
+        string[] folders = ["common", host.Role, $"{kind}/common", $"{kind}/{host.Role}", $"{kind}/{host.Name}"];
+        foreach (var folder in folders.Select(name => LabHome.Description("hosts/" + name)).Where(Directory.Exists))
         {
             foreach (var file in Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))
             {
@@ -27,11 +29,12 @@ internal sealed class HostFiles(LabPlan plan, string tree, LabSecrets secrets)
                 var path = Template.Fill(Path.GetRelativePath(folder, file), values).TrimStart('/');
                 var target = Path.Combine(upper, path);
                 await CreateFoldersAsync(upper, Path.GetDirectoryName(path)!, cancellation);
+                var mode = File.Exists(target) ? File.GetUnixFileMode(target) : OrdinaryFile;
                 await File.WriteAllTextAsync(
                     target,
                     Template.Fill(await File.ReadAllTextAsync(file, cancellation), values).TrimEnd() + "\n",
                     cancellation);
-                File.SetUnixFileMode(target, OrdinaryFile);
+                File.SetUnixFileMode(target, mode);
             }
 
             await ApplyAsync(Path.Combine(folder, ManifestName), upper, values, cancellation);
@@ -42,6 +45,7 @@ internal sealed class HostFiles(LabPlan plan, string tree, LabSecrets secrets)
     private async Task ApplyAsync(
         string manifest, string upper, IReadOnlyDictionary<string, string> values, CancellationToken cancellation)
     {
+        if (!File.Exists(manifest)) return;
         foreach (var line in (await File.ReadAllLinesAsync(manifest, cancellation)).Where(
             line => line.Length > 0 && line[0] != '#'))
         {
@@ -83,28 +87,40 @@ internal sealed class HostFiles(LabPlan plan, string tree, LabSecrets secrets)
     {
         var etcd = plan.WithRole(LabPlan.EtcdRole).ToList();
         var paths = plan.Generation.Paths;
+        var isReference = plan.Generation.IsReference;
+        var servers = string.Join(',', plan.WithRole(LabPlan.PostgresRole).Select(node => node.Address));
         var described = new Dictionary<string, string>
         {
             ["name"] = host.Name,
+            ["hostName"] = plan.HostName(host.Name),
+            ["haNodeName"] = plan.HaNodeName(host.Name),
             ["site"] = host.Site,
             ["machineId"] = MachineId(host),
             ["address"] = host.Address,
             ["postgresVersion"] = $"{plan.Generation.PostgresVersion}",
             ["postgresHome"] = paths.PostgresHome,
             ["postgresData"] = paths.PostgresData,
+            ["postgresConfig"] = paths.PostgresConfig,
+            ["postgresPort"] = $"{plan.Generation.PostgresPort}",
             ["postgresPrograms"] = paths.PostgresPrograms,
             ["patroniFile"] = paths.PatroniFile,
             ["etcdFile"] = paths.EtcdFile,
             ["etcdData"] = paths.EtcdData,
+            ["etcdRootPair"] = paths.EtcdRootPair,
             ["zabbixLogs"] = paths.ZabbixLogs,
-            ["allHosts"] = string.Join('\n', plan.Hosts.Select(other => $"{other.Address} {other.Name}")),
+            ["allHosts"] = string.Join('\n', plan.Hosts.Select(HostsLine)),
             ["etcdHosts"] = string.Join(',', etcd.Select(member => $"{member.Address}:2379")),
             ["etcdInitialCluster"] = string.Join(
                 ',', etcd.Select(member => $"{member.Name}=https://{member.Address}:2380")),
-            ["postgresHosts"] = string.Join(',', plan.WithRole(LabPlan.PostgresRole).Select(node => node.Address)),
+            ["databaseHost"] = isReference ? LabPlan.VirtualAddress(host.Site) : servers,
+            ["databasePort"] = isReference ? "6432" : $"{plan.Generation.PostgresPort}",
+            ["dbSchema"] = isReference ? "" : plan.Generation.ZabbixSchema,
         };
         return described.Concat(secrets.Shared).Concat(secrets.PerHost[host.Name]).ToDictionary();
     }
+
+    private string HostsLine(LabHost host) =>
+        string.Join(' ', new[] { host.Address, plan.HostName(host.Name), host.Name }.Distinct());
 
     /// <summary>Names and ids of a passwd(5) or group(5) file.</summary>
     private static Dictionary<string, uint> ReadIds(string file) => File.ReadLines(file)

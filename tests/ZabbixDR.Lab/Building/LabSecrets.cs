@@ -34,6 +34,8 @@ internal sealed class LabSecrets
             ["operatorPublicKey"] = operatorKey.Public,
             ["wrongKey"] = (await CreateSshKeyAsync("stranger@lab", cancellation)).Private,
             ["etcdRootPassword"] = NewPassword(),
+            ["etcdPatroniPassword"] = NewPassword(),
+            ["restPassword"] = NewPassword(),
             ["cipherPass"] = NewPassword(),
             ["postgresPassword"] = NewPassword(),
             ["replicationPassword"] = NewPassword(),

@@ -25,6 +25,7 @@ internal static class OperatorFolder
         LabSecrets.WritePrivate(In("id_ed25519"), secrets.Shared["operatorKey"]);
         LabSecrets.WritePrivate(In("id_wrong"), secrets.Shared["wrongKey"]);
         LabSecrets.WritePrivate(In("etcd-root-password"), secrets.Shared["etcdRootPassword"]);
+        LabSecrets.WritePrivate(In("patroni-rest-password"), secrets.Shared["restPassword"]);
         LabSecrets.WritePrivate(In("pgbackrest-cipher-pass"), secrets.Shared["cipherPass"]);
         LabSecrets.WritePrivate(In("update.key"), Template.Fill(
             await File.ReadAllTextAsync(LabHome.Description("hosts/zabbix-server/etc/bind/update.key"), cancellation),
@@ -56,7 +57,13 @@ internal static class OperatorFolder
         File.ReadAllText(LabHome.Description("operator/" + TopologyName)),
         new Dictionary<string, string>
         {
-            ["sites"] = string.Join('\n', plan.Sites.Select(site => $"  {site}: {{}}")),
+            ["sites"] = string.Join('\n', plan.Sites.Select(site => $"  {site}: {{{Database(plan, site)}}}")),
+            ["postgresPort"] = $"{plan.Generation.PostgresPort}",
+            ["via"] = plan.Generation.IsReference ? "ssh" : "direct",
+            ["restLogin"] = OfReference(plan, "\n    user: patroni_api\n    password: file:patroni-rest-password"),
+            ["etcdData"] = OfReference(plan, $"\n  dataDirectory: {plan.Generation.Paths.EtcdData}"),
+            ["pooler"] = OfReference(plan, "\n\npooler:\n  port: 6432"),
+            ["archiveAsync"] = plan.Generation.IsReference ? "" : "\n  archiveAsync: true",
             ["etcd3Site"] = plan.Etcd3Site,
             ["otherServers"] = string.Concat(
                 plan.WithRole(LabPlan.PostgresRole).Skip(LabPlan.FewestServers).Select(server =>
@@ -65,4 +72,9 @@ internal static class OperatorFolder
             ["etcd3Address"] = plan.Host("etcd-3").Address,
             ["postgresVersion"] = $"{plan.Generation.PostgresVersion}",
         });
+
+    private static string Database(LabPlan plan, string site) =>
+        site == "C" ? "" : OfReference(plan, $" database: {{ address: {LabPlan.VirtualAddress(site)}, port: 6432 }} ");
+
+    private static string OfReference(LabPlan plan, string text) => plan.Generation.IsReference ? text : "";
 }

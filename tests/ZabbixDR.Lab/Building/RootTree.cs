@@ -34,13 +34,11 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
 
     private string Archives => Path.Combine(LabHome.Root, "archives", generation.Name);
 
-    private string Shape => LabHome.Description("generations/" + generation.Name);
-
     /// <summary>All that a tree depends on.</summary>
     public static IEnumerable<string> Recipe(Generation generation) =>
     [
         Revision, generation.Name, .. Generation.BasePackages, .. generation.Packages, .. MaskedUnits(),
-        .. LabHome.DescriptionTexts("generations/" + generation.Name),
+        .. generation.Shapes.SelectMany(shape => LabHome.DescriptionTexts("generations/" + shape)),
     ];
 
     public static async Task<string> EnsureAsync(Generation generation, Phases phases, CancellationToken cancellation)
@@ -48,6 +46,9 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
         var finished = LabHome.Tree(generation);
         using var held = await LabLock.TakeAsync($"tree-{generation.Name}", Limit, cancellation);
         if (Directory.Exists(finished)) return finished;
+        var release = generation.Shapes.Count == 0
+            ? null
+            : await EnsureAsync(Generation.Find(generation.Release), phases, cancellation);
 
         // Whatever a killed build left running or lying about goes first; what this one starts can
         // be found by the next.
@@ -61,10 +62,12 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
             await Files.RemoveAsync(part, cancellation);
             Directory.CreateDirectory(part);
             var tree = new RootTree(generation, part, cancellation);
-            await phases.RunAsync($"root tree: debootstrap {generation.Release}", tree.BootstrapAsync);
+            await (release is null
+                ? phases.RunAsync($"root tree: debootstrap {generation.Release}", tree.BootstrapAsync)
+                : phases.RunAsync($"root tree: a copy of {generation.Release}", () => tree.CopyAsync(release)));
             await phases.RunAsync("root tree: packages of the deployment", tree.InstallAsync);
-            if (Directory.Exists(tree.Shape))
-                await phases.RunAsync($"root tree: the shape of {generation.Name}", tree.ReshapeAsync);
+            foreach (var shape in generation.Shapes)
+                await phases.RunAsync($"root tree: the shape of {shape}", () => tree.ReshapeAsync(shape));
             await phases.RunAsync("root tree: users, units", tree.PrepareAsync);
             Directory.Move(part, finished);
             return finished;
@@ -91,6 +94,15 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
         {
             Variables = new Dictionary<string, string> { ["DEBOOTSTRAP_DIR"] = Prerequisites.DebootstrapFolder },
         });
+    }
+
+    private async Task CopyAsync(string release)
+    {
+        Directory.CreateDirectory(Archives);
+        await Files.CopyAsync(release + "/.", tree, cancellation);
+
+        // They come again, with the home folders of the new shape.
+        foreach (var user in Users) await InTree("userdel", "--remove", user).RunCheckedAsync(cancellation);
     }
 
     private async Task InstallAsync()
@@ -127,9 +139,9 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
         File.Delete(In("etc/pgbackrest.conf"));
     }
 
-    private async Task ReshapeAsync()
+    private async Task ReshapeAsync(string shape)
     {
-        await Files.CopyAsync(Shape, In("reshape"), cancellation);
+        await Files.CopyAsync(LabHome.Description("generations/" + shape), In("reshape"), cancellation);
         await LoggedAsync("reshape", InTree("bash", "/reshape/reshape.sh"));
         await Files.RemoveAsync(In("reshape"), cancellation);
     }

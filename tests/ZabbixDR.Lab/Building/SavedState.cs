@@ -20,6 +20,7 @@ internal sealed class SavedState(
     {
         var secrets = await phases.RunAsync("keys, certificates, the hosts' files", DescribeAsync);
         await phases.RunAsync($"{lab.Hosts.Count} hosts boot", () => lab.StartAsync(lab.Hosts, cancellation));
+        await new LoadBalancers(lab).StartAsync(tree, cancellation);
         await new ClusterSetup(lab, secrets, phases, cancellation).RunAsync();
         await phases.RunAsync("clean stop, state kept", async () =>
         {
@@ -54,12 +55,15 @@ internal sealed class SavedState(
 
             _folder.Write(
                 new LabFolder.Record(lab.Plan.Generation.Name, lab.Plan.Etcd3Site, lab.Plan.Servers, tree, saved));
+            await new LoadBalancers(lab).StartAsync(tree, cancellation);
         });
 
         // A Zabbix server that finds no leader waits ten seconds before it looks again: it is better started later.
         var zabbix = lab.Plan.WithRole(LabPlan.ZabbixRole).ToList();
         await phases.RunAsync(
             "hosts of etcd and PostgreSQL boot", () => lab.StartAsync([.. lab.Hosts.Except(zabbix)], cancellation));
+        if (lab.Plan.Generation.IsReference)
+            await phases.RunAsync("Patroni starts", new ReferenceSetup(lab, cancellation).ResumeAsync);
         await phases.RunAsync("PostgreSQL has a leader", () => Wait.UntilAsync(
             "a leader",
             LeaderLimit,
@@ -93,6 +97,10 @@ internal sealed class SavedState(
         await StopAsync("zabbix-server", "zbx-siteA", "zbx-siteB");
         await StopAsync("patroni", [.. lab.Plan.WithRole(LabPlan.PostgresRole).Skip(1).Select(host => host.Name)]);
         await StopAsync("patroni", "pg-siteA");
+
+        // ReferenceSetup.ResumeAsync starts it.
+        foreach (var server in lab.Plan.WithRole(LabPlan.PostgresRole).Where(_ => lab.Plan.Generation.IsReference))
+            await lab.ExecCheckedAsync(server.Name, "systemctl", "--quiet", "disable", "patroni");
         await StopAsync("etcd", "etcd-1", "etcd-2", "etcd-3");
         await lab.PowerOffAsync(cancellation);
     }

@@ -73,8 +73,8 @@ internal sealed class Edge(TwoSiteLab lab)
         foreach (var host in Hosts)
         {
             text = text.Replace(
-                $"  {host.Site}: {{}}",
-                $"  {host.Site}: {{ frontend: 'https://{host.Address}' }}",
+                $"  {host.Site}: {{",
+                $"  {host.Site}: {{ frontend: 'https://{host.Address}',",
                 StringComparison.Ordinal);
         }
 

@@ -8,7 +8,7 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
 {
     private static readonly Dictionary<string, string> CleanEnvironment = new()
     {
-        ["PATH"] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+        ["PATH"] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/lab/bin",
         ["HOME"] = "/root",
         ["USER"] = "root",
         ["LC_ALL"] = "C",
@@ -41,7 +41,7 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
         [
             Prerequisites.Nspawn, "--quiet", "--directory", root, "--boot", "--register=no", "--keep-unit",
             $"--network-namespace-path=/run/netns/{network.NamespaceOf(host)}",
-            $"--machine={network.NamespaceOf(host)}", $"--hostname={host.Name}",
+            $"--machine={network.NamespaceOf(host)}", $"--hostname={folder.HostName(host)}",
             "--resolv-conf=off", "--timezone=off", "--link-journal=no", "--console=pipe", "--capability=all",
             .. sharedFolder is null ? Array.Empty<string>() : [$"--bind={sharedFolder}:/mnt/backup"],
         ];

@@ -17,12 +17,15 @@ internal static class Wait
         string what, TimeSpan limit, Func<CancellationToken, Task<string?>> missing, CancellationToken cancellation)
     {
         var clock = Stopwatch.StartNew();
-        while (await missing(cancellation) is { } reason)
+        for (var began = clock.Elapsed; await missing(cancellation) is { } reason; began = clock.Elapsed)
         {
             if (clock.Elapsed > limit)
                 throw new LabException(string.Create(
                     CultureInfo.InvariantCulture, $"waited {limit.TotalSeconds:0} s for {what}: {reason}"));
-            await Task.Delay(Pause, cancellation);
+
+            // A question that starts many programs would take the processors from what it waits for.
+            var pause = Math.Clamp((clock.Elapsed - began).Ticks * 2, Pause.Ticks, TimeSpan.TicksPerSecond);
+            await Task.Delay(TimeSpan.FromTicks(pause), cancellation);
         }
     }
 

@@ -14,10 +14,32 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
         new("bookworm", 15),
         new("trixie", 17),
         new("forky", 18),
-        new("rocky9", 17, "python3-systemd") { Release = "trixie", Paths = HostPaths.OfRocky(17) },
+        new("rocky9", 17, "python3-systemd") { Release = "trixie", Shapes = ["rocky9"], Paths = HostPaths.OfRocky(17) },
+        new("reference", 17, "python3-systemd", "postgresql-17-timescaledb", "pgbouncer", "nftables", "xz-utils")
+        {
+            Release = "trixie",
+            Shapes = ["reference", "rocky9"],
+            Paths = HostPaths.OfReference(17),
+        },
     ];
 
     public static Generation Default => Find("trixie");
+
+    /// <summary>The deployment that the public guide builds, with backups set up by hand.</summary>
+    public static Generation Reference => Find("reference");
+
+    public bool IsReference => this == Reference;
+
+    /// <summary>The folders of generations/ that change its root tree, in their order.</summary>
+    public IReadOnlyList<string> Shapes { get; init; } = [];
+
+    /// <summary>The folder of hosts/ whose files add to those that all labs have, or replace them.</summary>
+    public string Kind => Shapes.Count == 0 ? "debian" : Name;
+
+    public int PostgresPort => IsReference ? 5432 : 5433;
+
+    /// <summary>The schema of Zabbix's tables.</summary>
+    public string ZabbixSchema => IsReference ? "public" : "zbx";
 
     /// <summary>The Debian release that its packages come from.</summary>
     public string Release { get; init; } = Name;

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace ZabbixDR.Lab;
 
 /// <summary>One host of a lab.</summary>
-/// <param name="Name">Its host name, and its key in the topology file.</param>
+/// <param name="Name">Its key in the topology file.</param>
 /// <param name="Site">A, B or C.</param>
 /// <param name="Address">Its only address.</param>
 /// <param name="Role">etcd, postgres or zabbix-server: the folder of hosts/ that describes it.</param>
@@ -67,6 +67,16 @@ public sealed partial record LabPlan
     /// <summary>The host of that name, or every host of the site of that name.</summary>
     public IReadOnlyList<LabHost> HostOrSite(string name) =>
         Sites.Contains(name) ? [.. Hosts.Where(host => host.Site == name)] : [Host(name)];
+
+    /// <summary>The HANodeName of a Zabbix host.</summary>
+    public string HaNodeName(string host) =>
+        Generation.IsReference ? host.Replace("zbx-", "zabbix-node-", StringComparison.Ordinal) : host;
+
+    /// <summary>What a host calls itself.</summary>
+    public string HostName(string host) => Generation.IsReference ? HaNodeName(host) + ".lab.test" : host;
+
+    /// <summary>Where the reference deployment's load balancer at a site leads to the primary.</summary>
+    public static string VirtualAddress(string site) => $"10.77.{SiteNumber(site)}.200";
 
     /// <summary>The site's subnet in CIDR notation.</summary>
     public static string Subnet(string site) => $"10.77.{SiteNumber(site)}.0/24";

@@ -46,20 +46,20 @@ nodes:
 
 postgres:
   version: {{postgresVersion}}
-  port: 5432
+  port: {{postgresPort}}
   socketDirectory: /var/run/postgresql
-  database: zabbix
+  database: zabbix{{pooler}}
 
 patroni:
   scope: zabbix-cluster
   namespace: /service
   rest:
     port: 8008
-    via: direct
+    via: {{via}}{{restLogin}}
 
 # The client certificate has no CN, so the password decides who speaks.
 etcd:
-  via: direct
+  via: {{via}}{{etcdData}}
   caFile: etcd/ca.crt
   certFile: etcd/client.crt
   keyFile: etcd/client.key
@@ -78,7 +78,7 @@ pgbackrest:
   retention:
     full: 2
     diff: 3
-  cipherPass: file:pgbackrest-cipher-pass
+  cipherPass: file:pgbackrest-cipher-pass{{archiveAsync}}
 
 configuration:
   directory: zabbix-config

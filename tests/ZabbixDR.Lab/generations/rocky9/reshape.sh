@@ -40,11 +40,12 @@ usermod --home /var/lib/zabbix zabbix
 
 # --- What only Debian's packages have goes, and what the others have comes.
 rm -r etc/debian_version etc/default/etcd etc/patroni/* etc/postgresql{,-common} \
-    etc/systemd/system/multi-user.target.wants/postgresql.service \
     etc/zabbix/{alert.d,zabbix_server.conf.d} usr/lib/systemd/system/{patroni@,postgresql,postgresql@}.service \
     usr/lib/systemd/system-generators/postgresql-generator usr/lib/tmpfiles.d/postgresql-common.conf \
     usr/share/postgresql-common var/{lib,log}/postgresql var/log/zabbix-server
 cp --recursive "$files"/. .
+# An etcd that no package installed has no unit either.
+[ -e usr/bin/etcd ] || rm usr/lib/systemd/system/etcd.service
 ln -s rocky-release etc/redhat-release
 ln -sf bash usr/bin/sh
 mkdir -p etc/etcd etc/zabbix/zabbix_server.d usr/lib/zabbix/{alert,external}scripts

@@ -6,6 +6,6 @@ $DB['PORT'] = '5000';
 $DB['DATABASE'] = 'zabbix';
 $DB['USER'] = 'zabbix';
 $DB['PASSWORD'] = '{{zabbixPassword}}';
-$DB['SCHEMA'] = '';
+$DB['SCHEMA'] = '{{dbSchema}}';
 $DB['ENCRYPTION'] = false;
 $IMAGE_FORMAT_DEFAULT = IMAGE_FORMAT_PNG;

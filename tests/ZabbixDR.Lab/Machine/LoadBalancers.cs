@@ -1,0 +1,39 @@
+namespace ZabbixDR.Lab;
+
+/// <summary>
+/// The load balancer appliances of the reference deployment: for each site, haproxy with a virtual address on the
+/// router. They are no hosts of the topology, so nothing backs them up, and they outlive the hosts of their site.
+/// </summary>
+internal sealed class LoadBalancers(TwoSiteLab lab)
+{
+    private const string Start =
+        """echo $$ >"$LAB_CGROUP/cgroup.procs" && exec "$@" <"$LAB_CONFIG" >>"$LAB_LOG" 2>&1""";
+
+    private readonly Cgroup _cgroup = Cgroup.ForLab(lab.Plan.Name).Child(".balancers");
+
+    /// <summary>Starts them out of the root tree, in place of those that run.</summary>
+    public async Task StartAsync(string tree, CancellationToken cancellation)
+    {
+        if (!lab.Plan.Generation.IsReference) return;
+        await _cgroup.KillAsync(cancellation);
+        _cgroup.Create();
+        foreach (var site in lab.Plan.WithRole(LabPlan.ZabbixRole).Select(host => host.Site))
+        {
+            var address = LabPlan.VirtualAddress(site);
+            await lab.Network.Inside("ip", "address", "replace", $"{address}/24", "dev", LabNetwork.BridgeOf(site))
+                .RunCheckedAsync(cancellation);
+            var haproxy = lab.Network.Inside(
+                "unshare", "--mount", $"--root={tree}", "--mount-proc", "/usr/sbin/haproxy", "-f", "/proc/self/fd/0");
+            await new ExternalCommand(["setsid", "--fork", "sh", "-c", Start, "sh", .. haproxy.Argv])
+            {
+                Variables = new Dictionary<string, string>
+                {
+                    ["LAB_CGROUP"] = _cgroup.Path,
+                    ["LAB_CONFIG"] = LabHome.Description("hosts/reference/balancer.cfg"),
+                    ["LAB_LOG"] = Path.Combine(lab.Folder, "balancers.log"),
+                    ["VIRTUAL_ADDRESS"] = address,
+                },
+            }.RunCheckedAsync(cancellation);
+        }
+    }
+}
