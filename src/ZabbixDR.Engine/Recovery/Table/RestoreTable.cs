@@ -33,12 +33,14 @@ public sealed class RestoreTable
 
     private PostgresSettings Server => _deployment.Topology.Postgres!;
 
+    private string OrInPublic => _request.InPublic is null ? "" : " (in public, if the table was only there)";
+
     /// <summary>The description for the confirmation prompt.</summary>
     public string Description =>
         $"""
         Restore table {_request.Table} as it was at {_request.Copy.Target}
           from: {_drill.Set}, restored and recovered on {_drill.Node.Name}, beside the service; removed afterwards
-          into: database {Server.Database} on {_primary.Name}, as {_request.FullName}
+          into: database {Server.Database} on {_primary.Name}, as {_request.FullName}{OrInPublic}
           Zabbix and PostgreSQL keep running.
         """;
 
@@ -53,7 +55,12 @@ public sealed class RestoreTable
         DeploymentSession deployment, TableRequest request, CancellationToken cancellation)
     {
         var primary = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
-        request = await PlaceAsync(deployment, primary, request, cancellation).ConfigureAwait(false);
+        if (await FindSchemaAsync(deployment, primary, cancellation).ConfigureAwait(false) is { } schema)
+        {
+            request = request with { DefaultSchema = schema.Name };
+        }
+
+        await RequireFreeAsync(deployment, primary, request, cancellation).ConfigureAwait(false);
         var copy = request.Copy with { Keep = true, Skipped = [PgDrillSubject.Amcheck, PgDrillSubject.Checksums] };
         var drill = await RunDrill.PrepareAsync(deployment, copy, cancellation).ConfigureAwait(false);
         return new RestoreTable(deployment, request, primary, drill);
@@ -75,12 +82,12 @@ public sealed class RestoreTable
         CancellationToken cancellation)
     {
         var clock = Stopwatch.StartNew();
-        var (drill, (read, written)) = await _drill.UseAsync(
+        var (drill, (name, read, written)) = await _drill.UseAsync(
             permit, copy => LoadAsync(copy, permit, progress, messages, cancellation), progress, messages, cancellation)
             .ConfigureAwait(false);
         return new PgTableRestore
         {
-            Table = _request.FullName,
+            Table = name,
             Database = Server.Database,
             Node = _primary.Name,
             Target = drill.Target,
@@ -93,14 +100,15 @@ public sealed class RestoreTable
         };
     }
 
-    private async Task<(long Read, long Written)> LoadAsync(
+    private async Task<(string Name, long Read, long Written)> LoadAsync(
         DatabaseCopy database,
         ChangePermit permit,
         IProgress<OperationProgress>? progress,
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
-        var copy = new TableCopy(database, _request);
+        var copy = await new TableCopy(database, _request).LocateAsync(cancellation).ConfigureAwait(false);
+        await RequireFreeAsync(_deployment, _primary, copy.Request, cancellation).ConfigureAwait(false);
         var facts = await copy.FindAsync(cancellation).ConfigureAwait(false);
         await RequireRoomAsync(facts.Bytes * RoomFactor, cancellation).ConfigureAwait(false);
         var table = await copy.PrepareAsync(cancellation).ConfigureAwait(false);
@@ -112,13 +120,14 @@ public sealed class RestoreTable
         using var transaction = new CopyTransaction(database, primary, Server, progress);
         var warnings = await transaction.RunAsync(FillAsync, cancellation).ConfigureAwait(false);
         progress?.Report(new OperationProgress("Checking the foreign keys"));
-        var more = await FinishAsync(primary, facts, table, cancellation).ConfigureAwait(false);
+        var name = copy.Request.Quote(copy.Request.Name);
+        var more = await FinishAsync(primary, name, facts, table, cancellation).ConfigureAwait(false);
         foreach (var warning in warnings.Concat(more))
         {
             messages?.Report(new OperationMessage(IsWarning: true, warning));
         }
 
-        return (transaction.RowsRead, transaction.RowsWritten);
+        return (copy.Request.FullName, transaction.RowsRead, transaction.RowsWritten);
 
         async Task FillAsync(CancellationToken stop)
         {
@@ -139,22 +148,32 @@ public sealed class RestoreTable
         }
     }
 
-    // A name without a schema means Zabbix's schema. The name must be free there.
-    private static async Task<TableRequest> PlaceAsync(
+    private static async Task<ZabbixSchema?> FindSchemaAsync(
+        DeploymentSession deployment, INode primary, CancellationToken cancellation)
+    {
+        var session = await deployment.Postgres.OpenAsync(primary, null, cancellation).ConfigureAwait(false);
+        await using (session.ConfigureAwait(false))
+        {
+            return await ZabbixSchema.FindAsync(session, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task RequireFreeAsync(
         DeploymentSession deployment, INode primary, TableRequest request, CancellationToken cancellation)
     {
         var session = await deployment.Postgres.OpenAsync(primary, null, cancellation).ConfigureAwait(false);
         await using (session.ConfigureAwait(false))
         {
-            var schema = await ZabbixSchema.FindAsync(session, cancellation).ConfigureAwait(false);
-            var placed = schema is null ? request : request with { DefaultSchema = schema.Name };
             var isFree = await session.QueryAsync(
-                $"Looking for {placed.FullName}",
+                $"Looking for {request.FullName}",
                 "SELECT to_regclass($1) IS NULL",
                 row => row.GetBoolean(0),
                 cancellation,
-                placed.Quote(placed.Name)).ConfigureAwait(false);
-            return isFree[0] ? placed : throw TableErrors.TableExists(primary, placed);
+                request.Quote(request.Name)).ConfigureAwait(false);
+            if (!isFree[0])
+            {
+                throw TableErrors.TableExists(primary, request);
+            }
         }
     }
 
@@ -170,9 +189,8 @@ public sealed class RestoreTable
 
     // The table is there by now. What fails here is a warning.
     private async Task<IEnumerable<string>> FinishAsync(
-        IChangingNode primary, TableFacts facts, PreparedTable table, CancellationToken cancellation)
+        IChangingNode primary, string name, TableFacts facts, PreparedTable table, CancellationToken cancellation)
     {
-        var name = _request.Quote(_request.Name);
         var text = s_finish.Replace("@statements@", Joined(table.Afterwards), StringComparison.Ordinal);
         var script = new PsqlScript(
             "the check of the table's foreign keys", text,

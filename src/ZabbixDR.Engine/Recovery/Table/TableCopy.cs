@@ -16,6 +16,22 @@ internal sealed record TableCopy(DatabaseCopy Copy, TableRequest Request)
 
     private string OldName => Request.Quote(Request.OldName);
 
+    /// <summary>This table, or the one in public if only that schema has a table that was named without one.</summary>
+    public async Task<TableCopy> LocateAsync(CancellationToken cancellation)
+    {
+        if (Request.InPublic is not { } other)
+        {
+            return this;
+        }
+
+        var isOnlyThere = await Copy.AskAsync(
+            "SELECT to_regclass(:'table') IS NULL AND to_regclass(:'other') IS NOT NULL",
+            cancellation,
+            ("table", OldName),
+            ("other", other.Quote(other.OldName))).ConfigureAwait(false);
+        return isOnlyThere == "t" ? this with { Request = other } : this;
+    }
+
     /// <summary>Reads the facts about the table, and refuses one that cannot be restored alone.</summary>
     /// <exception cref="DrException"><c>TableMissing</c>, <c>TableUnfit</c>, <c>TableRunsFunctions</c>.</exception>
     public async Task<TableFacts> FindAsync(CancellationToken cancellation)

@@ -8,8 +8,14 @@ namespace ZabbixDR.Engine.Recovery.Table;
 /// <param name="Copy">The target, and where and how the copy is made.</param>
 public sealed record TableRequest(string Table, string? NewName, DrillRequest Copy)
 {
+    private const string Public = "public";
+
     /// <summary>The schema of a table that is named without one.</summary>
-    internal string DefaultSchema { get; init; } = "public";
+    internal string DefaultSchema { get; init; } = Public;
+
+    /// <summary>The request for a table that turns out not to be in that schema; null if there is no other.</summary>
+    internal TableRequest? InPublic =>
+        Table == OldName && DefaultSchema != Public ? this with { DefaultSchema = Public } : null;
 
     /// <summary>The schema of the table.</summary>
     public string Schema => Table.Contains('.', StringComparison.Ordinal) ? Table.Split('.')[0] : DefaultSchema;

@@ -49,7 +49,7 @@ namespace ZabbixDR.Commands.Recovery;
 [OutputType(typeof(PgTableRestore))]
 public sealed class RestorePgTableCommand : RecoveryTargetCmdlet
 {
-    /// <summary>Table to restore, with its schema if that is not the one of Zabbix's tables.</summary>
+    /// <summary>Table to restore. A name without a schema is looked up in Zabbix's schema, then in public.</summary>
     [Parameter(Mandatory = true, Position = 0)]
     [Form(TextForm.TableName)]
     public string Table { get; set; } = "";
