@@ -9,7 +9,8 @@ namespace ZabbixDR.Commands.Backups;
 /// <remarks>
 /// <para>Use it for scheduled backups and before risky changes. It finds the primary by asking PostgreSQL itself, runs
 /// pgBackRest there as the database user, and shows the progress. If the topology names a host for the repository,
-/// pgBackRest runs on that host and finds the primary itself.</para>
+/// pgBackRest runs on that host and finds the primary itself. With backup-standby=y and no usable standby, it
+/// reads from the primary and warns.</para>
 /// <para>Before it asks you, it refuses in these cases:</para>
 /// <list type="bullet">
 /// <item>The file system that the topology names for the repository is not mounted (RepositoryNotMounted).</item>
