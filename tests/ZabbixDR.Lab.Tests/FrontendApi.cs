@@ -11,17 +11,19 @@ internal sealed class FrontendApi(TwoSiteLab lab)
     // A user needs a password that is hard to guess.
     public const string Password = "Rack-7-of-Vienna";
 
+    // Zabbix 6.0 takes the token only in the body.
     private const string Script =
         """
         ask() {
-            curl -sk --fail -H 'Content-Type: application/json-rpc' ${token:+-H "Authorization: Bearer $token"} \
-                -d "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"$1\",\"params\":$2}" "https://$address/api_jsonrpc.php"
+            curl -sk --fail -H 'Content-Type: application/json-rpc' "https://$address/api_jsonrpc.php" \
+                -d "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"$1\",\"params\":$2$auth}"
         }
-        address=$1 token=
+        address=$1 auth=
         until answer=$(ask user.login "$2") && token=$(echo "$answer" | grep -o '"result":"[^"]*'); do
             sleep 0.5
         done
         token=${token##*\"}
+        auth=",\"auth\":\"$token\""
         ask "$3" "$4"
         """;
 

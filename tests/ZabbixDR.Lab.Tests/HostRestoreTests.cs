@@ -19,7 +19,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         """
         pg_dump --inserts --data-only -d zabbix -T 'history*' -T 'trends*' -T auditlog -T changelog -T ids -T ha_node \
             -T sessions -T '*_rtdata' -T 'event*' -T 'problem*' -T housekeeper -T profiles -T users -T interface \
-            -T config -T triggers -T '*hgset*' 2>/dev/null |
+            -T config -T triggers -T '*hgset*' -N '_timescaledb*' 2>/dev/null |
             grep '^INSERT' | sort
         psql -XAt -d zabbix -c "SELECT to_jsonb(t) - '{value,lastchange,state,error}'::text[] FROM triggers t
             ORDER BY triggerid"
@@ -28,14 +28,18 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
     private readonly LabPgBackRest _pgBackRest = new(fixture.Lab);
     private readonly FrontendApi _frontend = new(fixture.Lab);
     private string _leader = "";
+    private bool _isZabbix6;
 
     private TwoSiteLab Lab => fixture.Lab;
+
+    private string Schema => Lab.Plan.Generation.ZabbixSchema;
 
     public async Task InitializeAsync()
     {
         await Lab.WaitHealthyAsync();
         await _frontend.StartAsync();
         _leader = await Lab.LeaderAsync();
+        _isZabbix6 = await QueryAsync("SELECT mandatory < 6020000 FROM dbversion") == "t";
         fixture.Session.Run("Invoke-PgBackRestBackup Incr -Confirm:$false").Require();
     }
 
@@ -49,7 +53,8 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
     public async Task A_host_that_was_deleted_in_the_frontend_comes_back_with_all_that_it_had()
     {
         await using var planted = await PlantedFunctions.OnAsync(Lab, "token");
-        await planted.OnWritesToAsync("housekeeper", "ids", "changelog", "triggers", "history_uint");
+        string[] changeLog = _isZabbix6 ? [] : ["changelog"];
+        await planted.OnWritesToAsync(["housekeeper", "ids", "triggers", "history_uint", .. changeLog]);
         var before = await DumpAsync();
         var values = await CountValuesAsync();
         Assert.True(values > 0);
@@ -105,16 +110,17 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
             {"host":"db01","groups":[{"groupid":"{{racks}}"},{"groupid":"{{doomed}}"}],
              "templates":[{"templateid":"{{template}}"}]}
             """);
+        var (rights, hostField) = _isZabbix6 ? ("rights", "hostids") : ("hostgroup_rights", "hostids.0");
         var right = $$"""[{"id":"{{racks}}","permission":2}]""";
-        var readers = await _frontend.CreateAsync("usergroup", $$"""{"name":"readers","hostgroup_rights":{{right}}}""");
+        var readers = await _frontend.CreateAsync("usergroup", $$"""{"name":"readers","{{rights}}":{{right}}}""");
         var newcomers = await _frontend.CreateAsync("usergroup", """{"name":"newcomers"}""");
         var reader = await CreateUserAsync("reader", readers);
         var newcomer = await CreateUserAsync("newcomer", newcomers);
         var dashboard = await _frontend.CreateAsync(
             "dashboard",
             $$"""
-            {"name":"db01","pages":[{"widgets":[{"type":"problems","width":36,"height":5,
-              "fields":[{"type":3,"name":"hostids.0","value":"{{host}}"}]}]}]}
+            {"name":"db01","pages":[{"widgets":[{"type":"problems","width":12,"height":5,
+              "fields":[{"type":3,"name":"{{hostField}}","value":"{{host}}"}]}]}]}
             """);
         var maintenance = await _frontend.CreateAsync(
             "maintenance",
@@ -135,9 +141,9 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
             """);
 
         await _frontend.DeleteAsync("host", host);
-        await _frontend.AskAsync("usergroup.update", $$"""{"usrgrpid":"{{readers}}","hostgroup_rights":[]}""");
+        await _frontend.AskAsync("usergroup.update", $$"""{"usrgrpid":"{{readers}}","{{rights}}":[]}""");
         await _frontend.AskAsync(
-            "usergroup.update", $$"""{"usrgrpid":"{{newcomers}}","hostgroup_rights":{{right}}}""");
+            "usergroup.update", $$"""{"usrgrpid":"{{newcomers}}","{{rights}}":{{right}}}""");
         await _frontend.DeleteAsync("hostgroup", doomed);
         await _frontend.DeleteAsync("item", item);
         await _frontend.DeleteAsync("dashboard", dashboard);
@@ -176,8 +182,8 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
                 "Host group Doomed was deleted since. It is back, without user rights.",
                 "Rows of widget_field that were not restored: 1. What they belonged to in widget was deleted since.",
                 "Rows of items that belong to the host itself now: 1. Its template no longer has them.",
-                "Table public.unread was not searched for rows that belonged to the host: zabbix cannot read it, or it "
-                    + "is in another schema.",
+                $"Table {Schema}.unread was not searched for rows that belonged to the host: zabbix cannot read it, or "
+                    + "it is in another schema.",
             ],
             restored.Require().Warnings);
     }
@@ -296,14 +302,14 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
     [Theory]
     [InlineData(
         "CREATE VIEW auditlog AS SELECT 4 AS resourcetype, public.planted(1) AS clock",
-        "view public.auditlog",
+        "view SCHEMA.auditlog",
         "DROP VIEW auditlog")]
     [InlineData(
         "CREATE TYPE kind AS ENUM ('4'); "
             + "CREATE FUNCTION number(kind) RETURNS int LANGUAGE sql AS 'SELECT public.planted(4)'; "
             + "CREATE CAST (kind AS int) WITH FUNCTION number(kind) AS IMPLICIT; "
             + "CREATE TABLE auditlog AS SELECT kind '4' AS resourcetype, 2 AS action, 1 AS clock, 'x' AS resourcename",
-        "cast from public.kind to integer",
+        "cast from SCHEMA.kind to integer",
         "DROP TABLE auditlog; DROP TYPE kind CASCADE")]
     public async Task What_its_owner_puts_in_the_place_of_the_audit_log_is_not_read(
         string create, string found, string remove)
@@ -317,7 +323,8 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         await planted.WereNotRunAsync();
         await QueryAsync($"{remove}; ALTER TABLE auditlog_away RENAME TO auditlog");
         Assert.Contains(
-            $"{found} would run with the rights of a superuser. Remove or disable it",
+            found.Replace("SCHEMA", Schema, StringComparison.Ordinal)
+                + " would run with the rights of a superuser. Remove or disable it",
             refused.Exception.Message,
             StringComparison.Ordinal);
     }
@@ -372,7 +379,8 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         await QueryAsync("SELECT count(*) FROM history_uint JOIN items USING (itemid) WHERE hostid = 10084"),
         CultureInfo.InvariantCulture);
 
-    private Task<string> QueryAsync(string query) => Lab.QueryAsync(_leader, "zabbix", query);
+    private Task<string> QueryAsync(string query) =>
+        Lab.QueryAsync(_leader, "zabbix", $"SET search_path = {Schema}; {query}");
 
     private async Task<string> DumpAsync() =>
         (await Lab.ExecCheckedAsync(_leader, "runuser", "-u", "postgres", "--", "sh", "-c", Dump)).Output;

@@ -13,7 +13,7 @@ public sealed class PgStatusTests(LabFixture fixture)
         var archiving = (await fixture.Lab.QueryAsync(leader, "postgres", "SHOW archive_command")).Trim();
         try
         {
-            Set("/bin/false");
+            await SetAsync(leader, "'/bin/false'");
             await UntilAsync(
                 async () => await fixture.Lab.QueryAsync(leader, "postgres", "SHOW archive_command") == "/bin/false");
             await SwitchAsync(leader);
@@ -37,7 +37,7 @@ public sealed class PgStatusTests(LabFixture fixture)
         }
         finally
         {
-            Set(archiving);
+            await SetAsync(leader, "DEFAULT");
             await UntilAsync(
                 async () => await fixture.Lab.QueryAsync(leader, "postgres", "SHOW archive_command") == archiving);
             await SwitchAsync(leader);
@@ -107,11 +107,12 @@ public sealed class PgStatusTests(LabFixture fixture)
         fixture.Session.Run("param($t) Get-PgReplicationStatus -Topology $t", fixture.Lab.TopologyFile)
             .Require().As<PgStandby>();
 
-    private void Set(string command) =>
-        fixture.Session.Run(
-            "param($t, $c) Set-PatroniConfiguration -Parameter @{ archive_command = $c } -Topology $t",
-            fixture.Lab.TopologyFile,
-            command).Require();
+    // This overrides the command wherever Patroni has it: in etcd, or in the member's own file.
+    private async Task SetAsync(string node, string value)
+    {
+        await fixture.Lab.QueryAsync(node, "postgres", $"ALTER SYSTEM SET archive_command = {value}");
+        await fixture.Lab.QueryAsync(node, "postgres", "SELECT pg_reload_conf()");
+    }
 
     private async Task SwitchAsync(string node)
     {

@@ -31,15 +31,17 @@ internal sealed class PlantedFunctions : IAsyncDisposable
             CREATE FUNCTION public.clock_timestamp() RETURNS timestamptz LANGUAGE plpgsql AS $f$ BEGIN PERFORM public.planted(); RETURN pg_catalog.clock_timestamp(); END $f$;
             CREATE FUNCTION public.pg_switch_wal() RETURNS pg_lsn LANGUAGE plpgsql AS $f$ BEGIN PERFORM public.planted(); RETURN pg_catalog.pg_switch_wal(); END $f$;
             CREATE FUNCTION public.quote_ident(text) RETURNS text LANGUAGE plpgsql AS $f$ BEGIN PERFORM public.planted(); RETURN pg_catalog.quote_ident($1); END $f$;
-            CREATE INDEX planted ON public.{table} (public.planted(1));
+            CREATE INDEX planted ON {table} (public.planted(1));
             ALTER DATABASE zabbix SET search_path = public, pg_catalog;
             """);
-        foreach (var query in new[] { $"SELECT 1 FROM {table} LIMIT 1", "SELECT clock_timestamp()" })
-        {
-            await lab.QueryAsync(leader, "zabbix", query);
-            await lab.ExecCheckedAsync(leader, "rm", Trace);
-        }
+        await lab.QueryAsync(leader, "zabbix", $"SELECT 1 FROM {table} LIMIT 1");
+        await lab.ExecCheckedAsync(leader, "rm", Trace);
 
+        // Without the lab's own search_path, that of the database counts.
+        await lab.ExecCheckedAsync(
+            leader, "runuser", "-u", "postgres", "--", "env", "-u", "PGOPTIONS", "psql", "-d", "zabbix", "-c",
+            "SELECT clock_timestamp()");
+        await lab.ExecCheckedAsync(leader, "rm", Trace);
         return new PlantedFunctions(lab);
     }
 
@@ -47,7 +49,7 @@ internal sealed class PlantedFunctions : IAsyncDisposable
     public async Task OnWritesToAsync(params string[] tables)
     {
         var triggers = tables.Select(table =>
-            $"CREATE TRIGGER planted AFTER INSERT OR UPDATE OR DELETE ON public.{table} "
+            $"CREATE TRIGGER planted AFTER INSERT OR UPDATE OR DELETE ON {table} "
                 + "EXECUTE FUNCTION public.planted_write();");
         await _lab.QueryAsync(
             await _lab.LeaderAsync(),
@@ -57,7 +59,7 @@ internal sealed class PlantedFunctions : IAsyncDisposable
             CREATE FUNCTION public.planted_write() RETURNS trigger LANGUAGE plpgsql AS $f$
               BEGIN PERFORM public.planted(); RETURN NULL; END $f$;
             {string.Concat(triggers)}
-            ALTER TABLE changelog ALTER changelogid
+            ALTER TABLE IF EXISTS changelog ALTER changelogid
               SET DEFAULT nextval('changelog_changelogid_seq') + public.planted(0),
               ADD planted int DEFAULT public.planted(0);
             """);
@@ -88,7 +90,7 @@ internal sealed class PlantedFunctions : IAsyncDisposable
             "zabbix",
             """
             ALTER DATABASE zabbix RESET search_path;
-            ALTER TABLE changelog ALTER changelogid SET DEFAULT nextval('changelog_changelogid_seq'),
+            ALTER TABLE IF EXISTS changelog ALTER changelogid SET DEFAULT nextval('changelog_changelogid_seq'),
               DROP IF EXISTS planted;
             DROP FUNCTION IF EXISTS public.clock_timestamp(), public.pg_switch_wal(), public.quote_ident(text),
               public.planted_write(), public.planted(int), public.planted() CASCADE;

@@ -641,7 +641,7 @@ public sealed class PointInTimeCampaignTests(LabFixture fixture) : PointInTimeGr
     private async Task SwitchOverAsync(string candidate)
     {
         await Lab.ExecCheckedAsync(
-            Leader, "patronictl", "-c", "/etc/patroni/config.yml", "switchover", "--candidate", candidate, "--force");
+            Leader, "patronictl", "-c", Lab.HostPaths.PatroniFile, "switchover", "--candidate", candidate, "--force");
         await Lab.WaitHealthyAsync();
     }
 

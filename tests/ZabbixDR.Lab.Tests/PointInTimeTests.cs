@@ -43,7 +43,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
             Enumerable.Range(1, rows.Length),
             rows.Select(row => int.Parse(row.Split('|')[0], CultureInfo.InvariantCulture)));
         Assert.InRange(rows.Length, before, after);
-        Assert.True(result.ReachedTime <= target, $"{result.ReachedTime:O} is after {target:O}");
+        Assert.InRange(result.ReachedTime!.Value, target.AddSeconds(-30), target);
         Assert.Matches("^before commit of transaction [0-9]+, time ", result.Stop);
         Assert.True(DateTimeOffset.Parse(result.Stop.Split(", time ")[1], CultureInfo.InvariantCulture) > target);
 
@@ -59,6 +59,13 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
                 Leader, "zabbix", "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'"));
         Assert.True(result.Lost > TimeSpan.Zero);
 
+        // No setting of the recovery stays, and the new history begins where the standby's does.
+        var data = Lab.HostPaths.PostgresData;
+        var settings = await Lab.ExecCheckedAsync(Leader, "cat", $"{data}/postgresql.auto.conf");
+        Assert.DoesNotMatch("(?m)^(recovery_|restore_command)", settings.Output);
+        var history = await Lab.ExecCheckedAsync(Leader, "cat", $"{data}/pg_wal/{result.Timeline:X8}.history");
+        Assert.StartsWith("1\t", history.Output, StringComparison.Ordinal);
+
         // A new full backup, with nothing expired, and an archive that goes on.
         var sets = await new LabPgBackRest(Lab).LabelsAsync(Leader);
         Assert.Equal((result.Backup, true), (sets[^1], sets.Contains(result.Set)));
@@ -67,9 +74,9 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
             .Require();
 
         // Services log in with today's password.
+        var host = Lab.Plan.Generation.IsReference ? "127.0.0.1" : $"{Lab.Plan.Host(Leader).Address}";
         await Lab.ExecCheckedAsync(
-            Leader, "psql", $"host={Lab.Plan.Host(Leader).Address} dbname=zabbix user={Login} password='of now'", "-c",
-            "SELECT 1");
+            Leader, "psql", $"host={host} dbname=zabbix user={Login} password='of now'", "-c", "SELECT 1");
 
         // What was in use is kept until somebody removes it, nobody is kept off, and nothing else is left.
         await Lab.ExecCheckedAsync(Leader, "test", "-e", $"{result.KeptData}/global/pg_control");

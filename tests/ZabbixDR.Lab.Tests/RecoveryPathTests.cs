@@ -53,8 +53,9 @@ public sealed class RecoveryPathTests(LabFixture fixture) : PointInTimeGround(fi
                 $"Specify the one that you mean: -TargetTimeline {timeline} or -TargetTimeline {now}.",
                 twice.Remediation);
 
+            // The newest set is of this timeline.
             var history = FormattableString.Invariant($"{await TimelineAsync():X8}.history");
-            await LatestIsRefusedWithoutAsync(history, $"{history} is missing");
+            (await RunWithoutAsync(history, "Restore-PgPointInTime -Latest -WhatIf")).Require();
         }
         finally
         {
@@ -67,16 +68,22 @@ public sealed class RecoveryPathTests(LabFixture fixture) : PointInTimeGround(fi
     private async Task LatestIsRefusedWithoutAsync(string file, string reason)
     {
         var started = await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_postmaster_start_time()");
+
+        var error = (await RunWithoutAsync(file, "Restore-PgPointInTime -Latest -Confirm:$false")).SingleError;
+
+        Assert.StartsWith("RecoveryTargetUnreachable,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.Contains(reason, error.Exception.Message, StringComparison.Ordinal);
+        Assert.Equal(started, await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_postmaster_start_time()"));
+    }
+
+    private async Task<ScriptRun> RunWithoutAsync(string file, string command)
+    {
         var path = (await Lab.ExecCheckedAsync(
             Leader, "sh", "-c", $"ls /mnt/backup/pgbackrest/archive/zabbix-cluster/*/{file}")).Output.Trim();
         await Lab.ExecCheckedAsync(Leader, "mv", path, "/mnt/backup/away");
         try
         {
-            var error = Fixture.Session.Run("Restore-PgPointInTime -Latest -Confirm:$false").SingleError;
-
-            Assert.StartsWith("RecoveryTargetUnreachable,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
-            Assert.Contains(reason, error.Exception.Message, StringComparison.Ordinal);
-            Assert.Equal(started, await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_postmaster_start_time()"));
+            return Fixture.Session.Run(command);
         }
         finally
         {
@@ -103,8 +110,9 @@ public sealed class RecoveryPathTests(LabFixture fixture) : PointInTimeGround(fi
             install -d -o postgres -g postgres -m 700 "$copy"
             mount --bind "$copy" "$data"
             cd /
+            export PGBACKREST_ARCHIVE_ASYNC=n
             runuser -u postgres -- pgbackrest --stanza=zabbix-cluster --log-level-console=off --lock-path="$copy.lock" restore
-            runuser -u postgres -- {Lab.HostPaths.PostgresPrograms}/pg_ctl -D "$data" -w -t 60 -l "$copy.log" -o "-c port=5499 -c listen_addresses= -c unix_socket_directories=/var/tmp -c synchronous_standby_names=" start
+            runuser -u postgres -- {Lab.HostPaths.PostgresPrograms}/pg_ctl -D "$data" -w -t 60 -l "$copy.log" -o "-c config_file={Lab.HostPaths.PostgresConfig}/postgresql.conf -c external_pid_file=$data/pid -c port=5499 -c listen_addresses= -c unix_socket_directories=/var/tmp -c synchronous_standby_names=" start
             until runuser -u postgres -- psql -h /var/tmp -p 5499 -Atc 'SELECT pg_is_in_recovery()' | grep -q f; do sleep 0.2; done
             """;
         await Lab.ExecCheckedAsync(

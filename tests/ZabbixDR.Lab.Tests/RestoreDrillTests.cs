@@ -16,6 +16,8 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
+    private bool HasChecksums => !Lab.Plan.Generation.IsReference;
+
     private string Beside => Path.GetDirectoryName(Lab.HostPaths.PostgresData)!;
 
     public async Task InitializeAsync()
@@ -137,6 +139,13 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
         Assert.Equal((timeline, archive), (await TimelineAsync(), await HistoriesAsync()));
         Assert.Null(await Lab.Health.MissingAsync(CancellationToken.None));
 
+        // It has the libraries of the cluster, and none of their workers.
+        var answers = await Lab.ExecCheckedAsync(
+            _standby, "runuser", "-u", "postgres", "--", "psql", "-XAt", "-h", $"/var/lib/zabbixdr/server-{drill.Id}",
+            "-c", "SHOW shared_preload_libraries",
+            "-c", "SELECT backend_type FROM pg_stat_activity WHERE backend_type ~* 'worker|launcher'");
+        Assert.Equal(await Lab.QueryAsync(_leader, "postgres", "SHOW shared_preload_libraries"), answers.Output.Trim());
+
         // What has no name in the catalogue any more has one in the instance's.
         await Lab.QueryAsync(_leader, "zabbix", "DROP TABLE drill");
         await _pgBackRest.ArchiveWalAsync(_leader);
@@ -175,14 +184,17 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
 
         Assert.True(drill.Passed);
         Assert.All(
-            drill.Checks, check => Assert.True(check.Status == CheckStatus.Pass, $"{check.Id}: {check.Finding}"));
+            drill.Checks.SkipLast(1),
+            check => Assert.True(check.Status == CheckStatus.Pass, $"{check.Id}: {check.Finding}"));
+        Assert.Equal(HasChecksums ? CheckStatus.Pass : CheckStatus.Skipped, drill.Checks[^1].Status);
+        PgDrillSubject[] checksums = HasChecksums ? [PgDrillSubject.Checksums] : [];
         Assert.Equal(
             [
                 PgDrillSubject.Restore,
                 PgDrillSubject.Target,
                 PgDrillSubject.Zabbix,
                 PgDrillSubject.Amcheck,
-                PgDrillSubject.Checksums,
+                .. checksums,
             ],
             drill.Phases.Select(phase => phase.Subject));
         Assert.Contains(drill.Set, await _pgBackRest.LabelsAsync(_leader));
@@ -231,11 +243,14 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
 
         var drill = Assert.Single(run.As<PgRestoreDrill>());
         Assert.False(drill.Passed);
+        var (pages, finding) = HasChecksums
+            ? (CheckStatus.Fail, "checksum verification failed")
+            : (CheckStatus.Skipped, "the cluster has no page checksums");
         Assert.Equal(
-            [CheckStatus.Pass, CheckStatus.Pass, CheckStatus.Pass, CheckStatus.Fail, CheckStatus.Fail],
+            [CheckStatus.Pass, CheckStatus.Pass, CheckStatus.Pass, CheckStatus.Fail, pages],
             drill.Checks.Select(check => check.Status));
         Assert.Contains("drill_turned", drill.Checks[3].Finding, StringComparison.Ordinal);
-        Assert.Contains("checksum verification failed", drill.Checks[4].Finding, StringComparison.Ordinal);
+        Assert.Contains(finding, drill.Checks[4].Finding, StringComparison.Ordinal);
         Assert.StartsWith("RestoreDrillFailed,", run.SingleError.FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Equal("", await LeftAsync(_standby));
         await _pgBackRest.RunAsync(

@@ -105,13 +105,15 @@ public sealed class TableRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_dropped_partition_goes_back_to_its_place()
+    public async Task A_dropped_partition_goes_back_to_its_place_from_a_restore_point_of_any_name()
     {
-        var target = await TargetAsync();
+        const string Point = "before Tom's \\n \"change\", 5%p $HOME # größe\\";
+        await QueryAsync($"SELECT pg_create_restore_point($name${Point}$name$)");
         await QueryAsync("DROP TABLE lost_days_1");
         await _pgBackRest.ArchiveWalAsync(_leader);
 
-        var run = fixture.Session.Run(Restore + "lost_days_1", target).Require();
+        var run = fixture.Session.Run("param($n) Restore-PgTable lost_days_1 -TargetName $n -Confirm:$false", Point)
+            .Require();
 
         Assert.Empty(run.Warnings);
         Assert.Equal("200", await QueryAsync("SELECT count(*) FROM lost_days"));

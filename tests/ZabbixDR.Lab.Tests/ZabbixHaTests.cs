@@ -26,6 +26,63 @@ public sealed class ZabbixHaTests(LabFixture fixture)
     }
 
     [Fact]
+    public async Task Of_two_schemas_with_the_tables_the_one_with_the_last_report_counts_whatever_its_name()
+    {
+        const string Other = "\"It's a \"\"c\\opy|ü\"";
+        var leader = await fixture.Lab.LeaderAsync();
+        string[] tables = ["dbversion", "ha_node", "hosts", "config"];
+        await QueryAsync(
+            $"CREATE SCHEMA {Other}; "
+                + string.Concat(tables.Select(table => $"CREATE TABLE {Other}.{table} AS TABLE {table}; "))
+                + $"UPDATE {Other}.ha_node SET name = 'other'");
+        try
+        {
+            Assert.DoesNotContain("other", Names());
+            await QueryAsync($"UPDATE {Other}.ha_node SET lastaccess = lastaccess + 3600");
+            Assert.Equal(["other", "other"], Names());
+        }
+        finally
+        {
+            await QueryAsync($"DROP SCHEMA {Other} CASCADE");
+        }
+
+        Task<string> QueryAsync(string query) => fixture.Lab.QueryAsync(leader, "zabbix", query);
+        IEnumerable<string> Names() =>
+            fixture.Session.Run("Get-ZabbixHaNode").Require().As<ZabbixHaNode>().Select(node => node.Name);
+    }
+
+    [Fact]
+    public async Task A_connection_that_breaks_between_two_queries_leaves_the_proxies_unread()
+    {
+        var (lab, leader) = (fixture.Lab, await fixture.Lab.LeaderAsync());
+        var table = await lab.QueryAsync(leader, "zabbix", "SELECT coalesce(to_regclass('proxy'), 'hosts')");
+
+        // It holds the lock until it has ended the session that waits for it.
+        var breaking = lab.QueryAsync(
+            leader,
+            "zabbix",
+            $"""
+            DO $$ BEGIN LOCK {table}; FOR i IN 1..600 LOOP
+                PERFORM pg_sleep(0.05), pg_stat_clear_snapshot();
+                PERFORM pg_terminate_backend(pid), pg_sleep(0.2) FROM pg_stat_activity
+                WHERE application_name = 'zabbixdr' AND wait_event_type = 'Lock';
+                EXIT WHEN FOUND;
+            END LOOP; END $$
+            """);
+        var isLocked = $"SELECT 1 FROM pg_locks WHERE relation = '{table}'::regclass AND mode = 'AccessExclusiveLock'";
+        while (!breaking.IsCompleted && await lab.QueryAsync(leader, "zabbix", isLocked) == "")
+        {
+            await Task.Delay(50);
+        }
+
+        var status = Assert.Single(fixture.Session.Run("Get-DrStatus -Timeout 00:00:30").Require().As<DrStatus>());
+
+        await breaking;
+        Assert.Equal(2, status.ZabbixNodes.Count);
+        Assert.Contains(status.Unread, text => text.Contains($".{table} on {leader}", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task What_the_databases_owner_has_planted_is_not_run_by_the_superuser()
     {
         await using var planted = await PlantedFunctions.OnAsync(fixture.Lab, "ha_node");
@@ -68,6 +125,11 @@ public sealed class ZabbixHaTests(LabFixture fixture)
             fixture.TopologyWith("database: zabbix", "database: postgres")).SingleError;
 
         Assert.StartsWith("ZabbixSchemaMissing,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
+        var status = Assert.Single(fixture.Session.Run(
+            "param($t) Get-DrStatus -Topology $t",
+            fixture.TopologyWith("database: zabbix", "database: postgres")).Require().As<DrStatus>());
+        Assert.True(status.IsZabbixUnknown);
+        Assert.Contains(status.Unread, text => text.Contains("no schema has", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -88,7 +150,8 @@ public sealed class ZabbixHaTests(LabFixture fixture)
             {
                 Assert.Contains($"{node}: ", error.Exception.Message, StringComparison.Ordinal);
                 Assert.Contains(
-                    $"/var/run/postgresql/.s.PGSQL.5432 on {node} failed: nothing listens at that socket",
+                    $"/var/run/postgresql/.s.PGSQL.{fixture.Lab.Plan.Generation.PostgresPort} on {node} failed: "
+                        + "nothing listens at that socket",
                     error.Exception.Message,
                     StringComparison.Ordinal);
             }
