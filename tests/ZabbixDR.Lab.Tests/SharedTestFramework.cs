@@ -72,10 +72,12 @@ public sealed class SharedTestFramework(IMessageSink diagnostics) : XunitTestFra
                 new ExceptionAggregator(Aggregator),
                 cancellationTokenSource).RunAsync();
 
-        // So that no lab has a large one left when the other has nothing to do any more.
+        // So that no lab has a large one left when the other has nothing to do any more. Before them,
+        // those that not every lab can take.
         private static IEnumerable<IXunitTestCase> LargestFirst(IEnumerable<IXunitTestCase> cases) =>
             cases.GroupBy(one => one.TestMethod.TestClass.Class.Name)
-                .OrderByDescending(group => group.Count()).SelectMany(group => group);
+                .OrderByDescending(group => group.First().Traits.ContainsKey(TestRun.GenerationTrait))
+                .ThenByDescending(group => group.Count()).SelectMany(group => group);
     }
 
     private sealed class CollectionRunner(

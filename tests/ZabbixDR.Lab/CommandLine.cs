@@ -303,7 +303,7 @@ internal static class CommandLine
         var command = new Command(
             "test",
             "Builds everything and runs every test suite, those of the lab on two fresh labs named test "
-                + "and test2 (or --name).")
+                + "and test2 (or --name). Without --generation, the second is the reference deployment.")
         {
             all,
             filter,
@@ -312,7 +312,9 @@ internal static class CommandLine
         };
         command.SetAction((parsed, cancellation) => new TestRun(
             TestLab(parsed),
-            Generation.Find(parsed.GetValue(GenerationName)!),
+            parsed.GetResult(GenerationName) is { Implicit: false }
+                ? Generation.Find(parsed.GetValue(GenerationName)!)
+                : null,
             parsed.GetValue(byCertificate),
             parsed.GetValue(all),
             parsed.GetValue(filter),

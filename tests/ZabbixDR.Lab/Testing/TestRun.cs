@@ -6,24 +6,22 @@ namespace ZabbixDR.Lab;
 
 /// <summary>
 /// All test suites, one summary. The tests on the lab wait more than they compute, so two labs take them from one pile.
+/// Unless a generation is named, one lab is the default one and the other the reference deployment.
 /// The labs are taken down when everything passed, and left for a look when something failed.
 /// </summary>
 internal sealed class TestRun(
     string labName,
-    Generation generation,
+    Generation? generation,
     bool byCertificate,
     bool campaign,
     string? filter,
     CancellationToken cancellation)
 {
+    /// <summary>With the value reference, the trait of tests that only the reference deployment runs.</summary>
+    public const string GenerationTrait = "Generation";
+
     private const string CampaignTag = "Campaign";
     private const string LabSuite = "ZabbixDR.Lab.Tests";
-
-    // Another platform has other paths, users, units, tools and logins. These tests touch most of them.
-    private const string OtherPlatform = "rocky9";
-    private const string PlatformTests = "FullyQualifiedName~NewTopologyTests"
-        + "|FullyQualifiedName~TopologyComparisonTests"
-        + "|FullyQualifiedName~ConfigurationRestoreTests.The_configuration_of_every_role";
 
     // Where more fail, the fault is not a test's.
     private const int MostRetried = 5;
@@ -32,7 +30,7 @@ internal sealed class TestRun(
     private readonly ConcurrentQueue<SuiteResult> _results = [];
 
     // A campaign breaks the cluster in every way that there is, and waits for each to heal.
-    private readonly TimeSpan _suiteLimit = campaign ? TimeSpan.FromHours(6) : TimeSpan.FromMinutes(45);
+    private readonly TimeSpan _suiteLimit = campaign ? TimeSpan.FromHours(6) : TimeSpan.FromMinutes(65);
 
     private static string ResultsFolder => Repository.In("TestResults");
 
@@ -40,7 +38,9 @@ internal sealed class TestRun(
     private static string TakenFolder => Path.Combine(ResultsFolder, "taken");
 
     // A few tests are not worth a second lab.
-    private IEnumerable<string> LabNames => filter is null ? [labName, labName + "2"] : [labName];
+    private IEnumerable<(string Name, Generation Generation)> Labs => filter is null
+        ? [(labName, generation ?? Generation.Default), (labName + "2", generation ?? Generation.Reference)]
+        : [(labName, generation ?? Generation.Default)];
 
     public async Task<int> RunAsync()
     {
@@ -55,21 +55,13 @@ internal sealed class TestRun(
         await _phases.RunAsync("module staged into out/ZabbixDR", () => Repository.StageModuleAsync(cancellation));
 
         // The first packages for the hosts are fetched meanwhile.
-        var coming = FreshLabsAsync();
-        var hasOtherPlatform = filter is null && !campaign && generation == Generation.Default;
-        var preparing = hasOtherPlatform ? PrepareOtherPlatformAsync(coming) : Task.CompletedTask;
+        var coming = Task.WhenAll(Labs.Select(lab => FreshLabAsync(lab.Name, lab.Generation)));
         await RunXunitAsync("ZabbixDR.Engine.Tests", lab: null);
         await RunXunitAsync("ZabbixDR.Tests", lab: null);
 
         var labs = await coming;
         var afterwards = new ConcurrentQueue<Func<TwoSiteLab, Task>>(
             [lab => RunXunitAsync("ZabbixDR.Engine.Lab.Tests", lab), RunPesterAsync]);
-        if (hasOtherPlatform)
-            afterwards.Enqueue(async _ =>
-            {
-                await preparing;
-                await RunOnOtherPlatformAsync();
-            });
         await Task.WhenAll(labs.Select(async lab =>
         {
             await RunXunitAsync(LabSuite, lab);
@@ -78,49 +70,21 @@ internal sealed class TestRun(
         return await SummariseAsync(labs);
     }
 
-    private async Task<IReadOnlyList<TwoSiteLab>> FreshLabsAsync()
-    {
-        var labs = new List<TwoSiteLab>();
-        foreach (var name in LabNames)
+    // In a process of its own: who makes a root tree ends all that was started meanwhile.
+    private Task<TwoSiteLab> FreshLabAsync(string name, Generation kind) =>
+        _phases.RunAsync($"lab {name} up as {kind.Name}", async () =>
         {
-            if (LabFolder.Read(name) is not null)
-                await _phases.RunAsync(
-                    $"an earlier run's lab {name} taken down", () => Lifecycle.DownAsync(name, cancellation));
-            labs.Add(await Lifecycle.UpAsync(new LabPlan(name, generation, etcd3Site: "B"), _phases, cancellation));
-        }
+            if (LabFolder.Read(name) is not null) await Lifecycle.DownAsync(name, cancellation);
+            var up = new ExternalCommand([.. ThisProgram.Argv, "up", "--generation", kind.Name, "--name", name]);
+            await (up with { Limit = _suiteLimit }).RunCheckedAsync(cancellation);
+            return TwoSiteLab.Open(name);
+        });
 
-        return labs;
-    }
-
-    private Task RunXunitAsync(string suite, TwoSiteLab? lab) =>
-        RunSuiteAsync(
-            suite,
-            lab,
-            clock => XunitAsync(suite, lab, filter, lab is null ? suite : $"{suite} on {lab.Plan.Name}", clock));
-
-    /// <summary>
-    /// Makes its root tree and saved state, which takes minutes, beside the first suites. In a process of its own: who
-    /// makes a tree ends all that was started meanwhile.
-    /// </summary>
-    private async Task PrepareOtherPlatformAsync(Task first)
+    private Task RunXunitAsync(string suite, TwoSiteLab? lab) => RunSuiteAsync(suite, lab, async clock =>
     {
-        await first;
-        string[][] commands = [["up", "--generation", OtherPlatform], ["down"]];
-        foreach (var command in commands)
-        {
-            var run = new ExternalCommand([Environment.ProcessPath!, .. command, "--name", labName + "3"]);
-            await (run with { Limit = _suiteLimit }).RunCheckedAsync(cancellation);
-        }
-    }
-
-    private Task RunOnOtherPlatformAsync() => RunSuiteAsync(OtherPlatform, lab: null, async clock =>
-    {
-        var plan = new LabPlan(labName + "3", Generation.Find(OtherPlatform), etcd3Site: "B");
-        if (LabFolder.Read(plan.Name) is not null) await Lifecycle.DownAsync(plan.Name, cancellation);
-        var lab = await Lifecycle.UpAsync(plan, _phases, cancellation);
-        var result = await XunitAsync(LabSuite, lab, PlatformTests, OtherPlatform, clock);
-        if (result is { Passed: > 0, Failures.Count: 0 }) await Lifecycle.DownAsync(plan.Name, cancellation);
-        return result with { Name = OtherPlatform };
+        if (lab is null) return await XunitAsync(suite, lab, filter, suite, clock);
+        var result = await XunitAsync(suite, lab, filter, $"{suite} on {lab.Plan.Name}", clock);
+        return Environment.GetEnvironmentVariable("CI") == "true" ? await RetryAsync(result, lab) : result;
     });
 
     private async Task<SuiteResult> XunitAsync(
@@ -129,12 +93,13 @@ internal sealed class TestRun(
         var folder = Path.Combine(ResultsFolder, title);
         string[] ofUser = chosen is null ? [] : [$"({chosen})"];
         string[] ofSample = campaign ? [] : [$"(Category!={CampaignTag})"];
+        string[] ofLab = lab is { Plan.Generation.IsReference: false } ? [$"({GenerationTrait}!=reference)"] : [];
         string[] test =
         [
             "dotnet", "test", Repository.In("tests/" + suite), "--no-build", "--nologo", "--results-directory", folder,
             "--logger", "trx;LogFileName=results.trx",
         ];
-        string[] filters = [.. ofUser, .. ofSample];
+        string[] filters = [.. ofUser, .. ofSample, .. ofLab];
         if (filters.Length > 0) test = [.. test, "--filter", string.Join('&', filters)];
         var outcome = await OutcomeAsync(title, lab, test, isShared: chosen == filter);
         var trx = Path.Combine(folder, "results.trx");
@@ -235,7 +200,6 @@ internal sealed class TestRun(
     {
         var results = _results.GroupBy(result => result.Name)
             .Select(parts => Judge(SuiteResult.Of([.. parts]))).ToList();
-        if (Environment.GetEnvironmentVariable("CI") == "true") results = await RetryAsync(results, labs[0]);
         var failures = results.SelectMany(result => result.Failures).ToList();
         var passed = results.Sum(result => result.Passed);
         var good = failures.Count == 0 && passed > 0;
@@ -267,32 +231,28 @@ internal sealed class TestRun(
     /// Runs each lab test that failed once more, alone and on a reset lab. One that passes then is reported as unsteady
     /// and does not refuse the work of others; by hand nothing is run again, and its cause is looked for.
     /// </summary>
-    private async Task<List<SuiteResult>> RetryAsync(List<SuiteResult> results, TwoSiteLab lab)
+    private async Task<SuiteResult> RetryAsync(SuiteResult result, TwoSiteLab lab)
     {
-        var failed = results.Where(
-            result => result.Name.EndsWith("Lab.Tests", StringComparison.Ordinal) && result.Note is null)
-            .SelectMany(result => result.Failures.Select(failure => (Suite: result.Name, failure.Test)))
-                .Distinct().ToList();
-        if (failed.Count > MostRetried) return results;
-        foreach (var (suite, test) in failed)
+        var failed = result.Failures.Select(failure => failure.Test).Distinct().ToList();
+        if (result.Note is not null || failed.Count > MostRetried) return result;
+        foreach (var test in failed)
         {
             var title = $"once more {test}";
             await _phases.RunAsync("lab reset", () => Lifecycle.ResetAsync(lab, Phases.Silent(), cancellation));
             var again = await _phases.RunAsync(
-                title, () => XunitAsync(suite, lab, $"FullyQualifiedName={test}", title, Stopwatch.StartNew()));
+                title, () => XunitAsync(result.Name, lab, $"FullyQualifiedName={test}", title, Stopwatch.StartNew()));
             if (again is not { Passed: > 0, Failures.Count: 0 }) continue;
-            var index = results.FindIndex(result => result.Name == suite);
-            var first = results[index].Failures.Where(failure => failure.Test == test).ToList();
-            results[index] = results[index] with
+            var first = result.Failures.Where(failure => failure.Test == test).ToList();
+            result = result with
             {
-                Passed = results[index].Passed + first.Count,
-                Failures = [.. results[index].Failures.Except(first)],
+                Passed = result.Passed + first.Count,
+                Failures = [.. result.Failures.Except(first)],
             };
             Console.WriteLine($"\nunsteady: {test}\n  first:");
             foreach (var failure in first) Console.WriteLine("  " + failure.Said);
             Console.WriteLine($"  then, alone on a reset lab:\n  {again}");
         }
 
-        return results;
+        return result;
     }
 }
