@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using ZabbixDR.Engine.Configuration.Scripted;
 using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Configuration;
 
@@ -29,26 +29,45 @@ internal sealed class ArchiveReader : IAsyncDisposable
     /// <summary>What the archive holds, and what is missing from it.</summary>
     public ConfigurationManifest Manifest { get; }
 
-    /// <summary>Reads the manifest. It is the first entry of the archive, so the rest is not read.</summary>
-    /// <exception cref="DrException">Those of <see cref="OpenAsync(string, Secret?, CancellationToken)"/>.</exception>
-    public static async Task<ConfigurationManifest> ReadManifestAsync(
-        string path, Secret? key, CancellationToken cancellation)
-    {
-        var reader = await OpenAsync(path, key, cancellation).ConfigureAwait(false);
-        await using (reader.ConfigureAwait(false))
-        {
-            return reader.Manifest;
-        }
-    }
-
     /// <summary>Opens an archive on this machine, and reads its manifest.</summary>
     /// <exception cref="DrException">
     /// <c>ConfigurationArchiveDamaged</c>, and those of <see cref="ConfigurationArchiveFile"/>.
     /// </exception>
-    public static async Task<ArchiveReader> OpenAsync(string path, Secret? key, CancellationToken cancellation)
+    public static Task<ArchiveReader> OpenAsync(
+        ConfigurationArchives archives, string path, CancellationToken cancellation) =>
+        ConfigurationArchiveFile.OpenAsync(path, file => OpenAsync(archives, file, path, null, cancellation));
+
+    /// <summary>Reads the manifest of an archive, or infers one if a script has made it.</summary>
+    /// <param name="archives">The archives of the deployment.</param>
+    /// <param name="file">The archive. It is disposed with the reader, or before.</param>
+    /// <param name="path">Its path.</param>
+    /// <param name="node">The node that has it; null for this machine.</param>
+    /// <param name="cancellation">Ends it.</param>
+    /// <exception cref="DrException">As above, and <c>ConfigurationArchiveForeign</c>.</exception>
+    public static async Task<ArchiveReader> OpenAsync(
+        ConfigurationArchives archives, FileStream file, string path, string? node, CancellationToken cancellation)
     {
-        var tar = await ConfigurationArchiveFile.OpenAsync(path, key, cancellation).ConfigureAwait(false);
-        return await OpenAsync(tar, path, cancellation).ConfigureAwait(false);
+        if (archives.Names.TimeOf(Path.GetFileName(path)) is not null
+            || !await ScriptedArchive.IsOneAsync(file, path, cancellation).ConfigureAwait(false))
+        {
+            var key = archives.Key(cancellation);
+            var own = await ConfigurationArchiveFile.OpenAsync(file, path, key, cancellation).ConfigureAwait(false);
+            return await OpenAsync(own, path, cancellation).ConfigureAwait(false);
+        }
+
+        try
+        {
+            var (manifest, tar) = await ScriptedArchive.ConvertAsync(file, path, node, archives.Topology, cancellation)
+                .ConfigureAwait(false);
+            await file.DisposeAsync().ConfigureAwait(false);
+            return new ArchiveReader(path, tar, new TarScanner(tar), manifest);
+        }
+        catch (Exception error) when (error is InvalidDataException or EndOfStreamException or FormatException
+            or ArgumentException or OverflowException or NotSupportedException or InvalidOperationException)
+        {
+            // System.Formats.Tar has all of these for fields that it cannot read.
+            throw ConfigurationArchiveDamaged(path, error);
+        }
     }
 
     /// <summary>Reads the manifest of an opened archive.</summary>

@@ -60,7 +60,8 @@ internal static class ArchiveWriter
         await CompressAsync(destination, new byte[TarScanner.EndSize], cancellation).ConfigureAwait(false);
     }
 
-    private static async Task CompressAsync(
+    /// <summary>Appends one part to a gzip file.</summary>
+    public static async Task CompressAsync(
         Stream destination, ReadOnlyMemory<byte> content, CancellationToken cancellation)
     {
         var gzip = new GZipStream(destination, CompressionLevel.Optimal, leaveOpen: true);

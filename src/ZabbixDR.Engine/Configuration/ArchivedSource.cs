@@ -1,12 +1,11 @@
-using ZabbixDR.Engine.Nodes.Secrets;
-
 namespace ZabbixDR.Engine.Configuration;
 
 /// <summary>The configuration files of a node in an archive.</summary>
+/// <param name="archives">The archives of the deployment.</param>
 /// <param name="archive">The path of the archive.</param>
-/// <param name="key">Its key; null if it has none.</param>
 /// <param name="node">The node in its manifest.</param>
-internal sealed class ArchivedSource(string archive, Secret? key, ManifestNode node) : IConfigurationSource
+internal sealed class ArchivedSource(ConfigurationArchives archives, string archive, ManifestNode node)
+    : IConfigurationSource
 {
     public Task<IReadOnlyDictionary<string, ManifestEntry>> ListAsync(CancellationToken cancellation) =>
         Task.FromResult<IReadOnlyDictionary<string, ManifestEntry>>(EntryDifference.ByPath(node.Entries));
@@ -16,7 +15,7 @@ internal sealed class ArchivedSource(string archive, Secret? key, ManifestNode n
     {
         var names = EntryDifference.ByContent(node.Entries, paths);
         var contents = new Dictionary<string, byte[]>(StringComparer.Ordinal);
-        var reader = await ArchiveReader.OpenAsync(archive, key, cancellation).ConfigureAwait(false);
+        var reader = await ArchiveReader.OpenAsync(archives, archive, cancellation).ConfigureAwait(false);
         await using (reader.ConfigureAwait(false))
         {
             await foreach (var (from, entry, member) in reader.ReadEntriesAsync(cancellation).ConfigureAwait(false))

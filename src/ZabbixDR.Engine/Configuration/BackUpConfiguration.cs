@@ -45,7 +45,8 @@ public static class BackUpConfiguration
         {
             var (spools, nodes, failures) = (new List<NodeSpool>(), new List<ManifestNode>(), new List<DrException>());
             var sources = Sources(archives, includeHostKeys);
-            var outcomes = ReadNodesAsync(sources, directory, made, throttleLimit, progress, cancellation);
+            var outcomes = ReadNodesAsync(
+                sources, archives.Topology, directory, made, throttleLimit, progress, cancellation);
             await foreach (var (source, outcome) in outcomes.ConfigureAwait(false))
             {
                 // A failure without a node is one of this machine, such as a full disk. It would affect every node.
@@ -90,6 +91,7 @@ public static class BackUpConfiguration
 
     private static async IAsyncEnumerable<(ConfigurationSource Source, NodeOutcome<NodeSpool> Outcome)> ReadNodesAsync(
         List<ConfigurationSource> sources,
+        DrTopology topology,
         string directory,
         ConcurrentBag<NodeSpool> made,
         int throttleLimit,
@@ -102,7 +104,8 @@ public static class BackUpConfiguration
         {
             try
             {
-                var spool = await NodeSpool.ReadAsync(byNode[node], directory, limit, stop).ConfigureAwait(false);
+                var spool = await NodeSpool.ReadAsync(byNode[node], topology, directory, limit, stop)
+                    .ConfigureAwait(false);
                 made.Add(spool);
                 return spool;
             }
@@ -156,12 +159,13 @@ public static class BackUpConfiguration
             node.Site,
             node.Roles,
             outcome.Value is not null,
-            [.. source.Paths.Select(path => path.Path)],
+            [.. source.With(outcome.Value?.References).Paths.Select(path => path.Path)],
             outcome.Value?.Absent ?? [],
             outcome.Value?.Errors ?? [outcome.Failure!.Message],
             outcome.Value?.Entries ?? [])
         {
             Facts = outcome.Value?.Facts,
+            References = outcome.Value?.References,
         };
     }
 

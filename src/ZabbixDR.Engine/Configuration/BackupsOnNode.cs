@@ -19,14 +19,19 @@ internal static class BackupsOnNode
     /// <summary>Lists the copies; empty where there is no such directory. It opens none.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<IReadOnlyList<DrConfigurationBackup>> ListAsync(
-        INode node, string directory, ArchiveName names, CancellationToken cancellation)
+        INode node,
+        string directory,
+        Func<string, DateTimeOffset?> timeOf,
+        CancellationToken cancellation,
+        string? user = "root")
     {
-        var result = await node.RunAsync(Command(directory), cancellation).ConfigureAwait(false);
+        var command = user is null ? Command(directory) with { User = null, Question = null } : Command(directory);
+        var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
         return
         [
             .. from line in result.Lines
                let fields = line.Split(' ', 2)
-               let time = names.TimeOf(fields[^1])
+               let time = timeOf(fields[^1])
                where time is not null
                select new DrConfigurationBackup
                {

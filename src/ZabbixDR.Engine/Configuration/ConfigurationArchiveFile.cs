@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using System.Security.Cryptography;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
 
@@ -8,26 +7,6 @@ namespace ZabbixDR.Engine.Configuration;
 /// <summary>Opens an archive, encrypted or not.</summary>
 internal static class ConfigurationArchiveFile
 {
-    /// <summary>Opens an archive on this machine as a tar stream.</summary>
-    /// <param name="path">The path of the archive.</param>
-    /// <param name="key">The key of the topology; null if it has none.</param>
-    /// <param name="cancellation">Ends it.</param>
-    /// <exception cref="DrException">
-    /// Those of <see cref="OpenAsync(FileStream, string, Secret?, CancellationToken)"/> and <see cref="FileErrors"/>.
-    /// </exception>
-    public static Task<Stream> OpenAsync(string path, Secret? key, CancellationToken cancellation) =>
-        OpenAsync(path, file => OpenAsync(file, path, key, cancellation));
-
-    /// <summary>Opens an archive on this machine, and computes the SHA-256 of the same file.</summary>
-    /// <inheritdoc cref="OpenAsync(string, Secret?, CancellationToken)"/>
-    public static Task<(Stream Tar, string Sha256)> OpenHashedAsync(
-        string path, Secret? key, CancellationToken cancellation) => OpenAsync(path, async file =>
-        {
-            var hash = await SHA256.HashDataAsync(file, cancellation).ConfigureAwait(false);
-            var tar = await OpenAsync(file, path, key, cancellation).ConfigureAwait(false);
-            return (tar, Convert.ToHexString(hash).ToLowerInvariant());
-        });
-
     /// <summary>
     /// Opens an archive as a tar stream. With a key, the whole file is proven first, and an archive without encryption
     /// is refused: anybody could have put it there.
@@ -65,7 +44,8 @@ internal static class ConfigurationArchiveFile
         _ => DrConfigurationBackupStatus.Unread,
     };
 
-    private static async Task<T> OpenAsync<T>(string path, Func<FileStream, Task<T>> open)
+    /// <summary>Opens a file on this machine for a reader, and closes it if the reader fails.</summary>
+    public static async Task<T> OpenAsync<T>(string path, Func<FileStream, Task<T>> open)
     {
         FileStream? file = null;
         try
@@ -95,7 +75,8 @@ internal static class ConfigurationArchiveFile
         "it is encrypted, and the topology has no configuration.key",
         "Set the key that it was made with.");
 
-    private static DrException ConfigurationArchiveUnproven(string name) => DrException.Of(
+    /// <summary>The error for an archive that the key of the topology does not protect.</summary>
+    public static DrException ConfigurationArchiveUnproven(string name) => DrException.Of(
         DrErrorKind.InvalidData,
         null,
         $"Opening {Path.GetFileName(name)}",

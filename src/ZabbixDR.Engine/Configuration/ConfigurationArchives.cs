@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ZabbixDR.Engine.Configuration.Scripted;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
@@ -82,7 +83,7 @@ public sealed class ConfigurationArchives
 
         if (paths.Count == 0)
         {
-            throw ConfigurationArchiveMissing(directory);
+            return await FindScriptedAsync(nodes, directory, cancellation).ConfigureAwait(false);
         }
 
         return
@@ -96,6 +97,31 @@ public sealed class ConfigurationArchives
         ];
     }
 
+    /// <summary>Takes the archive that the user has named. That of a script has the files of one host only.</summary>
+    /// <param name="path">Its path.</param>
+    /// <param name="nodes">The nodes.</param>
+    /// <param name="needsAll">False to leave out the nodes that a script's archive is not of.</param>
+    /// <param name="cancellation">Ends the reading.</param>
+    public async Task<ArchiveOfNodes> ChooseAsync(
+        string path, IReadOnlyList<INode> nodes, bool needsAll, CancellationToken cancellation)
+    {
+        var (manifest, _) = await DrException.TryAsync(() => ReadManifestAsync(path, cancellation))
+            .ConfigureAwait(false);
+        return manifest is { IsInferred: true } && !needsAll
+            ? new ArchiveOfNodes(path, [.. nodes.Where(node => manifest.Find(node.Name) is not null)])
+            : new ArchiveOfNodes(path, nodes);
+    }
+
+    /// <summary>The paths that the files of each node named at the newest backup; none if it cannot be read.</summary>
+    public async Task<ILookup<string, ConfigurationPath>> FindNamedPathsAsync(CancellationToken cancellation)
+    {
+        var (nodes, _) = await DrException.TryAsync(async () => Files(Directory()) is [var newest, ..]
+            ? (await ReadManifestAsync(newest.FullName, cancellation).ConfigureAwait(false)).Nodes
+            : []).ConfigureAwait(false);
+        return (nodes ?? []).SelectMany(node => node.References?.Paths ?? [], (node, path) => (node.Name, path))
+            .ToLookup(one => one.Name, one => one.path);
+    }
+
     /// <summary>Tells what the user should know before the files of an archive are used.</summary>
     /// <param name="archive">The archive and its nodes.</param>
     /// <param name="cancellation">Ends the reading.</param>
@@ -105,11 +131,12 @@ public sealed class ConfigurationArchives
         ArgumentNullException.ThrowIfNull(archive);
         var (manifest, _) = await DrException.TryAsync(() => ReadManifestAsync(archive.Path, cancellation))
             .ConfigureAwait(false);
+        var inferred = manifest is { IsInferred: true } ? $"{archive.Path}: {ConfigurationManifest.Inferred}" : null;
         var gaps = archive.Nodes.Select(node => manifest?.Find(node.Name)).OfType<ManifestNode>()
             .Where(node => node.Errors.Count > 0).Select(node => $"{node.Name}: {string.Join("; ", node.Errors)}");
         return
         [
-            .. new[] { archive.Notice }.OfType<string>(),
+            .. new[] { archive.Notice, inferred }.OfType<string>(),
             .. gaps.Select(gap => $"{Path.GetFileName(archive.Path)} is not complete. {gap}"),
         ];
     }
@@ -157,10 +184,12 @@ public sealed class ConfigurationArchives
     /// </exception>
     internal async Task<ConfigurationManifest> ReadManifestAsync(string path, CancellationToken cancellation)
     {
-        var manifest = await ArchiveReader.ReadManifestAsync(path, Key(cancellation), cancellation)
-            .ConfigureAwait(false);
-        RequireOwn(manifest, path);
-        return manifest;
+        var reader = await ArchiveReader.OpenAsync(this, path, cancellation).ConfigureAwait(false);
+        await using (reader.ConfigureAwait(false))
+        {
+            RequireOwn(reader.Manifest, path);
+            return reader.Manifest;
+        }
     }
 
     /// <summary>Refuses the files of another deployment, whose nodes may have the same names.</summary>
@@ -199,6 +228,23 @@ public sealed class ConfigurationArchives
         {
             throw FileErrors.From("Looking for configuration archives", directory, error);
         }
+    }
+
+    // Only archives that are known to be of a node are chosen without being named.
+    private async Task<IReadOnlyList<ArchiveOfNodes>> FindScriptedAsync(
+        IReadOnlyList<INode> nodes, string directory, CancellationToken cancellation)
+    {
+        var (found, left) = (new List<ArchiveOfNodes>(), nodes.ToList());
+        foreach (var file in ScriptedBackups.Here(this, directory).TakeWhile(_ => left.Count > 0))
+        {
+            var (manifest, _) = await DrException.TryAsync(() => ReadManifestAsync(file.FullName, cancellation))
+                .ConfigureAwait(false);
+            var known = left.FindAll(node => manifest?.Find(node.Name) is { IsGuessed: false });
+            found.AddRange(known.Count == 0 ? [] : [new ArchiveOfNodes(file.FullName, known)]);
+            left.RemoveAll(known.Contains);
+        }
+
+        return left.Count == 0 ? found : throw ConfigurationArchiveMissing(directory);
     }
 
     private static DrException ConfigurationOfOtherDeployment(string deployment, string archived, string path) =>

@@ -29,7 +29,6 @@ public sealed class ConfigurationComparison
         int throttleLimit,
         CancellationToken cancellation)
     {
-        var key = _archives.Key(cancellation);
         var before = await _archives.ReadManifestAsync(archive, cancellation).ConfigureAwait(false);
         var after = other is null
             ? null
@@ -41,8 +40,8 @@ public sealed class ConfigurationComparison
             var old = Find(before, archive, node);
             IConfigurationSource now = after is null
                 ? Live(node, old.Asked)
-                : new ArchivedSource(other!, key, Find(after, other!, node));
-            var pair = new ConfigurationPair(new ArchivedSource(archive, key, old), now);
+                : new ArchivedSource(_archives, other!, Find(after, other!, node));
+            var pair = new ConfigurationPair(new ArchivedSource(_archives, archive, old), now);
             return pair.CompareAsync(Found(node) with { ArchivePath = archive }, stop);
         }
     }
@@ -60,7 +59,6 @@ public sealed class ConfigurationComparison
     public async Task<ConfigurationComparisonOutcome> BeforeRestoreAsync(
         string archive, IReadOnlyList<INode> nodes, CancellationToken cancellation)
     {
-        var key = _archives.Key(cancellation);
         var manifest = await _archives.ReadManifestAsync(archive, cancellation).ConfigureAwait(false);
         return await CollectAsync(nodes, CompareAsync, NodeFanOut.DefaultThrottleLimit, cancellation)
             .ConfigureAwait(false);
@@ -68,7 +66,7 @@ public sealed class ConfigurationComparison
         Task<IReadOnlyList<DrConfigurationDifference>> CompareAsync(INode node, CancellationToken stop)
         {
             var old = Find(manifest, archive, node);
-            var pair = new ConfigurationPair(Live(node, old.Asked), new ArchivedSource(archive, key, old));
+            var pair = new ConfigurationPair(Live(node, old.Asked), new ArchivedSource(_archives, archive, old));
             return pair.CompareAsync(
                 Found(node) with { ArchivePath = archive }, stop);
         }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace ZabbixDR.Engine.Configuration;
 
 /// <summary>
@@ -21,6 +23,14 @@ internal sealed record ConfigurationManifest(
 
     /// <summary>The format version that this module reads and writes.</summary>
     public const int CurrentFormat = 1;
+
+    /// <summary>What the user should know about an archive without a manifest.</summary>
+    public const string Inferred = "It has no manifest: a script made it. Nothing tells whether it is complete, "
+        + "or which packages and units its host had.";
+
+    /// <summary>Whether the archive has no manifest, and this one was inferred from its files.</summary>
+    [JsonIgnore]
+    public bool IsInferred { get; init; }
 
     /// <summary>The files of a node; null if the archive has none.</summary>
     public ManifestNode? Find(string node) => Nodes.FirstOrDefault(one => one.Name == node && one.Read);
@@ -50,7 +60,7 @@ internal sealed record ConfigurationManifest(
             .Select(node => $"{node.Name}: {string.Join("; ", node.Errors)}").ToList();
         var files = Nodes.SelectMany(node => node.Entries)
             .Count(entry => entry.Type is ManifestEntryType.File or ManifestEntryType.HardLink);
-        return new DrConfigurationBackup
+        var backup = new DrConfigurationBackup
         {
             Path = path,
             CreatedAt = CreatedAt,
@@ -63,5 +73,8 @@ internal sealed record ConfigurationManifest(
             Files = files,
             Absent = Nodes.Sum(node => node.Absent.Count),
         };
+        return IsInferred
+            ? backup with { Status = DrConfigurationBackupStatus.NoManifest, Reason = Inferred, HasManifest = false }
+            : backup;
     }
 }

@@ -21,6 +21,7 @@ internal sealed class ConfigurationPair(IConfigurationSource before, IConfigurat
         var now = await after.ListAsync(cancellation).ConfigureAwait(false);
         var old = await listing.ConfigureAwait(false);
         var differences = old.Keys.Union(now.Keys).Order(StringComparer.Ordinal)
+            .Where(path => !new[] { old, now }.All(side => EntryDifference.IsWrittenByPatroni(path, side)))
             .Select(path => Describe(found, path, old.GetValueOrDefault(path), now.GetValueOrDefault(path)))
             .OfType<DrConfigurationDifference>().ToList();
         var small = differences.Where(one => one.What.Contains(EntryDifference.Content)).Select(one => one.Path)

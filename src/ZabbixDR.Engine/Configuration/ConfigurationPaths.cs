@@ -30,6 +30,14 @@ public static class ConfigurationPaths
         Optional("/etc/chrony*", "time source"),
         Optional("/etc/firewalld", "firewall (RHEL)"),
         Optional("/etc/nftables.conf", "firewall (Debian)"),
+        Optional("/etc/ssh/sshd_config*", "SSH server"),
+        Optional("/etc/snmp", "SNMP and its trap receiver"),
+        Optional("/etc/pgbouncer", "PgBouncer, with passwords"),
+        .. Service("pgbouncer"),
+        Optional("/var/lib/selinux/*/active/*.local", "SELinux: booleans, ports, contexts"),
+        Optional("/var/lib/selinux/*/active/modules/400", "SELinux: local modules"),
+        Optional("/etc/cron.d/zabbix-config-backup", "schedules from before ZabbixDR"),
+        Optional("/usr/local/bin/zabbix-config-backup.sh", "schedules from before ZabbixDR"),
     ];
 
     private static readonly ConfigurationPath[] s_pgBackRest =
@@ -47,8 +55,6 @@ public static class ConfigurationPaths
             Required("/etc/zabbix", "Zabbix, with its keys"),
             Optional("/usr/lib/zabbix/alertscripts", "alert scripts"),
             Optional("/usr/lib/zabbix/externalscripts", "scripts of external checks"),
-            Optional("/etc/cron.d/zabbix-config-backup", "schedules from before ZabbixDR"),
-            Optional("/usr/local/bin/zabbix-config-backup.sh", "schedules from before ZabbixDR"),
             .. Service("zabbix-server"),
         ],
         [NodeRole.Proxy] =
@@ -75,6 +81,7 @@ public static class ConfigurationPaths
             .. Service("patroni"),
             .. s_pgBackRest,
             Optional("/etc/cron.d/pgbackrest-*", "schedules from before ZabbixDR"),
+            Optional("/etc/postgresql", "config_dir of PostgreSQL (Debian)"),
             Optional("/etc/postgresql-common", "bars a second server (Debian)"),
             Optional("/etc/modules-load.d", "watchdog of Patroni"),
             Optional("/etc/udev/rules.d", "watchdog of Patroni"),
@@ -95,6 +102,10 @@ public static class ConfigurationPaths
             Optional("/var/lib/pgbackrest/.ssh", "logins of pgBackRest hosts"),
         ],
     };
+
+    // A package's file of variables may lie beside it: that one does not replace it.
+    private static readonly string[] s_etcdYaml =
+        ["/etc/etcd/etcd.conf.yml", "/etc/etcd/etcd.conf.yaml", "/etc/etcd/etcd.yml", "/etc/etcd/etcd.yaml"];
 
     /// <summary>The SSH host keys. With them, a rebuilt host is the same host to everybody who knows it.</summary>
     private static readonly ConfigurationPath s_hostKeys = Optional("/etc/ssh/ssh_host_*", "SSH host keys");
@@ -148,7 +159,7 @@ public static class ConfigurationPaths
             NodeRole.Proxy => [["/etc/zabbix/zabbix_proxy.conf"]],
             NodeRole.Postgres => [[debian.PatroniConfigFile, redHat.PatroniConfigFile], .. PgBackRest()],
             NodeRole.Repository => PgBackRest(),
-            NodeRole.Etcd => [[debian.Layout.EtcdConfigFile, redHat.Layout.EtcdConfigFile]],
+            NodeRole.Etcd => [s_etcdYaml, [.. s_etcdYaml, debian.Layout.EtcdConfigFile, redHat.Layout.EtcdConfigFile]],
             _ => [],
         };
 
@@ -158,6 +169,21 @@ public static class ConfigurationPaths
             var files = debian.PgBackRestConfigFiles;
             return files.Select((_, last) => (IReadOnlyList<string>)[.. files.Take(last + 1)]);
         }
+    }
+
+    /// <summary>The configuration files that the topology names for the services of a node.</summary>
+    internal static IEnumerable<ConfigurationPath> OfTopology(DrTopologyNode node, DrTopology topology)
+    {
+        return node.Roles.SelectMany(FilesOf).OfType<string>().Select(path => Optional(path, "named in the topology"));
+
+        IEnumerable<string?> FilesOf(NodeRole role) => role switch
+        {
+            NodeRole.Postgres =>
+                [topology.Patroni?.ConfigFile, topology.PgBackRest?.ConfigFile, topology.Pooler?.ConfigFile],
+            NodeRole.Repository => [topology.PgBackRest?.ConfigFile],
+            NodeRole.ZabbixServer => [topology.Zabbix?.ServerConfigFile],
+            _ => [],
+        };
     }
 
     /// <summary>The paths to leave out on a node.</summary>
@@ -182,7 +208,9 @@ public static class ConfigurationPaths
             asked = asked.Append(Required(isElsewhere ? patroni.ConfigFile! : Folder, "Patroni, with passwords"));
         }
 
+        var usual = new PathPatterns(asked.Select(path => path.Path));
         return asked.Concat(node.Roles.Select(role => UnitOf(role, topology)).OfType<string>().SelectMany(OwnService))
+            .Concat(OfTopology(node, topology).Where(path => !usual.Include(path.Path)))
             .Concat(includeHostKeys ? [s_hostKeys] : []);
     }
 

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Configuration;
@@ -10,6 +11,12 @@ namespace ZabbixDR.Engine.Configuration;
 internal sealed record ConfigurationSource(
     INode Node, string? User, IReadOnlyList<ConfigurationPath> Paths, IReadOnlyList<string> Excluded)
 {
+    /// <summary>The same with the paths that the node's files name.</summary>
+    public ConfigurationSource With(NodeReferences? references) => this with
+    {
+        Paths = [.. Paths, .. (references?.Paths ?? []).Where(path => NodeReferences.Permits(path.Path))],
+    };
+
     /// <summary>What a backup reads on a node.</summary>
     public static ConfigurationSource Of(INode node, DrTopology topology, bool includeHostKeys) => new(
         node,

@@ -33,6 +33,14 @@ internal static class EntryDifference
             entry => entry.Path,
             StringComparer.Ordinal);
 
+    /// <summary>
+    /// Whether a file is the postgresql.conf that Patroni writes. Its content follows the server's role, so it is
+    /// restored only where it is missing.
+    /// </summary>
+    public static bool IsWrittenByPatroni(string path, IReadOnlyDictionary<string, ManifestEntry> entries) =>
+        Path.GetFileName(path) == "postgresql.conf" && entries.ContainsKey(path)
+        && entries.ContainsKey(Path.ChangeExtension(path, ".base.conf"));
+
     /// <summary>Lists what differs; empty if nothing does. Times do not count.</summary>
     public static IReadOnlyList<string> Between(ManifestEntry before, ManifestEntry after)
     {

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration.Scripted;
 using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Configuration;
@@ -34,6 +35,14 @@ public static class FetchConfigurationBackup
         ArgumentNullException.ThrowIfNull(progress);
         var node = archives.Nodes.Get(NodeOf(archives, location)!);
         BackUpConfiguration.MakeDirectory(directory);
+
+        // A script's archives have the same name on every node, and do not say which node they are of.
+        if (ScriptedName.TimeOf(location) is not null)
+        {
+            directory = Path.Combine(directory, node.Name);
+            BackUpConfiguration.MakeDirectory(directory);
+        }
+
         var extension = ArchiveName.IsSealed(location) ? ArchiveName.SealedExtension : ArchiveName.Extension;
         return FetchFile.RunAsync(
             node, location[(node.Name.Length + 1)..], directory, extension, progress, cancellation);

@@ -18,7 +18,7 @@ public static class KeptConfigurationBackups
         var (backups, failures) = (new List<DrConfigurationBackup>(), new List<DrException>());
         var settings = archives.Topology.Configuration;
         var onNodes = (settings?.Copies ?? []).Select(archives.Nodes.Get).ForEachAsync(
-            (node, stop) => BackupsOnNode.ListAsync(node, settings!.NodeDirectory, archives.Names, stop),
+            (node, stop) => BackupsOnNode.ListAsync(node, settings!.NodeDirectory, archives.Names.TimeOf, stop),
             NodeFanOut.DefaultThrottleLimit,
             cancellation);
         await foreach (var outcome in onNodes.ConfigureAwait(false))
@@ -48,7 +48,8 @@ public static class KeptConfigurationBackups
         "none of the places that were read has it",
         "Get-DrConfigurationBackup lists the existing archives. Use -Directory for another directory on this machine.");
 
-    private static DrConfigurationBackup Describe(FileInfo file, DrException failure) => new()
+    /// <summary>Describes an archive that cannot be read.</summary>
+    internal static DrConfigurationBackup Describe(FileInfo file, DrException failure) => new()
     {
         Path = file.FullName,
         CreatedAt = default,

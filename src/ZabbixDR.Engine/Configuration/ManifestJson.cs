@@ -33,6 +33,7 @@ internal sealed partial class ManifestJson : JsonSerializerContext
         && node.Errors is not null
         && node.Asked.All(path => path is not null)
         && SafeName.Is(node.Name)
+        && node.References?.IsWhole() is not false
         && node.Entries is { } entries
         && entries.All(entry => entry is { Path: not null, Size: >= 0 });
 }

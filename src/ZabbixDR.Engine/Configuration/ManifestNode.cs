@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using ZabbixDR.Engine.Configuration.References;
+
 namespace ZabbixDR.Engine.Configuration;
 
 /// <summary>One node in the manifest.</summary>
@@ -21,4 +24,11 @@ internal sealed record ManifestNode(
 {
     /// <summary>What a rebuild needs beside the files; null if it could not be read.</summary>
     public NodeFacts? Facts { get; init; }
+
+    /// <summary>What its units, jobs and configuration files name. Null in older archives.</summary>
+    public NodeReferences? References { get; init; }
+
+    /// <summary>Whether the files, from an archive without a manifest, may as well be another node's.</summary>
+    [JsonIgnore]
+    public bool IsGuessed { get; init; }
 }

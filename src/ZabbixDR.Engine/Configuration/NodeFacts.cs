@@ -23,6 +23,9 @@ internal sealed record NodeFacts(
     // The packages of a busy host took more than half a minute.
     private static readonly TimeSpan s_timeLimit = TimeSpan.FromMinutes(1);
 
+    /// <summary>The services' programs in /usr/local/bin: path and version. Null in older archives.</summary>
+    public IReadOnlyList<string>? Programs { get; init; }
+
     /// <summary>Reads the facts. Any user may know them.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<NodeFacts> ReadAsync(INode node, CancellationToken cancellation)
@@ -41,6 +44,9 @@ internal sealed record NodeFacts(
             [.. facts["unit"]],
             [.. facts["package"]],
             [.. facts["user"]],
-            [.. facts["group"]]);
+            [.. facts["group"]])
+        {
+            Programs = [.. facts["program"]],
+        };
     }
 }

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Configuration;
@@ -25,8 +26,12 @@ internal sealed class NodeSpool : IAsyncDisposable
     /// <summary>What a rebuild needs beside the files; null if it could not be read.</summary>
     public required NodeFacts? Facts { get; init; }
 
+    /// <summary>What the node's files name; null if it could not be read.</summary>
+    public required NodeReferences? References { get; init; }
+
     /// <summary>Reads the files of a node.</summary>
     /// <param name="source">The node and its paths.</param>
+    /// <param name="topology">The topology.</param>
     /// <param name="directory">The directory whose file system holds the spool.</param>
     /// <param name="limit">How many bytes the files may have together.</param>
     /// <param name="cancellation">Ends it.</param>
@@ -34,9 +39,15 @@ internal sealed class NodeSpool : IAsyncDisposable
     /// Those of <see cref="PathProbe"/>, <see cref="NodeTar"/> and <see cref="FileErrors"/>.
     /// </exception>
     public static async Task<NodeSpool> ReadAsync(
-        ConfigurationSource source, string directory, long limit, CancellationToken cancellation)
+        ConfigurationSource source, DrTopology topology, string directory, long limit, CancellationToken cancellation)
     {
         var found = await PathProbe.RunAsync(source, cancellation).ConfigureAwait(false);
+
+        // A named path may be on storage that hangs. The usual files are worth a backup all the same.
+        var search = new ReferenceSearch(source, topology);
+        var (references, unfollowed) =
+            await DrException.TryAsync(() => search.RunAsync(cancellation)).ConfigureAwait(false);
+        found = found.With(references?.Paths ?? []);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var asking = DrException.TryAsync(() => NodeFacts.ReadAsync(source.Node, over.Token));
         FileStream? stream = null;
@@ -47,12 +58,14 @@ internal sealed class NodeSpool : IAsyncDisposable
                 .ConfigureAwait(false);
             await stream.FlushAsync(cancellation).ConfigureAwait(false);
             var (facts, failure) = await asking.ConfigureAwait(false);
+            var failures = new[] { failure?.Finding, unfollowed?.Message }.OfType<string>();
             var spool = new NodeSpool(stream)
             {
                 Absent = found.Absent,
-                Errors = [.. found.Errors, .. complaints, .. failure is null ? [] : new[] { failure.Finding }],
+                Errors = [.. found.Errors, .. complaints, .. failures],
                 Entries = entries,
                 Facts = facts,
+                References = references,
             };
             stream = null;
             return spool;

@@ -40,8 +40,12 @@ internal sealed record PathProbe(
             ]);
     }
 
+    /// <summary>The same with further paths that exist.</summary>
+    public PathProbe With(IEnumerable<ConfigurationPath> paths) =>
+        this with { Roots = TopMost([.. Roots.Union(paths.Select(path => path.Path))]) };
+
     // tar would store a path below another one twice.
-    private static List<string> TopMost(List<string> paths)
+    internal static List<string> TopMost(List<string> paths)
     {
         bool IsBelowOther(string path) =>
             paths.Exists(other => path.StartsWith(other + "/", StringComparison.Ordinal));

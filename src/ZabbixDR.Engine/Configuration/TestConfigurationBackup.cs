@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using ZabbixDR.Engine.Configuration.Scripted;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes.Files;
 
@@ -25,8 +26,8 @@ public static class TestConfigurationBackup
         {
             var hash = await SHA256.HashDataAsync(file, cancellation).ConfigureAwait(false);
             var size = file.Length;
-            var (tested, failure) = await DrException.TryAsync(() => ReadAsync(archives, file, path, cancellation))
-                .ConfigureAwait(false);
+            var (tested, failure) = await DrException.TryAsync(
+                () => ReadAsync(archives, file, path, node, cancellation)).ConfigureAwait(false);
             if (failure is { Kind: not DrErrorKind.InvalidData })
             {
                 throw failure;
@@ -36,7 +37,8 @@ public static class TestConfigurationBackup
             var backup = tested?.Describe(path, size, ArchiveName.IsSealed(name)) ?? new DrConfigurationBackup
             {
                 Path = path,
-                CreatedAt = archives.Names.TimeOf(name) ?? DateTimeOffset.UnixEpoch,
+                CreatedAt = archives.Names.TimeOf(name) ?? ScriptedName.TimeOf(name) ?? DateTimeOffset.UnixEpoch,
+                HasManifest = ScriptedName.TimeOf(name) is null,
                 Size = size,
                 IsEncrypted = ArchiveName.IsSealed(name),
                 Status = ConfigurationArchiveFile.StatusOf(failure!),
@@ -47,11 +49,9 @@ public static class TestConfigurationBackup
     }
 
     private static async Task<ConfigurationManifest> ReadAsync(
-        ConfigurationArchives archives, FileStream file, string path, CancellationToken cancellation)
+        ConfigurationArchives archives, FileStream file, string path, string? node, CancellationToken cancellation)
     {
-        var key = archives.Key(cancellation);
-        var tar = await ConfigurationArchiveFile.OpenAsync(file, path, key, cancellation).ConfigureAwait(false);
-        var reader = await ArchiveReader.OpenAsync(tar, path, cancellation).ConfigureAwait(false);
+        var reader = await ArchiveReader.OpenAsync(archives, file, path, node, cancellation).ConfigureAwait(false);
         await using (reader.ConfigureAwait(false))
         {
             await reader.CheckAsync(cancellation).ConfigureAwait(false);

@@ -14,3 +14,8 @@ elif command -v rpm >/dev/null; then
 fi
 getent passwd | sed 's/^/user /'
 getent group | sed 's/^/group /'
+for program in etcd etcdctl etcdutl patroni pgbackrest pgbouncer; do
+    path=/usr/local/bin/$program
+    case $program in etcd?* | pgbackrest) option=version ;; *) option=--version ;; esac
+    if [ -x "$path" ]; then echo "program $path $("$path" "$option" 2>/dev/null | sed -n '1s/.* //p')"; fi
+done

@@ -21,6 +21,9 @@ public sealed record DrConfigurationBackup
     /// <summary>True if the archive is encrypted, and protected against changes.</summary>
     public bool IsEncrypted { get; init; }
 
+    /// <summary>False if a script made the archive with tar. The module never removes such an archive.</summary>
+    public bool HasManifest { get; init; } = true;
+
     /// <summary>Whether the archive can be used, and is complete.</summary>
     public required DrConfigurationBackupStatus Status { get; init; }
 

@@ -25,4 +25,9 @@ public enum DrConfigurationBackupStatus
     /// changed it.
     /// </summary>
     NotEncrypted,
+
+    /// <summary>
+    /// A script made the archive with tar. It is undamaged and usable, but nothing tells whether it is complete.
+    /// </summary>
+    NoManifest,
 }

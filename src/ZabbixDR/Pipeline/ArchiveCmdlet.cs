@@ -15,14 +15,15 @@ public abstract class ArchiveCmdlet : DeploymentCmdlet
     /// <param name="path">The path of the archive, or NODE:PATH of a copy; null for the newest ones here.</param>
     /// <param name="nodes">The nodes.</param>
     /// <param name="cancellation">Ends the search.</param>
-    /// <returns>The archives with their nodes. Each node has one.</returns>
+    /// <param name="needsAll">False to leave out the nodes that a named archive of a script is not of.</param>
+    /// <returns>The archives with their nodes.</returns>
     protected async Task<IReadOnlyList<ArchiveOfNodes>> FindArchivesAsync(
-        string? path, IReadOnlyList<INode> nodes, CancellationToken cancellation)
+        string? path, IReadOnlyList<INode> nodes, CancellationToken cancellation, bool needsAll = true)
     {
         var own = Deployment.Configuration;
         var archives = path is null
             ? await own.FindNewestAsync(nodes, cancellation)
-            : [new ArchiveOfNodes(await FetchAsync(path, cancellation), nodes)];
+            : [await own.ChooseAsync(await FetchAsync(path, cancellation), nodes, needsAll, cancellation)];
         foreach (var archive in archives)
         {
             foreach (var notice in await own.DescribeAsync(archive, cancellation))

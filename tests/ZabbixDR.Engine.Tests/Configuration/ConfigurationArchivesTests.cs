@@ -154,7 +154,7 @@ public sealed partial class ConfigurationArchivesTests
         local.Write("a", "x");
 
         var backup = await local.BackUpAsync();
-        var manifest = await ArchiveReader.ReadManifestAsync(backup.Path, null, CancellationToken.None);
+        var manifest = await local.Archives.ReadManifestAsync(backup.Path, CancellationToken.None);
 
         var facts = manifest.Nodes.Single().Facts!;
         Assert.Equal(Environment.MachineName, facts.HostName);
@@ -187,7 +187,7 @@ public sealed partial class ConfigurationArchivesTests
             LocalNode.Here(), null, [new ConfigurationPath(local.Content, false, "")], []);
 
         var error = await Assert.ThrowsAsync<DrException>(
-            () => NodeSpool.ReadAsync(source, local.Target, 2_000_000, CancellationToken.None));
+            () => NodeSpool.ReadAsync(source, local.Topology, local.Target, 2_000_000, CancellationToken.None));
 
         Assert.Equal("ConfigurationTooLarge", error.Id);
         Assert.Equal("here", error.Node);

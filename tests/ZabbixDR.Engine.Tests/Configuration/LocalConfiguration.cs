@@ -12,10 +12,12 @@ namespace ZabbixDR.Engine.Tests.Configuration;
 /// </summary>
 internal sealed class LocalConfiguration : IAsyncDisposable
 {
-    private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("zdr-config-");
+    private readonly DirectoryInfo _home;
 
-    public LocalConfiguration()
+    public LocalConfiguration(string? parent = null)
     {
+        _home = Directory.CreateDirectory(Path.Combine(parent ?? Path.GetTempPath(), $"zdr-config-{Guid.NewGuid():N}"));
+
         // Other accounts own some of the folders below.
         File.SetUnixFileMode(_home.FullName, (UnixFileMode)0b111_001_001);
         Folder = Directory.CreateDirectory(Path.Combine(_home.FullName, "etc")).FullName;

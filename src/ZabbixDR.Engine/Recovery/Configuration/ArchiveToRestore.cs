@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Deployment;
 
@@ -31,9 +32,24 @@ internal sealed record ArchiveToRestore(string Path, string Sha256)
         var (reader, hash) = await OpenAsync(deployment, path, cancellation).ConfigureAwait(false);
         await using (reader.ConfigureAwait(false))
         {
+            if (reader.Manifest.IsInferred && deployment.Topology.Configuration?.Key is not null)
+            {
+                throw ConfigurationArchiveFile.ConfigurationArchiveUnproven(path);
+            }
+
             await reader.CheckAsync(cancellation).ConfigureAwait(false);
             deployment.Configuration.RequireOwn(reader.Manifest, path);
             return (new ArchiveToRestore(path, hash), reader.Manifest);
+        }
+    }
+
+    /// <summary>Refuses to give several nodes the files of one host, with its name and its keys.</summary>
+    /// <exception cref="DrException"><c>ConfigurationNodeUnclear</c>.</exception>
+    public void RequireKnownNodes(ConfigurationManifest manifest, IEnumerable<string> nodes)
+    {
+        if (nodes.Where(node => manifest.Find(node) is { IsGuessed: true }).ToList() is [_, _, ..] guessed)
+        {
+            throw ConfigurationNodeUnclear(guessed);
         }
     }
 
@@ -51,11 +67,20 @@ internal sealed record ArchiveToRestore(string Path, string Sha256)
         return null;
     }
 
-    private static async Task<(ArchiveReader Reader, string Sha256)> OpenAsync(
-        DeploymentSession deployment, string path, CancellationToken cancellation)
-    {
-        var key = deployment.Configuration.Key(cancellation);
-        var (tar, hash) = await ConfigurationArchiveFile.OpenHashedAsync(path, key, cancellation).ConfigureAwait(false);
-        return (await ArchiveReader.OpenAsync(tar, path, cancellation).ConfigureAwait(false), hash);
-    }
+    private DrException ConfigurationNodeUnclear(List<string> nodes) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        $"Finding the node of {Path}",
+        $"it has no manifest, and its files may be those of {string.Join(" or ", nodes)}",
+        "Nothing was changed. Name one node with -Node.");
+
+    private static Task<(ArchiveReader Reader, string Sha256)> OpenAsync(
+        DeploymentSession deployment, string path, CancellationToken cancellation) =>
+        ConfigurationArchiveFile.OpenAsync(path, async file =>
+        {
+            var hash = await SHA256.HashDataAsync(file, cancellation).ConfigureAwait(false);
+            var reader = await ArchiveReader.OpenAsync(deployment.Configuration, file, path, null, cancellation)
+                .ConfigureAwait(false);
+            return (reader, Convert.ToHexString(hash).ToLowerInvariant());
+        });
 }

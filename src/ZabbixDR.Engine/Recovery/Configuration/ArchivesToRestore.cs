@@ -25,6 +25,7 @@ internal sealed record ArchivesToRestore(
         {
             var (archive, manifest) = await ArchiveToRestore.CheckAsync(deployment, group.Key, cancellation)
                 .ConfigureAwait(false);
+            archive.RequireKnownNodes(manifest, group);
             foreach (var name in group)
             {
                 var files = ConfigurationComparison.Find(manifest, archive.Path, deployment.Nodes.Get(name));

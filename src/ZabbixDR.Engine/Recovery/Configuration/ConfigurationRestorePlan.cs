@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs;
@@ -24,17 +25,17 @@ public static class ConfigurationRestorePlan
         MakeAsync(deployment, request, RunIdentity.NewId(DateTimeOffset.UtcNow), cancellation);
 
     /// <summary>Tells whether a path may be restored on a node: whether a backup covers it.</summary>
-    internal static Func<string, bool> Covers(DrTopology topology, INode node)
+    internal static Func<string, bool> Covers(DrTopology topology, INode node, NodeReferences? references = null)
     {
-        var obstacle = ObstacleOn(node, topology);
+        var obstacle = ObstacleOn(node, topology, references);
         return path => obstacle(path) is null;
     }
 
     /// <summary>Tells why a path may not be restored on a node; null if it may.</summary>
-    internal static Func<string, string?> ObstacleOn(INode node, DrTopology topology)
+    internal static Func<string, string?> ObstacleOn(INode node, DrTopology topology, NodeReferences? references = null)
     {
         const string Disks = "/etc/fstab";
-        var source = ConfigurationSource.Of(node, topology, includeHostKeys: true);
+        var source = ConfigurationSource.Of(node, topology, includeHostKeys: true).With(references);
         var covered = new PathPatterns(source.Paths.Select(path => path.Path));
         var excluded = new PathPatterns(source.Excluded);
         return path => path switch
@@ -42,6 +43,8 @@ public static class ConfigurationRestorePlan
             // A rebuilt host has other disks, and does not start with the old list of them.
             Disks => "it lists the disks of the old host",
             _ when excluded.Include(path) => "configuration.exclude has it",
+            _ when path.StartsWith("/var/spool/cron/crontabs/", StringComparison.Ordinal) =>
+                "several accounts may write in its folder, so it must be installed with crontab -u USER FILE",
             _ when covered.Include(path) => null,
             _ => "Backup-DrConfiguration does not read this path: a link led there, or somebody changed the archive",
         };

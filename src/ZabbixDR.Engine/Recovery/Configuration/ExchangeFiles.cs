@@ -53,8 +53,12 @@ internal abstract record ExchangeFiles : NodeStep
         string.Join(", ", folders.Select(folder => $"{folder.Work(run)}/{part}"));
 
     /// <summary>What runs after the exchange, for a plan.</summary>
-    protected static IEnumerable<string> CommandsAfter(IReadOnlyList<string> paths) =>
-        ChangesUnits(paths) ? [$"{Relabel} (if SELinux is on)", Reload] : [$"{Relabel} (if SELinux is on)"];
+    protected static IEnumerable<string> CommandsAfter(IReadOnlyList<string> paths) => new[]
+    {
+        paths.Any(SelinuxStore.Contains) ? SelinuxStore.Load.Title : null,
+        $"{Relabel} (if SELinux is on)",
+        ChangesUnits(paths) ? Reload : null,
+    }.OfType<string>();
 
     /// <summary>What is true once the files are exchanged.</summary>
     protected virtual string Outcome => $"the other files are kept, such as in {Folders[^1].Work(Run)}/{Kept}";
@@ -79,6 +83,11 @@ internal abstract record ExchangeFiles : NodeStep
         {
             var put = Put(folder, Run, From, Kept);
             await Changed.RunAsync(put, cancellation).ConfigureAwait(false);
+        }
+
+        if (Folders.Any(folder => SelinuxStore.Contains(folder.Folder)))
+        {
+            await Changed.RunAsync(SelinuxStore.Load, cancellation).ConfigureAwait(false);
         }
 
         var reload = ChangesUnits([.. Folders.SelectMany(folder => folder.Paths)]) ? "yes" : "";

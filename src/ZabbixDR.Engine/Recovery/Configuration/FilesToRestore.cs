@@ -40,11 +40,14 @@ public sealed record FilesToRestore(
         foreach (var (archive, nodes, _) in archives)
         {
             // The comparison reads only a part of the archive. The rest may be damaged.
-            await ArchiveToRestore.CheckAsync(deployment, archive, cancellation).ConfigureAwait(false);
+            var (file, manifest) =
+                await ArchiveToRestore.CheckAsync(deployment, archive, cancellation).ConfigureAwait(false);
+            file.RequireKnownNodes(manifest, nodes.Select(node => node.Name));
             var outcome = await comparison.BeforeRestoreAsync(archive, nodes, cancellation).ConfigureAwait(false);
             var obstacles = nodes.ToDictionary(
                 node => node.Name,
-                node => ConfigurationRestorePlan.ObstacleOn(node, deployment.Topology),
+                node => ConfigurationRestorePlan.ObstacleOn(
+                    node, deployment.Topology, manifest.Find(node.Name)?.References),
                 StringComparer.Ordinal);
             var chosen = outcome.Differences.Where(IsChosen).ToLookup(one => obstacles[one.Node](one.Path));
             found.AddRange(chosen[null]);

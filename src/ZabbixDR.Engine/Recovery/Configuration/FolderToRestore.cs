@@ -64,6 +64,12 @@ internal sealed record FolderToRestore(string Folder, string Base, IReadOnlyList
     private static string BaseOf(string folder, bool isForAttributes, IReadOnlyDictionary<string, ManifestEntry> live)
     {
         static bool IsRoots(ManifestEntry? entry) => entry is null or { Owner: "root" };
+        // semodule replaces the whole store when it builds a policy.
+        if (SelinuxStore.Contains(folder) && !isForAttributes)
+        {
+            return SelinuxStore.Root;
+        }
+
         var above = AsOwner.FolderOf(folder);
         return isForAttributes || IsRoots(live.GetValueOrDefault(folder)) || !IsRoots(live.GetValueOrDefault(above))
             ? folder

@@ -22,8 +22,7 @@ public sealed record NamedPath(string Name, Func<string, bool> Selects)
         var (archived, without) = (new List<string>(), new List<INode>());
         foreach (var archive in archives)
         {
-            var manifest = await ArchiveReader.ReadManifestAsync(archive.Path, own.Key(cancellation), cancellation)
-                .ConfigureAwait(false);
+            var manifest = await own.ReadManifestAsync(archive.Path, cancellation).ConfigureAwait(false);
             archived.AddRange(archive.Nodes.SelectMany(node => PathsIn(manifest, node)));
             without.AddRange(archive.Nodes.Where(node => !PathsIn(manifest, node).Any(Selects)));
         }

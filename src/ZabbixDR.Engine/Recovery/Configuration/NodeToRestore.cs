@@ -1,5 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 
@@ -23,6 +24,16 @@ internal sealed record NodeToRestore(
 
     /// <summary>The units that use the files, and are stopped although they start with the host.</summary>
     public IReadOnlyList<string> Stopped { get; init; } = [];
+
+    /// <summary>The folders that the node's services and jobs need.</summary>
+    public IReadOnlyList<NeededFolder> Needed { get; init; } = [];
+
+    /// <summary>Whether the whole host is rebuilt.</summary>
+    public bool IsRebuilt { get; init; }
+
+    /// <summary>The folders to create if they are missing: all in a rebuild, else those above the files.</summary>
+    public IEnumerable<NeededFolder> FoldersToMake => Needed.Where(needed => IsRebuilt
+        || Folders.Any(folder => $"{folder.Folder}/".StartsWith($"{needed.Path}/", StringComparison.Ordinal)));
 
     /// <summary>The node, in a run that starts some units after the restore.</summary>
     public NodeToRestore WithStart(IReadOnlyList<string> units) => this with
@@ -62,17 +73,20 @@ internal sealed record NodeToRestore(
             throw ConfigurationPathNotArchived(archived.Archive.Path, node, unknown);
         }
 
-        var obstacle = ConfigurationRestorePlan.ObstacleOn(node, deployment.Topology);
+        var references = archived.Files.References;
+        var obstacle = ConfigurationRestorePlan.ObstacleOn(node, deployment.Topology, references);
         if (wanted.Find(entry => obstacle(entry.Path) is not null) is { } outside)
         {
             throw ConfigurationPathNotCovered(node, outside.Path, obstacle(outside.Path)!);
         }
 
-        var source = ConfigurationSource.Of(node, deployment.Topology, includeHostKeys: true);
+        var source = ConfigurationSource.Of(node, deployment.Topology, includeHostKeys: true).With(references);
         var live = await new LiveSource(source).ListAsync(cancellation).ConfigureAwait(false);
         var different = wanted.Where(entry => live.GetValueOrDefault(entry.Path) is not { } now
-            || EntryDifference.Between(entry, now).Count > 0).Select(entry => entry.Path);
-        var folders = FolderToRestore.Sort(different, entries, live, path => obstacle(path) is null);
+            || EntryDifference.Between(entry, now).Count > 0).Select(entry => entry.Path)
+            .Where(path => !EntryDifference.IsWrittenByPatroni(path, live));
+        var needed = (references?.Folders ?? []).Where(folder => NodeReferences.Permits(folder.Path)).ToList();
+        var folders = FolderToRestore.Sort(different, entries, With(live, needed), path => obstacle(path) is null);
         if (folders.Count == 0)
         {
             return null;
@@ -86,7 +100,17 @@ internal sealed record NodeToRestore(
         return new NodeToRestore(node, archived.Archive, folders, restored.Sum(entry => entry.Size), running)
         {
             Stopped = [.. services.Except(running).Select(service => service.Unit)],
+            Needed = needed,
         };
+    }
+
+    // They exist by the time that the files are written.
+    private static Dictionary<string, ManifestEntry> With(
+        IReadOnlyDictionary<string, ManifestEntry> live, List<NeededFolder> folders)
+    {
+        var made = folders.Select(one => new ManifestEntry(
+            one.Path, ManifestEntryType.Directory, 0, one.Mode, one.Owner, one.Group, 0, 0, default, null, null));
+        return EntryDifference.ByPath(made.Concat(live.Values));
     }
 
     // tar would use the numbers of the old host instead, which may belong to other accounts on a new one.

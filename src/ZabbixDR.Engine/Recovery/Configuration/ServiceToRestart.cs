@@ -28,6 +28,8 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
         ("/etc/keepalived/", "keepalived.service"),
         ("/etc/named", "named.service"),
         ("/etc/nginx/", "nginx.service"),
+        ("/etc/pgbouncer/", "pgbouncer.service"),
+        ("/etc/snmp/snmptrapd", "snmptrapd.service"),
         ("/etc/php", Php),
         ("/etc/php/", "apache2.service"),
         ($"{Zabbix}apache", "apache2.service"),

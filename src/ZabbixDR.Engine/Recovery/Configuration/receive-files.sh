@@ -1,7 +1,7 @@
 # shellcheck shell=dash
 # Unpacks a tar stream into the work folder of a run. The account that owns the folder around it runs this.
 set -eu
-work=$1 folder=$2 length=$3 above=$4
+work=$1 folder=$2 length=$3 above=$4 owners=${5:---same-owner}
 umask 077
 mkdir -p -- "$work/new"
 [ "$(stat -c %d -- "$work")" = "$(stat -L -c %d -- "$folder")" ] || {
@@ -12,5 +12,5 @@ mkdir -p -- "$work/new"
 find "$work/new" -mindepth 1 -delete
 # The length marks the end of the content: SSH.NET signals the end of the input only after it has sent something.
 head -c "$length" | tar --extract --file=- --directory="$work/new" --strip-components="$above" \
-    --preserve-permissions --same-owner --acls --xattrs
+    --preserve-permissions "$owners" --acls --xattrs
 find "$work" -type f -exec sync -- {} +

@@ -78,7 +78,7 @@ internal sealed record HostToRebuild(INode Node)
         var hasOldData = server is not null
             && await server.RequireFillableAsync(services.DatabaseSize, cancellation).ConfigureAwait(false);
         var source = new ArchivedSource(
-            archived.Archive.Path, deployment.Configuration.Key(cancellation), archived.Files);
+            deployment.Configuration, archived.Archive.Path, archived.Files);
         var rebuilt = new HostToRebuild(node)
         {
             Member = hasMember

@@ -12,6 +12,8 @@ namespace ZabbixDR.Commands.Configuration;
 /// mode, links, times, ACLs and extended attributes. The first entry, manifest.json, lists for each node the requested
 /// paths, missing paths, errors, the SHA-256 of each file, and what a rebuild also needs: packages, enabled units,
 /// users and groups.</para>
+/// <para>It follows references: it also takes the certificates, includes and scripts that units, cron jobs and
+/// configuration files name, and notes the folders that they need.</para>
 /// <para>The archive contains private keys. Only its owner can read it. With configuration.key it is also encrypted and
 /// protected against changes. docs/procedures.md says how to open it without this module.</para>
 /// <para>It copies the archive to the nodes in configuration.copies, where each copy is verified, and returns them in

@@ -118,7 +118,7 @@ public sealed class CompareDrConfigurationCommand : ArchiveCmdlet
         {
             try
             {
-                var found = await FindArchivesAsync(archive, nodes, cancellation);
+                var found = await FindArchivesAsync(archive, nodes, cancellation, needsAll: Node is not null);
                 foreach (var (path, compared, _) in found)
                 {
                     Write(await comparison.WithArchiveAsync(

@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Scripted;
 using ZabbixDR.Pipeline;
 
 namespace ZabbixDR.Commands.Configuration;
@@ -14,6 +15,9 @@ namespace ZabbixDR.Commands.Configuration;
 /// error; the other places are still listed.</para>
 /// <para>They are sorted by the time in their names. An archive with a time in the future was made while a clock was
 /// wrong, and is the last one.</para>
+/// <para>After them come the archives of a backup script, zabbix-config-YYYYMMDD_HHMMSS.tar.gz: in the same directory
+/// here, and in /var/backups/zabbix-config on every node. Their HasManifest is false, and the time in their names is
+/// read as UTC. They can be tested, compared and restored, and are never removed.</para>
 /// <para>After a change of configuration.key, older archives are still good, and cannot be proven. They are Damaged if
 /// they were encrypted with the former key, and NotEncrypted if there was none. To use them, give -Topology a file with
 /// the former setting.</para>
@@ -57,8 +61,16 @@ public sealed class GetDrConfigurationBackupCommand : NamedCmdlet
             WriteFailure(failure);
         }
 
+        var (scripted, silent) = await ScriptedBackups.ListAsync(archives, directory, cancellation);
+        if (silent.Except(failures.Select(failure => failure.Node)).ToList() is [_, ..] unasked)
+        {
+            WriteWarning($"Archives of backup scripts could not be listed on {string.Join(", ", unasked)}.");
+        }
+
         var named = Names.Choose(
-            backups, NamesOf, name => WriteFailure(KeptConfigurationBackups.ConfigurationBackupMissing(name)));
+            backups.Concat(scripted).ToList(),
+            NamesOf,
+            name => WriteFailure(KeptConfigurationBackups.ConfigurationBackupMissing(name)));
         WriteObject(named, enumerateCollection: true);
     }
 

@@ -9,6 +9,8 @@ namespace ZabbixDR.Commands.Configuration;
 /// <remarks>
 /// <para>The roles of a node decide its paths. configuration.include and configuration.exclude of the topology add and
 /// remove some. Use the list to configure a central backup agent, or to see what is covered.</para>
+/// <para>A backup also takes the files that units, cron jobs and configuration files name. The list ends with those
+/// that the newest archive has.</para>
 /// <para>The command connects to no node. Packages of Debian and of RHEL use different paths, so a node has only some
 /// of the optional ones. localhost is this machine.</para>
 /// </remarks>
@@ -41,16 +43,17 @@ public sealed class GetDrConfigurationPathCommand : NamedCmdlet
     protected override string[]? Given => Node;
 
     /// <inheritdoc/>
-    protected override Task EndAsync(CancellationToken cancellation)
+    protected override async Task EndAsync(CancellationToken cancellation)
     {
         var (topology, nodes) = (Deployment.Topology, Deployment.Nodes);
         var chosen = Names.Choose(
             ConfigurationPaths.Sources(topology).ToList(),
             node => [node.Name],
             name => WriteFailure(nodes.NodeNotInTopology(name)));
+        var named = await Deployment.Configuration.FindNamedPathsAsync(cancellation);
         var paths =
             from node in chosen
-            from path in ConfigurationPaths.For(node, topology, IncludeHostKey)
+            from path in ConfigurationPaths.For(node, topology, IncludeHostKey).Concat(named[node.Name])
             select new DrConfigurationPath
             {
                 Node = node.Name,
@@ -59,6 +62,5 @@ public sealed class GetDrConfigurationPathCommand : NamedCmdlet
                 Purpose = path.Purpose,
             };
         WriteObject(paths, enumerateCollection: true);
-        return Task.CompletedTask;
     }
 }

@@ -73,6 +73,12 @@ public sealed class RemoveDrConfigurationBackupCommand : DeploymentCmdlet
         var (kept, failures) = await KeptConfigurationBackups.ListAsync(archives, directory, cancellation);
         var silent = failures.Select(failure => failure.Node).OfType<string>().ToList();
         var asked = _asked.Where(backup => backup.Node is null || !silent.Contains(backup.Node)).ToList();
+        foreach (var scripted in asked.Where(backup => !backup.HasManifest))
+        {
+            WriteWarning($"{scripted.Location} stays: a script made it. If it is not needed, delete the file.");
+        }
+
+        asked.RemoveAll(backup => !backup.HasManifest);
         var rules = await RemoveConfigurationBackup.RetentionAsync(archives, directory, cancellation);
         var chosen = await rules.ChooseAsync(kept, _asked.Count > 0 ? asked : null, before, KeepLast, cancellation);
         foreach (var failure in failures.Concat(chosen.Failures))

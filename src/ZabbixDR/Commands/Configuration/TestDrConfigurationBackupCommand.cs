@@ -14,6 +14,7 @@ namespace ZabbixDR.Commands.Configuration;
 /// <para>Only Complete means that the archive has everything. Partial is usable, and Reason names the gaps. Never
 /// restore from a Damaged archive. The test also refuses archives that could do harm: names that lead out of a node's
 /// folder, devices, and content that the manifest does not have.</para>
+/// <para>The tar.gz of a backup script is NoManifest if gzip's checksum and its entries are valid.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-DrConfigurationBackup | Test-DrConfigurationBackup</code>

@@ -26,6 +26,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// restarts them, one after the other: a member of etcd only while the others are a healthy majority, and Patroni only
 /// on replicas. A stopped service is never started: on a rebuilt host, its data must be there first. A warning names
 /// it, with the command that starts it.</para>
+/// <para>It also restores from the tar.gz of a backup script, which has no manifest. If the files do not tell which
+/// node they are of, name one node.</para>
 /// <para>The run has a journal, and it holds the deployment's lock. If it stops early, continue it with Resume-DrRun or
 /// go back with Undo-DrRun.</para>
 /// </remarks>
@@ -140,7 +142,7 @@ public sealed class RestoreDrConfigurationCommand : RunCmdlet
         }
 
         return _archives.Distinct().Count() == 1
-            ? await FindArchivesAsync(_archives[0], nodes, cancellation)
+            ? await FindArchivesAsync(_archives[0], nodes, cancellation, needsAll: Node is not null)
             : throw FilesToRestore.ConfigurationArchiveUnclear();
     }
 

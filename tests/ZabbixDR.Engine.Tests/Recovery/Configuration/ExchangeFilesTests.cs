@@ -101,8 +101,7 @@ public sealed class ExchangeFilesTests
 
     private static async Task<IReadOnlyList<FolderToRestore>> PrepareAsync(LocalConfiguration here, string archive)
     {
-        var key = here.Archives.Key(CancellationToken.None);
-        await using var reader = await ArchiveReader.OpenAsync(archive, key, CancellationToken.None);
+        await using var reader = await ArchiveReader.OpenAsync(here.Archives, archive, CancellationToken.None);
         var entries = EntryDifference.ByPath(reader.Manifest.Nodes[0].Entries);
         var source = ConfigurationSource.Of(here.Nodes.All[0], here.Topology, includeHostKeys: false);
         var live = await new LiveSource(source).ListAsync(CancellationToken.None);

@@ -89,8 +89,8 @@ internal static class SimulatedScripts
         ["D208154325C04AED"] = AfterPut,
         ["A6C86278A488D6C5"] = PutFiles,
         ["CEBDDA4E13FA8461"] = Mark,
-        ["5799EDE57ACCB962"] = ReceiveFiles,
-        ["6CB4EB98942EA60D"] = PrepareAsOwner,
+        ["618037869187A556"] = ReceiveFiles,
+        ["7065019951D661BB"] = PrepareAsOwner,
     };
 
     /// <summary>The name of a script.</summary>

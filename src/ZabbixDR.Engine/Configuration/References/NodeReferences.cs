@@ -1,0 +1,50 @@
+using System.Text.RegularExpressions;
+
+namespace ZabbixDR.Engine.Configuration.References;
+
+/// <summary>What the units, jobs and configuration files of a node name, beyond the paths of its roles.</summary>
+/// <param name="Paths">The files and folders that are archived for this reason.</param>
+/// <param name="Folders">The folders that must exist, each after those above it.</param>
+/// <param name="Programs">The programs outside the folders of packages. They are not archived.</param>
+/// <param name="Libraries">The libraries that PostgreSQL preloads.</param>
+internal sealed partial record NodeReferences(
+    IReadOnlyList<ConfigurationPath> Paths,
+    IReadOnlyList<NeededFolder> Folders,
+    IReadOnlyList<string> Programs,
+    IReadOnlyList<string> Libraries)
+{
+    // What does not outlive a boot, and what belongs to one installation of the system.
+    private static readonly PathPatterns s_never = new([
+        "/proc", "/sys", "/dev", "/run", "/tmp", "/boot", "/var/run", "/var/lock", "/var/tmp", "/var/lib/zabbixdr",
+        "/var/lib/dpkg", "/var/lib/rpm", "/etc/passwd*", "/etc/*shadow*", "/etc/group*", "/etc/sudoers", "/etc/pam.d",
+        "/etc/machine-id", "/etc/hostname", "/etc/resolv.conf", "/etc/nsswitch.conf", "/etc/localtime",
+        "/etc/*-release", "/etc/debian_version", "/etc/crypttab", "/etc/mtab", "/etc/lvm", "/etc/mdadm*",
+        "/etc/network", "/etc/netplan", "/etc/NetworkManager", "/etc/sysconfig/network*", "/etc/default/grub*",
+        "/etc/ssh/ssh_host_*", "/etc/ld.so.*", "/etc/alternatives", "/etc/init.d", "/etc/pki/ca-trust/extracted",
+        "/etc/ssl/certs/ca-certificates.crt",
+    ]);
+
+    /// <summary>No references.</summary>
+    public static NodeReferences None { get; } = new([], [], [], []);
+
+    /// <summary>Whether a path may be archived and restored because a file names it.</summary>
+    public static bool Permits(string path) => Plain().IsMatch(path) && !IsOfHost(path) && !Shared().IsMatch(path);
+
+    /// <summary>Whether a path belongs to one boot or one installation of the system.</summary>
+    public static bool IsOfHost(string path) => s_never.Include(path);
+
+    /// <summary>Whether what was read from a manifest has all its parts.</summary>
+    public bool IsWhole() => this is { Paths: not null, Folders: not null, Programs: not null, Libraries: not null }
+        && Paths.All(path => path is { Path: not null, Purpose: not null })
+        && Folders.All(folder => folder is { Path: not null, Owner: not null, Group: not null, Mode: not null })
+        && Programs.Concat(Libraries).All(name => name is not null);
+
+    [GeneratedRegex(@"\A(/(?!\.\.?(/|\z))[^/*?\[\\\p{Cc}]+)+\z")]
+    private static partial Regex Plain();
+
+    // The folders that every system has, and that many programs share.
+    [GeneratedRegex(
+        @"\A(/(etc|home|root|opt|srv|mnt|media)|/usr(/local)?(/(s?bin|lib(64|exec)?|share|etc))?"
+        + @"|/var(/(lib|log|spool|cache))?|/etc/(ssh|default|sysconfig|systemd(/system)?|(ssl|pki(/tls)?)(/certs)?))\z")]
+    private static partial Regex Shared();
+}

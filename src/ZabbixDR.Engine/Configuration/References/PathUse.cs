@@ -1,0 +1,23 @@
+namespace ZabbixDR.Engine.Configuration.References;
+
+/// <summary>What a line does with the path that it names.</summary>
+internal enum PathUse
+{
+    /// <summary>A service reads the file. Of a folder, it needs only the folder itself.</summary>
+    Setting,
+
+    /// <summary>A service reads the file, all files in the folder, or all that fit the wildcards.</summary>
+    Include,
+
+    /// <summary>A script or command line has it. It may be a program, a setting or data.</summary>
+    Command,
+
+    /// <summary>A program writes there. Only the folder is needed.</summary>
+    Output,
+
+    /// <summary>It is PostgreSQL's data directory, which pgBackRest backs up.</summary>
+    Data,
+
+    /// <summary>It is no part of the archive, but may name files that are.</summary>
+    Source,
+}
