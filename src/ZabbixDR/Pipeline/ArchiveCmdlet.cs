@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Site;
 
 namespace ZabbixDR.Pipeline;
 
@@ -33,6 +34,15 @@ public abstract class ArchiveCmdlet : DeploymentCmdlet
         }
 
         return archives;
+    }
+
+    /// <summary>Warns of what the old hosts had and the plan of a rebuild does not bring back.</summary>
+    protected void WarnOfWhatIsLeft(DrPlan plan)
+    {
+        foreach (var notice in RebuildNotices.Of(plan))
+        {
+            WriteWarning(notice);
+        }
     }
 
     /// <inheritdoc/>

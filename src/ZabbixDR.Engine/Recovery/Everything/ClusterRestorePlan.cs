@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.PointInTime;
@@ -66,6 +67,8 @@ public static class ClusterRestorePlan
                 new("set", $"{set.Label} in repository {set.Repository}, of database {set.SystemIdentifier}"),
                 new("timeline", $"{found.Path.Timeline}"),
                 new("recovered on", $"{found.Target.Node.Name}, {found.Target.DataDirectory}"),
+                new("Patroni's settings", $"from {found.Settings?.Source ?? set.Label}"),
+                .. RebuildNotices.For("etcd cluster", [.. LeftOfEtcd(found)]),
             ],
         };
     }
@@ -90,6 +93,7 @@ public static class ClusterRestorePlan
             .. PlanSteps.InParallel([
                 .. found.Units.Select(service => HostFilesPlan.Fence(service.Node, service.Unit, run)),
                 .. found.Members.Select(SiteRestorePlan.MoveData),
+                .. Start(node => !node.Definition.Roles.Contains(NodeRole.Postgres)),
                 .. found.Members.Select(member => JoinMember.Found(member, cluster)),
                 .. found.Replicas.Prepend(target).SelectMany(server => ClearData(server, found, postgres.User)),
             ]),
@@ -99,6 +103,9 @@ public static class ClusterRestorePlan
             .. PlanSteps.InParallel([
                 WaitForEtcd.Plan(etcd),
                 found.Users is { } users ? CreateEtcdUsers.Plan(etcd[0], users) : null,
+                found.Settings is { } settings
+                    ? PutPatroniConfiguration.Plan(etcd[0], ConfigurationToKeep.Key(deployment), settings)
+                    : null,
                 RestoreBackupSet.Plan(target, target.DataDirectory, postgres.User, restore, set),
                 RecoverToTarget.Plan(target, server, request),
                 CheckRecoveredData.Plan(target, server, request, set, postgres),
@@ -108,6 +115,7 @@ public static class ClusterRestorePlan
             // 3. Start Patroni there. It becomes the primary, and Zabbix can start.
             UnfenceUnit.Plan(target.Node, target.Unit, IsRecovered) with { PointOfNoReturn = true },
             WaitForPrimary.Plan(target.Node, "its new timeline", timeline, NoUndo),
+            .. Start(node => node.Name == target.Node.Name),
             .. PlanSteps.InParallel(
                 found.Zabbix.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp))),
 
@@ -115,6 +123,7 @@ public static class ClusterRestorePlan
             TakeFullBackup.Plan(backupNode, backup, set.Repository, set.DatabaseSize, run),
             .. PlanSteps.InParallel([
                 .. replicas.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, BuildsReplica)),
+                .. Start(node => replicas.Any(server => server.Node.Name == node.Name)),
                 .. replicas.Select(server => WaitForReplica.Plan(server.Node, target.Node, set.DatabaseSize)),
                 found.Zabbix.Count == 0 ? null : WaitForZabbix.Plan(),
 
@@ -127,6 +136,25 @@ public static class ClusterRestorePlan
             CommitTestMessage.Plan([target.Node, .. replicas.Select(server => server.Node)], postgres, run),
         ];
         return [.. steps.OfType<DrPlanStep>()];
+
+        // The unit of a pooler may require that of Patroni.
+        IEnumerable<DrPlanStep?> Start(Func<INode, bool> isNow) => found.Services.Where(host => isNow(host.Node))
+            .Select(host => StartServices.Plan(host.Node, host.Units, run));
+    }
+
+    private static IEnumerable<string> LeftOfEtcd(ClusterToRestore found)
+    {
+        if (found.Settings is null)
+        {
+            yield return $"any change of Patroni's settings since backup {found.Path.Set.Label} "
+                + "(etcd.snapshotDirectory has no newer snapshot)";
+        }
+
+        var users = found.Snapshot?.Content.Users ?? [];
+        foreach (var user in users.Where(user => user != found.Users?.Root && user != found.Users?.Patroni))
+        {
+            yield return $"the user {user}";
+        }
     }
 
     // pgBackRest restores only into an existing, empty directory.

@@ -8,6 +8,9 @@ namespace ZabbixDR.Engine.Recovery.Everything;
 /// <param name="Timeline">The timeline to follow; null if the archive has only one end.</param>
 public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : RecoveryRequest
 {
+    /// <summary>For each node, the path of the archive that tells which other services it had; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? Archives { get; init; }
+
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         ClusterRestorePlan.MakeAsync(deployment, this, run, cancellation);

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Configuration;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Recovery.Site;
@@ -33,12 +34,24 @@ internal sealed record ClusterToRestore(
     /// <summary>The servers whose data directory has content, which must be moved aside.</summary>
     public IReadOnlyList<ServerToRecover> OldData { get; init; } = [];
 
+    /// <summary>The other services of the old hosts, such as the pooler.</summary>
+    public IReadOnlyList<(INode Node, IReadOnlyList<string> Units)> Services { get; init; } = [];
+
+    /// <summary>The newest snapshot of etcd; null if this machine has none.</summary>
+    public LastSnapshot? Snapshot { get; init; }
+
+    /// <summary>Patroni's dynamic configuration; null if none is newer than that in the backup set.</summary>
+    public ConfigurationToKeep? Settings => Snapshot?.CreatedAt >= Path.Set.StartedAt ? Snapshot.Settings : null;
+
     /// <summary>Reads the state of the hosts, and refuses a rebuild that cannot succeed. Changes nothing.</summary>
     /// <exception cref="DrException">Those of <see cref="ClusterRestorePlan"/>.</exception>
     public static async Task<ClusterToRestore> FindAsync(
         DeploymentSession deployment, ClusterRestoreRequest request, string run, CancellationToken cancellation)
     {
-        var (hosts, servers) = await LostDeployment.FindAsync(deployment, archived: null, run, cancellation)
+        var archives = request.Archives is { } paths
+            ? await ArchivesToRestore.CheckAsync(deployment, paths, cancellation).ConfigureAwait(false)
+            : null;
+        var (hosts, servers) = await LostDeployment.FindAsync(deployment, archives?.Nodes, run, cancellation)
             .ConfigureAwait(false);
         var target = servers.First(server => request.Node is null || server.Node.Name == request.Node);
         var search = new RecoverySearch(RecoveryTarget.Latest, null, null, request.Timeline);
@@ -49,6 +62,8 @@ internal sealed record ClusterToRestore(
             .ConfigureAwait(false);
         var members = await Task.WhenAll(hosts.Where(host => host.Node.Definition.Roles.Contains(NodeRole.Etcd))
             .Select(host => ReadMemberAsync(host, run, cancellation))).ConfigureAwait(false);
+        var snapshot = await LastSnapshot.FindAsync(deployment, path.Set, cancellation).ConfigureAwait(false);
+        var users = await EtcdUsersToCreate.FindAsync(deployment, target.Node, cancellation).ConfigureAwait(false);
         return new ClusterToRestore(path, loss, target, [.. servers.Where(server => server != target)], members)
         {
             OldData = [.. servers.Zip(hasData).Where(server => server.Second).Select(server => server.First)],
@@ -58,7 +73,9 @@ internal sealed record ClusterToRestore(
                 .. hosts.Where(host => host.Node.Definition.Roles.Contains(NodeRole.ZabbixServer))
                     .Select(host => (host.Node, host.Paths.ZabbixServerUnit)),
             ],
-            Users = await EtcdUsersToCreate.FindAsync(deployment, target.Node, cancellation).ConfigureAwait(false),
+            Users = users?.WithRolesIn(snapshot?.Content.Grants ?? []),
+            Services = [.. hosts.Select(host => (host.Node, host.Services))],
+            Snapshot = snapshot,
         };
     }
 

@@ -20,6 +20,7 @@ internal sealed record CreateEtcdUsers : RunStep
         Why = "Without it, everybody who reaches etcd could take the lead away from the primary.",
         Commands =
         [
+            .. (users.Roles ?? []).Select(role => SafeText.Of($"(etcd) role add {role.Name}: {role.Grants}")),
             .. Names(users).Select(name => $"(etcd) user add {name}, user grant-role {name}"),
             "(etcd) auth enable",
         ],
@@ -47,26 +48,15 @@ internal sealed record CreateEtcdUsers : RunStep
     {
         var existing = (await EtcdUsers.ReadAsync(etcd, cancellation).ConfigureAwait(false))?.Names ?? [];
         var password = etcd.Target.Secrets.Read(etcd.Target.Settings.Password!, "etcd's password", cancellation);
-        await AddAsync(Users.Root, password.Reveal()).ConfigureAwait(false);
+        await AddAsync(Users.Root, password.Reveal(), [Users.Root]).ConfigureAwait(false);
         if (Users.Patroni is { } patroni)
         {
             var node = RunNodes.Observe(Users.PatroniNode);
             var file = await PatroniOnNode.ReadAsync(Deployment.Topology, node, cancellation).ConfigureAwait(false);
-            var role = new AuthRoleAddRequest { Name = patroni };
-            var grant = new AuthRoleGrantPermissionRequest
-            {
-                Name = patroni,
-                Perm = EtcdGrants.ReadWriteIn($"{Users.Folder}/"),
-            };
-            if (!existing.Contains(patroni))
-            {
-                await etcd.AuthAsync(Tried, (auth, options) => auth.RoleAddAsync(role, options), cancellation)
-                    .ConfigureAwait(false);
-            }
-
-            await etcd.AuthAsync(Tried, (auth, options) => auth.RoleGrantPermissionAsync(grant, options), cancellation)
+            var roles = Users.Roles ?? [new(patroni, $"readwrite [{Users.Folder}/, {Users.Folder}0)")];
+            await AddRolesAsync(etcd, roles, cancellation).ConfigureAwait(false);
+            await AddAsync(patroni, file?.EtcdPassword()?.Reveal() ?? "", roles.Select(role => role.Name))
                 .ConfigureAwait(false);
-            await AddAsync(patroni, file?.EtcdPassword()?.Reveal() ?? "").ConfigureAwait(false);
         }
 
         await etcd.AuthAsync(
@@ -75,8 +65,7 @@ internal sealed record CreateEtcdUsers : RunStep
             cancellation).ConfigureAwait(false);
         return true;
 
-        // The role has the user's name.
-        async Task AddAsync(string name, string secret)
+        async Task AddAsync(string name, string secret, IEnumerable<string> roles)
         {
             if (!existing.Contains(name))
             {
@@ -85,8 +74,33 @@ internal sealed record CreateEtcdUsers : RunStep
                     .ConfigureAwait(false);
             }
 
-            var role = new AuthUserGrantRoleRequest { User = name, Role = name };
-            await etcd.AuthAsync(Tried, (auth, options) => auth.UserGrantRoleAsync(role, options), cancellation)
+            foreach (var role in roles.Select(role => new AuthUserGrantRoleRequest { User = name, Role = role }))
+            {
+                await etcd.AuthAsync(Tried, (auth, options) => auth.UserGrantRoleAsync(role, options), cancellation)
+                    .ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static async Task AddRolesAsync(
+        EtcdConnection etcd, IReadOnlyList<EtcdRoleToCreate> roles, CancellationToken cancellation)
+    {
+        var existing = await etcd.AuthAsync(
+            Tried, (auth, options) => auth.RoleListAsync(new AuthRoleListRequest(), options), cancellation)
+            .ConfigureAwait(false);
+        foreach (var name in roles.Select(role => role.Name).Except(existing.Roles))
+        {
+            var role = new AuthRoleAddRequest { Name = name };
+            await etcd.AuthAsync(Tried, (auth, options) => auth.RoleAddAsync(role, options), cancellation)
+                .ConfigureAwait(false);
+        }
+
+        var grants = roles.SelectMany(
+            role => role.Permissions(),
+            (role, permission) => new AuthRoleGrantPermissionRequest { Name = role.Name, Perm = permission });
+        foreach (var grant in grants)
+        {
+            await etcd.AuthAsync(Tried, (auth, options) => auth.RoleGrantPermissionAsync(grant, options), cancellation)
                 .ConfigureAwait(false);
         }
     }

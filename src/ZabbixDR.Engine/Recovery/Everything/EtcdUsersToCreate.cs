@@ -14,6 +14,13 @@ internal sealed record EtcdUsersToCreate(string Root, string? Patroni, string Pa
 {
     private const string RootUser = "root";
 
+    /// <summary>The roles of Patroni's user; null for one with its name, which may use Patroni's folder.</summary>
+    public IReadOnlyList<EtcdRoleToCreate>? Roles { get; init; }
+
+    /// <summary>The same with the roles that Patroni's user has in a snapshot.</summary>
+    public EtcdUsersToCreate WithRolesIn(IReadOnlyList<string> grants) =>
+        this with { Roles = Patroni is null ? null : EtcdRoleToCreate.Of(Patroni, grants) };
+
     /// <summary>Throws if the topology's user cannot create others.</summary>
     /// <exception cref="DrException"><c>FreshNeedsPassword</c>, <c>FreshNeedsRoot</c>.</exception>
     public static void RequireRoot(EtcdSettings etcd)

@@ -42,14 +42,14 @@ public static class HostFilesPlan
             deployment, archives.Nodes[host.Node.Name], host.Node, cancellation))).ConfigureAwait(false);
         var steps = Array.TrueForAll(files, node => node is null)
             ? []
-            : Steps(run, [.. lost.Hosts.Zip(files, (host, node) => (host, node, OwnUnits(host)))]);
+            : Steps(run, [.. lost.Hosts.Zip(files, (host, node) => (host, node, host.OwnUnits))]);
+        var left = await Task.WhenAll(lost.Hosts.Select(host => HostToRebuild.FindLeftAsync(
+            deployment, archives.Nodes[host.Node.Name], host, cancellation))).ConfigureAwait(false);
+        var notices = lost.Hosts.Zip(left).SelectMany(host => RebuildNotices.For(host.First.Node.Name, host.Second));
         return NewPlan.Of(deployment, run, request, "Put the configuration on the new hosts", steps) with
         {
-            Observed = archives.Observed,
+            Observed = [.. archives.Observed, .. notices],
         };
-
-        IReadOnlyList<string> OwnUnits(NewHost host) =>
-            [.. HostToRebuild.OwnUnitsOf(archives.Nodes[host.Node.Name].Files).Except(host.Units)];
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
@@ -57,7 +57,8 @@ public static class HostFilesPlan
         string run,
         IReadOnlyList<(NewHost Host, NodeToRestore? Files, IReadOnlyList<string> OwnUnits)> hosts)
     {
-        var files = hosts.Select(host => host.Files?.WithStart(host.Host.Units)).OfType<NodeToRestore>().ToList();
+        var files = hosts.Select(host => host.Files?.WithStart([.. host.Host.Units, .. host.Host.Services]))
+            .OfType<NodeToRestore>().ToList();
         return
         [
             // 1. Write all files beside their places.

@@ -14,7 +14,7 @@ internal sealed record LostDeployment(IReadOnlyList<NewHost> Hosts, IReadOnlyLis
 {
     /// <summary>Checks that nothing works any more, and that all hosts have their packages.</summary>
     /// <param name="deployment">The deployment.</param>
-    /// <param name="archived">The old hosts by name, for the error about missing packages; null if not known.</param>
+    /// <param name="archived">The old hosts by name; null if not known.</param>
     /// <param name="run">The run.</param>
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
@@ -31,6 +31,8 @@ internal sealed record LostDeployment(IReadOnlyList<NewHost> Hosts, IReadOnlyLis
 
         // An interrupted rebuild has started parts of the deployment. It must be resumed.
         await NodeLock.RequireFreeAsync(hosts.Select(host => host.Node), cancellation).ConfigureAwait(false);
+        hosts = await Task.WhenAll(hosts.Select(host => HostSoftware.CompareAsync(
+            deployment, host, archived?[host.Node.Name], libraries: null, cancellation))).ConfigureAwait(false);
         SiteErrors.RequirePrepared(hosts, archived);
         var checking = RequireNoKeysAsync(deployment, cancellation);
         var servers = await Task.WhenAll(deployment.Nodes.With(NodeRole.Postgres)

@@ -1,14 +1,13 @@
-using System.Text;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Recovery.Configuration;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Site;
 
@@ -16,8 +15,8 @@ namespace ZabbixDR.Engine.Recovery.Site;
 /// <param name="Node">The node.</param>
 internal sealed record HostToRebuild(INode Node)
 {
-    private const string OwnUnitFolder = "/etc/systemd/system/";
-    private const string HaName = "HANodeName";
+    // With other accounts, keys or addresses on the new host, these settings could lock everybody out.
+    private const string SshServer = "/etc/ssh/sshd_config";
 
     /// <summary>The configuration files that differ from the archive; null if none does.</summary>
     public NodeToRestore? Files { get; init; }
@@ -41,6 +40,12 @@ internal sealed record HostToRebuild(INode Node)
     /// Other units that the administrator had written and enabled, such as the mount of the repository, and schedules.
     /// </summary>
     public IReadOnlyList<string> OwnUnits { get; init; } = [];
+
+    /// <summary>The other services of the old host to start, such as the pooler.</summary>
+    public IReadOnlyList<string> Services { get; init; } = [];
+
+    /// <summary>What the old host had and the rebuild does not bring back.</summary>
+    public IReadOnlyList<string> Left { get; init; } = [];
 
     /// <summary>The services to rebuild.</summary>
     public IReadOnlyList<string> Units =>
@@ -77,8 +82,7 @@ internal sealed record HostToRebuild(INode Node)
         var files = await FindFilesAsync(deployment, archived, node, cancellation).ConfigureAwait(false);
         var hasOldData = server is not null
             && await server.RequireFillableAsync(services.DatabaseSize, cancellation).ConfigureAwait(false);
-        var source = new ArchivedSource(
-            deployment.Configuration, archived.Archive.Path, archived.Files);
+        var source = new RestoredFiles(deployment.Configuration, archived, node);
         var rebuilt = new HostToRebuild(node)
         {
             Member = hasMember
@@ -90,26 +94,49 @@ internal sealed record HostToRebuild(INode Node)
             Zabbix = hasZabbix
                 ? await FindZabbixAsync(source, host, services, cancellation).ConfigureAwait(false)
                 : null,
-            OwnUnits = [.. OwnUnitsOf(archived.Files).Except(host.Units)],
+            OwnUnits = host.OwnUnits,
+            Left = await FindLeftAsync(deployment, archived, host, cancellation).ConfigureAwait(false),
         };
 
+        // Beside a service that works, the pooler may be in use.
+        var isBare = rebuilt.Units.Count == host.Units.Count;
+        List<string> others = [.. isBare ? host.Services : host.Services.Except(host.Enabled)];
         return files is null && rebuilt.Units.Count == 0
             ? null
-            : rebuilt with { Files = files?.WithStart(rebuilt.Units) };
+            : rebuilt with { Files = files?.WithStart([.. rebuilt.Units, .. others]), Services = others };
     }
 
     /// <summary>Finds the configuration files that differ from the archive; null if none does.</summary>
     /// <exception cref="DrException"><c>ConfigurationOwnersMissing</c>, and those of the node.</exception>
-    public static Task<NodeToRestore?> FindFilesAsync(
+    public static async Task<NodeToRestore?> FindFilesAsync(
         DeploymentSession deployment,
         ArchivedNode archived,
         INode node,
         CancellationToken cancellation)
     {
-        var isCovered = ConfigurationRestorePlan.Covers(deployment.Topology, node);
-        var paths = archived.Files.Entries.Select(entry => entry.Path).Where(isCovered)
+        var isCovered = ConfigurationRestorePlan.Covers(deployment.Topology, node, archived.Files.References);
+        var paths = EntryDifference.ByPath(archived.Files.Entries).Keys.Where(isCovered)
+            .Where(path => !path.StartsWith(SshServer, StringComparison.Ordinal))
             .Select(path => SafeText.Of(path)).ToHashSet(StringComparer.Ordinal);
-        return NodeToRestore.LookAsync(deployment, node, archived, paths, cancellation);
+        var files =
+            await NodeToRestore.LookAsync(deployment, node, archived, paths, cancellation).ConfigureAwait(false);
+        return files is null ? null : files with { IsRebuilt = true };
+    }
+
+    /// <summary>Finds what the old host had and the rebuild does not bring back.</summary>
+    /// <exception cref="DrException">Those of the node.</exception>
+    public static async Task<IReadOnlyList<string>> FindLeftAsync(
+        DeploymentSession deployment, ArchivedNode archived, NewHost host, CancellationToken cancellation)
+    {
+        var isCovered = ConfigurationRestorePlan.Covers(deployment.Topology, host.Node, archived.Files.References);
+        var left = archived.Files.Entries.Where(entry => entry.Type == ManifestEntryType.File)
+            .Where(entry => !isCovered(entry.Path) || entry.Path.StartsWith(SshServer, StringComparison.Ordinal))
+            .ToList();
+        var source = new ConfigurationSource(
+            host.Node, "root", [.. left.Select(entry => new ConfigurationPath(entry.Path, Optional: true, ""))], []);
+        var live = await new LiveSource(source).ListAsync(cancellation).ConfigureAwait(false);
+        var different = left.Where(entry => live.GetValueOrDefault(entry.Path)?.Sha256 != entry.Sha256);
+        return [.. host.Differences, .. different.Select(entry => $"{entry.Path} (in the archive)")];
     }
 
     // A server that is starting may belong to the cluster. Its data must not be moved then.
@@ -131,54 +158,31 @@ internal sealed record HostToRebuild(INode Node)
     {
         var report = await UnitReport.ReadAsync(host.Node, host.Paths.ZabbixServerUnit, cancellation)
             .ConfigureAwait(false);
-        var text = await NodeFiles.ReadTextAsync(host.Node, host.Paths.ZabbixServerConfigFile, cancellation)
+        var file = await ZabbixServerFile.ReadAsync(host.Node, host.Paths.ZabbixServerConfigFile, cancellation)
             .ConfigureAwait(false);
-        var name = ZabbixServerLog.Setting(text ?? "", HaName) ?? "";
+        var name = file?.HaName ?? "";
         return report.IsUp && services.Zabbix.Any(server => server.Name == name && WaitForZabbix.IsRunning(server));
     }
 
-    // Its name may be in a file that the main one includes, such as /etc/zabbix/zabbix_server.d/ha.conf.
     private static async Task<StartedZabbix> FindZabbixAsync(
-        ArchivedSource source, NewHost host, SurvivingServices services, CancellationToken cancellation)
+        RestoredFiles source, NewHost host, SurvivingServices services, CancellationToken cancellation)
     {
-        var file = host.Paths.ZabbixServerConfigFile;
-        var included = Path.ChangeExtension(file, null);
-        var archived = await source.ListAsync(cancellation).ConfigureAwait(false);
-        var paths = archived.Values.Where(entry => entry.Type == ManifestEntryType.File).Select(entry => entry.Path)
-            .Where(path => path == file
-                || Path.GetDirectoryName(path)!.StartsWith(included, StringComparison.Ordinal));
-        var contents = await source.ReadAsync(paths.ToHashSet(StringComparer.Ordinal), cancellation)
-            .ConfigureAwait(false);
-        var name = contents.Values.Select(content => ZabbixServerLog.Setting(Encoding.UTF8.GetString(content), HaName))
-            .FirstOrDefault(name => name is not null) ?? "";
+        var file = await ZabbixServerFile.ReadAsync(
+            host.Paths.ZabbixServerConfigFile,
+            path => source.ReadAsync(path, cancellation),
+            folder => source.ListAsync(folder, cancellation)).ConfigureAwait(false);
+        var name = file?.HaName ?? "";
         var before = services.Zabbix.FirstOrDefault(server => server.Name == name);
         return new StartedZabbix(host.Node.Name, name, before?.LastAccess ?? default);
     }
 
-    // Its environment files are not in place yet: those of the archive count.
+    // Its unit and its settings are not in place yet: those of the archive count.
     private static async Task<MemberToRejoin> FindMemberAsync(
-        ArchivedSource source, NewHost host, string run, CancellationToken cancellation)
+        RestoredFiles source, NewHost host, string run, CancellationToken cancellation)
     {
         var (node, unit) = (host.Node, host.Paths.EtcdUnit);
-        var config = await EtcdMemberConfig.ReadAsync(node, unit, [], ReadAsync, cancellation).ConfigureAwait(false);
-        config.RequireVariables(node, unit);
+        var config = await EtcdMemberConfig.ReadAsync(
+            node, unit, source.Paths, path => source.ReadAsync(path, cancellation), cancellation).ConfigureAwait(false);
         return new MemberToRejoin(node, unit, config, run);
-
-        async Task<string?> ReadAsync(string path)
-        {
-            var contents = await source.ReadAsync(new HashSet<string> { path }, cancellation).ConfigureAwait(false);
-            return contents.TryGetValue(path, out var content)
-                ? Encoding.UTF8.GetString(content)
-                : await NodeFiles.ReadTextAsync(node, path, cancellation).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>The units that the administrator had written and enabled on the old host.</summary>
-    public static IEnumerable<string> OwnUnitsOf(ManifestNode archived)
-    {
-        var written = archived.Entries.Select(entry => entry.Path)
-            .Where(path => path.StartsWith(OwnUnitFolder, StringComparison.Ordinal))
-            .Select(path => path[OwnUnitFolder.Length..]);
-        return written.Intersect(archived.Facts?.EnabledUnits.Select(unit => unit.Trim()) ?? []);
     }
 }

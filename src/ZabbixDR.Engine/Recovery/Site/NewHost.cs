@@ -14,17 +14,9 @@ internal sealed record NewHost(INode Node, NodePaths Paths, IReadOnlyList<string
     // At the next boot, it would start there before Patroni.
     private const string Script =
         """
-        data=$1 programs=$2
-        shift 2
-        for unit; do
-            [ "$(systemctl show --property=LoadState --value "$unit")" != not-found ] || echo "the service $unit"
-        done
-        [ -n "$data" ] || exit 0
-        [ -x "$programs/postgres" ] || echo "PostgreSQL in $programs"
-        PATH=$PATH:/usr/local/bin
-        command -v pgbackrest >/dev/null || echo "the program pgbackrest"
+        data=$1
         for file in /etc/postgresql/*/*/postgresql.conf; do
-            if grep -qs "^data_directory *= *'$data'" "$file"; then
+            if [ ! -e "${file%.conf}.base.conf" ] && grep -qs "^data_directory *= *'$data'" "$file"; then
                 cluster=${file#/etc/postgresql/} cluster=${cluster%/postgresql.conf}
                 echo "the removal of the package's own cluster (pg_dropcluster --stop ${cluster%/*} ${cluster#*/})"
             fi
@@ -33,6 +25,18 @@ internal sealed record NewHost(INode Node, NodePaths Paths, IReadOnlyList<string
 
     /// <summary>The services of the node's roles.</summary>
     public IReadOnlyList<string> Units => UnitsOf(Node, Paths);
+
+    /// <summary>The mounts and timers that the administrator had written and enabled on the old host.</summary>
+    public IReadOnlyList<string> OwnUnits { get; init; } = [];
+
+    /// <summary>The other services of the old host that can be started here.</summary>
+    public IReadOnlyList<string> Services { get; init; } = [];
+
+    /// <summary>The units that are enabled already.</summary>
+    public IReadOnlyList<string> Enabled { get; init; } = [];
+
+    /// <summary>What the old host had and this one lacks, without being needed for the rebuild.</summary>
+    public IReadOnlyList<string> Differences { get; init; } = [];
 
     /// <summary>Checks several hosts. If some of them cannot be used, the error names all of these.</summary>
     /// <exception cref="DrException"><c>HostsNotPrepared</c>, and those of a single host.</exception>
@@ -51,7 +55,7 @@ internal sealed record NewHost(INode Node, NodePaths Paths, IReadOnlyList<string
         };
     }
 
-    /// <summary>Checks that the host is the one that the topology names, and what it lacks.</summary>
+    /// <summary>Checks that the host is the one that the topology names, and what is in the way.</summary>
     /// <exception cref="DrException">
     /// <c>OtherMachine</c>, and those of a host that does not answer or refuses the login.
     /// </exception>
@@ -61,11 +65,14 @@ internal sealed record NewHost(INode Node, NodePaths Paths, IReadOnlyList<string
         await NodeIdentity.ProveAsync(node, cancellation).ConfigureAwait(false);
         var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
         var paths = new NodePaths(deployment.Topology, platform);
-        var isServer = node.Definition.Roles.Contains(NodeRole.Postgres);
-        string[] places = isServer ? [paths.PostgresDataDirectory!, paths.PostgresBinDirectory!] : ["", ""];
-        var look = new ObservingCommand("sh", ["-c", Script, "zabbixdr", .. places, .. UnitsOf(node, paths)])
+        if (!node.Definition.Roles.Contains(NodeRole.Postgres))
         {
-            Title = "a script that looks for missing packages",
+            return new NewHost(node, paths, []);
+        }
+
+        var look = new ObservingCommand("sh", "-c", Script, "zabbixdr", paths.PostgresDataDirectory!)
+        {
+            Title = "a script that looks for the package's own cluster",
         };
         var missing = (await node.RunAsync(look, cancellation).ConfigureAwait(false)).Lines;
         return new NewHost(node, paths, [.. missing.Where(line => line.Length > 0)]);

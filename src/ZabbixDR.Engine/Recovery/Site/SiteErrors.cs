@@ -9,9 +9,6 @@ internal static class SiteErrors
 {
     private const string Tried = "Preparing to rebuild nodes on new hosts";
 
-    // The beginnings of the names of the packages that a deployment needs.
-    private static readonly string[] s_packages = ["etcd", "patroni", "postgresql", "pgbackrest", "zabbix"];
-
     /// <summary>Throws if any host lacks packages.</summary>
     /// <exception cref="DrException"><c>HostsNotPrepared</c>.</exception>
     public static void RequirePrepared(
@@ -54,13 +51,8 @@ internal static class SiteErrors
             hosts[0].Node.Name,
             Tried,
             string.Join("; ", found),
-            "Nothing was changed. Install the packages, and run the command again. A service that an administrator had "
-                + $"written comes back with Restore-DrConfiguration.{string.Concat(packages)}");
+            $"Nothing was changed. Install the packages, and run the command again.{string.Concat(packages)}");
     }
 
-    private static string PackagesOf(ManifestNode? node) => string.Join(
-        ", ",
-        (node?.Facts?.Packages ?? [])
-            .Where(package => Array.Exists(s_packages, name => package.StartsWith(name, StringComparison.Ordinal)))
-            .Select(package => string.Join(' ', package.Split(' ').Take(2))));
+    private static string PackagesOf(ManifestNode? node) => string.Join(", ", HostSoftware.PackagesOf(node?.Facts));
 }

@@ -60,6 +60,7 @@ public static class SiteRestorePlan
             [
                 .. site.Archives,
                 .. site.Hosts.Select(host => new DrObservation($"{host.Node.Name} lost", host.Describe())),
+                .. site.Hosts.SelectMany(host => RebuildNotices.For(host.Node.Name, host.Left)),
                 .. site.Voters.Select(voter => new DrObservation($"{voter} etcd", "a healthy voter")),
                 .. site.Primary is { } primary
                     ? [new("primary", $"{primary.Name}, {ByteSize.ToText(site.DatabaseSize)}")]
@@ -128,6 +129,7 @@ public static class SiteRestorePlan
             .. host.Server is { } server
                 ? BuildReplica(deployment.Topology.Postgres!.User, server, host.HasOldData)
                 : [],
+            StartServices.Plan(host.Node, host.Services, run),
             host.ZabbixUnit is { } unit ? UnfenceUnit.Plan(host.Node, unit, ZabbixFollows) : null,
         ];
         return steps.OfType<DrPlanStep>();

@@ -52,6 +52,11 @@ internal sealed record SiteToRebuild(IReadOnlyList<HostToRebuild> Hosts)
         var found = await looking.ConfigureAwait(false);
         var archives = await checking.ConfigureAwait(false);
         var services = await surviving.ConfigureAwait(false);
+        var libraries = services.Primary is { } primary
+            ? await UsedLibraries.ReadAsync(deployment.Postgres, primary.Node, cancellation).ConfigureAwait(false)
+            : null;
+        found = await Task.WhenAll(found.Select(host => HostSoftware.CompareAsync(
+            deployment, host, archives.Nodes[host.Node.Name], libraries, cancellation))).ConfigureAwait(false);
         SiteErrors.RequirePrepared(found, archives.Nodes);
 
         var rebuilding = await Task.WhenAll(found.Select(FindLostAsync)).ConfigureAwait(false);

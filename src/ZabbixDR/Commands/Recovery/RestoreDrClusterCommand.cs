@@ -15,12 +15,14 @@ namespace ZabbixDR.Commands.Recovery;
 /// the packages have started. Only then can pgBackRest read the repository, so only then is the second one planned.
 /// -WhatIf shows the next one of them, and changes nothing. These are the steps of the second run:</para>
 /// <list type="bullet">
-/// <item>etcd becomes a new cluster, with the topology's user and Patroni's.</item>
+/// <item>etcd becomes a new cluster, with the topology's user and Patroni's. The newest snapshot in
+/// etcd.snapshotDirectory gives the roles of Patroni's user, and Patroni's dynamic configuration if it is newer than
+/// the backup set.</item>
 /// <item>PostgreSQL is restored on one node, and recovers without Patroni to the end of the archived WAL. Patroni would
 /// take the restored data for that of a crashed server, and could lose everything that was archived after the
 /// backup.</item>
-/// <item>Patroni starts there, and Zabbix follows. A full backup is taken. Patroni builds the other servers from
-/// it.</item>
+/// <item>Patroni starts there. The pooler and Zabbix follow. A full backup is taken. Patroni builds the other servers
+/// from it.</item>
 /// </list>
 /// <para>What was committed after the last archived WAL segment is lost. The last line of the plan says so. The command
 /// refuses if a part of the deployment still works (DeploymentNotLost), if packages are missing (HostsNotPrepared), or
@@ -69,12 +71,15 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
         var archives = await FindArchivesAsync(ArchivePath, Deployment.Nodes.All, cancellation);
         var hostFiles = new HostFilesRequest(ArchiveOfNodes.ByNode(archives));
         var files = await HostFilesPlan.MakeAsync(Deployment, hostFiles, cancellation);
+        WarnOfWhatIsLeft(files);
         if (files.Steps.Count > 0 && !await RunPlanAsync(files, details: null, cancellation))
         {
             return;
         }
 
-        var plan = await ClusterRestorePlan.MakeAsync(Deployment, request, cancellation);
+        var plan = await ClusterRestorePlan.MakeAsync(
+            Deployment, request with { Archives = hostFiles.Archives }, cancellation);
+        WarnOfWhatIsLeft(plan);
         await RunPlanAsync(plan, details: null, cancellation);
     }
 }

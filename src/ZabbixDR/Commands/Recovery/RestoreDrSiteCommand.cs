@@ -14,8 +14,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// the whole plan with its commands and changes nothing.</para>
 /// <para>Before it changes anything, it checks these points and refuses if one of them fails:</para>
 /// <list type="bullet">
-/// <item>Packages, users and groups are there (HostsNotPrepared, ConfigurationOwnersMissing). The error names what the
-/// old hosts had.</item>
+/// <item>Programs, PostgreSQL's extensions, users and groups are there (HostsNotPrepared, ConfigurationOwnersMissing).
+/// The error names what the old hosts had. A warning names other packages and enabled units that they had.</item>
 /// <item>etcd has a quorum (EtcdHasNoHealthyMember), and PostgreSQL has a primary (NoPrimary). If the other site does
 /// not serve yet, bring it into service first.</item>
 /// <item>Each host is the machine that the topology names (OtherMachine).</item>
@@ -23,7 +23,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>A service that works is left alone, so you can run the command again. These are the steps of the run:</para>
 /// <list type="bullet">
 /// <item>The configuration comes from the newest archive of Backup-DrConfiguration. Services that the packages have
-/// started are stopped. Mounts and schedules of the old hosts start again.</item>
+/// started are stopped. Mounts, schedules, firewall, pooler, agents and web servers of the old hosts start again.</item>
 /// <item>Patroni builds the replica from a backup or from the primary.</item>
 /// <item>The lost members of etcd are removed. The new ones join one at a time, as learners, and are promoted.</item>
 /// <item>Zabbix starts. At the end, PostgreSQL has a synchronous standby again if it had one, and all services start
@@ -85,6 +85,7 @@ public sealed class RestoreDrSiteCommand : RunCmdlet
         var archives = await FindArchivesAsync(ArchivePath, nodes, cancellation);
         var request = new SiteRestoreRequest(ArchiveOfNodes.ByNode(archives));
         var plan = await SiteRestorePlan.MakeAsync(Deployment, request, cancellation);
+        WarnOfWhatIsLeft(plan);
         if (!await RunPlanAsync(plan, details: null, cancellation))
         {
             return;

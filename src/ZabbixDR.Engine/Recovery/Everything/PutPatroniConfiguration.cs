@@ -1,0 +1,65 @@
+using Etcdserverpb;
+using Google.Protobuf;
+using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Recovery.EtcdRestore;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Everything;
+
+/// <summary>
+/// Writes Patroni's dynamic configuration from a snapshot into the new etcd cluster. Patroni prefers it to the copy in
+/// the restored data directory (patroni/__main__.py). The plan has only its digest: it may hold a secret.
+/// </summary>
+internal sealed record PutPatroniConfiguration : RunStep
+{
+    public required string Member { get; init; }
+
+    public required string Snapshot { get; init; }
+
+    public required string Configuration { get; init; }
+
+    public static PutPatroniConfiguration Plan(string member, string key, ConfigurationToKeep settings) => new()
+    {
+        Id = "put-configuration",
+        What = $"Give etcd Patroni's dynamic configuration from {Path.GetFileName(settings.Source)}",
+        Why = "The snapshot is newer than the backup set, whose settings Patroni would use otherwise.",
+        Commands = [$"(etcd) put {key}"],
+        Idempotent = true,
+        Proof = "The key exists.",
+        Undo = $"etcdctl del {key}",
+        TimeLimit = TimeSpan.FromMinutes(5),
+        Member = member,
+        Snapshot = settings.Source,
+        Configuration = settings.Digest,
+    };
+
+    // The cluster is new, so another value is a later change of the administrator's.
+    public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
+        await ConfigurationToKeep.ReadAsync(Deployment, Member, cancellation).ConfigureAwait(false) is null
+            ? StepState.NotDone("etcd has no configuration of Patroni")
+            : StepState.Done("etcd has the configuration");
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        var content = await SnapshotFile.CheckAsync(Snapshot, cancellation).ConfigureAwait(false);
+        var settings = LastSnapshot.SettingsIn(content, SnapshotFit.Folder(Deployment.Patroni.Settings));
+        if (settings?.Digest != Configuration)
+        {
+            throw SnapshotReplaced();
+        }
+
+        var key = ConfigurationToKeep.Key(Deployment);
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(settings.Json) };
+        await Deployment.Etcd.WithAsync(
+            Member,
+            etcd => etcd.KeysAsync($"Writing {key}", (keys, options) => keys.PutAsync(put, options), cancellation),
+            cancellation).ConfigureAwait(false);
+    }
+
+    private DrException SnapshotReplaced() => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Reading Patroni's configuration in {Snapshot}",
+        "it is not the one for which the run was planned",
+        "Put that snapshot there, on this machine, and continue with Resume-DrRun.");
+}

@@ -1,0 +1,22 @@
+# shellcheck shell=dash
+# Prints those of its arguments that the host lacks. Each is a kind and a name, divided by a blank.
+PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin
+programs=$1
+shift
+
+has_library() {
+    local folder
+    for folder in '' "$programs/../lib" "$programs/../lib/postgresql" "$programs/../lib64/pgsql"; do
+        if [ -f "$folder/${1%.so}.so" ]; then return; fi
+    done
+    return 1
+}
+
+for wanted; do
+    name=${wanted#* }
+    case $wanted in
+        service\ *) [ "$(systemctl show --property=LoadState --value -- "$name")" != not-found ] ;;
+        program\ *) command -v "$name" >/dev/null ;;
+        library\ *) has_library "$name" ;;
+    esac || echo "$wanted"
+done
