@@ -137,7 +137,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     {
         var leader = await fixture.Lab.LeaderAsync();
         string unproven;
-        await using (await _pgBackRest.AmendAsync(leader, "s/^archive-timeout=.*/&\\narchive-check=n/"))
+        await using (await _pgBackRest.AmendAsync(leader, "s/^start-fast=.*/&\\narchive-check=n/"))
         {
             await fixture.Lab.QueryAsync(leader, "postgres", "alter system set archive_command = 'false pgbackrest'");
             await fixture.Lab.QueryAsync(leader, "postgres", "select pg_reload_conf()");
@@ -400,7 +400,8 @@ public sealed class BackupFailureTests(LabFixture fixture)
     {
         var leader = await fixture.Lab.LeaderAsync();
         var before = await _pgBackRest.LabelsAsync(leader);
-        await using var amended = await _pgBackRest.AmendAsync(leader, "s/^archive-timeout=.*/archive-timeout=3/");
+        await using var amended = await _pgBackRest.AmendAsync(
+            leader, "/^archive-timeout=/d; s/^start-fast=.*/&\\narchive-timeout=3/");
         await fixture.Lab.QueryAsync(leader, "postgres", "alter system set archive_command = 'false pgbackrest'");
         await fixture.Lab.QueryAsync(leader, "postgres", "select pg_reload_conf()");
         try

@@ -165,7 +165,9 @@ public sealed class CanaryCampaignTests(LabFixture fixture) : IAsyncLifetime, ID
     private async Task<string> PathsAsync(string password)
     {
         var passphrase = _canaries.Add("a key's passphrase");
-        const string Direct = "port: 8008\n    via: direct";
+        var rest = fixture.Lab.Plan.Generation.IsReference
+            ? "8008\n    via: ssh\n    user: patroni_api\n    password: file:patroni-rest-password"
+            : "8008\n    via: direct";
         var login = "\n    user: patroni\n    password: "
             + $"file:{_files.Private("rest", _canaries.Add("the REST interface's password"))}";
         var leader = await fixture.Lab.LeaderAsync();
@@ -178,8 +180,8 @@ public sealed class CanaryCampaignTests(LabFixture fixture) : IAsyncLifetime, ID
             ["topology"] = await _files.TopologyWithLockedKeyAsync(passphrase),
             ["wrong"] = fixture.TopologyWith("file:etcd-root-password", $"file:{_files.Private("wrong", passphrase)}"),
             ["grown"] = fixture.TopologyWith("full: 2", "full: 5"),
-            ["rest"] = fixture.TopologyWith(Direct, Direct + login),
-            ["restThroughNode"] = fixture.TopologyWith(Direct, "port: 8008\n    via: ssh" + login),
+            ["rest"] = fixture.TopologyWith(rest, "8008\n    via: direct" + login),
+            ["restThroughNode"] = fixture.TopologyWith(rest, "8008\n    via: ssh" + login),
             ["passworded"] = fixture.Lab.TopologyFile,
             ["user"] = PasswordAccount.User,
             ["password"] = _files.Private("password", password),

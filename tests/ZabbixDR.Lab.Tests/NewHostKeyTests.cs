@@ -40,7 +40,7 @@ public sealed class NewHostKeyTests(LabFixture fixture) : IDisposable
                     $"{host.Name}: the ssh-ed25519 key {fingerprint}", StringComparison.Ordinal));
         }
 
-        Assert.Equal("zbx-siteA", await NameOverSshAsync("zbx-siteA"));
+        Assert.Equal(fixture.Lab.Plan.HostName("zbx-siteA"), await NameOverSshAsync("zbx-siteA"));
         Assert.Empty(session.Run("Get-DrNode").Require().Warnings);
     }
 
@@ -59,7 +59,7 @@ public sealed class NewHostKeyTests(LabFixture fixture) : IDisposable
         Assert.All(File.ReadAllLines(KnownHosts), line => Assert.StartsWith("|1|", line, StringComparison.Ordinal));
         Assert.Equal(2, File.ReadAllLines(KnownHosts).Length);
         await new ExternalCommand("ssh-keygen", "-F", Address("zbx-siteA"), "-f", KnownHosts).RunCheckedAsync();
-        Assert.Equal("zbx-siteA", await NameOverSshAsync("zbx-siteA"));
+        Assert.Equal(fixture.Lab.Plan.HostName("zbx-siteA"), await NameOverSshAsync("zbx-siteA"));
     }
 
     [Theory]
@@ -132,7 +132,7 @@ public sealed class NewHostKeyTests(LabFixture fixture) : IDisposable
                 1,
                 (await new ExternalCommand("ssh-keygen", "-F", Address("etcd-1"), "-f", KnownHosts)
                     .RunAsync()).ExitCode);
-            Assert.Equal("etcd-1", await NameOverSshAsync("etcd-1", 2222));
+            Assert.Equal(fixture.Lab.Plan.HostName("etcd-1"), await NameOverSshAsync("etcd-1", 2222));
         }
         finally
         {

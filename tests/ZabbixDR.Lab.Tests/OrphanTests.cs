@@ -49,10 +49,10 @@ public sealed class OrphanTests(LabFixture fixture, WatcherRights rights) : ICla
         var topology = fixture.TopologyWith(
             "user: zabbixdr",
             $"user: {login}",
-            "port: 5432",
+            "database: zabbix",
             login == "zabbixdr"
-                ? "port: 5432"
-                : $"port: 5432\n  monitorUser: {(login == "root" ? "postgres" : login)}");
+                ? "database: zabbix"
+                : $"database: zabbix\n  monitorUser: {(login == "root" ? "postgres" : login)}");
         await fixture.Lab.ExecCheckedAsync(leader, "sh", "-ec", Stubborn);
         await fixture.Lab.ExecCheckedAsync(leader, "sh", "-ec", LetRootIn);
         try

@@ -12,7 +12,6 @@ public sealed class LoginShellTests(EngineLabFixture fixture) : IAsyncLifetime
 {
     private const string Host = "pg-siteB";
     private const string Home = "/home/zabbixdr";
-    private const string Socket = "/run/postgresql/.s.PGSQL.5432";
     private static readonly FileAttributesOnNode s_roots = new(
         "root", "root", UnixFileMode.UserRead | UnixFileMode.UserWrite);
 
@@ -89,6 +88,7 @@ public sealed class LoginShellTests(EngineLabFixture fixture) : IAsyncLifetime
             lines.Add,
             CancellationToken.None);
         Assert.Equal(["one", "two"], lines);
-        await (await SocketRelay.ConnectUnixAsync(node, Socket, "postgres", CancellationToken.None)).DisposeAsync();
+        var socket = $"/run/postgresql/.s.PGSQL.{fixture.Lab.Plan.Generation.PostgresPort}";
+        await (await SocketRelay.ConnectUnixAsync(node, socket, "postgres", CancellationToken.None)).DisposeAsync();
     }
 }
