@@ -3,8 +3,8 @@ using System.Globalization;
 namespace ZabbixDR.Engine.PgBackRest;
 
 /// <summary>
-/// The settings of a node's pgbackrest.conf for its stanzas and the first repository. Where stanzas differ, those of
-/// the first stanza count. Only the options listed here are read. The passphrase and keys are never kept, only whether
+/// The settings of a node's pgbackrest.conf for its stanzas and one repository. Where stanzas differ, those of
+/// one stanza count. Only the options listed here are read. The passphrase and keys are never kept, only whether
 /// they are set.
 /// </summary>
 public sealed record PgBackRestFile
@@ -17,6 +17,21 @@ public sealed record PgBackRestFile
 
     /// <summary>The repository host (repo-host); null if the node accesses the repository directly.</summary>
     public string? RepositoryHost { get; init; }
+
+    /// <summary>The user on the repository host; null for the default.</summary>
+    public string? RepositoryHostUser { get; init; }
+
+    /// <summary>The numbers of all repositories, in order.</summary>
+    public IReadOnlyList<int> Repositories { get; init; } = [];
+
+    /// <summary>The port of the S3 endpoint; null for the default.</summary>
+    public int? StoragePort { get; init; }
+
+    /// <summary>The CA file for the S3 endpoint; null for the system's.</summary>
+    public string? StorageCaFile { get; init; }
+
+    /// <summary>Whether a backup fails without a standby (backup-standby=y).</summary>
+    public bool BacksUpFromStandby { get; init; }
 
     /// <summary>The repository's type. Default: posix.</summary>
     public string RepositoryType { get; init; } = "posix";
@@ -69,13 +84,17 @@ public sealed record PgBackRestFile
     /// <summary>
     /// Reads the file's text, which is in pgBackRest's INI format. Options in section global apply to all stanzas.
     /// </summary>
-    public static PgBackRestFile Parse(string text)
+    /// <param name="text">The text.</param>
+    /// <param name="stanza">The stanza whose options count; null for the first one.</param>
+    /// <param name="repository">The number of the repository to describe.</param>
+    public static PgBackRestFile Parse(string text, string? stanza = null, int repository = 1)
     {
         var options = Options(SafeText.Of(text));
         var stanzas = options.Keys.Select(key => key.Section).Where(IsStanza).Distinct().ToList();
-        var stanza = stanzas.FirstOrDefault() ?? "";
+        stanza ??= stanzas.FirstOrDefault() ?? "";
         string? In(string section, string name) => options.GetValueOrDefault((section, name));
         string? Of(string name) => In(stanza, name) ?? In(Global, name);
+        string? OfRepository(string name) => Of($"repo{repository}-{name}");
 
         // The order of precedence in pgBackRest's user guide, configuration.
         string? OfCommand(string command, string name) =>
@@ -88,17 +107,22 @@ public sealed record PgBackRestFile
         return new PgBackRestFile
         {
             Stanzas = stanzas,
-            RepositoryHost = Of("repo1-host"),
-            RepositoryType = Of("repo1-type") ?? "posix",
-            RepositoryPath = Of("repo1-path") ?? DefaultPath,
-            RetentionFull = Number(Of("repo1-retention-full")),
-            RetentionDiff = Number(Of("repo1-retention-diff")),
-            IsEncrypted = Of("repo1-cipher-type") is not (null or "none"),
-            Endpoint = Of("repo1-s3-endpoint"),
-            Bucket = Of("repo1-s3-bucket"),
-            Region = Of("repo1-s3-region"),
-            KeyType = Of("repo1-s3-key-type"),
-            UriStyle = Of("repo1-s3-uri-style"),
+            RepositoryHost = OfRepository("host"),
+            RepositoryHostUser = OfRepository("host-user"),
+            Repositories = [.. numbers.Order()],
+            StoragePort = Number(OfRepository("storage-port")),
+            StorageCaFile = OfRepository("storage-ca-file"),
+            BacksUpFromStandby = OfCommand("backup", "backup-standby") == "y",
+            RepositoryType = OfRepository("type") ?? "posix",
+            RepositoryPath = OfRepository("path") ?? DefaultPath,
+            RetentionFull = Number(OfRepository("retention-full")),
+            RetentionDiff = Number(OfRepository("retention-diff")),
+            IsEncrypted = OfRepository("cipher-type") is not (null or "none"),
+            Endpoint = OfRepository("s3-endpoint"),
+            Bucket = OfRepository("s3-bucket"),
+            Region = OfRepository("s3-region"),
+            KeyType = OfRepository("s3-key-type"),
+            UriStyle = OfRepository("s3-uri-style"),
             ArchivePushQueueMax = Size(OfCommand("archive-push", "archive-push-queue-max")),
             ExpiresAfterBackup = OfCommand("backup", "expire-auto") != "n",
             FirstRepository = numbers.Min(),

@@ -34,6 +34,7 @@ public static class SaveTopology
         RequireFree(path, replace);
         try
         {
+            WriteCompanions(draft);
             WholeFile.Write(path, System.Text.Encoding.UTF8.GetBytes(text), replace);
         }
         catch (Exception error) when (FileErrors.Knows(error))
@@ -44,6 +45,22 @@ public static class SaveTopology
         }
 
         return TopologyReader.Read(path);
+    }
+
+    private static void WriteCompanions(TopologyDraft draft)
+    {
+        const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+        foreach (var folder in draft.Folders.Concat(draft.Files.Keys.Select(file => Path.GetDirectoryName(file)!)))
+        {
+            _ = OperatingSystem.IsWindows()
+                ? Directory.CreateDirectory(folder)
+                : Directory.CreateDirectory(folder, Private);
+        }
+
+        foreach (var (path, text) in draft.Files.Where(file => !File.Exists(file.Key)))
+        {
+            WholeFile.Write(path, System.Text.Encoding.UTF8.GetBytes(text), replace: false);
+        }
     }
 
     private static DrException TopologyFileExists(string path) => DrException.Of(

@@ -36,6 +36,7 @@ internal static class SiteGuess
             address => address, address => Name(networks.IndexOf(Network(address))), StringComparer.Ordinal);
     }
 
-    private static string Name(int number) =>
+    /// <summary>The name of a site by its number, from 0.</summary>
+    public static string Name(int number) =>
         number < 26 ? $"{(char)('A' + number)}" : string.Create(CultureInfo.InvariantCulture, $"site{number + 1}");
 }

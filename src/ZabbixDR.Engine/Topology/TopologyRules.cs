@@ -71,7 +71,7 @@ internal static class TopologyRules
                 "Set both etcd.user and etcd.password, or neither. Set neither if the certificate's CN is the user.");
         }
 
-        if (etcd is { Password: not null, CaFile: null })
+        if (etcd is { Password: not null, CaFile: null, Via: AccessRoute.Direct })
         {
             root.Warning("etcd", "etcd.password is not sent without TLS. Set etcd.caFile.");
         }

@@ -164,7 +164,9 @@ public static class TopologyText
     {
         if (etcd is not null)
         {
-            text.Section("etcd", "The files are copies on this machine.", () =>
+            const string Comment =
+                "Certificate files are on this machine. With via: ssh and without them, each member's own are used.";
+            text.Section("etcd", Comment, () =>
             {
                 text.Value("clientPort", etcd.ClientPort);
                 text.Value("unit", etcd.Unit);

@@ -12,11 +12,13 @@ namespace ZabbixDR.Commands.Setup;
 /// Creates a commented topology file: from a running node, from a list of nodes, or from placeholder values.
 /// </summary>
 /// <remarks>
-/// <para>With -FromNode, it logs in to a node that runs Patroni. It reads patroni.yml, the members of Patroni and etcd,
-/// pgbackrest.conf, and the Zabbix servers in the database. It changes nothing there.</para>
-/// <para>It never writes a secret. Where one is needed, the file names an environment variable. Comments mark what
-/// could not be found out. An editor can check the file with the schema in the module's folder:
-/// zabbixdr.schema.json.</para>
+/// <para>With -FromNode, it logs in to a node that runs Patroni, and then to the hosts that it learns of: the members
+/// of Patroni and etcd, repository hosts, and the Zabbix servers and proxies in the database. It finds their logins,
+/// ports and paths, PgBouncer, and each site's virtual address of the database. It changes nothing there. Beside the
+/// file, it creates the folders for snapshots and archives. Supply the secrets, then run Test-DrTopology.</para>
+/// <para>The file contains no secret. Where one is needed, it names an environment variable, or a file in
+/// -SecretDirectory. Comments mark what could not be found out. An editor can check the file with the schema in the
+/// module's folder: zabbixdr.schema.json.</para>
 /// </remarks>
 /// <example>
 /// <code>New-DrTopology ./zabbixdr.yaml -FromNode 10.1.0.11 -User zabbixdr | Connect-DrDeployment</code>
@@ -88,6 +90,14 @@ public sealed class NewDrTopologyCommand : AsyncCmdlet
     [ValidateRange(1, 65535)]
     public int? SshPort { get; set; }
 
+    /// <summary>
+    /// Folder in which you will store each secret as a file, such as ETCD_ROOT_PASSWORD. Scheduled jobs can read these.
+    /// Default: environment variables of the same names, which scheduled jobs do not see.
+    /// </summary>
+    [Parameter(ParameterSetName = "Discover")]
+    [ValidateNotNullOrEmpty]
+    public string? SecretDirectory { get; set; }
+
     /// <summary>Login user on the nodes. Default: as in ssh_config(5).</summary>
     [Parameter]
     public string? User { get; set; }
@@ -137,8 +147,13 @@ public sealed class NewDrTopologyCommand : AsyncCmdlet
             case "Discover":
                 var (node, user) = FirstNode.Find(Host, FromNode, User);
                 _session = Login.With(null, AcceptNewHostKey, "New-DrTopology");
-                return await DiscoverTopology.RunAsync(
-                    path, Name, node, SshPort, access with { User = user }, _session, Messages(), cancellation);
+                var request = new DiscoveryRequest(path, node, access with { User = user })
+                {
+                    Name = Name,
+                    SshPort = SshPort,
+                    SecretDirectory = FileSystemPath(SecretDirectory),
+                };
+                return await DiscoverTopology.RunAsync(request, _session, Messages(), cancellation);
             case "Placeholder":
                 var values = Placeholder.Cast<DictionaryEntry>();
                 return PlaceholderDraft.Make(

@@ -1,0 +1,106 @@
+using System.Globalization;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Setup;
+
+/// <summary>Discovers the stanza of the cluster, its repositories and their hosts.</summary>
+internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSettings postgres)
+{
+    /// <summary>The settings; null if the first node has no configuration of pgBackRest.</summary>
+    public async Task<PgBackRestSettings?> RunAsync(CancellationToken cancellation)
+    {
+        var text = await ReadAsync(found.Ssh.First, postgres.User, cancellation).ConfigureAwait(false);
+        return text is null ? null : await OfAsync(text, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>The settings for a configuration.</summary>
+    internal async Task<PgBackRestSettings> OfAsync(string text, CancellationToken cancellation)
+    {
+        var all = PgBackRestFile.Parse(text);
+        var stanza = all.Stanzas.OrderBy(name =>
+            all.DataDirectories.GetValueOrDefault(name)?.TrimEnd('/') != postgres.DataDirectory?.TrimEnd('/'))
+            .FirstOrDefault(DraftDefaults.Cluster);
+        var (repositories, hostUser) = (new List<RepositorySettings>(), PgBackRestSettings.DefaultHostUser);
+        var numbers = PgBackRestFile.Parse(text, stanza).Repositories;
+        foreach (var number in numbers)
+        {
+            var (file, name) = (PgBackRestFile.Parse(text, stanza, number), default(string));
+            if (file.RepositoryHost is { } address)
+            {
+                hostUser = file.RepositoryHostUser ?? hostUser;
+                (name, var hosted) = await ReadHostAsync(address, hostUser, cancellation).ConfigureAwait(false);
+                file = PgBackRestFile.Parse(hosted ?? text, stanza, number);
+            }
+
+            repositories.Add(Repository(file, number, isOnly: numbers is [1]) with { Host = name });
+        }
+
+        var first = repositories[0];
+        var settings = new PgBackRestSettings { Stanza = stanza, HostUser = hostUser, Repository = first };
+        return numbers is not [1] ? settings with { OtherRepositories = repositories[1..] } : settings with
+        {
+            Repository = first with { RetentionFull = null, RetentionDiff = null, CipherPass = null },
+            RetentionFull = first.RetentionFull,
+            RetentionDiff = first.RetentionDiff,
+            CipherPass = first.CipherPass,
+        };
+    }
+
+    private async Task<string?> ReadAsync(INode node, string user, CancellationToken cancellation) =>
+        (await PgBackRestSources.ReadAsync(node, found.Layout.PgBackRestConfigFiles, user, cancellation)
+            .ConfigureAwait(false)).Whole;
+
+    // Only the repository's host knows the path and the retention.
+    private async Task<(string Name, string? Text)> ReadHostAsync(
+        string address, string user, CancellationToken cancellation)
+    {
+        var host = new DiscoveredHost("repository", address, NodeRole.Repository);
+        var reached = await found.AddAsync([host], cancellation).ConfigureAwait(false);
+        var text = reached is not [var node] ? null : await found.OrWarnAsync(
+            "pgbackrest",
+            $"The repository on {address} could not be read; correct its path in the file.",
+            () => ReadAsync(node, user, cancellation)).ConfigureAwait(false);
+        var known = found.Hosts.First(one => one.Ip == found.Hosts[^1].Ip).Address;
+        return (DiscoveredLayout.Of(found.Hosts).Nodes.First(one => one.Address == known).Name, text);
+    }
+
+    private RepositorySettings Repository(PgBackRestFile file, int number, bool isOnly)
+    {
+        var key = isOnly ? "pgbackrest.repository" : $"pgbackrest.repositories.{number}";
+        var suffix = number == 1 ? "" : string.Create(CultureInfo.InvariantCulture, $"_{number}");
+        var cipherKey = isOnly ? "pgbackrest.cipherPass" : $"{key}.cipherPass";
+        var repository = new RepositorySettings
+        {
+            Number = number,
+            Type = RepositoryType.Posix,
+            Path = file.RepositoryPath,
+            RetentionFull = file.RetentionFull,
+            RetentionDiff = file.RetentionDiff,
+            CipherPass = file.IsEncrypted
+                ? found.Secret(cipherKey, "The repository's passphrase", DraftDefaults.CipherPassVariable + suffix)
+                : null,
+        };
+        if (file.RepositoryType != "s3")
+        {
+            found.Notes[key] = "If this directory is an NFS mount, use type: nfs with server, export and mount.";
+            return repository;
+        }
+
+        var hasKeys = file.KeyType is null or RepositorySettings.SharedKeys;
+        return repository with
+        {
+            Type = RepositoryType.S3,
+            Endpoint = file.Endpoint,
+            Bucket = file.Bucket,
+            Region = file.Region,
+            Key = hasKeys ? found.Secret($"{key}.key", "The access key", $"BACKUP_S3_KEY{suffix}") : null,
+            KeySecret = hasKeys ? found.Secret($"{key}.keySecret", "Its secret", $"BACKUP_S3_SECRET{suffix}") : null,
+            KeyType = file.KeyType,
+            UriStyle = file.UriStyle,
+            StoragePort = file.StoragePort,
+            CaFile = file.StorageCaFile,
+        };
+    }
+}

@@ -1,0 +1,149 @@
+using System.Data.Common;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Setup;
+
+/// <summary>Discovers Zabbix's database, the servers that it lists, and their way to it.</summary>
+internal sealed class DiscoverZabbix(DiscoveredDeployment found, PostgresSettings postgres)
+{
+    private const string Databases = "SELECT datname::text FROM pg_database "
+        + "WHERE datallowconn AND NOT datistemplate ORDER BY datname <> 'zabbix', datname";
+
+    private const string Clients = "SELECT DISTINCT host(client_addr) FROM pg_stat_activity "
+        + "WHERE datname = current_database() AND client_addr IS NOT NULL";
+
+    private ZabbixSettings _settings = new();
+
+    /// <summary>The settings, null if all are the defaults; and the name of the database.</summary>
+    public async Task<(ZabbixSettings?, string Database)> RunAsync(CancellationToken cancellation)
+    {
+        var database = await found.OrWarnAsync(
+            "nodes",
+            "The Zabbix servers could not be read from the database; add them to the file.",
+            () => SearchAsync(cancellation)).ConfigureAwait(false);
+        return (_settings == new ZabbixSettings() ? null : _settings, database ?? postgres.Database);
+    }
+
+    /// <summary>
+    /// The servers that exist. Zabbix keeps the row of a server that was renamed, or ran alone before.
+    /// </summary>
+    internal static IEnumerable<ZabbixHaNode> Current(IReadOnlyList<ZabbixHaNode> servers) => servers.Where(server =>
+        server.Status is ZabbixHaStatus.Active or ZabbixHaStatus.Standby
+        || !servers.Any(other => other.LastAccess > server.LastAccess
+            && (server.Name.Length == 0 || (other.Address == server.Address && other.Address != "localhost"))));
+
+    private async Task<string?> SearchAsync(CancellationToken cancellation)
+    {
+        DrException? first = null;
+        var names = await ListAsync(Psql.MaintenanceDatabase, Databases, cancellation).ConfigureAwait(false);
+        foreach (var name in names)
+        {
+            var (servers, failure) = await DrException.TryAsync(() => InAsync(
+                name,
+                session => ZabbixDatabase.ReadHaNodesAsync(session, found.Ssh.First.Name, cancellation),
+                cancellation)).ConfigureAwait(false);
+            if (servers is not null)
+            {
+                await AddAsync(name, servers, cancellation).ConfigureAwait(false);
+                return name;
+            }
+
+            first ??= failure;
+        }
+
+        return first is null ? null : throw first;
+    }
+
+    private async Task AddAsync(string database, IReadOnlyList<ZabbixHaNode> servers, CancellationToken cancellation)
+    {
+        var clients = await ListAsync(database, Clients, cancellation).ConfigureAwait(false);
+        foreach (var server in Current(servers))
+        {
+            await AddAsync(server, clients, cancellation).ConfigureAwait(false);
+        }
+
+        var proxies = await found.OrWarnAsync(
+            "nodes",
+            "The proxies could not be read from the database; add them to the file.",
+            async () => await InAsync(database, one => ProxyAddresses.ReadAsync(one, cancellation), cancellation)
+                .ConfigureAwait(false)).ConfigureAwait(false);
+        await DiscoverProxies.RunAsync(found, proxies ?? [], cancellation).ConfigureAwait(false);
+    }
+
+    // Without NodeAddress, a server calls itself localhost. It is then one of the database's clients.
+    private async Task AddAsync(ZabbixHaNode server, IReadOnlyList<string> clients, CancellationToken cancellation)
+    {
+        ZabbixServerFile? file = null;
+        var name = server.Name.Length > 0 ? server.Name : "zabbix-server";
+        var isNamed = DiscoveredHosts.IsRemote(server.Address);
+        string[] addresses = isNamed
+            ? [server.Address]
+            : [.. clients, server.Name, .. found.Hosts.Select(host => host.Address)];
+        var (node, failure) = await found.Ssh.FindAsync(addresses, IsServerAsync, cancellation).ConfigureAwait(false);
+        if (node is null && !isNamed)
+        {
+            found.Warn("nodes", $"The Zabbix server {name} has no NodeAddress, and was not found. Add it to the file.");
+            return;
+        }
+
+        var database = node is null ? null : await VirtualAddressAsync(file, cancellation).ConfigureAwait(false);
+        var host = new DiscoveredHost(name, node?.Definition.Address ?? server.Address, NodeRole.ZabbixServer);
+        var reached = await found.AddAsync([host with { Database = database }], cancellation).ConfigureAwait(false);
+        if (node is null && reached.Count > 0)
+        {
+            found.Warn("nodes", $"The configuration of {name} was not found at {server.Address}. {failure?.Message}");
+        }
+
+        async Task<bool> IsServerAsync(INode candidate)
+        {
+            var service = await RunningService.FindAsync(candidate, "zabbix_server", cancellation)
+                .ConfigureAwait(false);
+            var path = service?.File(".conf") ?? found.Layout.ZabbixServerConfigFile;
+            file = await ZabbixServerFile.ReadAsync(candidate, path, cancellation).ConfigureAwait(false);
+            var isServer = file?.HaName == server.Name && (isNamed || service is not null);
+            _settings = !isServer || service is null ? _settings : new ZabbixSettings
+            {
+                ServerUnit = DiscoveredDeployment.UnlessDefault(service.Unit, found.Layout.ZabbixServerUnit),
+                ServerConfigFile = DiscoveredDeployment.UnlessDefault(path, found.Layout.ZabbixServerConfigFile),
+            };
+            return isServer;
+        }
+    }
+
+    private async Task<DatabaseAddress?> VirtualAddressAsync(ZabbixServerFile? file, CancellationToken cancellation)
+    {
+        if (file?.Databases is not [var only] || !DiscoveredHosts.IsRemote(only.Address))
+        {
+            return null;
+        }
+
+        var ip = await found.Ssh.ResolveAsync(only.Address, cancellation).ConfigureAwait(false);
+        return found.Hosts.Exists(host => host.Role == NodeRole.Postgres && host.Ip == ip) ? null : only;
+    }
+
+    private Task<IReadOnlyList<string>> ListAsync(string database, string query, CancellationToken cancellation) =>
+        InAsync(
+            database,
+            session => session.QueryAsync("Looking for Zabbix", query, row => row.GetString(0), cancellation),
+            cancellation);
+
+    private async Task<T> InAsync<T>(
+        string database, Func<PostgresSession, Task<T>> read, CancellationToken cancellation)
+    {
+        var node = found.Ssh.First;
+        var session = await new PostgresClient(postgres).OpenAsync(node, database, cancellation).ConfigureAwait(false);
+        await using (session.ConfigureAwait(false))
+        {
+            try
+            {
+                return await read(session).ConfigureAwait(false);
+            }
+            catch (DbException error)
+            {
+                throw PostgresErrors.From(node, $"Reading database {database}", error);
+            }
+        }
+    }
+}
