@@ -6,6 +6,7 @@ namespace ZabbixDR.Engine.PgBackRest;
 internal static class ConfigurationContent
 {
     private const string Global = "global";
+    private const int DefaultPort = 5432;
 
     /// <summary>The options.</summary>
     /// <param name="settings">The topology's pgBackRest section.</param>
@@ -92,8 +93,12 @@ internal static class ConfigurationContent
         [
             .. remote,
             Option("path", server.DataDirectory, "postgres.dataDirectory"),
-            Option("port", Text(postgres.Port), "postgres.port"),
-            Option("socket-path", postgres.SocketDirectory, "postgres.socketDirectory"),
+            Option("port", Text(postgres.Port), "postgres.port") with { IsImplied = postgres.Port == DefaultPort },
+            Option("socket-path", postgres.SocketDirectory, "postgres.socketDirectory") with
+            {
+                // Without the option, libpq's default counts. It is this one in the packages of Debian and PGDG.
+                IsImplied = postgres.SocketDirectory.TrimEnd('/') is "/var/run/postgresql" or "/run/postgresql",
+            },
         ];
     }
 

@@ -55,6 +55,11 @@ public static class ComparePgBackRestConfiguration
         return found.Count > 1 ? [.. checks, .. CompareNodes(names, found)] : checks;
     }
 
+    /// <summary>Compares the secrets of the topology with those in a node's configuration.</summary>
+    internal static Task<IReadOnlyList<DrCheck>> CompareSecretsAsync(
+        DeploymentSession deployment, INode node, string path, CancellationToken cancellation) =>
+        Comparison.OrUnknownAsync(SecretId, node.Name, () => SecretsAsync(deployment, node, path, cancellation));
+
     private static async Task<(List<DrCheck>? Checks, PgBackRestOnNode? Configuration)> CompareAsync(
         DeploymentSession deployment, INode node, TimeSpan timeLimit, CancellationToken cancellation)
     {
@@ -64,8 +69,7 @@ public static class ComparePgBackRestConfiguration
         var user = client.UserOn(node.Definition);
         var access = await client.DescribeConfigurationAsync(node, path, cancellation).ConfigureAwait(false);
         var entries = await PgBackRestEntries.WithoutSecretsAsync(deployment, node, cancellation).ConfigureAwait(false);
-        var secrets = await Comparison.OrUnknownAsync(
-            SecretId, name, () => SecretsAsync(deployment, node, path, cancellation)).ConfigureAwait(false);
+        var secrets = await CompareSecretsAsync(deployment, node, path, cancellation).ConfigureAwait(false);
         var accepted = await Comparison.OrUnknownAsync(
             AcceptedId,
             name,
@@ -76,7 +80,7 @@ public static class ComparePgBackRestConfiguration
                 Comparison.Pass(FileId, name, null, path),
                 Comparison.Same(Prefix + "owner", name, $"{user}:{user} 640", access),
                 .. entries.Where(entry => entry is { IsDefault: false, IsSecret: false })
-                    .Select(entry => Option(name, entry, configuration.Text)),
+                    .Select(entry => Option(name, entry, ValueOf(entry, configuration.Text, client.Stanza))),
                 .. secrets,
                 Duplicates(name, configuration.Text),
                 .. accepted,
@@ -84,10 +88,14 @@ public static class ComparePgBackRestConfiguration
             configuration);
     }
 
-    private static DrCheck Option(string node, ConfigurationEntry entry, ConfigurationText text)
+    // An option in the stanza's section overrides the global one.
+    private static string? ValueOf(ConfigurationEntry entry, ConfigurationText text, string stanza) =>
+        text.Find(stanza, entry.Name) ?? text.Find(entry.Section, entry.Name);
+
+    private static DrCheck Option(string node, ConfigurationEntry entry, string? value)
     {
         const string Id = Prefix + "option";
-        var (expected, value) = ($"{entry.Name}={entry.Value}", text.Find(entry.Section, entry.Name));
+        var expected = $"{entry.Name}={entry.Value}";
         if (entry.IsMetBy(value))
         {
             return Comparison.Pass(Id, node, expected, expected);
@@ -124,7 +132,7 @@ public static class ComparePgBackRestConfiguration
         return
         [
             .. entries.Where(entry => entry.IsSecret)
-                .Select(entry => Secret(node.Name, entry, configured.Find(entry.Section, entry.Name))),
+                .Select(entry => Secret(node.Name, entry, ValueOf(entry, configured, deployment.PgBackRest.Stanza))),
         ];
     }
 
@@ -141,7 +149,7 @@ public static class ComparePgBackRestConfiguration
             : ("different", $"{entry.Name} is not the secret in the topology file");
         return Comparison.Fail(SecretId, node, expected, actual, finding) with
         {
-            Remediation = "Run Install-PgBackRestConfiguration. "
+            Remediation = "Correct the secret, or run Install-PgBackRestConfiguration. "
                 + "It tests that the secret opens the repository before it writes the file.",
         };
     }
@@ -176,12 +184,14 @@ public static class ComparePgBackRestConfiguration
             };
     }
 
-    // The options in the topology were compared with it. This finds differences in all others too.
+    // The options in the topology were compared with it. This finds differences in all others too, except in
+    // pg2-host and its like: for backup-standby, each server names the other one.
     private static IEnumerable<DrCheck> CompareNodes(List<string> names, List<PgBackRestOnNode> found)
     {
         const string Expected = "the same on each node";
         var differing = found
             .SelectMany(one => one.Text.Options.Select(option => (option.Section, option.Name))).Distinct()
+            .Where(option => option.Name.Split('-') is not [['p', 'g', ..], "host"])
             .Where(option => found.Select(one => one.Text.Find(option.Section, option.Name)).Distinct().Count() > 1)
             .ToList();
         return differing.Count == 0

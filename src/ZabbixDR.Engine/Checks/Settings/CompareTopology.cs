@@ -21,8 +21,8 @@ public static class CompareTopology
         var members = MemberComparison.RunAsync(deployment, stop.Token);
         try
         {
-            var comparison = new NodeComparison(deployment.Topology);
-            var outcomes = deployment.Nodes.All.ForEachAsync(comparison.RunAsync, throttleLimit, stop.Token);
+            var outcomes = deployment.Nodes.All.ForEachAsync(
+                (node, token) => OnNodeAsync(deployment, node, token), throttleLimit, stop.Token);
             await foreach (var outcome in outcomes.ConfigureAwait(false))
             {
                 var node = outcome.Node.Name;
@@ -32,7 +32,8 @@ public static class CompareTopology
                 }
             }
 
-            foreach (var check in await members.ConfigureAwait(false))
+            var frontends = await LoginTrials.AtFrontendsAsync(deployment, stop.Token).ConfigureAwait(false);
+            foreach (var check in (await members.ConfigureAwait(false)).Concat(frontends))
             {
                 yield return check;
             }
@@ -42,5 +43,19 @@ public static class CompareTopology
             await stop.CancelAsync().ConfigureAwait(false);
             await ((Task)members).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    private static async Task<IReadOnlyList<DrCheck>> OnNodeAsync(
+        DeploymentSession deployment, INode node, CancellationToken cancellation)
+    {
+        var checks = await new NodeComparison(deployment.Topology).RunAsync(node, cancellation).ConfigureAwait(false);
+        var file = checks.FirstOrDefault(
+            check => check is { Id: NodeComparison.PgBackRestFileId, Status: CheckStatus.Pass });
+        var secrets = file is null
+            ? []
+            : await ComparePgBackRestConfiguration.CompareSecretsAsync(deployment, node, file.Actual!, cancellation)
+                .ConfigureAwait(false);
+        var logins = await LoginTrials.OnAsync(deployment, node, cancellation).ConfigureAwait(false);
+        return [.. checks, .. secrets, .. logins];
     }
 }

@@ -12,10 +12,11 @@ namespace ZabbixDR.Engine.Checks.Settings;
 /// <param name="topology">The topology file.</param>
 internal sealed class NodeComparison(DrTopology topology)
 {
+    internal const string PgBackRestFileId = "pgbackrest.configFile";
+    private const string PoolerId = "pooler.unit";
     private const string MachineId = "node.machineId";
     private const string RolesId = "node.roles";
     private const string PatroniFileId = "patroni.configFile";
-    private const string PgBackRestFileId = "pgbackrest.configFile";
     private const string VersionId = "postgres.version";
 
     /// <summary>Compares the node with the file.</summary>
@@ -36,6 +37,11 @@ internal sealed class NodeComparison(DrTopology topology)
         {
             comparisons.Add((PatroniFileId, () => PatroniAsync(node, paths, patroni, postgres, cancellation)));
             comparisons.Add((VersionId, () => VersionAsync(node, paths, postgres, cancellation)));
+        }
+
+        if (node.Definition.Roles.Contains(NodeRole.Postgres) && topology.Pooler is { } pooler)
+        {
+            comparisons.Add((PoolerId, () => PoolerAsync(node, pooler.Unit, cancellation)));
         }
 
         if (topology is { PgBackRest: { } settings, Postgres: { } server }
@@ -62,6 +68,14 @@ internal sealed class NodeComparison(DrTopology topology)
     {
         var actual = await NodeIdentity.ReadAsync(node, cancellation).ConfigureAwait(false);
         return [Comparison.Same(MachineId, node.Name, expected, actual)];
+    }
+
+    private static async Task<IReadOnlyList<DrCheck>> PoolerAsync(
+        INode node, string unit, CancellationToken cancellation)
+    {
+        var command = new ObservingCommand("systemctl", "show", "--property=ActiveState", "--value", unit);
+        var state = (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Output.Trim();
+        return [Comparison.Same(PoolerId, node.Name, $"{unit} active", $"{unit} {state}")];
     }
 
     // One command for all units. The services of the node's roles must run, and those of other roles must not.
@@ -151,7 +165,7 @@ internal sealed class NodeComparison(DrTopology topology)
             return [Comparison.Same(PgBackRestFileId, node.Name, expected, null)];
         }
 
-        var file = PgBackRestFile.Parse(text);
+        var file = PgBackRestFile.Parse(text, settings.Stanza, settings.Repository.Number);
         return
         [
             Comparison.Pass(PgBackRestFileId, node.Name, sources.Path, sources.Path),
@@ -176,7 +190,7 @@ internal sealed class NodeComparison(DrTopology topology)
 
     private IEnumerable<DrCheck> CompareRepository(INode node, PgBackRestSettings settings, PgBackRestFile file)
     {
-        var repository = settings.Repository;
+        var repository = settings.Repositories.First();
         if (repository.Host is { } host && host != node.Name)
         {
             // Only the repository host knows the path and the retention. Another repository host knows nothing of it.
@@ -194,9 +208,9 @@ internal sealed class NodeComparison(DrTopology topology)
         [
             Same("repository", $"{type} {repository.Path}", $"{file.RepositoryType} {file.RepositoryPath}"),
             .. bucket,
-            Same("retention.full", Text(settings.RetentionFull), Text(file.RetentionFull)),
-            Same("retention.diff", Text(settings.RetentionDiff), Text(file.RetentionDiff)),
-            Same("cipherPass", Encrypted(settings.CipherPass is not null), Encrypted(file.IsEncrypted)),
+            Same("retention.full", Text(repository.RetentionFull), Text(file.RetentionFull)),
+            Same("retention.diff", Text(repository.RetentionDiff), Text(file.RetentionDiff)),
+            Same("cipherPass", Encrypted(repository.CipherPass is not null), Encrypted(file.IsEncrypted)),
         ];
 
         DrCheck Same(string key, string? expected, string? actual) =>

@@ -1,0 +1,71 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+
+namespace ZabbixDR.Engine.Checks.Settings;
+
+/// <summary>Tries the logins of the topology file. Many are otherwise first used in the middle of a recovery.</summary>
+internal static class LoginTrials
+{
+    private const string Accepted = "accepted";
+
+    /// <summary>Tries the logins to the services of a node.</summary>
+    public static async Task<IReadOnlyList<DrCheck>> OnAsync(
+        DeploymentSession deployment, INode node, CancellationToken cancellation)
+    {
+        var trials = new List<Task<DrCheck>>();
+        if (node.Definition.Roles.Contains(NodeRole.Postgres))
+        {
+            trials.Add(TryAsync("postgres.login", node, OpenDatabaseAsync));
+            trials.Add(TryAsync("patroni.login", node, () => deployment.Patroni.TryLoginAsync(node, cancellation)));
+        }
+
+        if (node.Definition.Roles.Contains(NodeRole.Etcd))
+        {
+            trials.Add(TryAsync("etcd.login", node, () => deployment.Etcd.TryLoginAsync(node.Name, cancellation)));
+        }
+
+        return await Task.WhenAll(trials).ConfigureAwait(false);
+
+        async Task OpenDatabaseAsync()
+        {
+            var session = await deployment.Postgres.OpenAsync(node, null, cancellation).ConfigureAwait(false);
+            await session.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Tries the API token at each frontend, if the file has one.</summary>
+    public static Task<IReadOnlyList<DrCheck>> AtFrontendsAsync(
+        DeploymentSession deployment, CancellationToken cancellation)
+    {
+        const string Id = "zabbix.login";
+        var urls = deployment.Topology.Sites.Select(site => site.Frontend).OfType<Uri>().ToList();
+        return Comparison.OrUnknownAsync(Id, null, async () =>
+        {
+            var frontends = deployment.Topology.Zabbix?.ApiToken is null || urls.Count == 0
+                ? []
+                : await TestFrontends.RunAsync(deployment, urls, null, TestFrontends.DefaultTimeLimit, cancellation)
+                    .ConfigureAwait(false);
+            return
+            [
+                .. frontends.Select(frontend => frontend.Works
+                    ? Comparison.Pass(Id, null, Accepted, $"{Accepted} by {frontend.Uri}")
+                    : Comparison.Fail(Id, null, Accepted, "failed", $"{frontend.Uri}: {frontend.Reason}")),
+            ];
+        });
+    }
+
+    private static async Task<DrCheck> TryAsync(string id, INode node, Func<Task> logIn)
+    {
+        try
+        {
+            await logIn().ConfigureAwait(false);
+            return Comparison.Pass(id, node.Name, Accepted, Accepted);
+        }
+        catch (DrException failure)
+        {
+            return failure.Kind is DrErrorKind.Authentication or DrErrorKind.Permission
+                ? Verdict.Fail(node.Name, Accepted, "refused", failure.Finding, failure.Remedy) with { Id = id }
+                : Comparison.Unknown(id, node.Name, failure);
+        }
+    }
+}
