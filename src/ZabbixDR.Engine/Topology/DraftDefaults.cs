@@ -17,7 +17,13 @@ internal static class DraftDefaults
     {
         var folder = Path.GetDirectoryName(topology.Path) ?? "/";
         var etcd = topology.Etcd is { SnapshotDirectory: null } settings
-            ? settings with { SnapshotDirectory = Path.Combine(folder, "etcd-snapshots") }
+            ? settings with
+            {
+                SnapshotDirectory = Path.Combine(folder, "etcd-snapshots"),
+
+                // The default may lie inside etcd's data directory, where older scripts expire snapshots.
+                SnapshotNodeDirectory = "/var/backups/zabbixdr-etcd",
+            }
             : topology.Etcd;
         return topology with
         {

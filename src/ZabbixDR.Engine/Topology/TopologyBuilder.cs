@@ -44,7 +44,6 @@ internal sealed class TopologyBuilder
             Hooks = ReadHooks(root.Section("hooks")),
             Objectives = ReadObjectives(root.Section("objectives")),
         };
-        root.Unused("hooks");
         root.RejectOthers();
         TopologyRules.Check(topology, root);
         return topology;
@@ -266,7 +265,6 @@ internal sealed class TopologyBuilder
             TlsCa = Absolute(tls?.Text("ca")),
         };
         tls?.RejectOthers();
-        section.Unused("serverConfigFile");
         section.RejectOthers();
         return settings;
     }

@@ -196,18 +196,6 @@ internal sealed partial class YamlSection
 
     public void Warning(string key, string message) => _findings.Warning(Child(key)?.Start ?? Start, message);
 
-    /// <summary>Warns about keys that no command of this version uses yet.</summary>
-    public void Unused(params string[] keys)
-    {
-        foreach (var key in keys)
-        {
-            if (Child(key) is { } child)
-            {
-                _findings.Warning(child.Start, $"{Join(key)} is not used by this version.");
-            }
-        }
-    }
-
     /// <summary>Reports every key that nobody has read.</summary>
     public void RejectOthers()
     {

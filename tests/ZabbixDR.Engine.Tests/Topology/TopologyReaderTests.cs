@@ -205,15 +205,7 @@ public sealed class TopologyReaderTests
     }
 
     [Fact]
-    public void What_this_version_does_not_use_is_said_and_does_no_harm()
-    {
-        Assert.Equal(
-            [
-                "zabbix.serverConfigFile", "hooks",
-            ],
-            Read(Whole).Diagnostics.Select(
-                finding => finding.Message.Replace(" is not used by this version.", "", StringComparison.Ordinal)));
-    }
+    public void A_file_with_every_key_gets_no_warning() => Assert.Empty(Read(Whole).Diagnostics);
 
     [Theory]
     [InlineData(
