@@ -57,8 +57,9 @@ internal sealed partial class DiscoverPatroni(DiscoveredDeployment found, Patron
     {
         var defaults = new PatroniSettings { Scope = patroni.File.Scope ?? DraftDefaults.Cluster };
 
-        // restapi.auth is the older form, USER:PASSWORD (patroni/config.py).
-        var login = patroni.Text(Rest, "authentication", "username") ?? patroni.Text(Rest, "auth")?.Split(':')[0];
+        // From PATRONI_RESTAPI_USERNAME, from the file, or from its older form USER:PASSWORD (patroni/config.py).
+        var login = patroni.Text(Rest, "username") ?? patroni.Text(Rest, "authentication", "username")
+            ?? patroni.Text(Rest, "auth")?.Split(':')[0];
         return defaults with
         {
             Namespace = patroni.File.Namespace ?? defaults.Namespace,
