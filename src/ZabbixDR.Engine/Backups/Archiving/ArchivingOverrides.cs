@@ -14,16 +14,15 @@ namespace ZabbixDR.Engine.Backups.Archiving;
 /// <param name="target">The settings for the stanza.</param>
 internal sealed class ArchivingOverrides(ArchivingTarget target)
 {
-    private const string Method = "pgbackrest";
     private static readonly string[] s_settings =
         ["archive_mode", "archive_command", "archive_timeout", "wal_level", "restore_command"];
 
     /// <summary>Reads a node. Changes nothing.</summary>
-    /// <returns>Whether patroni.yml itself says how pgBackRest creates a replica.</returns>
+    /// <returns>Patroni's configuration there; null if there is none.</returns>
     /// <exception cref="DrException">
     /// <c>ArchivingOverridden</c>, those of <see cref="PatroniOnNode"/> and of <see cref="PatroniClient"/>.
     /// </exception>
-    public async Task<bool> RequireNoneAsync(
+    public async Task<PatroniOnNode?> RequireNoneAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
         // Fails if Patroni does not run there: the node would keep its old settings without notice.
@@ -52,19 +51,12 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
                 $"Run in psql on this node: {string.Join(" ", set.Select(one => $"ALTER SYSTEM RESET {one.Key};"))}");
         }
 
-        return patroni?.Has("postgresql", Method) == true;
+        return patroni;
     }
 
     /// <summary>The conflicting settings in the configuration file and the environment of Patroni.</summary>
     internal IEnumerable<string> Find(PatroniOnNode patroni)
     {
-        // Patroni restores a backup on its own when it finds neither data nor an initialize key.
-        if (patroni.Text("bootstrap", "method") is { } method && (method == Method
-            || patroni.Text("bootstrap", method, "command")?.Contains(Method, StringComparison.Ordinal) == true))
-        {
-            yield return Show("bootstrap.method", method);
-        }
-
         foreach (var name in s_settings)
         {
             if (patroni.Text("postgresql", "parameters", name) is { } value && !Agrees(name, value))
@@ -73,25 +65,13 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
             }
         }
 
-        // These two replace the same section of the dynamic configuration as a whole (patroni/config.py).
+        // This replaces the same section of the dynamic configuration as a whole (patroni/config.py).
         if (patroni.Has("postgresql", "recovery_conf")
             && !target.IsGet(patroni.Text("postgresql", "recovery_conf", "restore_command")))
         {
             yield return "postgresql.recovery_conf without this stanza's restore_command";
         }
-
-        if (patroni.Has("postgresql", Method) && !IsMethod(patroni))
-        {
-            yield return $"postgresql.{Method}, which cannot create a replica";
-        }
     }
-
-    // pgBackRest refuses keep_existing_recovery_conf, and without no_params Patroni's own options. By then, the data
-    // directory is gone.
-    private bool IsMethod(PatroniOnNode patroni) =>
-        target.IsRestore(patroni.Text("postgresql", Method, "command"))
-        && patroni.Text("postgresql", Method, "no_params")?.ToLowerInvariant() is "true" or "yes" or "on"
-        && !patroni.Has("postgresql", Method, "keep_existing_recovery_conf");
 
     private bool Agrees(string name, string value) => name switch
     {

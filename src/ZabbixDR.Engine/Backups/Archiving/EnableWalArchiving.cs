@@ -50,6 +50,9 @@ public sealed class EnableWalArchiving
     /// <summary>The Patroni cluster.</summary>
     public string Scope => _deployment.Patroni.Settings.Scope;
 
+    /// <summary>Faults in patroni.yml that do not prevent archiving, each with its remedy.</summary>
+    public IReadOnlyList<string> Warnings { get; private init; } = [];
+
     /// <summary>Whether there is nothing to change, and no requested restart is pending.</summary>
     public bool IsDone => _configuration.Changes.Count == 0 && !(_request.Restart && _pending.Count > 0);
 
@@ -62,7 +65,7 @@ public sealed class EnableWalArchiving
         DeploymentSession deployment, ArchivingRequest request, CancellationToken cancellation)
     {
         var target = new ArchivingTarget(deployment.PgBackRest.Stanza, request.ArchiveTimeout);
-        var hasMethod = await CheckNodesAsync(deployment, target, cancellation).ConfigureAwait(false);
+        var (hasMethod, warnings) = await CheckNodesAsync(deployment, target, cancellation).ConfigureAwait(false);
         var leader = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
         await RequireStanzaAsync(deployment, leader, request.TimeLimit, cancellation).ConfigureAwait(false);
         var current = await deployment.Patroni.GetConfigurationAsync(leader, cancellation).ConfigureAwait(false);
@@ -70,7 +73,10 @@ public sealed class EnableWalArchiving
         var configuration = await ConfigurePatroni.PrepareAsync(deployment, desired, cancellation)
             .ConfigureAwait(false);
         var pending = await PendingAsync(deployment, cancellation).ConfigureAwait(false);
-        return new EnableWalArchiving(deployment, request, target, leader, configuration, pending);
+        return new EnableWalArchiving(deployment, request, target, leader, configuration, pending)
+        {
+            Warnings = warnings,
+        };
     }
 
     /// <summary>The planned changes for the user, one line each, without secrets.</summary>
@@ -134,7 +140,7 @@ public sealed class EnableWalArchiving
             .ConfigureAwait(false);
     }
 
-    private static async Task<bool> CheckNodesAsync(
+    private static async Task<(bool HasMethod, List<string> Warnings)> CheckNodesAsync(
         DeploymentSession deployment, ArchivingTarget target, CancellationToken cancellation)
     {
         var overrides = new ArchivingOverrides(target);
@@ -142,17 +148,19 @@ public sealed class EnableWalArchiving
             (node, stop) => overrides.RequireNoneAsync(deployment, node, stop),
             NodeFanOut.DefaultThrottleLimit,
             cancellation);
-        var (failures, haveMethod) = (new List<DrException>(), true);
+        var (failures, warnings, haveMethod) = (new List<DrException>(), new List<string>(), true);
         await foreach (var outcome in outcomes.ConfigureAwait(false))
         {
-            haveMethod &= outcome.Value;
+            haveMethod &= outcome.Value?.Has("postgresql", RestoreMethods.Name) == true;
+            var faults = outcome.Value is { } patroni ? RestoreMethods.Faults(patroni, target) : [];
+            warnings.AddRange(faults.Select(fault => $"{outcome.Node.Name}: {fault.Finding}. {fault.Remedy}"));
             if (outcome.Failure is { } failure)
             {
                 failures.Add(failure);
             }
         }
 
-        return failures.Count == 0 ? haveMethod : throw ArchivingUnprepared(failures);
+        return failures.Count == 0 ? (haveMethod, warnings) : throw ArchivingUnprepared(failures);
     }
 
     // Without a stanza every push fails, and WAL accumulates on the primary.

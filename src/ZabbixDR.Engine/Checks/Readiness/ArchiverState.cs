@@ -51,7 +51,7 @@ internal sealed class ArchiverState : ICheck
         var remedy = archiver.ArchiveTimeout is null
             ? "Run Enable-PgWalArchiving: it sets archive_timeout. Without it, a segment waits until it is full."
             : Remedy;
-        return archiver.LastArchivedTime is { } archived
+        var result = archiver.LastArchivedTime is { } archived
             ? Ages.Judge(
                 archiver.Node,
                 $"the last archived segment, {archiver.LastArchivedWal},",
@@ -60,6 +60,10 @@ internal sealed class ArchiverState : ICheck
                 remedy) with
             { Expected = expected }
             : Verdict.Fail(archiver.Node, expected, "never", "no WAL has been archived yet", remedy);
+        const string NoTimeout = "archive_timeout is 0: after a quiet time, the archive can be hours behind";
+        return result.Status == CheckStatus.Pass && archiver.ArchiveTimeout is null
+            ? Verdict.Warn(archiver.Node, expected, "no archive_timeout", NoTimeout, remedy)
+            : result;
     }
 
     private static string When(DateTimeOffset? time) => time is { } known ? $"{known:u}" : "never";

@@ -14,6 +14,8 @@ namespace ZabbixDR.Commands.Backups;
 /// <para>It reads every node first. It changes nothing if a node does not answer, or if a node has settings that
 /// override these: in patroni.yml, or from ALTER SYSTEM (both ArchivingUnprepared). The error lists them, and says how
 /// to remove them. It also changes nothing if the stanza does not exist (RepositoryUnready).</para>
+/// <para>Archiving that patroni.yml already sets up for this stanza is accepted. A warning names a bootstrap or replica
+/// method there that should be corrected. The command never edits that file.</para>
 /// <para>If it fails later, run the command again: it continues from there.</para>
 /// <para>archive_mode takes effect only after a restart of PostgreSQL. Without -Restart, a warning names the nodes that
 /// need one. With -Restart, Patroni restarts them one at a time, replicas first, and the command waits for each. The
@@ -62,6 +64,7 @@ public sealed class EnablePgWalArchivingCommand : DeploymentCmdlet
     {
         var request = new ArchivingRequest(Restart || Switchover, Switchover, ArchiveTimeout, Timeout);
         var archiving = await EnableWalArchiving.PrepareAsync(Deployment, request, cancellation);
+        archiving.Warnings.ToList().ForEach(WriteWarning);
         if (archiving.IsDone)
         {
             WriteVerbose($"WAL archiving of {archiving.Scope} is set up already. Nothing is changed.");
