@@ -23,7 +23,8 @@ internal sealed record PgBackRestOnNode(string Path, ConfigurationText Text, PgB
         var sources = await deployment.PgBackRest.ReadSourcesAsync(node, files, cancellation).ConfigureAwait(false);
         var text = sources.Whole ?? throw ConfigurationMissing(node, files);
         var path = sources.Main is null ? sources.Included[0].Path : sources.Path;
-        return new PgBackRestOnNode(path, ConfigurationText.Parse(text), PgBackRestFile.Parse(text));
+        var file = PgBackRestFile.Parse(text, deployment.PgBackRest.Stanza);
+        return new PgBackRestOnNode(path, ConfigurationText.Parse(text), file);
     }
 
     private static DrException ConfigurationMissing(INode node, IReadOnlyList<string> paths) => DrException.Of(

@@ -36,7 +36,15 @@ mounted() {
 # retention would replace sound sets with damaged ones.
 back_up() {
     eval "$1"
-    case $? in
+    result=$?
+    # The only server that is left needs its backup most.
+    unfit='unable to find standby cluster|timeout before standby|standby is on timeline'
+    if [ "$result" != 0 ] && grep ERROR "$log" | tail -n 1 | grep -qE "$unfit"; then
+        echo "WARN: backup-standby is set, but no standby is usable. The backup is taken from the primary."
+        eval "$1 --no-backup-standby"
+        result=$?
+    fi
+    case $result in
     0) ;;
     50) not_now "another pgBackRest works on the stanza" ;;
     *) failed=1 && return ;;

@@ -112,6 +112,20 @@ public sealed class JobProgramTests : IDisposable
     }
 
     [Fact]
+    public async Task Without_the_standby_that_backup_standby_wants_the_primary_is_backed_up()
+    {
+        _programs.Add("pgbackrest", $"""
+            for last; do :; done; echo $last >>{InFolder("calls")}
+            [ $last != info ] || cat {InFolder("info")}
+            [ $last = backup ] || exit 0
+            echo 'P00  ERROR: [056]: unable to find standby cluster - cannot proceed'; exit 56
+            """);
+
+        Assert.Equal(0, await RunAsync());
+        Assert.Equal(["backup", "--no-backup-standby", "info", "expire"], Calls.Split('\n')[..^1]);
+    }
+
+    [Fact]
     public async Task A_repository_whose_file_system_is_not_mounted_gets_no_backup()
     {
         Assert.Equal(

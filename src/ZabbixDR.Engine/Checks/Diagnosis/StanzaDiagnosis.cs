@@ -45,6 +45,7 @@ internal sealed class StanzaDiagnosis : ICheck
                 ?? await CheckStoppedAsync(look, deployment, configuration, cancellation).ConfigureAwait(false)
                 ?? await CheckAcceptedAsync(look, deployment, configuration, cancellation).ConfigureAwait(false)
                 ?? await CheckServerAsync(look, deployment, configuration, cancellation).ConfigureAwait(false)
+                ?? await CheckStandbyAsync(look, context, configuration, cancellation).ConfigureAwait(false)
                 ?? look.Fine($"{configuration.Path} fits the running server");
         }
         catch (DrException failure)
@@ -139,6 +140,31 @@ internal sealed class StanzaDiagnosis : ICheck
             id,
             $"{option} in {configuration.Path} is {configured ?? "not set"}, but {setting} of the server is {actual}",
             $"Correct the section postgres in the topology file if it is wrong. Then: {Install}");
+    }
+
+    private static async Task<DrCheck?> CheckStandbyAsync(
+        Look look, CheckContext context, PgBackRestOnNode configuration, CancellationToken cancellation)
+    {
+        if (!configuration.File.BacksUpFromStandby)
+        {
+            return null;
+        }
+
+        var hasStandby = false;
+        var outcomes = context.Servers.ForEachAsync(
+            context.Deployment.Postgres.IsInRecoveryAsync, NodeFanOut.DefaultThrottleLimit, cancellation);
+        await foreach (var outcome in outcomes.ConfigureAwait(false))
+        {
+            hasStandby |= outcome.Value;
+        }
+
+        var isNamed = configuration.Text.Options.Any(option => option.Name.Split('-') is [['p', 'g', ..], "host"]);
+        var reason = hasStandby ? "it names no other server (pg2-host)" : "no standby answers";
+        return hasStandby && isNamed ? null : look.Doubt(
+            "no-standby",
+            $"{configuration.Path} has backup-standby=y, but {reason}: pgbackrest backup fails",
+            "Invoke-PgBackRestBackup and the scheduled jobs back up from the primary instead. Provide a standby, "
+            + "or set backup-standby to n, or to prefer with pgBackRest 2.54 and later.");
     }
 
     private async Task<IReadOnlyList<DrCheck>> CheckRepositoriesAsync(
