@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Schedules;
 
 namespace ZabbixDR.Pipeline;
@@ -60,7 +61,13 @@ public abstract class ScheduleCmdlet : NodesCmdlet
                 WriteFailure(failure);
             }
         }
+
+        await FinishAsync(hosts, cancellation);
     }
+
+    /// <summary>Runs after the schedules of all hosts.</summary>
+    protected virtual Task FinishAsync(IReadOnlyList<INode> hosts, CancellationToken cancellation) =>
+        Task.CompletedTask;
 
     /// <summary>Changes the schedule of one host.</summary>
     protected abstract Task WorkAsync(HostSchedule schedule, CancellationToken cancellation);

@@ -43,8 +43,8 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : ICheck
         {
             var reasons = string.Join("; ", ended.Select(one => $"{one.Node}: {one.Message}"));
             var finding = $"no host did it the last time ({reasons})";
-            var remedy = "Correct the cause on the primary. If it is over, start the job there: "
-                + $"systemctl start {ended[0].Unit}";
+            var remedy = "Correct the cause on the primary; schedule.cron names cron jobs that may hold the lock. "
+                + $"If it is over, start the job there: systemctl start {ended[0].Unit}";
             faults.Add(Verdict.Fail(null, Expected, "skipped", finding, remedy));
         }
 

@@ -1,5 +1,8 @@
 using System.Management.Automation;
+using ZabbixDR.Engine;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Schedules;
+using ZabbixDR.Engine.Schedules.OldJobs;
 using ZabbixDR.Pipeline;
 
 namespace ZabbixDR.Commands.Schedules;
@@ -21,6 +24,8 @@ namespace ZabbixDR.Commands.Schedules;
 /// <para>No backup starts while a recovery run holds the node. Old backups expire by the retention, but only while
 /// backups with page errors are the oldest ones. A scheduled backup does not estimate the free space and does not look
 /// for a second primary, as Invoke-PgBackRestBackup does.</para>
+/// <para>A warning names each older cron job that backs up the same: in /etc/crontab, /etc/cron.d and the users'
+/// crontabs, also through a script. They stay unless you add -RetireCronJob.</para>
 /// <para>-WhatIf lists the files, and -WhatIf -Verbose also shows their content. Get-DrSchedule shows how the jobs
 /// ended, and Test-DrReadiness fails if one did not.</para>
 /// </remarks>
@@ -40,19 +45,32 @@ namespace ZabbixDR.Commands.Schedules;
 /// <code>Get-DrSchedule | Where-Object State -ne Installed | Install-DrSchedule</code>
 /// <para>Installs only the jobs that are missing, changed or stopped.</para>
 /// </example>
+/// <example>
+/// <code>Install-DrSchedule -RetireCronJob</code>
+/// <para>Installs the jobs, and turns off the cron jobs that they replace.</para>
+/// </example>
 [Cmdlet(
     VerbsLifecycle.Install, "DrSchedule",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium, DefaultParameterSetName = "Node")]
 [OutputType(typeof(DrSchedule))]
 public sealed class InstallDrScheduleCommand : ScheduleCmdlet
 {
+    private readonly List<DrSchedule> _installed = [];
+
+    /// <summary>
+    /// Turns the cron lines that the installed jobs replace into comments. A copy of each file stays on its host, in
+    /// /var/lib/zabbixdr/retired-cron. A line that does more than the scheduled job stays, and a warning says why.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter RetireCronJob { get; set; }
+
     /// <inheritdoc/>
     protected override async Task WorkAsync(HostSchedule schedule, CancellationToken cancellation)
     {
         var wanted = await schedule.ToInstallAsync(ChosenOn(schedule), cancellation);
         if (wanted.IsRight)
         {
-            WriteObject(wanted.Jobs, enumerateCollection: true);
+            Report(wanted.Jobs);
             return;
         }
 
@@ -63,7 +81,75 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
 
         if (AskToChange(wanted.Node.Name, ActionOf("Install scheduled jobs", wanted)) is { } permit)
         {
-            WriteObject(await wanted.RunAsync(permit, cancellation), enumerateCollection: true);
+            Report(await wanted.RunAsync(permit, cancellation));
+        }
+        else
+        {
+            var isPlanned = MyInvocation.BoundParameters.TryGetValue("WhatIf", out var given)
+                ? LanguagePrimitives.IsTrue(given)
+                : LanguagePrimitives.IsTrue(GetVariableValue("WhatIfPreference"));
+            _installed.AddRange(
+                wanted.Jobs.Select(job => isPlanned ? job with { State = DrScheduleState.Installed } : job));
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override async Task FinishAsync(IReadOnlyList<INode> hosts, CancellationToken cancellation)
+    {
+        var deployment = Deployment;
+        var outcomes = hosts.ForEachAsync(
+            (node, stop) => HostCron.ReadAsync(deployment, node, asRoot: true, stop),
+            NodeFanOut.DefaultThrottleLimit,
+            cancellation);
+        await foreach (var outcome in outcomes)
+        {
+            try
+            {
+                await OfferAsync(outcome.Value ?? throw outcome.Failure!, cancellation);
+            }
+            catch (DrException failure) when (RetireCronJob)
+            {
+                WriteFailure(failure);
+            }
+            catch (DrException failure)
+            {
+                WriteWarning($"The cron jobs of {outcome.Node.Name} are unknown. {failure.Message}");
+            }
+        }
+    }
+
+    private void Report(IReadOnlyList<DrSchedule> jobs)
+    {
+        _installed.AddRange(jobs);
+        WriteObject(jobs, enumerateCollection: true);
+    }
+
+    // Only the jobs that this command was given can replace a cron job.
+    private async Task OfferAsync(HostCron cron, CancellationToken cancellation)
+    {
+        var (name, topology) = (cron.Node.Name, Deployment.Topology);
+        var jobs = cron.Jobs.Where(job => _installed.Exists(one => job.Jobs.Contains(one.Job)))
+            .ToLookup(job => job.WhyNeeded(topology, _installed));
+        foreach (var needed in jobs.Where(same => same.Key is not null))
+        {
+            WriteWarning($"{name}: cron keeps running {string.Join(", ", needed)}: {needed.Key}.");
+        }
+
+        if (jobs[null].ToList() is not [_, ..] replaced)
+        {
+            return;
+        }
+
+        var list = string.Join(", ", replaced);
+        if (!RetireCronJob)
+        {
+            WriteWarning($"{name}: cron does what the schedule does: {list}. "
+                + "Install-DrSchedule -RetireCronJob turns these lines off, and keeps a copy.");
+        }
+        else if (AskToChange(name, $"Retire {list}, with a copy in {HostCron.Copies}") is { } permit)
+        {
+            await cron.RetireAsync(replaced, permit, cancellation);
+            Say($"{name}: retired {list}. The files as they were are in {HostCron.Copies}.");
         }
     }
 }

@@ -1,0 +1,140 @@
+using System.Globalization;
+using System.Text;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Schedules.OldJobs;
+
+/// <summary>The backup jobs that cron runs on a host beside the module's schedule. Finds and retires them.</summary>
+public sealed class HostCron
+{
+    /// <summary>The folder on the host that keeps each file as it was.</summary>
+    public const string Copies = "/var/lib/zabbixdr/retired-cron";
+
+    private const int LargestFile = 1024 * 1024;
+    private static readonly string s_script = NodeScript.Read("read-cron.sh");
+    private readonly DeploymentSession _deployment;
+    private readonly IReadOnlyList<CronFile> _files;
+
+    private HostCron(DeploymentSession deployment, INode node, IReadOnlyList<CronFile> files) =>
+        (_deployment, Node, _files) = (deployment, node, files);
+
+    /// <summary>The host.</summary>
+    public INode Node { get; }
+
+    /// <summary>The jobs.</summary>
+    public IReadOnlyList<OldCronJob> Jobs { get; private init; } = [];
+
+    /// <summary>False if only the files were read that the login user may read.</summary>
+    internal bool IsComplete { get; private init; }
+
+    /// <summary>Reads a host.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="node">The host.</param>
+    /// <param name="asRoot">Whether to read as root, where the login user may become root.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
+    public static async Task<HostCron> ReadAsync(
+        DeploymentSession deployment, INode node, bool asRoot, CancellationToken cancellation)
+    {
+        var (jobs, scripts) = (new List<OldCronJob>(), new Dictionary<string, string?>(StringComparer.Ordinal));
+        try
+        {
+            var files = await ReadFilesAsync(node, asRoot, [], cancellation).ConfigureAwait(false);
+            foreach (var file in files)
+            {
+                jobs.AddRange(
+                    await file.FindAsync(deployment.Topology, node.Definition, ScriptAsync).ConfigureAwait(false));
+            }
+
+            return new HostCron(deployment, node, files) { Jobs = jobs, IsComplete = asRoot };
+        }
+        catch (DrException failure) when (asRoot && failure.Kind is DrErrorKind.Permission or DrErrorKind.Precondition)
+        {
+            return await ReadAsync(deployment, node, asRoot: false, cancellation).ConfigureAwait(false);
+        }
+
+        async Task<string?> ScriptAsync(string name)
+        {
+            if (!scripts.TryGetValue(name, out var text))
+            {
+                var found = await ReadFilesAsync(node, asRoot, [name], cancellation).ConfigureAwait(false);
+                scripts[name] = text = found.Select(file => Encoding.UTF8.GetString(file.Content)).FirstOrDefault();
+            }
+
+            return text;
+        }
+    }
+
+    /// <summary>Turns the lines of jobs into comments, after it has copied each file.</summary>
+    /// <exception cref="DrException">
+    /// <c>CronFileChanged</c>, <c>RunHoldsNode</c>, and those of <see cref="NodeFiles"/>.
+    /// </exception>
+    public async Task RetireAsync(IEnumerable<OldCronJob> jobs, ChangePermit permit, CancellationToken cancellation)
+    {
+        var changing = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
+        var node = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
+        var time = DateTime.UtcNow.ToString("yyyyMMdd'T'HHmmss.fff'Z'", CultureInfo.InvariantCulture);
+        await node.RunAsync(AsOwner.MakeFolder(AsOwner.FolderOf(Copies), RunAs.Root, "0755"), cancellation)
+            .ConfigureAwait(false);
+        await node.RunAsync(AsOwner.MakeFolder(Copies, RunAs.Root, "0700"), cancellation).ConfigureAwait(false);
+        foreach (var lines in jobs.GroupBy(job => job.Path, job => job.Line))
+        {
+            var file = _files.First(one => one.Path == lines.Key);
+            var now = await NodeFiles.ReadAsync(node, file.Path, LargestFile, cancellation).ConfigureAwait(false);
+            if (!now.AsSpan().SequenceEqual(file.Content))
+            {
+                throw CronFileChanged(file.Path);
+            }
+
+            var copy = $"{Copies}/{time}{file.Path.Replace('/', '_')}";
+            await NodeFiles.WriteAsync(node, copy, now, FileAttributesOnNode.Private, cancellation)
+                .ConfigureAwait(false);
+            await ReplaceAsync(node, file, file.Without(lines), cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<IReadOnlyList<CronFile>> ReadFilesAsync(
+        INode node, bool asRoot, string[] program, CancellationToken cancellation)
+    {
+        var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. program])
+        {
+            User = asRoot ? RunAs.Root : null,
+            Title = "a script that reads cron's files",
+        };
+        var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+        var parts = Encoding.Latin1.GetString(result.Bytes).Split('\0').Select(Encoding.Latin1.GetBytes);
+        return
+        [
+            .. parts.Chunk(2).Where(pair => pair.Length == 2)
+                .Select(pair => new CronFile(SafeText.Of(Encoding.UTF8.GetString(pair[0])), pair[1])),
+        ];
+    }
+
+    private async Task ReplaceAsync(SharedNode node, CronFile file, byte[] content, CancellationToken cancellation)
+    {
+        if (file.User is { } user)
+        {
+            using var input = new MemoryStream(content);
+            var install = new ChangingCommand("crontab", "-u", user, "-") { User = RunAs.Root, Input = input };
+            await node.RunAsync(install, cancellation).ConfigureAwait(false);
+            return;
+        }
+
+        var resolve = new ObservingCommand("readlink", "-f", "--", file.Path) { User = RunAs.Root };
+        var path = (await node.RunAsync(resolve, cancellation).ConfigureAwait(false)).Lines[0];
+        var old = await NodeFiles.StatAsync(node, path, cancellation).ConfigureAwait(false)
+            ?? throw CronFileChanged(path);
+        await NodeFiles.WriteAsync(node, path, content, new(old.Owner, old.Group, old.Mode), cancellation)
+            .ConfigureAwait(false);
+    }
+
+    private DrException CronFileChanged(string path) => DrException.Of(
+        DrErrorKind.Precondition,
+        Node.Name,
+        $"Retiring cron jobs in {path}",
+        "the file has changed since it was read",
+        "It was left as it is. Run the command again.");
+}

@@ -1,0 +1,71 @@
+using System.Text.RegularExpressions;
+
+namespace ZabbixDR.Engine.Schedules.OldJobs;
+
+/// <summary>
+/// Splits shell text into simple commands, without running it. Syntax that it does not know comes out as commands that
+/// nobody knows, so a job that has some is never retired.
+/// </summary>
+internal static partial class ShellText
+{
+    private const int LongestValue = 4096;
+    private const string Inner = @"\$\((?<inner>[^()]*)\)|`(?<inner>[^`]*)`";
+    private const string Word = $$"""(?>'[^']*'|"(?>{{Inner}}|\\.|[^"\\])*"|{{Inner}}|\\.|[^\s;&|()<>])+""";
+
+    private static readonly string[] s_keywords =
+        ["if", "then", "elif", "else", "fi", "do", "done", "!", "{", "}", "export", "local", "readonly"];
+
+    /// <summary>The words of each command, without quotes, redirections, keywords and assignments.</summary>
+    /// <param name="text">The text.</param>
+    /// <param name="variables">The known variables. Assignments are added; unknown variables stay as they are.</param>
+    public static IEnumerable<string[]> Commands(string text, Dictionary<string, string> variables)
+    {
+        var words = new List<string>();
+        foreach (Match token in Token().Matches(text.Replace("\\\n", "", StringComparison.Ordinal) + "\n"))
+        {
+            foreach (var inner in token.Groups["inner"].Captures.SelectMany(one => Commands(one.Value, variables)))
+            {
+                yield return inner;
+            }
+
+            if (token.Groups["word"].Success)
+            {
+                Take(token.Value, words, variables);
+            }
+            else if (token.Groups["end"].Success && words.Count > 0)
+            {
+                yield return [.. words];
+                words.Clear();
+            }
+        }
+    }
+
+    private static void Take(string raw, List<string> words, Dictionary<string, string> variables)
+    {
+        var word = Variable().Replace(Quotes().Replace(raw, "${text}"), ValueOf);
+        if (words.Count == 0 && Assignment().Match(word) is { Success: true } assignment)
+        {
+            variables[assignment.Groups[1].Value] = word.Length > LongestValue ? "$?" : word[assignment.Length..];
+        }
+        else if (words.Count > 0 || !s_keywords.Contains(word))
+        {
+            var isSplit = Variable().Match(raw).Length == raw.Length;
+            words.AddRange(isSplit ? word.Split(' ', StringSplitOptions.RemoveEmptyEntries) : [word]);
+        }
+
+        string ValueOf(Match use) => variables.GetValueOrDefault(use.Groups["name"].Value)
+            ?? (use.Groups["default"] is { Success: true } otherwise ? otherwise.Value : use.Value);
+    }
+
+    [GeneratedRegex($@"#.*|[0-9&]?[<>]+&?[ \t]*{Word}|(?<end>[;&|()\n])|(?<word>{Word})")]
+    private static partial Regex Token();
+
+    [GeneratedRegex("'(?<text>[^']*)'|\"(?<text>[^\"]*)\"")]
+    private static partial Regex Quotes();
+
+    [GeneratedRegex(@"\$(?:(?<name>\w+|@)|\{(?<name>\w+)(?::-(?<default>[^}]*))?\})")]
+    private static partial Regex Variable();
+
+    [GeneratedRegex(@"\A([A-Za-z_]\w*)=")]
+    private static partial Regex Assignment();
+}

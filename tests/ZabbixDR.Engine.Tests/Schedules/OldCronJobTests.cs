@@ -1,0 +1,122 @@
+using System.Text;
+using ZabbixDR.Engine.Schedules.OldJobs;
+using ZabbixDR.Engine.Tests.Topology;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Tests.Schedules;
+
+public sealed class OldCronJobTests
+{
+    private const string Ours = "pgbackrest --stanza=zabbix-cluster";
+    private const string Full = Ours + " --type=full backup";
+
+    private static readonly DrTopology s_topology = TopologyReader.Parse("/t.yaml", TopologySamples.Whole).Require();
+
+    private static readonly Dictionary<string, string> s_scripts = new()
+    {
+        ["/opt/any.sh"] = "#!/bin/sh\nS=zabbix-cluster # it's ours\nexec pgbackrest --stanza $S --type=${1:-diff} backup",
+        ["/opt/loop.sh"] = $"{Full}\n/opt/loop.sh",
+        ["/opt/etcd.sh"] = """
+            set -euo pipefail
+            now=$(date +%s)
+            to="/srv/etcd/${now}.db"
+            ETCDCTL_API=3 etcdctl --user 'root:a;b' \
+              snapshot save "${to}"
+            if ! etcdutl snapshot status "$to"; then echo "bad: $(date '+%F')" >&2; fi
+            find /srv/etcd -name "*.db" -mtime +7 -delete
+            """,
+        ["/opt/files.sh"] = """
+            base="/srv/files"; now=$(date +%Y%m%d); to="${base}/${now}"
+            rsync -az --relative \
+              /etc/zabbix/ /usr/lib/zabbix/alertscripts/ "${to}/server/"
+            tar -czf "${base}/all-${now}.tgz" -C "${base}" "${now}"
+            rm -rf "${to}"
+            """,
+    };
+
+    [Theory]
+    [InlineData(Full + " >> /var/log/x.log 2>&1", DrScheduledJob.FullBackup)]
+    [InlineData("/usr/bin/" + Ours + " verify", DrScheduledJob.Verify)]
+    [InlineData("flock -n /run/x nice -n 5 sudo -u postgres " + Full, DrScheduledJob.FullBackup)]
+    [InlineData("su - postgres -c '" + Full + "'", DrScheduledJob.FullBackup)]
+    [InlineData("/opt/any.sh full", DrScheduledJob.FullBackup)]
+    [InlineData("bash /opt/any.sh", DrScheduledJob.DiffBackup)]
+    [InlineData("/opt/etcd.sh", DrScheduledJob.EtcdSnapshot)]
+    [InlineData("/opt/files.sh", DrScheduledJob.Configuration)]
+    [InlineData(@"tar czf /srv/$(date +\%F).tgz /etc/patroni", DrScheduledJob.Configuration)]
+    public async Task A_job_that_only_backs_up_is_replaced_by_the_installed_one(string command, DrScheduledJob job)
+    {
+        var found = Assert.Single(await FindAsync($"MAILTO=root\n0 1 * * 0\troot  {command}\n"));
+
+        Assert.Equal((2, job), (found.Line, Assert.Single(found.Jobs)));
+        Assert.Null(found.WhyNeeded(s_topology, [Installed(job)]));
+    }
+
+    [Theory]
+    [InlineData(Full + " && pg_dump other", "also runs pg_dump")]
+    [InlineData(Full + "; echo \"$(zabbix_sender -k done)\"", "also runs zabbix_sender")]
+    [InlineData(Full + "; pgbackrest --stanza=other backup", "another purpose or stanza")]
+    [InlineData(Full + " --repo=2", "of its own")]
+    [InlineData(Full + " --repo1-path=/elsewhere", "of its own")]
+    [InlineData(Ours + " backup", "incremental")]
+    [InlineData("pgbackrest --stanza=$UNSET --type=full backup", "stanza cannot be read")]
+    [InlineData("/opt/etcd.sh && cp -r /srv/etcd /mnt/away", "other files")]
+    [InlineData("tar czf /srv/x.tgz /etc/zabbix /home", "other files")]
+    [InlineData("rsync -a /etc/zabbix vault:/srv", "another host")]
+    [InlineData("/opt/loop.sh", "also runs loop.sh")]
+    public async Task A_job_that_does_more_stays(string command, string reason)
+    {
+        var found = Assert.Single(await FindAsync($"@daily root {command}"));
+
+        Assert.Contains(reason, found.WhyNeeded(s_topology, [Installed(found.Jobs[0])]), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("# 0 1 * * 0 postgres " + Full)]
+    [InlineData("0 1 * * 0 postgres echo '" + Full + "'")]
+    [InlineData("0 1 * * 0 postgres " + Ours + " info >/var/log/backup")]
+    [InlineData("0 1 * * 0 postgres " + Ours + "2 --type=full backup")]
+    [InlineData("0 1 * * 0 root tar czf /srv/home.tgz /home")]
+    [InlineData("0 1 * * 0 root")]
+    public async Task Other_lines_are_no_jobs(string line) => Assert.Empty(await FindAsync(line));
+
+    [Fact]
+    public async Task A_job_stays_unless_its_successor_is_there_works_and_runs_as_often()
+    {
+        var found = await FindAsync($"0 1 * * * root {Full}\n0 2 * * * root /opt/etcd.sh\n0 */4 * * * root {Full}");
+        var (full, etcd) = (Installed(DrScheduledJob.FullBackup), Installed(DrScheduledJob.EtcdSnapshot));
+
+        Assert.NotNull(found[0].WhyNeeded(s_topology, [etcd]));
+        Assert.NotNull(found[0].WhyNeeded(s_topology, [full with { Node = "pg-siteB" }]));
+        Assert.NotNull(found[0].WhyNeeded(s_topology, [full with { State = DrScheduleState.Stopped }]));
+        Assert.NotNull(found[0].WhyNeeded(s_topology, [full with { LastResult = DrScheduleResult.Failed }]));
+        Assert.Contains(
+            "env:ETCD_ROOT_PASSWORD",
+            found[1].WhyNeeded(s_topology, [etcd with { LastResult = null }]),
+            StringComparison.Ordinal);
+        Assert.Contains("more often", found[2].WhyNeeded(s_topology, [full]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Retiring_a_line_keeps_every_other_byte()
+    {
+        var file = new CronFile("/etc/crontab", Encoding.Latin1.GetBytes("# f\u00fcr\r\none\ntwo"));
+
+        Assert.Equal(
+            "# f\u00fcr\r\n# Retired by Install-DrSchedule: one\ntwo", Encoding.Latin1.GetString(file.Without([2])));
+    }
+
+    private static DrSchedule Installed(DrScheduledJob job) => new()
+    {
+        Node = "pg-siteA",
+        Job = job,
+        Schedule = "01:00",
+        State = DrScheduleState.Installed,
+        Unit = "unit",
+        LastResult = DrScheduleResult.Succeeded,
+    };
+
+    private static Task<IReadOnlyList<OldCronJob>> FindAsync(string text) =>
+        new CronFile("/etc/cron.d/old", Encoding.UTF8.GetBytes(text))
+            .FindAsync(s_topology, s_topology.Nodes[0], name => Task.FromResult(s_scripts.GetValueOrDefault(name)));
+}
