@@ -28,8 +28,10 @@ public static class ReadinessChecks
         new ClusterUnpaused(),
         new PatroniFailsafe(),
         new PatroniAfterCrash(),
+        new PatroniRestoreMethods(),
         new WalSenderTimeout(),
         new ZabbixServers(),
+        new ZabbixDatabasePath(),
         new EtcdEndpoints(),
         new EtcdWithoutQuorum(),
         new EtcdAuthority(),
@@ -42,6 +44,7 @@ public static class ReadinessChecks
         new NodeFreeRoom(),
         new NodeClockSkew(),
         .. Enum.GetValues<DrScheduledJob>().Select(job => new ScheduledJobRuns(job)),
+        new CronJobsRetired(),
     ];
 
     /// <summary>The ids of all checks.</summary>
