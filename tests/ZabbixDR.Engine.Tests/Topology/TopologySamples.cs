@@ -22,9 +22,11 @@ internal static partial class TopologySamples
     public static string Lab { get; } = Filled().Replace(
         Read("lab.yaml").Replace("{{sites}}", "  A: {}\n  B: {}", StringComparison.Ordinal)
             .Replace("{{etcd3Site}}", "B", StringComparison.Ordinal)
-            .Replace("{{otherServers}}", "", StringComparison.Ordinal)
+            .Replace("{{via}}", "direct", StringComparison.Ordinal)
+            .Replace("{{postgresVersion}}", "17", StringComparison.Ordinal)
+            .Replace("{{postgresPort}}", "5432", StringComparison.Ordinal)
             .Replace("{{etcd3Address}}", "10.77.2.13", StringComparison.Ordinal),
-        "17");
+        "");
 
     /// <summary>Files which together have every key that there is.</summary>
     public static IEnumerable<string> EveryKey =>
