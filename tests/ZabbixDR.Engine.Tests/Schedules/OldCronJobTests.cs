@@ -14,7 +14,8 @@ public sealed class OldCronJobTests
 
     private static readonly Dictionary<string, string> s_scripts = new()
     {
-        ["/opt/any.sh"] = "#!/bin/sh\nS=zabbix-cluster # it's ours\nexec pgbackrest --stanza $S --type=${1:-diff} backup",
+        ["/opt/any.sh"] =
+            "#!/bin/sh\nS=zabbix-cluster # it's ours\nexec pgbackrest --stanza $S --type=${1:-diff} backup",
         ["/opt/loop.sh"] = $"{Full}\n/opt/loop.sh",
         ["/opt/etcd.sh"] = """
             set -euo pipefail
@@ -43,6 +44,10 @@ public sealed class OldCronJobTests
     [InlineData("bash /opt/any.sh", DrScheduledJob.DiffBackup)]
     [InlineData("/opt/etcd.sh", DrScheduledJob.EtcdSnapshot)]
     [InlineData("/opt/files.sh", DrScheduledJob.Configuration)]
+    [InlineData("for d in /etc/etcd /etc/zabbix; do cp -a $d /srv; done", DrScheduledJob.Configuration)]
+    [InlineData(
+        "case $(uname) in a*) set -- a /etc/etcd ;; *) set -- b /etc/zabbix ;; esac; shift; cp -a \"$@\" /srv",
+        DrScheduledJob.Configuration)]
     [InlineData(@"tar czf /srv/$(date +\%F).tgz /etc/patroni", DrScheduledJob.Configuration)]
     public async Task A_job_that_only_backs_up_is_replaced_by_the_installed_one(string command, DrScheduledJob job)
     {
@@ -63,6 +68,8 @@ public sealed class OldCronJobTests
     [InlineData("/opt/etcd.sh && cp -r /srv/etcd /mnt/away", "other files")]
     [InlineData("tar czf /srv/x.tgz /etc/zabbix /home", "other files")]
     [InlineData("rsync -a /etc/zabbix vault:/srv", "another host")]
+    [InlineData("t=incr; test -e /x && t=diff; " + Ours + " --type=$t backup", "incremental")]
+    [InlineData("for s in zabbix-cluster other; do pgbackrest --stanza $s verify; done", "stanza cannot be read")]
     [InlineData("/opt/loop.sh", "also runs loop.sh")]
     public async Task A_job_that_does_more_stays(string command, string reason)
     {

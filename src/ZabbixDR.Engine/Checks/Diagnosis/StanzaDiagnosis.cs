@@ -158,7 +158,8 @@ internal sealed class StanzaDiagnosis : ICheck
             hasStandby |= outcome.Value;
         }
 
-        var isNamed = configuration.Text.Options.Any(option => option.Name.Split('-') is [['p', 'g', ..], "host"]);
+        var isNamed = configuration.Text.Options
+            .Count(option => option.Name.Split('-') is [['p', 'g', ..], "path"]) > 1;
         var reason = hasStandby ? "it names no other server (pg2-host)" : "no standby answers";
         return hasStandby && isNamed ? null : look.Doubt(
             "no-standby",

@@ -12,7 +12,7 @@ internal sealed class CronWork(DrTopology topology, Func<string, Task<string?>> 
     [
         ":", "[", "[[", "basename", "cat", "cd", "chmod", "chown", "date", "dirname", "du", "echo", "exit", "false",
         "find", "grep", "gzip", "hostname", "logger", "ls", "mkdir", "printf", "rm", "set", "sleep", "tee", "test",
-        "true", "umask",
+        "true", "umask", "uname", "case",
     ];
 
     // Programs that run another one, each with its options that take a value.
@@ -73,6 +73,15 @@ internal sealed class CronWork(DrTopology topology, Func<string, Task<string?>> 
                 Jobs.Add(DrScheduledJob.EtcdSnapshot);
                 break;
             case "etcdctl" or "etcdutl" when words.Contains("status") || words.Contains("health"):
+                break;
+            case "for" when words is [_, var name, "in", .. var values]:
+                ShellText.Assign(_variables, name, string.Join('\n', values));
+                break;
+            case "set" when words is [_, "--", .. var values]:
+                ShellText.Assign(_variables, "@", string.Join(' ', values));
+                break;
+            case "shift" when _variables.TryGetValue("@", out var lists):
+                _variables["@"] = string.Join('\n', lists.Split('\n').Select(list => $"{list} ".Split(' ', 2)[1]));
                 break;
             case "tar" or "cp" or "rsync":
                 TakeCopy(program, words[1..]);
@@ -139,7 +148,7 @@ internal sealed class CronWork(DrTopology topology, Func<string, Task<string?>> 
     private void TakePgBackRest(string[] words)
     {
         var stanza = Option(words, "--stanza") ?? _variables.GetValueOrDefault("PGBACKREST_STANZA");
-        var isOpen = stanza is null || stanza.Contains('$', StringComparison.Ordinal);
+        var isOpen = stanza is null || stanza.AsSpan().ContainsAny('$', '\n');
         var command = words.FirstOrDefault(word => word is "backup" or "verify" or "info" or "check" or "expire");
         if (topology.PgBackRest is not { } settings || command is null || (!isOpen && stanza != settings.Stanza))
         {
@@ -147,9 +156,9 @@ internal sealed class CronWork(DrTopology topology, Func<string, Task<string?>> 
         }
         else if (command is "backup" or "verify")
         {
-            var (type, repository) = (Option(words, "--type"), Option(words, "--repo"));
-            var backup = type == "full" ? DrScheduledJob.FullBackup : DrScheduledJob.DiffBackup;
-            Jobs.Add(command == "verify" ? DrScheduledJob.Verify : backup);
+            var (types, repository) = ((Option(words, "--type") ?? "incr").Split('\n'), Option(words, "--repo"));
+            var backups = types.Select(type => type == "full" ? DrScheduledJob.FullBackup : DrScheduledJob.DiffBackup);
+            Jobs.UnionWith(command == "verify" ? [DrScheduledJob.Verify] : backups);
             var file = settings.ConfigFile ?? PgBackRest.PgBackRestSources.DefaultFile;
             var isElsewhere = (Option(words, "--config") ?? file) != file
                 || words.Any(word => word is ['-', '-', 'r', 'e', 'p', 'o', not '=', ..])
@@ -158,7 +167,7 @@ internal sealed class CronWork(DrTopology topology, Func<string, Task<string?>> 
             {
                 _ when isOpen => "its stanza cannot be read from the command",
                 _ when isElsewhere => "it has a repository or settings of its own",
-                "backup" when type is not ("full" or "diff") => "it may take incremental backups",
+                "backup" when types.Except(["full", "diff"]).Any() => "it may take incremental backups",
                 _ => null,
             };
         }
@@ -178,7 +187,8 @@ internal sealed class CronWork(DrTopology topology, Func<string, Task<string?>> 
 
         var (target, sources) = isTar ? (paths[0], paths[1..]) : (paths[^1], paths[..^1]);
         var folder = isTar ? Option(words, "-C") ?? "" : "";
-        foreach (var source in sources.Select(source => Path.Combine(folder, source)))
+        var all = sources.SelectMany(one => one.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        foreach (var source in all.Select(one => Path.Combine(folder, one)))
         {
             if (s_archived.Any(archived => IsBelow(source, archived)))
             {

@@ -13,7 +13,7 @@ internal static partial class ShellText
     private const string Word = $$"""(?>'[^']*'|"(?>{{Inner}}|\\.|[^"\\])*"|{{Inner}}|\\.|[^\s;&|()<>])+""";
 
     private static readonly string[] s_keywords =
-        ["if", "then", "elif", "else", "fi", "do", "done", "!", "{", "}", "export", "local", "readonly"];
+        ["if", "then", "elif", "else", "fi", "esac", "do", "done", "!", "{", "}", "export", "local", "readonly"];
 
     /// <summary>The words of each command, without quotes, redirections, keywords and assignments.</summary>
     /// <param name="text">The text.</param>
@@ -40,16 +40,23 @@ internal static partial class ShellText
         }
     }
 
+    /// <summary>Sets a variable. Any branch may run, so it keeps all values that it gets, one in each line.</summary>
+    public static void Assign(Dictionary<string, string> variables, string name, string value)
+    {
+        var all = variables.GetValueOrDefault(name) is [_, ..] old && old != value ? $"{old}\n{value}" : value;
+        variables[name] = all.Length > LongestValue ? "$?" : all;
+    }
+
     private static void Take(string raw, List<string> words, Dictionary<string, string> variables)
     {
         var word = Variable().Replace(Quotes().Replace(raw, "${text}"), ValueOf);
         if (words.Count == 0 && Assignment().Match(word) is { Success: true } assignment)
         {
-            variables[assignment.Groups[1].Value] = word.Length > LongestValue ? "$?" : word[assignment.Length..];
+            Assign(variables, assignment.Groups[1].Value, word[assignment.Length..]);
         }
         else if (words.Count > 0 || !s_keywords.Contains(word))
         {
-            var isSplit = Variable().Match(raw).Length == raw.Length;
+            var isSplit = Variable().Match(raw).Length == raw.Length || raw == "\"$@\"";
             words.AddRange(isSplit ? word.Split(' ', StringSplitOptions.RemoveEmptyEntries) : [word]);
         }
 
@@ -57,7 +64,8 @@ internal static partial class ShellText
             ?? (use.Groups["default"] is { Success: true } otherwise ? otherwise.Value : use.Value);
     }
 
-    [GeneratedRegex($@"#.*|[0-9&]?[<>]+&?[ \t]*{Word}|(?<end>[;&|()\n])|(?<word>{Word})")]
+    // A comment, a pattern of case, a redirection, the end of a command, or a word.
+    [GeneratedRegex($@"#.*|(?<=(\bin|;;)\s+)[\w*|.-]+\)|[0-9&]?[<>]+&?[ \t]*{Word}|(?<end>[;&|()\n])|(?<word>{Word})")]
     private static partial Regex Token();
 
     [GeneratedRegex("'(?<text>[^']*)'|\"(?<text>[^\"]*)\"")]
