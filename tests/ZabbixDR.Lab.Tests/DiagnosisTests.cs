@@ -18,10 +18,13 @@ public sealed class DiagnosisTests(LabFixture fixture)
 
         var findings = Debug("Debug-DrDeployment");
 
+        // The reference deployment has no archive_timeout.
+        var archiving = fixture.Lab.Plan.Generation.IsReference ? "archiving.no-timeout" : "archiving.ok";
         Assert.All(
-            findings, finding => Assert.True(finding.Status is CheckStatus.Pass or CheckStatus.Skipped, $"{finding}"));
+            findings.Where(finding => finding.Id != "archiving.no-timeout"),
+            finding => Assert.True(finding.Status is CheckStatus.Pass or CheckStatus.Skipped, $"{finding}"));
         Assert.Equal(
-            ["archiving.ok", "s3", "stanza.ok", "storage.ok"],
+            [archiving, "s3", "stanza.ok", "storage.ok"],
             findings.Select(finding => finding.Id).Distinct().Order(StringComparer.Ordinal));
         Assert.Equal(
             ["pg-siteA", "pg-siteB"],
@@ -138,7 +141,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
     [Theory]
     [InlineData("s/^pg1-path=.*/pg1-path=\\/srv\\/elsewhere/", "stanza.data-directory-differs")]
     [InlineData("s/^pg1-port=.*/pg1-port=5999/", "stanza.port-differs")]
-    [InlineData("s/^pg1-socket-path=.*/pg1-socket-path=\\/tmp/", "stanza.socket-differs")]
+    [InlineData("/^pg1-socket-path=/d; /^pg1-path=/a pg1-socket-path=/tmp", "stanza.socket-differs")]
     [InlineData("s/^.zabbix-cluster.$/[another]/", "stanza.section-missing")]
     [InlineData("s/^\\(repo1-cipher-pass=\\).*/\\1quite-another/", "stanza.passphrase-wrong")]
     public async Task What_is_wrong_with_the_configuration_is_told(string amendment, string id)
@@ -148,6 +151,15 @@ public sealed class DiagnosisTests(LabFixture fixture)
 
         Assert.Contains(
             Of(DrSubject.Stanza, null, leader), finding => finding.Status == CheckStatus.Fail && finding.Id == id);
+    }
+
+    [Fact]
+    public async Task Backup_standby_without_a_standby_is_named()
+    {
+        var leader = await fixture.Lab.LeaderAsync();
+        await using var amended = await _pgBackRest.AmendAsync(leader, "/^pg1-path=/a backup-standby=y");
+
+        Assert.Contains(Of(DrSubject.Stanza, null, leader), finding => finding.Id == "stanza.no-standby");
     }
 
     [Fact]
@@ -252,8 +264,13 @@ public sealed class DiagnosisTests(LabFixture fixture)
         const string Lab =
             """{"postgresql":{"parameters":{"archive_mode":"on","archive_command":"pgbackrest --stanza=zabbix-cluster archive-push %p"}}}""";
         var leader = await fixture.Lab.LeaderAsync();
+        var file = fixture.Lab.HostPaths.PatroniFile;
+        await using var kept = await NodeFileKept.OfAsync(fixture.Lab, file, leader);
         try
         {
+            // Settings in the file would override the dynamic ones.
+            await fixture.Lab.ExecCheckedAsync(
+                leader, "sh", "-ec", $"sed -i '/^    archive_/d' {file}; systemctl reload patroni");
             await PatchAsync(leader, """{"postgresql":{"parameters":{"archive_command":"/bin/true"}}}""");
             await UntilAsync(leader, "SHOW archive_command", "/bin/true");
             Assert.Equal("archiving.command-differs", Assert.Single(Of(DrSubject.Archiving, null, leader)).Id);
@@ -298,8 +315,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
 
     private Task<CommandOutcome> PatchAsync(string host, string patch) =>
         fixture.Lab.ExecCheckedAsync(
-            host, "curl", "-sf", "-X", "PATCH", "-d", patch,
-            $"http://{(host == "pg-siteA" ? "10.77.1.21" : "10.77.2.22")}:8008/config");
+            host, "sh", "-c", "printf %s \"$0\" | patronictl edit-config -q --force --apply -", patch);
 
     private async Task ReloadAsync(string host, string command)
     {

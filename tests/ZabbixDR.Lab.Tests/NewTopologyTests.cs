@@ -5,21 +5,20 @@ public sealed class NewTopologyTests : IDisposable
 {
     private const string Discover =
         """
-        param($path, $folder, $node) New-DrTopology $path -FromNode $node -User zabbixdr -IdentityFile "$folder/id_ed25519" -KnownHostsFile "$folder/known_hosts" -Name found -Verbose 4>&1
+        param($path, $folder, $node) New-DrTopology $path -FromNode $node -User zabbixdr -IdentityFile "$folder/id_ed25519" -KnownHostsFile "$folder/known_hosts" -SecretDirectory (Split-Path $path) -Name found -Verbose 4>&1
         """;
 
     private readonly LabFixture _fixture;
+    private readonly string _folder = Directory.CreateTempSubdirectory("zabbixdr-found-").FullName;
     private readonly string _path;
 
     public NewTopologyTests(LabFixture fixture)
     {
         _fixture = fixture;
-        // Beside the lab's own file, so that its etcd/ca.crt, client.crt and client.key are where a person
-        // would have copied them to.
-        _path = Path.Combine(fixture.Lab.OperatorFolder, $"{Guid.NewGuid():N}.yaml");
+        _path = Path.Combine(_folder, "zabbixdr.yaml");
     }
 
-    public void Dispose() => File.Delete(_path);
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
     public async Task One_node_tells_the_whole_deployment_and_none_of_its_secrets()
@@ -34,37 +33,72 @@ public sealed class NewTopologyTests : IDisposable
         var found = Found(run);
         Assert.Equal(("found", _path), (found.Name, found.Path));
         Assert.Equal(
-            _fixture.Lab.Hosts.Select(host => (host.Name, host.Site, host.Address)).Order(),
+            _fixture.Lab.Hosts.Select(host => (NameOf(host.Name), host.Site, host.Address)).Order(),
             found.Nodes.Select(node => (node.Name, node.Site, node.Address)).Order());
         var etcd = await _fixture.Lab.ExecCheckedAsync(
             "etcd-1", "sh", "-c", "etcdctl member list | cut -d, -f3 | tr -d ' ' | sort");
         Assert.Equal(
             etcd.Output.Trim().Split('\n'),
             found.NodesWith(NodeRole.Etcd).Select(node => node.Name).Order(StringComparer.Ordinal));
-        Assert.Equal(new SecretReference(SecretSource.Env, "BACKUP_ENCRYPTION_KEY"), found.PgBackRest!.CipherPass);
+        Assert.Equal($"file:{_folder}/BACKUP_ENCRYPTION_KEY", $"{found.PgBackRest!.CipherPass}");
+        Assert.Equal(
+            ("root", AccessRoute.Ssh, _fixture.Lab.HostPaths.EtcdData),
+            (found.Etcd!.User, found.Etcd.Via, found.Etcd.DataDirectory));
+        var own = Assert.Single(_fixture.Session.Run("Get-DrTopology").Require().As<DrTopology>());
+        Assert.Equal(own.Sites.Select(site => site.Database), found.Sites.Select(site => site.Database));
+        Assert.Equal((own.Pooler, own.Patroni!.RestUser), (found.Pooler, found.Patroni!.RestUser));
+
+        string NameOf(string host) => host.StartsWith('z') ? _fixture.Lab.Plan.HaNodeName(host) : host;
     }
 
     [Fact]
-    public void What_was_discovered_is_true_and_can_be_connected_to()
+    public void What_was_discovered_works_with_its_secrets_and_each_wrong_one_is_named()
     {
-        FromNode("10.77.2.22").Require();
-        var original = Environment.GetEnvironmentVariable("ETCD_ROOT_PASSWORD");
-        Environment.SetEnvironmentVariable(
-            "ETCD_ROOT_PASSWORD",
-            File.ReadAllText(Path.Combine(_fixture.Lab.OperatorFolder, "etcd-root-password")).Trim());
+        var found = Found(FromNode("10.77.2.22").Require());
+        var secrets = new (SecretReference? Place, string File, string Check)[]
+        {
+            (found.Etcd!.Password, "etcd-root-password", "etcd.login"),
+            (found.Patroni!.RestPassword, "patroni-rest-password", "patroni.login"),
+            (found.PgBackRest!.CipherPass, "pgbackrest-cipher-pass", "pgbackrest.config.secret"),
+        }.Where(secret => secret.Place is not null).ToList();
+        secrets.ForEach(one => File.Copy(Path.Combine(_fixture.Lab.OperatorFolder, one.File), one.Place!.Name));
+
+        Assert.All(Test(), check => Assert.True(check.Status == CheckStatus.Pass, $"{check}"));
+        _fixture.Session.Run("param($t) Save-EtcdSnapshot -Topology $t", _path).Require();
+
+        secrets.ForEach(secret => File.WriteAllText(secret.Place!.Name, "wrong"));
+        Assert.Equal(
+            secrets.Select(secret => secret.Check),
+            Test().Where(check => check.Status == CheckStatus.Fail).Select(check => check.Id).Distinct().Order());
+
+        IReadOnlyList<DrCheck> Test() =>
+            _fixture.Session.Run("param($t) Test-DrTopology -Topology $t", _path).Require().As<DrCheck>();
+    }
+
+    [Fact]
+    public async Task With_certificates_beside_the_file_SSH_is_chosen_only_for_a_closed_port_and_proxies_are_found()
+    {
+        var (lab, leader) = (_fixture.Lab, await _fixture.Lab.LeaderAsync());
+        Directory.CreateSymbolicLink(Path.Combine(_folder, "etcd"), Path.Combine(lab.OperatorFolder, "etcd"));
+        var isOld = await lab.QueryAsync(leader, "zabbix", "SELECT to_regclass('proxy') IS NULL") == "t";
+        var (table, id, columns, mode) = isOld
+            ? ("hosts", "hostid", "host, status, proxy_address", 5)
+            : ("proxy", "proxyid", "name, operating_mode, allowed_addresses", 0);
+        await lab.QueryAsync(leader, "zabbix", $"INSERT INTO {table} ({id}, {columns}) VALUES "
+            + $"(91001, 'proxy-siteA', {mode}, ''), (91002, 'far away', {mode}, '10.77.1.99') ON CONFLICT DO NOTHING");
         try
         {
-            Assert.All(
-                _fixture.Session.Run("param($t) Test-DrTopology -Topology $t", _path).Require().As<DrCheck>(),
-                check => Assert.True(check.Status == CheckStatus.Pass, $"{check}"));
-            Assert.Equal(
-                3,
-                _fixture.Session.Run("param($t) Test-EtcdEndpoint -Topology $t | Where-Object State -eq Healthy", _path)
-                    .Require().Output.Count);
+            var run = FromNode(lab.Hosts.Single(host => host.Name == leader).Address).Require();
+
+            var found = Found(run);
+            Assert.Equal(lab.Plan.Generation.IsReference ? AccessRoute.Ssh : AccessRoute.Direct, found.Etcd!.Via);
+            Assert.Contains("10.77.1.31", found.NodesWith(NodeRole.Proxy).Select(node => node.Address));
+            Assert.Equal(lab.Hosts.Count, found.Nodes.Count);
+            Assert.Contains(run.Warnings, text => text.Contains("far away is left out", StringComparison.Ordinal));
         }
         finally
         {
-            Environment.SetEnvironmentVariable("ETCD_ROOT_PASSWORD", original);
+            await lab.QueryAsync(leader, "zabbix", $"DELETE FROM {table} WHERE {id} IN (91001, 91002)");
         }
     }
 
@@ -98,7 +132,7 @@ public sealed class NewTopologyTests : IDisposable
             var found = Found(FromNode("10.77.2.22").Require());
 
             Assert.Equal("/etc/patroni/conf.d", found.Patroni!.ConfigFile);
-            Assert.EndsWith("etcd/ca.crt", found.Etcd!.CaFile, StringComparison.Ordinal);
+            Assert.DoesNotContain("guesses", File.ReadAllText(_path), StringComparison.Ordinal);
             Assert.Equal(
                 _fixture.Lab.HostPaths.PostgresData, found.Postgres!.DataDirectory);
             Assert.Equal(3, found.NodesWith(NodeRole.Etcd).Count());

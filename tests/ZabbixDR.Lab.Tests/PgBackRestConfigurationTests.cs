@@ -57,7 +57,9 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
         var now = (await fixture.Lab.ExecCheckedAsync("pg-siteA", "cat", Configuration)).Output;
         Assert.Equal(
             "# by hand\n"
-                + before.Replace("retention-full=2", "retention-full=5", StringComparison.Ordinal)
+                + Without(before, "delta=y", "compress-level=3")
+                    .Replace("retention-full=2", "retention-full=5", StringComparison.Ordinal)
+                    .Replace("process-max=4", "process-max=3", StringComparison.Ordinal)
                     .Replace("process-max=2", "process-max=3", StringComparison.Ordinal),
             Without(now, "delta=y", "compress-level=3", "io-timeout=30"));
         Assert.Equal(
@@ -165,7 +167,7 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
         await fixture.Lab.ExecCheckedAsync("pg-siteB", "sh", "-ec", $"""
             install -d /etc/pgbackrest/conf.d
             grep -v -e ^process-max -e ^start-fast {Configuration} >/etc/pgbackrest/conf.d/zabbix.conf
-            printf '[global]\nprocess-max=2\nstart-fast=y\n' >{Configuration}
+            sed -i -n '/^.global/p; /^process-max/p; /^start-fast/p' {Configuration}
             """);
         try
         {

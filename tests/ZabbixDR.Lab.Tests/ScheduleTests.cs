@@ -9,6 +9,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
 
     private const long Lag = 1 << 20; // the lab's maximum_lag_on_failover
     private const string Management = "zbx-siteB";
+    private const string Here = "([Environment]::MachineName)";
     private static readonly string[] s_servers = ["pg-siteA", "pg-siteB"];
     private readonly LabPgBackRest _pgBackRest = new(fixture.Lab);
     private string _topology = fixture.Lab.TopologyFile;
@@ -147,6 +148,42 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         Assert.Equal("", await LeftAsync("pg-siteA"));
     }
 
+    [Fact]
+    public async Task Older_cron_jobs_are_named_and_only_those_that_are_replaced_are_retired_on_request()
+    {
+        const string Host = "pg-siteB";
+        const string Job = "pgbackrest --stanza=zabbix-cluster";
+        const string Stays = $"0 7 1 1 * postgres {Job} verify\n0 8 1 1 * root true\n";
+        const string Old = $"0 1 1 1 * root /usr/local/bin/old full\n{Stays}";
+        const string Own = $"0 2 1 1 * {Job} --type=diff backup\n";
+        const string Show = "cat /etc/cron.d/old; crontab -u postgres -l";
+        UseSchedule("verify: never");
+        await ShellAsync($"printf '{Old}' >/etc/cron.d/old; printf '{Own}' | crontab -u postgres -; "
+            + $"umask 077; echo 'sudo -u postgres {Job} --type=$1 backup' >/usr/local/bin/old");
+        try
+        {
+            var warnings = Run($"Install-DrSchedule {Host}").Warnings;
+            Run($"Install-DrSchedule {Host} -RetireCronJob -WhatIf");
+            Assert.Contains(warnings, text => text.Contains("/etc/cron.d/old line 1", StringComparison.Ordinal));
+            Assert.Equal(Old + Own, await ShellAsync(Show));
+            Assert.Equal(CheckStatus.Warn, Check("schedule.cron", Host).Status);
+
+            Run($"Install-DrSchedule {Host} -RetireCronJob");
+
+            const string Mark = "# Retired by Install-DrSchedule: ";
+            Assert.Equal(Mark + Old + Mark + Own, await ShellAsync(Show));
+            Assert.Equal(Old, await ShellAsync("cat /var/lib/zabbixdr/retired-cron/*_old"));
+            Assert.Equal(CheckStatus.Pass, Check("schedule.cron", Host).Status);
+        }
+        finally
+        {
+            await ShellAsync(
+                "crontab -u postgres -r; rm -rf /etc/cron.d/old /usr/local/bin/old /var/lib/zabbixdr/retired-cron");
+        }
+
+        async Task<string> ShellAsync(string script) => (await Lab.ExecCheckedAsync(Host, "sh", "-ec", script)).Output;
+    }
+
     [Theory]
     [InlineData("name: lab", "name: my lab", "DeploymentNameUnfit")]
     [InlineData("name: lab", "name: lab\nschedule: { verify: \"Son 01:00\" }", "ScheduleTimeInvalid")]
@@ -184,7 +221,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         await SnapshotComesAsync();
         await Wait.UntilAsync("its success", s_patience, async _ =>
         {
-            var jobs = await InPowerShellAsync("(Get-DrSchedule zbx-siteB).LastResult");
+            var jobs = await InPowerShellAsync($"(Get-DrSchedule {Here}).LastResult");
             return jobs.Contains("Succeeded", StringComparison.Ordinal) ? null : jobs;
         }, CancellationToken.None);
     });
@@ -197,7 +234,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         try
         {
             await test();
-            await InPowerShellAsync("Uninstall-DrSchedule zbx-siteB");
+            await InPowerShellAsync($"Uninstall-DrSchedule {Here}");
         }
         finally
         {
@@ -217,7 +254,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         var topology = (await File.ReadAllTextAsync(Lab.TopologyFile))
             .Replace("name: lab", $"name: lab\n{schedule}", StringComparison.Ordinal);
         await File.WriteAllTextAsync(Lab.HostFile(Management, "/etc/zabbixdr/zabbixdr.yaml"), topology);
-        await InPowerShellAsync("Install-DrSchedule zbx-siteB -Confirm:$false");
+        await InPowerShellAsync($"Install-DrSchedule {Here} -Confirm:$false");
     }
 
     private Task SnapshotComesAsync() => Wait.UntilAsync(

@@ -115,7 +115,7 @@ public sealed class TopologyComparisonTests(LabFixture fixture)
     {
         var lines = await lab.ExecCheckedAsync(
             "pg-siteA", "sh", "-c",
-            $"sed -n 's/.*password: \\([0-9a-f]*\\).*/\\1/p' {lab.HostPaths.PatroniFile}; "
+            $"sed -nE \"s/.*password: '?([^'}}]*).*/\\\\1/p\" {lab.HostPaths.PatroniFile}; "
                 + "sed -n 's/.*cipher-pass=//p' /etc/pgbackrest/pgbackrest.conf");
         var secrets = lines.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(5, secrets.Length);

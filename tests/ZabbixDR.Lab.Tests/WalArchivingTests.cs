@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace ZabbixDR.Lab.Tests;
 
 [Collection(LabTestGroup.Name)]
-public sealed class WalArchivingTests(LabFixture fixture)
+public sealed class WalArchivingTests(LabFixture fixture) : IAsyncLifetime
 {
     private const string Off =
         """
@@ -13,8 +13,41 @@ public sealed class WalArchivingTests(LabFixture fixture)
 
     private static readonly string[] s_hosts = ["pg-siteA", "pg-siteB"];
     private readonly LabPgBackRest _pgBackRest = new(fixture.Lab);
+    private string _configured = "";
 
     private string File => fixture.Lab.HostPaths.PatroniFile;
+
+    public async Task InitializeAsync()
+    {
+        _configured = await PatroniAsync("show-config");
+        await OnBothAsync($"cp -p {File} /root/before.yml");
+    }
+
+    public async Task DisposeAsync()
+    {
+        await OnBothAsync($"mv /root/before.yml {File}; systemctl reload patroni");
+        await EditAsync("--replace", _configured);
+    }
+
+    [Fact]
+    public async Task Archiving_that_works_gets_its_timeout_and_faulty_methods_are_warnings()
+    {
+        if (!fixture.Lab.Plan.Generation.IsReference)
+        {
+            await OnBothAsync("sed -i 's/^bootstrap:/&\\n  method: pgbackrest/; "
+                + $"s/^    no_params: true/&\\n    keep_existing_recovery_conf: true/' {File}");
+        }
+
+        var run = fixture.Session.Run("Enable-PgWalArchiving -ArchiveTimeout 61s -Confirm:$false").Require();
+
+        var result = Assert.Single(run.As<PgWalArchiving>());
+        Assert.Empty(result.PendingRestart);
+        Assert.Equal("61s", await fixture.Lab.QueryAsync(result.Leader, "postgres", "SHOW archive_timeout"));
+        Assert.Contains(run.Warnings, text => text.Contains("bootstrap.method", StringComparison.Ordinal));
+        Assert.Contains(run.Warnings, text => text.Contains("cannot create a replica", StringComparison.Ordinal));
+        var checks = fixture.Session.Run("Test-DrReadiness patroni.replica-method").Require().As<DrCheck>();
+        Assert.Equal([CheckStatus.Warn, CheckStatus.Warn], checks.Select(check => check.Status));
+    }
 
     [Fact]
     public async Task Archiving_that_was_off_is_on_after_one_command_and_a_second_one_changes_nothing()
@@ -74,11 +107,7 @@ public sealed class WalArchivingTests(LabFixture fixture)
 
     // Many guides put these settings into the file.
     [Theory]
-    [InlineData(
-        "s/^bootstrap:/bootstrap:\\n  method: pgbackrest/; s/^    shared_buffers:/    archive_timeout: 0\\n&/",
-        "bootstrap.method: pgbackrest, postgresql.parameters.archive_timeout: 0")]
-    [InlineData(
-        "s/^    no_params: true/&\\n    keep_existing_recovery_conf: true/", "postgresql.pgbackrest, which cannot")]
+    [InlineData("s/^    shared_buffers:/    archive_timeout: 0\\n&/", "postgresql.parameters.archive_timeout: 0")]
     [InlineData("$ a postgresql: [", "is not valid YAML")]
     public async Task Settings_in_patroni_yml_that_prevent_archiving_are_named_and_nothing_is_changed(
         string edit, string expected)
@@ -147,8 +176,9 @@ public sealed class WalArchivingTests(LabFixture fixture)
     private async Task TurnOffAsync()
     {
         var leader = await fixture.Lab.LeaderAsync();
-        await fixture.Lab.ExecCheckedAsync(
-            leader, "curl", "-sf", "-X", "PATCH", "-d", Off.ReplaceLineEndings(""), "http://127.0.0.1:8008/config");
+        await OnBothAsync("sed -i '/^    archive_/d; /^  recovery_conf:/d; /^    restore_command:/d' "
+            + $"{File}; systemctl reload patroni");
+        await EditAsync("--apply", Off);
 
         // A restart before the members have read the DCS would start the old settings again.
         await Task.Delay(TimeSpan.FromSeconds(8));
@@ -160,6 +190,12 @@ public sealed class WalArchivingTests(LabFixture fixture)
 
         Assert.Equal("off", await fixture.Lab.QueryAsync(leader, "postgres", "SHOW archive_mode"));
     }
+
+    private Task<CommandOutcome[]> OnBothAsync(string script) =>
+        Task.WhenAll(s_hosts.Select(host => fixture.Lab.ExecCheckedAsync(host, "sh", "-ec", script)));
+
+    private Task<CommandOutcome> EditAsync(string how, string text) => fixture.Lab.ExecCheckedAsync(
+        s_hosts[0], "sh", "-c", $"printf %s \"$0\" | patronictl edit-config -q --force {how} -", text);
 
     private async Task<string> PatroniAsync(params string[] arguments)
     {

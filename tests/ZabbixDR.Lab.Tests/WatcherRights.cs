@@ -17,7 +17,7 @@ public sealed class WatcherRights(LabFixture fixture) : IAsyncLifetime
 
     /// <summary>A topology as those who only look have it.</summary>
     public string Topology { get; } = fixture.TopologyWith(
-        ["user: zabbixdr", $"user: {User}", "port: 5432", $"port: 5432\n  monitorUser: {User}", .. Copies]);
+        ["user: zabbixdr", $"user: {User}", "\npostgres:", $"\npostgres:\n  monitorUser: {User}", .. Copies]);
 
     public DrSudoRule Rule =>
         _rule ??= Assert.Single(fixture.Session.Run("param($t) New-DrSudoRule -Profile Observe -Topology $t", Topology)

@@ -14,7 +14,7 @@ internal static partial class DiscoveredLayout
         var nodes = new List<(string Ip, DrTopologyNode Node)>();
         foreach (var host in hosts)
         {
-            // The names of proxies and repository hosts mean nothing to the commands, so they need no node of their own.
+            // No command needs the name of a proxy or repository host, so these share their host's node.
             var name = Unsafe().Replace(host.Name, "_");
             var same = nodes.FindIndex(one => host.Role is NodeRole.Proxy or NodeRole.Repository
                 ? one.Ip == host.Ip

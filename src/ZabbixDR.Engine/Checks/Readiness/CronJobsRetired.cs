@@ -3,7 +3,7 @@ using ZabbixDR.Engine.Schedules.OldJobs;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
-/// <summary>cron does not do what a scheduled job does. Of two backups at one time, one loses pgBackRest's lock.</summary>
+/// <summary>cron does not do what a scheduled job does. Two backups compete for pgBackRest's lock.</summary>
 internal sealed class CronJobsRetired : ICheck
 {
     private const string Expected = "no job runs twice";

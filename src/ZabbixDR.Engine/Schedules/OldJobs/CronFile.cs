@@ -30,7 +30,8 @@ internal sealed partial class CronFile(string path, byte[] content)
         {
             var work = new CronWork(topology, readScript);
             await work.ReadAsync(command).ConfigureAwait(false);
-            var isDaily = topology.Schedule.Any(time => work.Jobs.Contains(time.Job) && Once().IsMatch(time.Time ?? ""));
+            var isDaily = topology.Schedule
+                .Any(time => work.Jobs.Contains(time.Job) && Once().IsMatch(time.Time ?? ""));
             var more = work.More ?? line switch
             {
                 0 => "it is a script, not a line of a table: remove it by hand",
@@ -81,7 +82,8 @@ internal sealed partial class CronFile(string path, byte[] content)
             {
                 var rest = lines[index][entry.Length..];
                 var isFrequent = !entry.Groups["time"].Value.All(letter => letter is ' ' or '\t' or >= '0' and <= '9');
-                yield return (index + 1, variables + (User is null ? rest.Split([' ', '\t'], 2)[^1] : rest), isFrequent);
+                var command = User is null ? rest.Split([' ', '\t'], 2)[^1] : rest;
+                yield return (index + 1, variables + command, isFrequent);
             }
             else if (Variable().Match(lines[index]) is { Success: true } variable)
             {
