@@ -108,6 +108,19 @@ public sealed class ViewTests
         }
     }
 
+    [Theory]
+    [InlineData("DrNode", "Name", "zabbix-node-siteA")]
+    [InlineData("EtcdSnapshotFile", "Node", "zabbix-node-siteA")]
+    [InlineData("EtcdSnapshotFile", "Revision", "1000000186")]
+    [InlineData("EtcdSnapshotCheck", "Revision", "1000000186")]
+    public void An_ordinary_value_takes_one_line(string type, string label, string value)
+    {
+        var column = s_format.Descendants("View").First(view => view.Element("Name")!.Value == $"ZabbixDR.{type}")
+            .Descendants("TableColumnHeader").Single(header => header.Element("Label")!.Value == label);
+
+        Assert.InRange(value.Length, 0, (int)column.Element("Width")!);
+    }
+
     private static IEnumerable<string> Cells(string type) =>
         from view in s_format.Descendants("View")
         where view.Descendants("TypeName").Any(name => name.Value == type)
