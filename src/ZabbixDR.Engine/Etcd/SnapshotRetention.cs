@@ -80,5 +80,6 @@ public static class SnapshotRetention
         file.Node,
         $"Removing the etcd snapshot {file.Path}",
         "it is not in the snapshot directory there",
-        "Get-EtcdSnapshot lists the snapshots: give both commands the same -Directory.");
+        "Give this command the same -Directory as Get-EtcdSnapshot. On nodes, it removes files only in the places "
+        + "that etcd.snapshots names.");
 }

@@ -56,6 +56,8 @@ internal static class FetchFile
                 file.Commit();
             }
 
+            // An old backup must not count as the newest one because it was fetched last.
+            File.SetLastWriteTimeUtc(file.Path, copy.Modified.UtcDateTime);
             return file.Path;
         }
         catch (Exception error) when (FileErrors.Knows(error))

@@ -10,6 +10,8 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <para>It lists the files that Save-EtcdSnapshot wrote: in etcd.snapshots.directory on this machine, and in
 /// etcd.snapshots.nodeDirectory on the nodes in etcd.snapshots.copies. Revision is known only for files on this
 /// machine.</para>
+/// <para>It also lists etcd-snapshot-*.db in /var/lib/etcd/backup on all members of etcd, where a script of your own may
+/// have saved them. Pipe one to Restore-EtcdSnapshot to restore it. This needs the sudo profile Operate.</para>
 /// <para>With -Verify, every file is read completely where it is stored, and Status tells if the checksum at its end is
 /// correct. No file is sent over the network for this. A node that cannot be asked is an error; the other places are
 /// still listed.</para>
@@ -56,12 +58,20 @@ public sealed class GetEtcdSnapshotCommand : NamedCmdlet
     {
         var folder = Deployment.Etcd.SnapshotDirectory(Directory is null ? null : FileSystemPath(Directory));
         using var progress = Progress("Listing etcd snapshots");
-        var (files, failures) = await KeptEtcdSnapshots.ListAsync(Deployment, folder, Verify, progress, cancellation);
+        var listing = HandMadeEtcdSnapshots.ListAsync(Deployment, Verify, cancellation);
+        var (kept, failures) = await KeptEtcdSnapshots.ListAsync(Deployment, folder, Verify, progress, cancellation);
         foreach (var failure in failures)
         {
             WriteFailure(failure);
         }
 
+        var (others, warnings) = await listing;
+        foreach (var warning in warnings)
+        {
+            WriteWarning(warning);
+        }
+
+        List<EtcdSnapshotFile> files = [.. kept.Concat(others).OrderByDescending(file => file.CreatedAt)];
         var named = Names.Choose(files, NamesOf, name => WriteFailure(KeptEtcdSnapshots.EtcdSnapshotMissing(name)));
         WriteObject(named, enumerateCollection: true);
     }
