@@ -174,7 +174,8 @@ internal sealed class EtcdConnection : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _wire.Dispose();
 
-    private static bool IsAuthenticationOff(DrException failure) =>
+    /// <summary>Whether etcd has refused a login because it needs none.</summary>
+    public static bool IsAuthenticationOff(DrException failure) =>
         failure.InnerException is RpcException { StatusCode: StatusCode.FailedPrecondition } rpc
         && rpc.Status.Detail.Contains("authentication is not enabled", StringComparison.Ordinal);
 

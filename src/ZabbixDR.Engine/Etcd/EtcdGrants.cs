@@ -14,9 +14,12 @@ internal static class EtcdGrants
     /// <summary>A user's roles.</summary>
     public static string OfUser(string user, IEnumerable<string> roles) => $"user {user}: {Join(roles)}";
 
-    /// <summary>A role's permissions.</summary>
+    /// <summary>
+    /// A role's permissions. Those of root do not count: it may do everything, and since 3.6 etcd reports a permission
+    /// for it that it does not store (server/auth/store.go, RoleGet).
+    /// </summary>
     public static string OfRole(string role, IEnumerable<Permission> permissions) =>
-        $"role {role}: {Join(permissions.Select(Describe))}";
+        $"role {role}: {Join(role == "root" ? [] : permissions.Select(Describe))}";
 
     /// <summary>
     /// The permission to read and write in a folder, as <c>role grant-permission --prefix</c> grants it. The range ends

@@ -1,4 +1,5 @@
 using Etcdserverpb;
+using Grpc.Core;
 
 namespace ZabbixDR.Engine.Etcd;
 
@@ -59,11 +60,25 @@ internal static class EtcdUsers
         return ((long)status.AuthRevision, [.. grants.Order(StringComparer.Ordinal)]);
     }
 
-    private static Task<AuthStatusResponse> StatusAsync(EtcdConnection connection, CancellationToken cancellation) =>
-        connection.AuthAsync(
-            "Reading whether etcd requires authentication",
-            (client, options) => client.AuthStatusAsync(new AuthStatusRequest(), options),
-            cancellation);
+    private static async Task<AuthStatusResponse> StatusAsync(EtcdConnection connection, CancellationToken cancellation)
+    {
+        const string Tried = "Reading whether etcd requires authentication";
+        try
+        {
+            return await connection.AuthAsync(
+                Tried, (client, options) => client.AuthStatusAsync(new AuthStatusRequest(), options), cancellation)
+                .ConfigureAwait(false);
+        }
+        catch (DrException old) when (old.InnerException is RpcException { StatusCode: StatusCode.Unimplemented })
+        {
+            // etcd 3.4 lacks the call. Its reason for refusing a login without a name tells the same.
+            var (_, refusal) = await DrException.TryAsync(() => connection.AuthAsync(
+                Tried, (client, options) => client.AuthenticateAsync(new AuthenticateRequest(), options), cancellation))
+                .ConfigureAwait(false);
+            var isOn = refusal is null or { Id: "EtcdPasswordWrong" };
+            return isOn || EtcdConnection.IsAuthenticationOff(refusal!) ? new() { Enabled = isOn } : throw refusal!;
+        }
+    }
 
     /// <summary>The names of the users. With authentication, only the role root may list them.</summary>
     public static async Task<IEnumerable<string>> ListAsync(

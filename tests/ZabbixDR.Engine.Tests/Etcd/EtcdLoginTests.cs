@@ -106,6 +106,19 @@ public sealed class EtcdLoginTests : IDisposable
         Assert.Equal((EtcdEndpointState.Unhealthy, leaders == 1), (found.State, found.HasLeader));
     }
 
+    // The answers of etcd 3.4.23.
+    [Theory]
+    [InlineData(StatusCode.FailedPrecondition, "authentication is not enabled", false)]
+    [InlineData(StatusCode.InvalidArgument, "authentication failed, invalid user ID or password", true)]
+    public async Task A_member_without_AuthStatus_tells_by_a_login_whether_it_needs_one(
+        StatusCode code, string text, bool isOn)
+    {
+        var member = new Member { ToNobody = new Grpc.Core.Status(code, $"etcdserver: {text}") };
+        using var connection = await EtcdConnection.ToAsync(Target(member), default);
+
+        Assert.Equal(isOn, (await EtcdUsers.ReadAsync(connection, CancellationToken.None))?.AuthEnabled);
+    }
+
     private static EtcdTarget Target(Member member, EtcdSettings? settings = null) => new(
         new DrTopologyNode("etcd-1", "A", "127.0.0.1", null, [NodeRole.Etcd]),
         settings ?? new EtcdSettings { User = "root", Password = new SecretReference(SecretSource.Env, Variable) },
@@ -125,6 +138,8 @@ public sealed class EtcdLoginTests : IDisposable
         public string? Metrics { get; init; } = "etcd_server_has_leader 1\n";
 
         public bool HasQuorum { get; init; } = true;
+
+        public Grpc.Core.Status ToNobody { get; init; }
 
         public void ForgetTokens() => _forgotten = true;
 
@@ -160,7 +175,7 @@ public sealed class EtcdLoginTests : IDisposable
 
         private object Answer(object request, string? token)
         {
-            if (request is AuthenticateRequest)
+            if (request is AuthenticateRequest { Name.Length: > 0 })
             {
                 _forgotten = false;
                 return HasQuorum
@@ -170,6 +185,9 @@ public sealed class EtcdLoginTests : IDisposable
 
             return (token, request) switch
             {
+                (_, AuthenticateRequest) => ToNobody,
+                (_, AuthStatusRequest) => new Grpc.Core.Status(StatusCode.Unimplemented, "unknown method AuthStatus"),
+                (_, AuthUserListRequest) => new AuthUserListResponse(),
                 (null, _) => new Grpc.Core.Status(StatusCode.InvalidArgument, "etcdserver: user name is empty"),
                 _ when _forgotten => new Grpc.Core.Status(StatusCode.Unauthenticated, "etcdserver: invalid auth token"),
                 (_, AlarmRequest) => new AlarmResponse(),

@@ -1,0 +1,38 @@
+namespace ZabbixDR.Engine.Etcd;
+
+/// <summary>Versions of etcd that put a repair of the quorum at risk.</summary>
+internal static class EtcdVersions
+{
+    /// <summary>What to do about <see cref="LeavesMembers"/>.</summary>
+    public const string UpgradeEtcd = "Upgrade etcd to 3.5.25, 3.6.6 or later.";
+
+    /// <summary>What to do about <see cref="LocksOut"/>.</summary>
+    public const string UpgradePatroni = "Upgrade Patroni to 4.1.1 or later.";
+
+    /// <summary>
+    /// A finding if a version lacks the fixes of force-new-cluster; else null. They came in 3.5.22 and 3.6.1 for members,
+    /// and in 3.5.25 and 3.6.6 for learners (etcd's changelogs). That of 3.4 lists neither.
+    /// </summary>
+    public static string? LeavesMembers(IEnumerable<string?> etcd) =>
+        etcd.FirstOrDefault(one => Parse(one) is (3, < 5, _) or (3, 5, < 25) or (3, 6, < 6)) is { } version
+            ? $"in rare cases, force-new-cluster of etcd {version} leaves a member or a learner in the list, which "
+                + "stops a repair of the quorum"
+            : null;
+
+    /// <summary>
+    /// A finding if a Patroni does not expect the logins that etcd requires since 3.4.42, 3.5.28 and 3.6.9; else null
+    /// (Patroni's release notes, 4.1.1).
+    /// </summary>
+    public static string? LocksOut(IEnumerable<string?> etcd, IEnumerable<string?> patroni)
+    {
+        var strict = etcd.FirstOrDefault(
+            one => Parse(one) is (3, 4, >= 42) or (3, 5, >= 28) or (3, 6, >= 9) or (3, > 6, _));
+        var old = patroni.FirstOrDefault(one => Parse(one)?.CompareTo((4, 1, 1)) < 0);
+        return strict is null || old is null
+            ? null
+            : $"with authentication, Patroni {old} may not log in to etcd {strict} again after etcd's restart";
+    }
+
+    private static (int, int, int)? Parse(string? text) =>
+        Version.TryParse(text?.Split('-', '+')[0], out var number) ? (number.Major, number.Minor, number.Build) : null;
+}
