@@ -30,6 +30,9 @@ internal sealed record WaitForEtcdVoters : RunStep
             Revision = revision,
         };
 
+    public override IEnumerable<AwaitedService> Awaits() =>
+        Members.Select(member => new AwaitedService(member, NodeRole.Etcd));
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var looking = Members.Select(node => Deployment.Etcd.LookAsync(node, cancellation));

@@ -48,6 +48,7 @@ internal sealed record WaitForPatroniLeader : RunStep
                 + "This run promotes no server.",
             Commands =
             [
+                PatroniLogins.Command,
                 $"(etcd) read {syncKey}",
                 "(Patroni) GET /patroni on each node",
                 $"(on the leader) {Psql.Command(postgres.User, write)}",
@@ -64,11 +65,16 @@ internal sealed record WaitForPatroniLeader : RunStep
         };
     }
 
+    public override IEnumerable<AwaitedService> Awaits() => ServerNames().Where(RunNodes.IsReached)
+        .Select(server => new AwaitedService(server, NodeRole.Postgres, HasAlternative: true));
+
     public override Task<StepState> LookAsync(CancellationToken cancellation) =>
         Task.FromResult(_end is null ? StepState.NotDone("nothing was committed yet") : StepState.Done(_end));
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        await new PatroniLogins(Deployment, RunNodes, Voter, messages).RenewAsync(ServerNames(), cancellation)
+            .ConfigureAwait(false);
         var sync = await Deployment.Etcd
             .WithAsync(Voter, etcd => EtcdKeys.ReadAsync(etcd, Sync, linearizable: true, cancellation), cancellation)
             .ConfigureAwait(false);
@@ -101,6 +107,8 @@ internal sealed record WaitForPatroniLeader : RunStep
             await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
         }
     }
+
+    private IEnumerable<string> ServerNames() => Deployment.Nodes.With(NodeRole.Postgres).Select(node => node.Name);
 
     private async Task<(List<Server> Servers, List<DrException> Silent)> AskAsync(CancellationToken cancellation)
     {

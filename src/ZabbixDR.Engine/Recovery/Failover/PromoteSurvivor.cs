@@ -2,6 +2,7 @@ using System.Diagnostics;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Failover;
@@ -58,6 +59,7 @@ internal sealed record PromoteSurvivor : RunStep
             Commands =
             [
                 "(Patroni) GET /patroni",
+                PatroniLogins.Command,
                 .. mayLackCommits ? [failover] : Array.Empty<string>(),
                 Psql.Command(postgres.User, write).ToString(),
             ],
@@ -90,6 +92,8 @@ internal sealed record PromoteSurvivor : RunStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        await new PatroniLogins(Deployment, RunNodes, Voter, messages).RenewAsync(Servers, cancellation)
+            .ConfigureAwait(false);
         var (waited, leaderless) = (Stopwatch.StartNew(), new Stopwatch());
         var (isRequested, isTold) = (false, false);
         while (true)
