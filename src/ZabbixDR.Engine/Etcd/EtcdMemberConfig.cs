@@ -11,11 +11,20 @@ namespace ZabbixDR.Engine.Etcd;
 /// <param name="Name">The member's name.</param>
 /// <param name="User">The user that it runs as.</param>
 /// <param name="DataDirectory">Its data directory.</param>
-/// <param name="InitialCluster">All members' names and peer URLs, as in the settings.</param>
+/// <param name="InitialCluster">All members' names and peer URLs, as in the settings; empty if not set.</param>
 /// <param name="PeerUrls">Its own peer URLs, as it advertises them.</param>
 internal sealed record EtcdMemberConfig(
     string Name, string User, string DataDirectory, string InitialCluster, string PeerUrls)
 {
+    private static readonly string[] s_discovery =
+        ["discovery", "discovery-srv", "discovery-token", "discovery-endpoints"];
+
+    /// <summary>Its settings that find the other members. etcd refuses them beside initial-cluster.</summary>
+    public IReadOnlyList<string> Discovery { get; init; } = [];
+
+    /// <summary>Its own part of initial-cluster.</summary>
+    public string OwnEntry => string.Join(',', PeerUrls.Split(',').Select(url => $"{Name}={url.Trim()}"));
+
     /// <summary>The command of its unit.</summary>
     public EtcdCommandLine CommandLine { get; init; } = new(["etcd"], []);
 
@@ -40,7 +49,8 @@ internal sealed record EtcdMemberConfig(
 
     /// <summary>Reads the settings from a node.</summary>
     /// <exception cref="DrException">
-    /// <c>EtcdConfigFileUnreadable</c>, <c>EtcdConfigIncomplete</c>, and those of <see cref="NodeFiles"/>.
+    /// <c>EtcdConfigFileUnreadable</c>, <c>EtcdConfigIncomplete</c>, <c>EtcdConfigUnsupported</c>, and those of
+    /// <see cref="NodeFiles"/>.
     /// </exception>
     public static Task<EtcdMemberConfig> ReadAsync(INode node, string unit, CancellationToken cancellation) =>
         ReadAsync(node, unit, [], path => NodeFiles.ReadTextAsync(node, path, cancellation), cancellation);
@@ -59,16 +69,30 @@ internal sealed record EtcdMemberConfig(
         var definition = await UnitDefinition.ReadAsync(node, unit, archivedPaths, readFile, cancellation)
             .ConfigureAwait(false);
         var startup = await EtcdStartup.OfAsync(node.Name, definition, readFile).ConfigureAwait(false);
+        if (startup.IsOn("force-new-cluster"))
+        {
+            throw EtcdConfigUnsupported(
+                node,
+                unit,
+                $"force-new-cluster is on in {startup.ConfigFile ?? unit}, so each start removes all other members",
+                "Remove that setting. A recovery sets it for one start by itself.");
+        }
+
+        if (startup.CommandLine.Flags.FirstOrDefault(IsComputed) is { Name: { } computed })
+        {
+            throw EtcdConfigUnsupported(
+                node, unit, $"a shell command computes --{computed}", "Write its value into the unit.");
+        }
+
+        var (name, data) = (Require("name"), startup.DataDirectory ?? Require("data-dir"));
+        var wal = startup.PathOf("wal-dir");
         return new EtcdMemberConfig(
-            Require("name"),
-            definition.User,
-            startup.DataDirectory ?? Require("data-dir"),
-            Require("initial-cluster"),
-            Require("initial-advertise-peer-urls"))
+            name, definition.User, data, startup["initial-cluster"] ?? "", Require("initial-advertise-peer-urls"))
         {
             CommandLine = startup.CommandLine,
             ConfigFile = startup.ConfigFile,
-            WalDirectory = startup.PathOf("wal-dir"),
+            WalDirectory = wal == $"{data}/member/wal" ? null : wal,
+            Discovery = [.. s_discovery.Where(flag => startup[flag] is not null)],
             Certificates = startup.Certificates,
         };
 
@@ -76,41 +100,11 @@ internal sealed record EtcdMemberConfig(
             startup[flag] ?? throw EtcdConfigIncomplete(node, unit, startup.ConfigFile, flag);
     }
 
-    /// <summary>Rejects a member whose WAL cannot be moved together with its data.</summary>
-    /// <exception cref="DrException"><c>EtcdWalElsewhere</c>.</exception>
-    public void RequireWalInside(INode node, string unit)
-    {
-        if (WalDirectory is not null)
-        {
-            throw EtcdWalElsewhere(node, unit, WalDirectory);
-        }
-    }
+    private static bool IsComputed((string Name, string Value) flag) =>
+        flag.Value.Contains("$(", StringComparison.Ordinal) || flag.Value.Contains('`', StringComparison.Ordinal);
 
-    /// <summary>Rejects a member that ignores variables: a special start could not be given any.</summary>
-    /// <exception cref="DrException"><c>EtcdConfigUnsupported</c>, <c>EtcdWalElsewhere</c>.</exception>
-    public void RequireVariables(INode node, string unit)
-    {
-        if (ConfigFile is not null)
-        {
-            throw EtcdConfigUnsupported(node, unit, ConfigFile);
-        }
-
-        RequireWalInside(node, unit);
-    }
-
-    private static DrException EtcdConfigUnsupported(INode node, string unit, string file) => DrException.Of(
-        DrErrorKind.Precondition,
-        node.Name,
-        $"Reading how {unit} starts etcd",
-        $"etcd uses the configuration file {file} and therefore ignores the variables that a recovery has to set",
-        "Configure etcd with ETCD_ variables or flags in its unit.");
-
-    private static DrException EtcdWalElsewhere(INode node, string unit, string directory) => DrException.Of(
-        DrErrorKind.Precondition,
-        node.Name,
-        $"Reading how {unit} starts etcd",
-        $"its WAL is in {directory} (ETCD_WAL_DIR), outside its data directory; this version cannot move it",
-        "Keep the WAL in the data directory.");
+    private static DrException EtcdConfigUnsupported(INode node, string unit, string found, string remedy) =>
+        DrException.Of(DrErrorKind.Precondition, node.Name, $"Reading how {unit} starts etcd", found, remedy);
 
     private static DrException EtcdConfigIncomplete(INode node, string unit, string? file, string flag)
     {
@@ -120,6 +114,6 @@ internal sealed record EtcdMemberConfig(
             node.Name,
             $"Reading how {unit} starts etcd",
             file is null ? $"neither its unit nor its environment files set {name}" : $"{file} does not set {flag}",
-            "Set it there: a restored member needs its name, data directory, peer URLs and the list of all members.");
+            "Set it there: a restored member needs its name, data directory and peer URLs.");
     }
 }

@@ -38,9 +38,6 @@ internal sealed record MemberToPutBack(
     bool WasStopped,
     bool MayBeSwapped)
 {
-    /// <summary>The folder of the raft log, which the data of every member has.</summary>
-    public const string LogFolder = "wal";
-
     // Prints for each path whether it exists.
     private const string Script = "for path; do if [ -e \"$path\" ]; then echo yes; else echo no; fi; done";
 
@@ -67,12 +64,15 @@ internal sealed record MemberToPutBack(
         _ => $"the old data is neither {AsidePath} nor {Data}/member",
     };
 
+    /// <summary>A folder that the data of the member has: that of the raft log, unless this is elsewhere.</summary>
+    public static string TypicalFolder(SwapMember swap) => swap.Wal is null ? "wal" : "snap";
+
     /// <summary>Reads the state of a member.</summary>
     public static async Task<MemberToPutBack> LookAsync(
         INode node, RunHistory run, SwapMember swap, CancellationToken cancellation)
     {
         var (data, restored) = ($"{swap.Data}/member", $"{swap.New}/member");
-        string[] paths = [swap.Mark, $"{swap.Aside}/{LogFolder}", data, restored, $"{swap.New}/complete"];
+        string[] paths = [swap.Mark, $"{swap.Aside}/{TypicalFolder(swap)}", data, restored, $"{swap.New}/complete"];
         var look = new ObservingCommand("sh", ["-c", Script, "sh", .. paths]) { User = "root" };
         var seen = await node.RunAsync(look, cancellation).ConfigureAwait(false);
         bool[] there = [.. seen.Lines.Select(line => line == "yes")];

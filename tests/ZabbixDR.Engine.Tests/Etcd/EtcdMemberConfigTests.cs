@@ -1,18 +1,17 @@
 using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Recovery;
+using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Tests.Nodes;
 
 namespace ZabbixDR.Engine.Tests.Etcd;
 
-/// <summary>
-/// How a member is started, by its unit (the form of `systemctl show` is the lab's, systemd 257) and the
-/// files that this names.
-/// </summary>
+/// <summary>How a member is started, by its unit and the files that this names, and how a run changes that.</summary>
 public sealed class EtcdMemberConfigTests
 {
     private const string Environment = "/etc/default/etcd";
     private const string File = "/etc/etcd/etcd.yml";
-    private const string Unit = "User=etcd\nEnvironment=DAEMON_ARGS= ETCD_DATA_DIR=/var/lib/etcd/default\n"
-        + "EnvironmentFiles=/etc/default/etcd (ignore_errors=yes)\n";
+    private const string Unit = "[Service]\nUser=etcd\nEnvironment=DAEMON_ARGS= ETCD_DATA_DIR=/var/lib/etcd/default\n"
+        + "EnvironmentFile=-/etc/default/%p\n";
     private const string Variables =
         """
         # a comment
@@ -33,44 +32,60 @@ public sealed class EtcdMemberConfigTests
           cert-file: /etc/etcd/server.crt
         """;
 
-    [Fact]
-    public async Task Variables_are_read_and_flags_win()
+    [Theory]
+    [InlineData("/usr/bin/etcd --data-dir '/srv/my etcd' --wal-dir=/srv/wal")]
+    [InlineData("/usr/bin/etcd --auto-tls \\\n# a comment\n  -data-dir=\"/srv/my etcd\" \\\n  -wal-dir /srv/wal")]
+    [InlineData("/usr/bin/etcd $A --data-dir=${B}\nEnvironment='A=--wal-dir /srv/wal' \"B=/srv/my etcd\"")]
+    [InlineData("/bin/bash -c 'GOMAXPROCS=$(nproc) ETCD_WAL_DIR=/srv/wal /usr/bin/etcd --data-dir=\"/srv/my etcd\"'")]
+    [InlineData("/usr/bin/etcd '--data-dir=my etcd' --wal-dir ./wal/\nWorkingDirectory=/srv")]
+    public async Task Variables_and_flags_are_read(string start)
     {
-        var config = await ReadAsync(
-            "{ path=/usr/bin/etcd ; argv[]=/usr/bin/etcd --data-dir /srv/etcd --wal-dir=/srv/wal ; ignore_errors=no }",
-            (Environment, Variables));
+        var config = await ReadAsync(start, (Environment, Variables));
 
         Assert.Equal(
-            ("etcd-1", "etcd", "/srv/etcd", null, "/srv/wal"),
-            (config.Name, config.User, config.DataDirectory, config.ConfigFile, config.WalDirectory));
+            ("etcd-1", "etcd", "/srv/my etcd", null, "/srv/wal", "/usr/bin/etcd"),
+            (config.Name, config.User, config.DataDirectory, config.ConfigFile, config.WalDirectory, config.Program));
         Assert.Equal(["etcd-1", "etcd-2"], config.MemberNames);
     }
 
     [Fact]
-    public async Task Variables_that_the_unit_itself_sets_may_be_in_quotes()
+    public async Task Variables_that_the_unit_itself_sets_may_have_quotes_and_specifiers()
     {
-        const string Own =
-            """
-            User=etcd
-            Environment=ETCD_NAME=etcd-1 ETCD_DATA_DIR=/srv/etcd "ETCD_INITIAL_CLUSTER=etcd-1=https://[fd00::1]:2380" "ETCD_INITIAL_ADVERTISE_PEER_URLS=https://[fd00::1]:2380"
-            ExecStart=argv[]=/usr/bin/etcd ;
-            """;
-        var config = await EtcdMemberConfig.ReadAsync(
-            Member(("etcd.service", Own)), "etcd.service", CancellationToken.None);
+        var config = await ReadAsync(
+            "/usr/bin/etcd\nEnvironment=ETCD_NAME=%l \"ETCD_INITIAL_ADVERTISE_PEER_URLS=https://[fd00::1]:2380\"");
 
-        Assert.Equal(
-            ("https://[fd00::1]:2380", "etcd-1=https://[fd00::1]:2380"), (config.PeerUrls, config.InitialCluster));
+        Assert.Equal("host=https://[fd00::1]:2380", config.OwnEntry);
     }
 
     [Theory]
-    [InlineData(
-        "{ path=/usr/bin/etcd ; argv[]=/usr/bin/etcd --config-file=/etc/etcd/etcd.yml ; ignore_errors=no }", "")]
-    [InlineData(
-        "{ path=/usr/bin/etcd ; argv[]=/usr/bin/etcd --config-file /etc/etcd/etcd.yml --name=ignored ; "
-            + "ignore_errors=no }",
-        "")]
-    [InlineData(
-        "{ path=/usr/bin/etcd ; argv[]=/usr/bin/etcd ; ignore_errors=no }", "\nETCD_CONFIG_FILE=/etc/etcd/etcd.yml")]
+    [InlineData("")]
+    [InlineData($"/usr/lib/systemd/system/etcd.service\0{Unit}ExecStart=/usr/bin/etcd\0")]
+    [InlineData("/run/systemd/system/etcd.service.d/zabbixdr-1.conf\0[Service]\nEnvironment=\0")]
+    public async Task The_unit_of_an_archive_counts_whatever_the_new_host_has(string onHost)
+    {
+        var archive = new Dictionary<string, string>
+        {
+            ["/etc/systemd/system/etcd.service.d/file.conf"] = $"[Service]\nEnvironment=ETCD_CONFIG_FILE={File}",
+            ["/etc/systemd/system/etcd.service"] = "[Service]\nExecStart=/usr/local/bin/etcd",
+            [File] = Settings,
+        };
+
+        var config = await EtcdMemberConfig.ReadAsync(
+            Member(("etcd.service", $"host\0{onHost}")),
+            "etcd",
+            archive.Keys,
+            path => Task.FromResult(archive.GetValueOrDefault(path)),
+            CancellationToken.None);
+
+        Assert.Equal(
+            ("etcd-2", "root", "/usr/local/bin/etcd", "/etc/etcd/server.crt"),
+            (config.Name, config.User, config.Program, config.Certificates.CertFile));
+    }
+
+    [Theory]
+    [InlineData("/usr/bin/etcd --config-file=/etc/etcd/etcd.yml", "")]
+    [InlineData("/usr/bin/etcd --config-file /etc/etcd/etcd.yml --name=ignored", "")]
+    [InlineData("/usr/bin/etcd", "\nETCD_CONFIG_FILE=/etc/etcd/etcd.yml")]
     public async Task Beside_a_file_neither_counts(string start, string variable)
     {
         var config = await ReadAsync(start, (Environment, Variables + variable), (File, Settings));
@@ -80,30 +95,48 @@ public sealed class EtcdMemberConfigTests
             (config.ConfigFile, config.Name, config.DataDirectory, config.PeerUrls, config.WalDirectory));
     }
 
-    [Fact]
-    public async Task A_member_with_its_WAL_elsewhere_is_read_and_refused_where_it_would_be_moved()
+    [Theory]
+    [InlineData("/bin/etcd --auto-tls", null, "ETCD_INITIAL_CLUSTER=all")]
+    [InlineData(
+        "/bin/etcd --initial-cluster-state new --cors '5%% $$x' --auto-tls",
+        "/bin/etcd \"--cors=5%% $$x\" --auto-tls=true",
+        "ETCD_INITIAL_CLUSTER_STATE=existing")]
+    [InlineData("/bin/sh -c 'exec /bin/etcd --discovery-srv=example.org'", "/bin/etcd", "ETCD_DISCOVERY_SRV=")]
+    [InlineData($"/bin/etcd --config-file {File}", "/bin/etcd", "ETCD_CONFIG_FILE=/run/zabbixdr-one.yml")]
+    [InlineData($"/bin/etcd\nEnvironment=ETCD_CONFIG_FILE={File}", null, "ETCD_CONFIG_FILE=/run/zabbixdr-one.yml")]
+    public async Task A_member_joins_whichever_form_its_settings_have(string start, string? command, string variable)
     {
-        var config = await ReadAsync(
-            "argv[]=/usr/bin/etcd --config-file=/etc/etcd/etcd.yml ;", (File, Settings + "\nwal-dir: /srv/wal\n"));
+        var config = await ReadAsync(start, (Environment, Variables), (File, Settings));
 
-        Assert.Equal(
-            "EtcdWalElsewhere",
-            Assert.Throws<DrException>(() => config.RequireWalInside(Member(), "etcd.service")).Id);
-        Assert.Equal(
-            "EtcdConfigUnsupported",
-            Assert.Throws<DrException>(() => config.RequireVariables(Member(), "etcd.service")).Id);
+        var settings = JoinMember.Plan(new MemberToRejoin(Member(), "etcd.service", config, "one"), "all").Settings!;
+
+        Assert.Equal(command, settings.Command);
+        Assert.Contains(variable, settings.VariablesText().Split('\n'));
+    }
+
+    [Theory]
+    [InlineData("/srv/wal", "/var/lib/etcd/other/member /srv/wal")]
+    [InlineData("/var/lib/etcd/other/member/wal", "/var/lib/etcd/other/member")]
+    public async Task A_WAL_directory_is_moved_aside_with_the_data(string wal, string moved)
+    {
+        var config = await ReadAsync($"/usr/bin/etcd --config-file={File}", (File, $"{Settings}\nwal-dir: {wal}\n"));
+
+        var steps = new MemberToRejoin(Member(), "etcd.service", config, "one").MoveAside("").Cast<MoveDataAside>();
+
+        Assert.Equal(moved.Split(' '), steps.DistinctBy(step => step.Mark).Select(step => step.Member));
     }
 
     [Theory]
     [InlineData("name: [", "EtcdConfigFileUnreadable", "line ")]
     [InlineData("- name", "EtcdConfigFileUnreadable", "not a mapping")]
     [InlineData("name: etcd-2", "EtcdConfigIncomplete", "does not set data-dir")]
+    [InlineData("force-new-cluster: true", "EtcdConfigUnsupported", "each start removes")]
     [InlineData(null, "EtcdConfigFileUnreadable", "there is no such file")]
     public async Task A_file_that_does_not_do_is_told_and_not_quoted(string? settings, string id, string said)
     {
         (string, string)[] files = settings is null ? [] : [(File, settings)];
         var error = await Assert.ThrowsAsync<DrException>(
-            () => ReadAsync("argv[]=/usr/bin/etcd --config-file=/etc/etcd/etcd.yml ;", files));
+            () => ReadAsync("/usr/bin/etcd --config-file=/etc/etcd/etcd.yml", files));
 
         Assert.Equal((id, "etcd-1"), (error.Id, error.Node));
         Assert.Contains(said, error.Message, StringComparison.Ordinal);
@@ -112,7 +145,10 @@ public sealed class EtcdMemberConfigTests
 
     private static Task<EtcdMemberConfig> ReadAsync(string start, params (string Path, string Text)[] files) =>
         EtcdMemberConfig.ReadAsync(
-            Member([.. files, ("etcd.service", $"{Unit}ExecStart={start}\n")]),
+            Member([
+                .. files,
+                ("etcd.service", $"host.test\0/etc/systemd/system/etcd.service\0{Unit}ExecStart={start}\0"),
+            ]),
             "etcd.service",
             CancellationToken.None);
 

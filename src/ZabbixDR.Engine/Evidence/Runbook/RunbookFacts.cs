@@ -109,7 +109,7 @@ internal sealed record RunbookFacts(
             yield break;
         }
 
-        var scheme = settings.CaFile is null ? "http" : "https";
+        var scheme = (settings.CaFile ?? Etcd?.Certificates.CertFile) is null ? "http" : "https";
         var members = Topology.NodesWith(NodeRole.Etcd)
             .Select(node => $"{scheme}://{node.Address}:{settings.ClientPort}");
         yield return $"ENDPOINTS={string.Join(',', members)}";

@@ -25,9 +25,20 @@ internal sealed record CopyMember : UnitStep
     public required string From { get; init; }
     public required string To { get; init; }
 
-    public static CopyMember Plan(MemberToRejoin member, long size)
+    public static CopyMember Plan(MemberToRejoin member, long size) =>
+        Plan(member, size, member.MemberPath, member.AsidePath);
+
+    /// <summary>Plans the copy of a WAL directory of its own; null if the WAL is with the data.</summary>
+    public static CopyMember? PlanWal(MemberToRejoin member) => member.Wal is not { } wal
+        ? null
+        : Plan(member, 0, wal.Path, wal.Aside) with
+        {
+            Id = $"copy-wal-{member.Node.Name}",
+            What = $"Copy the survivor's WAL to {wal.Aside}",
+        };
+
+    private static CopyMember Plan(MemberToRejoin member, long size, string from, string to)
     {
-        var (from, to) = (member.MemberPath, member.AsidePath);
         return new CopyMember
         {
             Id = $"copy-{member.Node.Name}",

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Recovery.EtcdQuorum;
@@ -41,22 +40,15 @@ internal sealed record EtcdNodeFound(INode Node, bool Answers, string? Unit, Mem
             return new EtcdNodeFound(node, Answers: true, null, null, $"it has no unit {unit}");
         }
 
-        var reading = () => ReadAsync(node, unit, cancellation);
-        var (config, unread) = await DrException.TryAsync(reading).ConfigureAwait(false);
-        if (config is not null)
+        var reading = () => MemberToRejoin.ReadAsync(node, unit, run, cancellation);
+        var (member, unread) = await DrException.TryAsync(reading).ConfigureAwait(false);
+        if (member is not null)
         {
-            return new EtcdNodeFound(node, Answers: true, unit, new MemberToRejoin(node, unit, config, run), null);
+            return new EtcdNodeFound(node, Answers: true, unit, member, null);
         }
 
         return unread!.Kind == DrErrorKind.Precondition
             ? new EtcdNodeFound(node, Answers: true, unit, null, unread.Message)
             : throw unread;
-    }
-
-    private static async Task<EtcdMemberConfig> ReadAsync(INode node, string unit, CancellationToken cancellation)
-    {
-        var config = await EtcdMemberConfig.ReadAsync(node, unit, cancellation).ConfigureAwait(false);
-        config.RequireVariables(node, unit);
-        return config;
     }
 }

@@ -76,6 +76,7 @@ public static class EtcdRepairPlan
             // 2. Stop the survivor, and copy its data.
             EtcdReturnPlan.Fence(alone.Node, alone.Unit, run, CopyNeedsStop),
             CopyMember.Plan(alone, size),
+            CopyMember.PlanWal(alone),
 
             // 3. Start the survivor as a new cluster of one member, with its data. From here on, there is no undo.
             ForceNewCluster.Plan(alone, limit) with { PointOfNoReturn = true },
@@ -143,8 +144,9 @@ public static class EtcdRepairPlan
             ],
         };
         string[] unlisted = survivor.RaftIndex is not null && list is null ? [Unlisted] : [];
+        string[] old = EtcdVersions.LeavesMembers([survivor.Version]) is { } risk ? [$"{survivor.Name}: {risk}."] : [];
         var left = others.Where(one => one.Member is null || request.SurvivorOnly);
-        return (plan, [.. unlisted, .. EtcdReturnPlan.Warnings(found, returning, left)]);
+        return (plan, [.. unlisted, .. old, .. EtcdReturnPlan.Warnings(found, returning, left)]);
     }
 
     private static EtcdEndpoint? ChooseSurvivor(EtcdEndpoint[] endpoints, string? survivor)

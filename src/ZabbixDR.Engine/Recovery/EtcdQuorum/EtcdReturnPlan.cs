@@ -95,7 +95,11 @@ internal static class EtcdReturnPlan
         foreach (var member in returning)
         {
             cluster = $"{cluster},{member.InitialCluster}";
-            yield return MoveOldData(member) with { PointOfNoReturn = true };
+            foreach (var move in member.MoveAside(OldData))
+            {
+                yield return move with { PointOfNoReturn = true };
+            }
+
             yield return AddLearner.Plan(member, voters);
             yield return JoinMember.Plan(member, cluster);
             yield return PromoteLearner.Plan(member, voters, limit);
@@ -118,15 +122,6 @@ internal static class EtcdReturnPlan
         why,
         "its data belongs to the old cluster, which was replaced.",
         "start it only if you give up the new cluster").OrKill();
-
-    private static MoveDataAside MoveOldData(MemberToRejoin member) => MoveDataAside.Plan(
-        member.Node,
-        member.Unit,
-        member.Config.User,
-        member.MemberPath,
-        member.AsidePath,
-        member.AsideMark,
-        OldData);
 
     // etcd reads its data when it starts, and a new member copies it over the network: one second per megabyte.
     public static TimeSpan Limit(long size) => TimeSpan.FromMinutes(10) + TimeSpan.FromSeconds(size >> 20);

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Runs;
 
@@ -7,27 +8,23 @@ namespace ZabbixDR.Engine.Recovery.EtcdQuorum;
 /// <summary>Starts the survivor once with force-new-cluster. It keeps its data, without the other members.</summary>
 internal sealed record ForceNewCluster : NodeStep
 {
-    // The script restarts etcd instead of starting it: after a reboot it may run, and wait for a quorum forever.
-    private const string Script =
-        """
-        set -eu
-        unit=$1 file=$2 fence=$3
-        mkdir -p -- "${file%/*}"
-        printf '[Service]\nEnvironment=ETCD_FORCE_NEW_CLUSTER=true\n' >"$file"
-        rm -f -- "$fence"
-        systemctl daemon-reload
-        systemctl reset-failed "$unit" || :
-        systemctl restart "$unit"
-        """;
+    private const string Flag = "force-new-cluster=true";
+    private static readonly string s_script = NodeScript.Read("force-new-cluster.sh");
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(300);
 
     public required string Unit { get; init; }
     public required string File { get; init; }
     public required string Fence { get; init; }
 
+    /// <summary>The settings of the start; null in a plan that knows only variables.</summary>
+    public TemporarySettings? Settings { get; init; }
+
     public static ForceNewCluster Plan(MemberToRejoin member, TimeSpan limit)
     {
         var (unit, file, fence) = (member.Unit, member.DropIn, UnitFence.PathFor(member.Unit));
         var (data, copy) = (member.MemberPath, member.AsidePath);
+        var wal = member.Wal is { } own ? $" && rm -r {own.Path} && cp -a {own.Aside} {own.Path}" : "";
+        var settings = TemporarySettings.For(member, Flag);
         return new ForceNewCluster
         {
             Id = $"force-new-cluster-{member.Node.Name}",
@@ -37,18 +34,21 @@ internal sealed record ForceNewCluster : NodeStep
                 + "etcd keeps the keys, users and revision, and removes the other members.",
             Commands =
             [
-                $"(write) {file}: Environment=ETCD_FORCE_NEW_CLUSTER=true",
+                .. settings.Describe(file),
                 $"rm -f {fence}",
                 "systemctl daemon-reload",
                 $"systemctl restart {unit}",
+                $"rm -f {file}",
+                "systemctl daemon-reload",
             ],
             Destructive = true,
             Proof = "It answers, and lists one member.",
-            Undo = $"With {unit} stopped and {file} deleted: rm -r {data} && cp -a {copy} {data}",
+            Undo = $"With {unit} stopped and {file} deleted: rm -r {data} && cp -a {copy} {data}{wal}",
             TimeLimit = limit,
             Unit = unit,
             File = file,
             Fence = fence,
+            Settings = settings,
         };
     }
 
@@ -75,11 +75,17 @@ internal sealed record ForceNewCluster : NodeStep
             throw EtcdRepairErrors.EtcdHasQuorum([Node!]);
         }
 
-        var command = AsRoot("sh", "-c", Script, "zabbixdr", Unit, File, Fence) with
+        var settings = Settings ?? new($"/run/{Path.GetFileNameWithoutExtension(File)}.env", [Flag]);
+        await settings.WriteCopyAsync(Changed, cancellation).ConfigureAwait(false);
+        string[] arguments = [Unit, File, Fence, settings.File, settings.VariablesText(), settings.DropInText()];
+        var command = AsRoot("sh", ["-c", s_script, "zabbixdr", .. arguments]) with
         {
             Title = What,
             TimeLimit = TimeLimit,
         };
         await Changed.RunAsync(command, cancellation).ConfigureAwait(false);
+
+        // Only with Type=notify does systemd wait until etcd answers.
+        await this.UntilDoneAsync(s_pause, cancellation).ConfigureAwait(false);
     }
 }

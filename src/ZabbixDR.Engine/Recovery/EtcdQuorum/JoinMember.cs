@@ -8,16 +8,14 @@ namespace ZabbixDR.Engine.Recovery.EtcdQuorum;
 /// </summary>
 internal sealed record JoinMember : NodeStep
 {
-    // EnvironmentFile= is used instead of Environment=, since the EnvironmentFile= of the unit itself would override
-    // the latter. Of several files, the last one counts.
     private const string Script =
         """
         set -eu
-        unit=$1 dropin=$2 file=$3 mark=$4 cluster=$5 fence=$6 state=$7
+        unit=$1 dropin=$2 file=$3 mark=$4 variables=$5 fence=$6 settings=$7
         [ -e "$mark" ] || { echo "the old data is not aside" >&2; exit 1; }
         mkdir -p -- "${dropin%/*}"
-        printf 'ETCD_INITIAL_CLUSTER_STATE=%s\nETCD_INITIAL_CLUSTER=%s\n' "$state" "$cluster" >"$file"
-        printf '[Service]\nEnvironmentFile=%s\n' "$file" >"$dropin"
+        printf '%s\n' "$variables" >"$file"
+        printf '%s\n' "$settings" >"$dropin"
         rm -f -- "$fence"
         systemctl daemon-reload
         systemctl reset-failed "$unit" || :
@@ -31,6 +29,9 @@ internal sealed record JoinMember : NodeStep
     public required string Cluster { get; init; }
     public required string Fence { get; init; }
     public required string State { get; init; }
+
+    /// <summary>The settings of the start; null in a plan that knows only variables.</summary>
+    public TemporarySettings? Settings { get; init; }
 
     /// <summary>Plans the start of a member that joins an existing cluster.</summary>
     public static JoinMember Plan(MemberToRejoin member, string cluster) => Plan(member, cluster, "existing");
@@ -50,8 +51,7 @@ internal sealed record JoinMember : NodeStep
         Why = "It copies its data from the other members.",
         Commands =
         [
-            $"(write) {member.Variables}: ETCD_INITIAL_CLUSTER_STATE={state}, ETCD_INITIAL_CLUSTER={cluster}",
-            $"(write) {member.DropIn}: EnvironmentFile={member.Variables}",
+            .. SettingsOf(member, cluster, state).Describe(member.DropIn),
             $"rm -f {UnitFence.PathFor(member.Unit)}",
             "systemctl daemon-reload",
             $"systemctl start --no-block {member.Unit}",
@@ -67,6 +67,7 @@ internal sealed record JoinMember : NodeStep
         Cluster = cluster,
         Fence = UnitFence.PathFor(member.Unit),
         State = state,
+        Settings = SettingsOf(member, cluster, state),
     };
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
@@ -75,9 +76,19 @@ internal sealed record JoinMember : NodeStep
         return new StepState(report.IsUp, $"{Unit} is {report.ActiveState}");
     }
 
-    public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        var command = AsRoot("sh", "-c", Script, "zabbixdr", Unit, Dropin, File, Mark, Cluster, Fence, State);
-        return Changed.RunAsync(command with { Title = What }, cancellation);
+        var settings = Settings ?? new(File, Changes(Cluster, State));
+        await settings.WriteCopyAsync(Changed, cancellation).ConfigureAwait(false);
+        string[] arguments = [Unit, Dropin, File, Mark, settings.VariablesText(), Fence, settings.DropInText()];
+        var command = AsRoot("sh", ["-c", Script, "zabbixdr", .. arguments]) with { Title = What };
+        await Changed.RunAsync(command, cancellation).ConfigureAwait(false);
     }
+
+    private static TemporarySettings SettingsOf(MemberToRejoin member, string cluster, string state) =>
+        TemporarySettings.For(
+            member, [.. Changes(cluster, state), .. member.Config.Discovery.Select(flag => $"{flag}=")]);
+
+    private static string[] Changes(string cluster, string state) =>
+        [$"initial-cluster-state={state}", $"initial-cluster={cluster}"];
 }

@@ -31,8 +31,31 @@ internal sealed record MemberToRejoin(INode Node, string Unit, EtcdMemberConfig 
     public string Variables => $"/run/zabbixdr-{Run}.env";
 
     /// <summary>The member's part of ETCD_INITIAL_CLUSTER.</summary>
-    public string InitialCluster =>
-        string.Join(',', Config.PeerUrls.Split(',').Select(url => $"{Config.Name}={url.Trim()}"));
+    public string InitialCluster => Config.OwnEntry;
+
+    /// <summary>Its WAL directory; null if the WAL is with the data.</summary>
+    public SeparateWal? Wal => SeparateWal.Of(Config, Run);
+
+    /// <summary>Reads a member's settings, and refuses those that a repair cannot work with.</summary>
+    /// <exception cref="DrException">Those of <see cref="EtcdMemberConfig"/> and <see cref="SeparateWal"/>.</exception>
+    public static async Task<MemberToRejoin> ReadAsync(
+        INode node, string unit, string run, CancellationToken cancellation)
+    {
+        var config = await EtcdMemberConfig.ReadAsync(node, unit, cancellation).ConfigureAwait(false);
+        await SeparateWal.RequireMovableAsync(node, config, cancellation).ConfigureAwait(false);
+        return new MemberToRejoin(node, unit, config, run);
+    }
+
+    /// <summary>Plans to move its data aside, and its WAL, by which etcd would know itself as the old member.</summary>
+    public IEnumerable<DrPlanStep> MoveAside(string why)
+    {
+        yield return MoveDataAside.Plan(Node, Unit, Config.User, MemberPath, AsidePath, AsideMark, why);
+        if (Wal is { } wal)
+        {
+            var step = MoveDataAside.Plan(Node, Unit, wal.User, wal.Path, wal.Aside, $"{AsideMark}-wal", why);
+            yield return step with { Id = $"move-wal-aside-{Node.Name}" };
+        }
+    }
 
     /// <summary>The size of its data in bytes; 0 if it has none.</summary>
     public async Task<long> ReadSizeAsync(CancellationToken cancellation)

@@ -85,7 +85,7 @@ internal sealed record RemoveDropIn : NodeStep
         Why = "",
         Commands =
         [
-            AsOwner.Remove(member.DropIn, member.Variables).Title!,
+            AsOwner.Remove(FilesOf(member)).Title!,
             "systemctl daemon-reload",
             .. restart ? [Restart(member.Unit).ToString()] : Array.Empty<string>(),
         ],
@@ -94,9 +94,13 @@ internal sealed record RemoveDropIn : NodeStep
         Undo = "",
         TimeLimit = limit,
         Unit = member.Unit,
-        Files = [member.DropIn, member.Variables],
+        Files = FilesOf(member),
         Restarts = restart,
     };
+
+    private static string[] FilesOf(MemberToRejoin member) => member.Config.ConfigFile is null
+        ? [member.DropIn, member.Variables]
+        : [member.DropIn, member.Variables, TemporarySettings.CopyBeside(member.Variables)];
 
     private static ChangingCommand Restart(string unit) => AsRoot("systemctl", "restart", unit);
 }

@@ -66,9 +66,10 @@ public static class EtcdFreshPlan
         var first = EtcdRestorePlan.First(patronis)!;
         var seed = await FreshSeed.FindAsync(deployment, healthy, file, content, first, cancellation)
             .ConfigureAwait(false);
-        var node = members[0].Node;
-        var etcd = await MembersToRestore.FindProgramAsync(node, cancellation, "etcd").ConfigureAwait(false);
-        var etcdctl = await MembersToRestore.FindProgramAsync(node, cancellation, "etcdctl").ConfigureAwait(false);
+        var (node, config) = (members[0].Node, members[0].Config);
+        var etcd = await MembersToRestore.FindProgramAsync(node, config, cancellation, "etcd").ConfigureAwait(false);
+        var etcdctl = await MembersToRestore.FindProgramAsync(node, config, cancellation, "etcdctl")
+            .ConfigureAwait(false);
         var steps = Steps(deployment, run, seed, members, patronis, first, etcd, etcdctl);
         return NewPlan.Of(deployment, run, request, "Make etcd a fresh cluster for Patroni", steps) with
         {

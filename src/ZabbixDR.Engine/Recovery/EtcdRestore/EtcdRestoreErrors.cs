@@ -20,14 +20,14 @@ internal static class EtcdRestoreErrors
         "Comparing the members",
         $"its initial-cluster names {string.Join(", ", member.Config.MemberNames)}, and the topology has {names}",
         "The restored cluster will have exactly these members. "
-            + "First make the topology and ETCD_INITIAL_CLUSTER on every member agree.");
+            + "First make the topology and initial-cluster on every member agree.");
 
     public static DrException EtcdToolMissing(INode node, string[] programs) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,
         $"Looking for {string.Join(" or ", programs)}",
         $"{(programs.Length == 1 ? "it is not" : "neither is")} on the PATH",
-        "Install one of the same version as etcd (Debian: etcd-client).");
+        "Install one of the same version as etcd (Debian: etcd-client). Since 3.6, only etcdutl restores.");
 
     public static DrException EtcdRoomMissing(MemberToRestore member, long needed, long free) => DrException.Of(
         DrErrorKind.DiskFull,

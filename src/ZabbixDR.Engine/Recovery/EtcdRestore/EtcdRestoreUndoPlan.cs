@@ -63,7 +63,7 @@ internal static class EtcdRestoreUndoPlan
 
             // 2. Stop etcd on all members, put the old data back, and start etcd.
             .. members.Select(member => StopUnit.Plan(member.Node, member.Unit, EtcdRestorePlan.StopTogether)),
-            .. members.Where(member => member.IsToPutBack).Select(member => PutBack(member, run)),
+            .. members.Where(member => member.IsToPutBack).SelectMany(member => PutBack(member, run)),
             .. members.Select(member => StartUnit.Plan(member.Node, member.Unit, EtcdRestorePlan.StartTogether)),
             WaitForEtcd.Plan(nodes),
 
@@ -121,11 +121,17 @@ internal static class EtcdRestoreUndoPlan
     private static DeleteLeaderKey DeleteLeader(DeploymentSession deployment, string member, PatroniToReplace first) =>
         DeleteLeaderKey.Plan(member, EtcdRestorePlan.LeaderKey(deployment), first.Node.Name);
 
-    private static PutDataBack PutBack(MemberToPutBack member, string run)
+    private static IEnumerable<PutDataBack> PutBack(MemberToPutBack member, string run)
     {
-        var data = $"{member.Data}/member";
-        return PutDataBack.Plan(
-            member.Node, member.Unit, data, member.AsidePath, MemberToPutBack.LogFolder, member.Swap.Mark, run);
+        var (data, inside) = ($"{member.Data}/member", MemberToPutBack.TypicalFolder(member.Swap));
+        if (member.Swap.Wal is { } wal)
+        {
+            var step = PutDataBack.Plan(
+                member.Node, member.Unit, wal.Path, wal.Aside, ".", member.Swap.Mark, $"{run}-wal");
+            yield return step with { Id = $"put-wal-back-{member.Node.Name}" };
+        }
+
+        yield return PutDataBack.Plan(member.Node, member.Unit, data, member.AsidePath, inside, member.Swap.Mark, run);
     }
 
     private static IEnumerable<DrObservation> Observe(

@@ -29,21 +29,26 @@ internal static class MembersToRestore
         var nodes = deployment.Nodes.With(NodeRole.Etcd);
         var looking = nodes.Select(node => LookAsync(deployment, node, size + WalSegment, run, cancellation));
         var members = await Task.WhenAll(looking).ConfigureAwait(false);
+        var all = string.Join(',', members.Select(member => member.Config.OwnEntry));
+        members = Array.ConvertAll(members, member => member.Config.InitialCluster.Length > 0
+            ? member
+            : member with { Config = member.Config with { InitialCluster = all } });
         var names = string.Join(", ", members.Select(member => member.Config.Name).Order(StringComparer.Ordinal));
         return Array.Find(members, member => string.Join(", ", member.Config.MemberNames) != names) is { } other
             ? throw EtcdRestoreErrors.EtcdMembersDiffer(other, names)
             : members;
     }
 
-    /// <summary>Finds the first of the given programs that a node has.</summary>
+    /// <summary>Finds the first of the given programs that a node has: beside its etcd, or on the PATH.</summary>
     /// <exception cref="DrException"><c>EtcdToolMissing</c>.</exception>
     public static async Task<string> FindProgramAsync(
-        INode node, CancellationToken cancellation, params string[] programs)
+        INode node, EtcdMemberConfig config, CancellationToken cancellation, params string[] programs)
     {
+        const string Find = "case $2 in /*) PATH=${2%/*}:$PATH ;; esac; PATH=$PATH:/usr/local/bin; command -v \"$1\"";
         foreach (var program in programs)
         {
             // `command` is a builtin of the shell.
-            string[] arguments = ["-c", "command -v \"$1\"", "sh", program];
+            string[] arguments = ["-c", Find, "sh", program, config.Program];
             var command = new ObservingCommand("sh", arguments) { AcceptedExitCodes = [0, 1, 127] };
             var found = await node.RunAsync(command, cancellation).ConfigureAwait(false);
             if (found.ExitCode == 0)
@@ -61,8 +66,8 @@ internal static class MembersToRestore
         var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
         var unit = new Topology.NodePaths(deployment.Topology, platform).EtcdUnit;
         var config = await EtcdMemberConfig.ReadAsync(node, unit, cancellation).ConfigureAwait(false);
-        config.RequireWalInside(node, unit);
-        var tool = await FindProgramAsync(node, cancellation, "etcdutl", "etcdctl").ConfigureAwait(false);
+        await SeparateWal.RequireMovableAsync(node, config, cancellation).ConfigureAwait(false);
+        var tool = await FindProgramAsync(node, config, cancellation, "etcdutl", "etcdctl").ConfigureAwait(false);
         var member = new MemberToRestore(node, unit, config, tool, run)
         {
             ToolVersion = await VersionAsync(node, tool, cancellation).ConfigureAwait(false),
@@ -99,7 +104,11 @@ internal static class MembersToRestore
     {
         var command = new ObservingCommand("env", "ETCDCTL_API=3", tool, "snapshot", "restore", "--help");
         var help = await node.RunAsync(command, cancellation).ConfigureAwait(false);
-        return help.Output.Contains(Bump, StringComparison.Ordinal);
+
+        // Since 3.6, etcdctl cannot restore. It then prints the help of `snapshot`.
+        return help.Output.Contains("--initial-cluster", StringComparison.Ordinal)
+            ? help.Output.Contains(Bump, StringComparison.Ordinal)
+            : throw EtcdRestoreErrors.EtcdToolMissing(node, ["etcdutl"]);
     }
 
     // If the data directory itself was lost, its nearest existing parent is on the file system that will be used.

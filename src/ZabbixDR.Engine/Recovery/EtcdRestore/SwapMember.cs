@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Runs;
 
@@ -34,9 +35,17 @@ internal sealed record SwapMember : NodeStep
     /// <summary>The copy of the snapshot, which an undo deletes.</summary>
     public required string Copy { get; init; }
 
+    /// <summary>The WAL directory, which is swapped first; null if the WAL is with the data.</summary>
+    public SeparateWal? Wal { get; init; }
+
     public static SwapMember Plan(MemberToRestore member)
     {
         var (data, aside) = ($"{member.Config.DataDirectory}/member", member.AsidePath);
+        var wal = SeparateWal.Of(member.Config, member.Run);
+        string[] ofWal = wal is null
+            ? []
+            : [$"mv {wal.Path} {wal.Aside}", $"mv {member.NewPath}/member/wal {wal.Path}"];
+        var walBack = wal is null ? "" : $" && mv {wal.Path} {member.NewPath}/member/wal && mv {wal.Aside} {wal.Path}";
         return new SwapMember
         {
             Id = $"swap-{member.Node.Name}",
@@ -44,11 +53,16 @@ internal sealed record SwapMember : NodeStep
             What = $"Keep the old data as {aside}, and put the restored data in place",
             Why = "Nothing is deleted. Both renames stay within one directory and need no space and no time.",
             Commands =
-                [StopUnit.Command(member.Unit).ToString(), $"mv {data} {aside}", $"mv {member.NewPath}/member {data}"],
+            [
+                StopUnit.Command(member.Unit).ToString(),
+                .. ofWal,
+                $"mv {data} {aside}",
+                $"mv {member.NewPath}/member {data}",
+            ],
             Destructive = true,
             Idempotent = true,
             Proof = $"{member.SwapMark} exists. It is written last.",
-            Undo = $"With {member.Unit} stopped: mv {data} {member.NewPath}/member && mv {aside} {data}",
+            Undo = $"With {member.Unit} stopped: mv {data} {member.NewPath}/member && mv {aside} {data}{walBack}",
             TimeLimit = StopUnit.Limit + TimeSpan.FromMinutes(1),
             Unit = member.Unit,
             Data = member.Config.DataDirectory,
@@ -56,6 +70,7 @@ internal sealed record SwapMember : NodeStep
             Aside = aside,
             Mark = member.SwapMark,
             Copy = member.CopyPath,
+            Wal = wal,
         };
     }
 
@@ -68,6 +83,12 @@ internal sealed record SwapMember : NodeStep
     {
         // A reboot of the node may have started the service again.
         await Changed.RunAsync(StopUnit.Command(Unit), cancellation).ConfigureAwait(false);
+        if (Wal is not null)
+        {
+            var first = AsOwner.Script(NodeScript.Read("swap-wal.sh"), Unit, Wal.User, New, Wal.Path, Wal.Aside);
+            await Changed.RunAsync(first with { Title = $"Replace {Wal.Path}" }, cancellation).ConfigureAwait(false);
+        }
+
         var script = AsOwner.Script(Script, Unit, Data, New, Aside, Mark) with { Title = What };
         await Changed.RunAsync(script, cancellation).ConfigureAwait(false);
     }

@@ -4,15 +4,17 @@ socket=$1 pid=; shift
 work=$1 copy=$2 folder=$3 identifier=$4 user=$5 patroni=$6 etcd=$7 etcdctl=$8 patience=$9; shift 9
 unset ETCDCTL_ENDPOINTS ETCDCTL_USER ETCDCTL_PASSWORD ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
 export ETCDCTL_API=3
-ask() { "$etcdctl" --endpoints="unix://$socket/client" --dial-timeout=30s --command-timeout=60s "$@"; }
+# etcd 3.4 takes a socket only in the form host:port, which is then a name in the current directory.
+cd -- "$socket"
+ask() { "$etcdctl" --endpoints=unix://client:0 --dial-timeout=30s --command-timeout=60s "$@"; }
 login() { [ -z "$user" ] || export ETCDCTL_USER="$user" ETCDCTL_PASSWORD="$ZABBIXDR_PASSWORD"; }
 rm -rf -- "$work"
 mkdir -m 700 -- "$work"
 trap '[ -z "$pid" ] || { kill "$pid" && wait "$pid" || :; }; rm -rf -- "$work"' EXIT
 [ $# -eq 0 ] || "$@" >&2
 env -i "PATH=$PATH" "$etcd" --name seed --data-dir "$work/data" --quota-backend-bytes 8589934592 \
-    --listen-client-urls "unix://$socket/client" --advertise-client-urls http://localhost:1 \
-    --listen-peer-urls "unix://$socket/peer" --initial-advertise-peer-urls http://localhost:1 --initial-cluster seed=http://localhost:1 >"$work/log" 2>&1 &
+    --listen-client-urls unix://client:0 --advertise-client-urls http://localhost:1 \
+    --listen-peer-urls unix://peer:0 --initial-advertise-peer-urls http://localhost:1 --initial-cluster seed=http://localhost:1 >"$work/log" 2>&1 &
 pid=$!
 [ $# -eq 0 ] || login
 until said=$(ask --command-timeout=5s alarm disarm 2>&1); do

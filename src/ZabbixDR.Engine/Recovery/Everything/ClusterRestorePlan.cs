@@ -92,7 +92,7 @@ public static class ClusterRestorePlan
             //    start together: each waits for a majority.
             .. PlanSteps.InParallel([
                 .. found.Units.Select(service => HostFilesPlan.Fence(service.Node, service.Unit, run)),
-                .. found.Members.Select(SiteRestorePlan.MoveData),
+                .. found.Members.SelectMany(SiteRestorePlan.MoveData),
                 .. Start(node => !node.Definition.Roles.Contains(NodeRole.Postgres)),
                 .. found.Members.Select(member => JoinMember.Found(member, cluster)),
                 .. found.Replicas.Prepend(target).SelectMany(server => ClearData(server, found, postgres.User)),

@@ -83,7 +83,6 @@ internal sealed record ClusterToRestore(
     {
         var (node, unit) = (host.Node, host.Paths.EtcdUnit);
         var config = await EtcdMemberConfig.ReadAsync(node, unit, cancellation).ConfigureAwait(false);
-        config.RequireVariables(node, unit);
         return new MemberToRejoin(node, unit, config, run);
     }
 }

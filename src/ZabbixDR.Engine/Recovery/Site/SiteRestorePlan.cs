@@ -125,7 +125,7 @@ public static class SiteRestorePlan
             host.Files is { } files ? PutFilesInPlace.Plan(files, run) with { Undo = FilesStay } : null,
             .. host.Units.Select(unit => Fence(host.Node, unit, run)),
             host.OwnUnits.Count > 0 ? EnableUnits.Plan("own-units", host.Node, host.OwnUnits) : null,
-            host.Member is { } member ? MoveData(member) : null,
+            .. host.Member is { } member ? MoveData(member) : [],
             .. host.Server is { } server
                 ? BuildReplica(deployment.Topology.Postgres!.User, server, host.HasOldData)
                 : [],
@@ -174,14 +174,7 @@ public static class SiteRestorePlan
     };
 
     /// <summary>Moves the data of a member of etcd aside.</summary>
-    internal static DrPlanStep MoveData(MemberToRejoin member) => MoveDataAside.Plan(
-        member.Node,
-        member.Unit,
-        member.Config.User,
-        member.MemberPath,
-        member.AsidePath,
-        member.AsideMark,
-        OldEtcdData);
+    internal static IEnumerable<DrPlanStep> MoveData(MemberToRejoin member) => member.MoveAside(OldEtcdData);
 
     // Each member starts as a learner, without a vote. The next one follows once it is a healthy voter.
     private static IEnumerable<DrPlanStep> Join(SiteToRebuild site)

@@ -79,7 +79,8 @@ public sealed class AddEtcdMemberCommand : DeploymentCmdlet
             {
                 WriteWarning(
                     $"Start etcd on {addition.Node} now, with an empty data directory, "
-                    + $"ETCD_INITIAL_CLUSTER_STATE=existing and ETCD_INITIAL_CLUSTER={member.InitialCluster}");
+                    + $"ETCD_INITIAL_CLUSTER_STATE=existing and ETCD_INITIAL_CLUSTER={member.InitialCluster} "
+                    + "(as flags or in a YAML file: initial-cluster-state and initial-cluster)");
             }
 
             using var progress = Progress($"Adding {addition.Node} to etcd");

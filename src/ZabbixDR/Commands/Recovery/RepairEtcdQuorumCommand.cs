@@ -27,8 +27,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// node and touches no other.</para>
 /// <para>If the run stops early, continue it with Resume-DrRun. This is not possible if a node was lost during the run:
 /// then give the run up with Remove-DrLock, and run the command again.</para>
-/// <para>An etcd that is configured by a file (ETCD_CONFIG_FILE) is refused (EtcdConfigUnsupported), and so is one with
-/// a WAL directory of its own (ETCD_WAL_DIR, EtcdWalElsewhere).</para>
+/// <para>etcd may have its settings in variables, flags or a YAML file, and a WAL directory of its own. The settings
+/// for one start are files under /run; etcd's own configuration is not changed. A Patroni that has not logged in to
+/// etcd again after 45 seconds is restarted.</para>
 /// </remarks>
 /// <example>
 /// <code>Repair-EtcdQuorum -WhatIf</code>

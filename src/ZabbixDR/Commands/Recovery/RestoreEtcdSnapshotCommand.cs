@@ -33,7 +33,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// snapshot; see Get-PatroniCluster. If the tools on all members can do it, new revisions begin 1,000,000,000 above
 /// those of the snapshot, so that none is used twice.</para>
 /// <para>A database file that was copied from a data directory has no checksum. -Force restores it if its pages are
-/// undamaged. A member with a WAL directory of its own (ETCD_WAL_DIR) is refused (EtcdWalElsewhere).</para>
+/// undamaged. A separate WAL directory (wal-dir) is replaced and kept like the data. Since etcd 3.6, the members need
+/// etcdutl.</para>
 /// <para>With -Fresh, etcd becomes a new, empty cluster. No old sync, leader or failsafe key can then mislead Patroni,
 /// which writes its state anew, first on the server that accepts writes. Use it only if etcd serves Patroni alone: if
 /// there is any other key in etcd, or in the snapshot if etcd does not answer, the command refuses

@@ -29,7 +29,7 @@ public sealed partial class RootScriptsTests
         ["backup-jobs.sh"] = "/var/lib/zabbixdr is root's",
         ["take-lock.sh"] = "/var/lib/zabbixdr is root's",
         ["UnitFence.cs"] = "/etc/systemd/system is root's",
-        ["ForceNewCluster.cs"] = "/run/systemd/system is root's",
+        ["force-new-cluster.sh"] = "/run/systemd/system is root's",
         ["JoinMember.cs"] = "/run/systemd/system and /run are root's",
     };
 

@@ -42,8 +42,7 @@ internal sealed class SimulatedEtcd(IReadOnlyList<SimulatedNode> members, Action
     public void Start(SimulatedNode node, bool byUs)
     {
         node.Units[Unit].IsActive = true;
-        node.Units[Unit].IsForced = node.Units[Unit].Loaded.Any(
-            file => node.Files.Text(file)?.Contains("ETCD_FORCE_NEW_CLUSTER=true", StringComparison.Ordinal) is true);
+        node.Units[Unit].IsForced = HasVariable(node, "ETCD_FORCE_NEW_CLUSTER=true");
         var lies = node.Files.Find(Member);
         if (lies?.Data is not { } data)
         {
@@ -78,6 +77,11 @@ internal sealed class SimulatedEtcd(IReadOnlyList<SimulatedNode> members, Action
         }
     }
 
+    private static bool HasVariable(SimulatedNode node, string assignment) => node.Units[Unit].Loaded
+        .SelectMany(dropIn => node.Files.Text(dropIn)?.Split('\n') ?? [])
+        .Select(line => line.Split('=', 2) is ["EnvironmentFile", var file] ? node.Files.Text(file) : line)
+        .Any(text => text?.Contains(assignment, StringComparison.Ordinal) is true);
+
     private void Force(SimulatedNode node, EtcdData data)
     {
         if (data.State.IsForced && data.State.Voters.Count == 1)
@@ -96,8 +100,7 @@ internal sealed class SimulatedEtcd(IReadOnlyList<SimulatedNode> members, Action
 
     private void StartEmpty(SimulatedNode node, bool byUs)
     {
-        var joins = node.Units[Unit].Loaded.Any(
-            file => node.Files.Text(file)?.Contains("EnvironmentFile=", StringComparison.Ordinal) is true);
+        var joins = HasVariable(node, "ETCD_INITIAL_CLUSTER_STATE=existing");
         if (joins && AllServing.FirstOrDefault(state => state.Learners.Contains(node.Name)) is { } there)
         {
             node.Files.MakeDirectory(Member, User, new EtcdData($"joined on {node.Name}", there) { WasUsed = true });

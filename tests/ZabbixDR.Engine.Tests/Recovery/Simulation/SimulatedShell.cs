@@ -33,7 +33,7 @@ internal sealed class SimulatedShell(SimulatedNode node)
         SimulatedScripts.ServerFolder => MakeServerFolder(given[0], given[2]),
         SimulatedScripts.Swap => Swap(given[0], given[1], given[2], given[3], given[4]),
         SimulatedScripts.PutBack => PutBack(given[0], given[1], given[2], given[3], given[4], given[5], given[6]),
-        SimulatedScripts.StandAlone => StandAlone(given[0], given[1], given[2]),
+        SimulatedScripts.StandAlone => StandAlone(given[0], given[1], given[2], given[3], given[4], given[5]),
         SimulatedScripts.MoveAside => MoveAside(given[0], given[2], given[3], given[4]),
         SimulatedScripts.PutInPlace => PutInPlace(given[0], given[1], given[2]),
         SimulatedScripts.ReceiveFiles => new SimulatedExchange(node).Receive(given[0], int.Parse(given[3]), input!),
@@ -151,13 +151,18 @@ internal sealed class SimulatedShell(SimulatedNode node)
         return Do(() => Files.Remove(work));
     }
 
-    private CommandResult StandAlone(string unit, string dropIn, string fence)
+    private CommandResult StandAlone(
+        string unit, string dropIn, string fence, string file, string variables, string settings)
     {
-        Do(() => Files.Write(dropIn, "[Service]\nEnvironment=ETCD_FORCE_NEW_CLUSTER=true\n"));
+        Do(() => Files.Write(file, variables));
+        Do(() => Files.Write(dropIn, settings));
         Do(() => Files.Remove(fence));
         Do(() => SimulatedSystemctl.Reload(node));
         Point();
-        return SimulatedSystemctl.Run(node, ["restart", unit]);
+        var restart = SimulatedSystemctl.Run(node, ["restart", unit]);
+        Do(() => Files.Remove(dropIn));
+        Do(() => SimulatedSystemctl.Reload(node));
+        return restart;
     }
 
     private CommandResult MoveAside(string unit, string member, string aside, string mark)

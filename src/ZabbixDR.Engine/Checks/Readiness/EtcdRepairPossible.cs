@@ -1,0 +1,29 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.EtcdQuorum;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Checks.Readiness;
+
+/// <summary>
+/// Each member could be the survivor of Repair-EtcdQuorum and Invoke-DrFailover. The check asks what their plans ask.
+/// </summary>
+internal sealed class EtcdRepairPossible : NodeCheck
+{
+    public override string Id => "recovery.etcd-quorum";
+
+    public override string Title => "etcd's quorum can be repaired from each member";
+
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
+
+    public override Task<DrCheck> AskAsync(CheckContext context, INode node, CancellationToken cancellation) =>
+        PlanRefusals.JudgeAsync(node.Name, "Repair-EtcdQuorum can start", async () =>
+        {
+            var layout = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+            var unit = new NodePaths(context.Deployment.Topology, layout).EtcdUnit;
+            var member = await MemberToRejoin.ReadAsync(node, unit, run: "", cancellation).ConfigureAwait(false);
+            var size = await member.RequireRoomAsync(cancellation).ConfigureAwait(false);
+            return $"{ByteSize.ToText(size)}, settings in {member.Config.ConfigFile ?? unit}";
+        });
+
+    protected override IReadOnlyList<INode> Nodes(CheckContext context) => context.Deployment.Nodes.With(NodeRole.Etcd);
+}
