@@ -8,7 +8,7 @@ public static class PlanControl
 {
     /// <summary>
     /// Checks a saved plan: it must be for this deployment, must not have run yet, and must still match the state of
-    /// the deployment. Changes nothing.
+    /// the deployment. A plan of an earlier version gets the steps of this one. Changes nothing.
     /// </summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="plan">The plan.</param>
@@ -31,8 +31,11 @@ public static class PlanControl
             throw PlanWasRun(plan);
         }
 
-        await RequireFitAsync(deployment, plan, cancellation).ConfigureAwait(false);
-        return new CheckedPlan(plan);
+        var again = await MakeAgainAsync(deployment, plan, cancellation).ConfigureAwait(false);
+        var (drift, toRun) = PlanDrift.IsOfEarlierVersion(plan, again)
+            ? (PlanDrift.AcrossVersions(plan, again), again)
+            : (PlanDrift.Between(plan, again), plan);
+        return drift.Count == 0 ? new CheckedPlan(toRun) : throw PlanDrifted(plan, drift);
     }
 
     /// <summary>Makes the plan again, and throws if the new plan differs.</summary>
@@ -40,14 +43,17 @@ public static class PlanControl
     internal static async Task RequireFitAsync(
         DeploymentSession deployment, DrPlan plan, CancellationToken cancellation)
     {
-        var request = plan.Request as RecoveryRequest ?? throw PlanOutdated(plan);
-        var current = await request.PlanAsync(deployment, plan.Id, cancellation).ConfigureAwait(false);
+        var current = await MakeAgainAsync(deployment, plan, cancellation).ConfigureAwait(false);
         var drift = PlanDrift.Between(plan, current);
         if (drift.Count > 0)
         {
             throw PlanDrifted(plan, drift);
         }
     }
+
+    private static Task<DrPlan> MakeAgainAsync(
+        DeploymentSession deployment, DrPlan plan, CancellationToken cancellation) =>
+        (plan.Request as RecoveryRequest ?? throw PlanOutdated(plan)).PlanAsync(deployment, plan.Id, cancellation);
 
     private static DrException PlanOfAnotherDeployment(
         string plan, DeploymentIdentity planned, DeploymentIdentity current) => DrException.Of(

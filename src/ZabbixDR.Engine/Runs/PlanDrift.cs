@@ -17,6 +17,31 @@ internal static class PlanDrift
         .. Steps(planned, found),
     ];
 
+    /// <summary>Whether an earlier build wrote a plan. A later version may have options that this one lacks.</summary>
+    public static bool IsOfEarlierVersion(DrPlan planned, DrPlan found)
+    {
+        return planned.ModuleVersion != found.ModuleVersion && Number(planned) is { } number && number <= Number(found);
+
+        static Version? Number(DrPlan plan) =>
+            Version.TryParse(plan.ModuleVersion.Split('+', '-')[0], out var version) ? version : null;
+    }
+
+    /// <summary>
+    /// Compares a plan of an earlier version with a new one. The steps are each version's own. The facts that the plan
+    /// relied on must still be true, and no further node may lose a service or data.
+    /// </summary>
+    public static IReadOnlyList<string> AcrossVersions(DrPlan planned, DrPlan found)
+    {
+        var known = found.Observed.Where(fact => planned.Observed.Any(one => one.Name == fact.Name));
+        var further = found.Steps.Where(step => step is { Destructive: true, Node: not null })
+            .ExceptBy(planned.Steps.Select(step => step.Node), step => step.Node);
+        return
+        [
+            .. Observations(planned, found with { Observed = [.. known] }),
+            .. further.Select(step => $"step {step.Id}: not planned, but needed now"),
+        ];
+    }
+
     private static IEnumerable<string> Observations(DrPlan planned, DrPlan found)
     {
         var before = planned.Observed.ToLookup(fact => fact.Name, fact => fact.Value);

@@ -44,6 +44,30 @@ public sealed class PlanDriftTests
         Differs(With(s_step with { Unit = "other.service" }), "step one: its unit changed");
     }
 
+    [Theory]
+    [InlineData("0.1.0+def", true)]
+    [InlineData("0.2.0-rc1", true)]
+    [InlineData("0.1.0+abc", false)]
+    [InlineData("0.0.9", false)]
+    public void Only_a_later_build_replaces_the_steps(string version, bool expected) =>
+        Assert.Equal(expected, PlanDrift.IsOfEarlierVersion(Plan, Plan with { ModuleVersion = version }));
+
+    [Fact]
+    public void A_later_version_may_have_other_steps_but_no_other_facts_or_nodes()
+    {
+        var later = Plan with
+        {
+            Observed = [.. Plan.Observed, new("more", "x")],
+            Steps = [s_step with { Commands = ["new"] }, s_step with { Id = "three", Destructive = true }],
+        };
+
+        Assert.Empty(PlanDrift.AcrossVersions(Plan, later));
+        Assert.Equal(
+            ["first: planned pg-siteA; found pg-siteB", "snapshot: planned aa; found nothing"],
+            PlanDrift.AcrossVersions(Plan, later with { Observed = [new("first", "pg-siteB")] }));
+        Assert.Single(PlanDrift.AcrossVersions(Plan, With(s_step with { Node = "etcd-3", Destructive = true })));
+    }
+
     private static DrPlan With(DrPlanStep step) => Plan with { Steps = [step, Plan.Steps[1]] };
 
     private static void Differs(DrPlan found, params string[] expected) =>

@@ -24,6 +24,14 @@ internal sealed class CompiledCode
     public IEnumerable<TypeDefinition> PublicTypes =>
         _module.GetTypes().Where(type => type.IsPublic || type.IsNestedPublic);
 
+    /// <summary>Its string literals, each with its namespace and the method that takes it as last argument.</summary>
+    public IEnumerable<(string Text, string Namespace, MethodReference? TakenBy)> Literals =>
+        from type in _module.GetTypes()
+        from method in type.Methods.Where(method => method.HasBody)
+        from instruction in method.Body.Instructions.Where(instruction => instruction.OpCode == OpCodes.Ldstr)
+        let space = new CodeReference(type, type, null).ToNamespace
+        select ((string)instruction.Operand, space, instruction.Next.Operand as MethodReference);
+
     public static CompiledCode Read(string file) => new(ModuleDefinition.ReadModule(file));
 
     /// <summary>The types that a type's public members are made of.</summary>

@@ -11,6 +11,8 @@ namespace ZabbixDR.Commands.Runs;
 /// primary, its timeline, the etcd cluster, a version, the content of the snapshot), or if a step would be different,
 /// it refuses, and the error lists each difference (PlanDrifted). It also refuses a plan of another deployment
 /// (PlanOfAnotherDeployment) and one that was run already (PlanWasRun).</para>
+/// <para>A plan of an earlier version of the module runs with the steps of this version, after a warning. Its facts
+/// must still be true.</para>
 /// <para>-WhatIf does the same checks, shows the plan and changes nothing. The run is the same as with the original
 /// command: it has a journal and the lock, and Resume-DrRun can continue it.</para>
 /// </remarks>
@@ -43,7 +45,15 @@ public sealed class InvokeDrPlanCommand : RunCmdlet
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
-        var plan = await PlanControl.CheckAsync(Deployment, Plan ?? PlanFile.Read(FileSystemPath(Path)), cancellation);
+        var saved = Plan ?? PlanFile.Read(FileSystemPath(Path));
+        var plan = await PlanControl.CheckAsync(Deployment, saved, cancellation);
+        if (plan.Plan.ModuleVersion != saved.ModuleVersion)
+        {
+            WriteWarning(
+                "An earlier version of the module made this plan. Its facts are still true. "
+                + "This version does the same recovery with its own steps, which -WhatIf shows.");
+        }
+
         if (await TryAndAskAsync(plan.Plan, details: null, cancellation) is not { } permit)
         {
             return;

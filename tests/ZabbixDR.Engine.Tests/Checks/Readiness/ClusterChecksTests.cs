@@ -47,14 +47,26 @@ public sealed class ClusterChecksTests
     public void A_dead_standby_must_not_hold_up_the_primary(int seconds, CheckStatus expected) =>
         Assert.Equal(expected, WalSenderTimeout.Judge("a", TimeSpan.FromSeconds(seconds)).Status);
 
-    private static DrCheck Judge(params PatroniMember[] standbys) => ClusterCandidate.Judge(new PatroniCluster
+    [Fact]
+    public void Where_Patroni_reports_no_streaming_PostgreSQL_decides()
+    {
+        var standby = Member("b", PatroniRole.Replica, PatroniState.Running) with { PatroniVersion = "3.0.2" };
+
+        Assert.Equal(CheckStatus.Pass, Judge(standby).Status);
+        Assert.Equal(CheckStatus.Fail, ClusterCandidate.Judge(With(standby), idle: ["b"]).Status);
+        Assert.Equal(CheckStatus.Fail, Judge(standby with { PatroniVersion = "3.0.4" }).Status);
+    }
+
+    private static DrCheck Judge(params PatroniMember[] standbys) => ClusterCandidate.Judge(With(standbys));
+
+    private static PatroniCluster With(params PatroniMember[] standbys) => new()
     {
         Scope = "zabbix",
         Members = [Member("a", PatroniRole.Leader, PatroniState.Running) with { IsPrimary = true }, .. standbys],
         Paused = false,
         MaximumLagOnFailover = 1 << 20,
         ObservedAt = DateTimeOffset.UnixEpoch,
-    });
+    };
 
     private static PatroniMember Member(string name, PatroniRole role, PatroniState state) =>
         new() { Name = name, Role = role, State = state, IsAnswering = true };

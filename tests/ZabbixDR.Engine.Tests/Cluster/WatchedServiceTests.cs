@@ -1,0 +1,53 @@
+using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Tests.Nodes;
+
+namespace ZabbixDR.Engine.Tests.Cluster;
+
+public sealed class WatchedServiceTests
+{
+    private static readonly TextNode s_node = new(new DrTopologyNode("a", "A", "local", null, [NodeRole.Postgres]));
+
+    [Theory]
+    [InlineData("""FATAL:  could not access file "timescaledb": No such file or directory""", true)]
+    [InlineData("""FATAL:  58P01: could not access file "timescaledb": No such file or directory""", true)]
+    [InlineData("""{"level":"warn","msg":"request cluster ID mismatch"}""", true)]
+    [InlineData("FATAL:  requested timeline 4 is not a child of this server's history", false)]
+    [InlineData("FATAL:  password authentication failed for user \"somebody\"", false)]
+    [InlineData("ERROR: [031]: invalid option '--scope'", false)]
+    public void The_cause_is_shown_and_not_what_follows_from_it(string cause, bool isPermanent) => Assert.Equal(
+        new ServiceError(cause, isPermanent),
+        ServiceError.In([cause, "ERROR: postmaster is not running", "FATAL:  the database system is starting up"]));
+
+    [Fact]
+    public void Statements_and_passwords_are_not_shown()
+    {
+        Assert.Null(ServiceError.In(["ERROR:  syntax error at \"x\"", "STATEMENT:  SELECT 'cluster ID mismatch'"]));
+        Assert.Equal("FATAL:  password=*** port=1", ServiceError.In(["FATAL:  password='a b' port=1"])?.Line);
+    }
+
+    [Theory]
+    [InlineData("1 2 3", false, true, true)]
+    [InlineData("1 1 1 1", false, true, false)]
+    [InlineData("1 2 3", true, true, false)]
+    [InlineData("1 2 3", false, false, false)]
+    public void Only_an_awaited_service_that_repeats_its_error_without_progress_ends_the_wait(
+        string times, bool hasProgress, bool isAwaited, bool expected)
+    {
+        var service = new WatchedService(null!, s_node, NodeRole.Postgres, isAwaited);
+
+        var reports = times.Split(' ')
+            .Select(time => service.Evaluate("patroni", new($"{time} FATAL", true), hasProgress, isDown: false));
+
+        Assert.Equal(expected, reports.ToList()[^1].IsHopeless);
+    }
+
+    [Fact]
+    public void A_copy_is_progress_and_a_crash_loop_is_none()
+    {
+        var traffic = new UnitTraffic(s_node, "patroni");
+
+        Assert.False(traffic.HasGrown(["1 9000000", "2 5000000"]));
+        Assert.False(traffic.HasGrown(["1 9004000", "3 7000000"]));
+        Assert.True(traffic.HasGrown(["1 9008000", "3 9000000"]));
+    }
+}

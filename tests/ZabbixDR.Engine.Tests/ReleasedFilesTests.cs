@@ -1,0 +1,161 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using ZabbixDR.Engine.Checks;
+using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Secrets;
+using ZabbixDR.Engine.Recovery.Drill;
+using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Schedules;
+using ZabbixDR.Engine.Tests.Nodes;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Tests;
+
+/// <summary>The files that releases wrote: see tests/Released.</summary>
+public sealed class ReleasedFilesTests
+{
+    private static readonly string s_folder = Path.Combine(AppContext.BaseDirectory, "Released");
+
+    public static TheoryData<string> Files(string pattern) =>
+    [
+        .. Directory.GetDirectories(s_folder).SelectMany(release => Directory.GetFiles(release, pattern))
+            .Select(file => Path.GetRelativePath(s_folder, file)),
+    ];
+
+    [Theory]
+    [MemberData(nameof(Files), "plans/*")]
+    public void A_plan_is_read_with_every_value(string file)
+    {
+        var plan = PlanFile.Read(PathOf(file));
+
+        Assert.Equal(plan.Runbook, Assert.IsAssignableFrom<RecoveryRequest>(plan.Request).Runbook);
+        Assert.All(plan.Steps, step => Assert.IsAssignableFrom<RunStep>(step));
+        AssertKept(JsonNode.Parse(Text(file)), JsonSerializer.SerializeToNode(plan, RunJson.Readable));
+    }
+
+    [Theory]
+    [MemberData(nameof(Files), "journals/*")]
+    public void An_interrupted_journal_is_read_with_every_value_and_has_a_next_step(string file)
+    {
+        var (written, read) = (Lines(file), JournalLine.ReadAll(Text(file)));
+
+        Assert.Equal(written.Length, read.Count);
+        Assert.All(read, (line, index) => AssertKept(JsonNode.Parse(written[index]), JsonNode.Parse(line.ToJson())));
+
+        // A resumed run writes the copies on the nodes again.
+        var rewritten = JournalLine.ReadAll(string.Concat(read.Select(line => line.ToJson() + "\n")));
+        var history = RunHistory.Merge([(RunHistory.Here, read), ("node", rewritten)])!;
+        Assert.Empty(history.DisputedBy);
+        Assert.NotNull(history.Describe().At);
+    }
+
+    [Theory]
+    [MemberData(nameof(Files), "stored-names.txt")]
+    public void Stored_types_keep_their_names_and_require_no_new_property(string file)
+    {
+        var types = new HashSet<Type>();
+        Collect(typeof(JournalLine), types);
+        var released = Lines(file).Select(line => line.Split(' ')).ToDictionary(words => words[0], words => words[1..]);
+
+        Assert.All(released, entry =>
+        {
+            var type = Assert.Single(types, one => one.Name == entry.Key);
+            var properties = RunJson.Line.GetTypeInfo(type).Properties.Where(one => one.Set is not null).ToList();
+            Assert.Empty(entry.Value.Except(type.IsEnum ? type.GetEnumNames() : properties.Select(one => one.Name)));
+            var required = properties.Where(one => one.IsRequired).Select(one => one.Name);
+            Assert.Empty(required.Except(entry.Value).Except(released[nameof(DrPlanStep)]));
+        });
+    }
+
+    [Theory]
+    [MemberData(nameof(Files), "readiness-ids.txt")]
+    public void Readiness_runs_every_released_check(string file) =>
+        Assert.Empty(Lines(file).Except(ReadinessChecks.Ids));
+
+    [Theory]
+    [MemberData(nameof(Files), "archives/*")]
+    public async Task An_archive_is_known_by_its_name_and_matches_its_manifest(string file)
+    {
+        var key = ArchiveName.IsSealed(file) ? new Secret("the-key-of-a-fixture-protects-nothing") : null;
+        await using var archive = await ArchiveReader.OpenAsync(PathOf(file), key, CancellationToken.None);
+
+        await archive.CheckAsync(CancellationToken.None);
+
+        Assert.NotNull(new ArchiveName("lab").TimeOf(Path.GetFileName(file)));
+        Assert.Equal(7, archive.Manifest.Nodes.Count(node => node.Entries.Any(entry => entry.Path == "/etc/hosts")));
+    }
+
+    [Theory]
+    [MemberData(nameof(Files), "topology.yaml")]
+    public void A_discovered_topology_is_valid(string file) =>
+        Assert.Equal(7, TopologyReader.Parse(PathOf(file), Text(file)).Require().Nodes.Count);
+
+    [Theory]
+    [MemberData(nameof(Files), "records/drill.json")]
+    public void The_record_of_a_drill_is_read_with_every_value(string file) => AssertKept(
+        JsonNode.Parse(Text(file)),
+        JsonSerializer.SerializeToNode(JsonSerializer.Deserialize<ProvenRestore>(Text(file))));
+
+    [Theory]
+    [MemberData(nameof(Files), "records/lab-diff-backup")]
+    public async Task The_record_of_a_scheduled_job_is_found_and_read(string file)
+    {
+        await using var node = LocalNode.Here();
+        var read = new ObservingCommand("sh", "-c", JobRun.Script, "sh", PathOf(file));
+
+        var printed = Encoding.UTF8.GetString((await node.RunAsync(read, CancellationToken.None)).Bytes);
+
+        Assert.Equal(DrScheduleResult.Succeeded, JobRun.Parse(printed.TrimEnd('\0'))?.Result);
+        Assert.Equal("/var/lib/zabbixdr/schedule/lab-diff-backup", JobRun.LogOf("zabbixdr-lab-diff-backup"));
+    }
+
+    private static string PathOf(string file) => Path.Combine(s_folder, file);
+
+    private static string Text(string file) => File.ReadAllText(PathOf(file));
+
+    private static string[] Lines(string file) => File.ReadAllLines(PathOf(file));
+
+    // The reader skips a property that it does not know, so only writing it again shows the loss.
+    private static void AssertKept(JsonNode? written, JsonNode? read)
+    {
+        switch (written)
+        {
+            case JsonObject properties:
+                Assert.All(properties.Select(one => one.Key), name => AssertKept(properties[name], read?[name]));
+                break;
+            case JsonArray when written.GetPath().EndsWith(".server.command", StringComparison.Ordinal):
+                // StandaloneServer computes it from its other properties. No version reads it.
+                break;
+            case JsonArray items:
+                Assert.Equal(items.Count, read?.AsArray().Count);
+                Assert.All(Enumerable.Range(0, items.Count), index => AssertKept(items[index], read![index]));
+                break;
+            default:
+                Assert.Equal(written?.ToString(), read?.ToString());
+                break;
+        }
+    }
+
+    private static void Collect(Type type, HashSet<Type> types)
+    {
+        if (!types.Add(type))
+        {
+            return;
+        }
+
+        var info = RunJson.Line.GetTypeInfo(type);
+        Type?[] parts =
+        [
+            type.GetElementType(),
+            .. type.GetGenericArguments(),
+            .. info.Properties.Where(one => one.Set is not null).Select(one => one.PropertyType),
+            .. info.PolymorphismOptions?.DerivedTypes.Select(one => one.DerivedType) ?? [],
+        ];
+        foreach (var part in parts.OfType<Type>())
+        {
+            Collect(part, types);
+        }
+    }
+}
