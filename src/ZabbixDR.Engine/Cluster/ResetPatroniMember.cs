@@ -13,6 +13,7 @@ public sealed class ResetPatroniMember
     private const string CreatedBy = "replica has been created using ";
     private readonly DeploymentSession _deployment;
     private readonly PatroniTarget _target;
+    private IChangingNode? _primary;
 
     private ResetPatroniMember(DeploymentSession deployment, PatroniTarget target)
     {
@@ -81,7 +82,7 @@ public sealed class ResetPatroniMember
             var back = await PatroniTarget.UntilAsync(
                 _deployment.Patroni,
                 _target.Node,
-                status => IsBackAsync(before, status, cancellation),
+                status => IsBackAsync(before, status, permit, cancellation),
                 limit,
                 state => progress.Report(new OperationProgress(state)),
                 cancellation).ConfigureAwait(false);
@@ -96,9 +97,28 @@ public sealed class ResetPatroniMember
         }
     }
 
-    private async Task<bool> IsBackAsync(PatroniStatus before, PatroniStatus now, CancellationToken cancellation) =>
-        now.IsRunningReplica && now.StartedAt is not null && now.StartedAt != before.StartedAt
-        && await PatroniTarget.IsStreamingAsync(_deployment, _target.Node, cancellation).ConfigureAwait(false);
+    private async Task<bool> IsBackAsync(
+        PatroniStatus before, PatroniStatus now, ChangePermit permit, CancellationToken cancellation)
+    {
+        if (now.State == PatroniState.CreatingReplica)
+        {
+            _primary ??= (await DrException.TryAsync(FindPrimaryAsync).ConfigureAwait(false)).Value;
+            if (_primary is not null)
+            {
+                await BaseBackupCheckpoint.HurryAsync(_primary, _deployment.Topology.Postgres!, cancellation)
+                    .ConfigureAwait(false);
+            }
+        }
+
+        return now.IsRunningReplica && now.StartedAt is not null && now.StartedAt != before.StartedAt
+            && await PatroniTarget.IsStreamingAsync(_deployment, _target.Node, cancellation).ConfigureAwait(false);
+
+        async Task<IChangingNode> FindPrimaryAsync()
+        {
+            var primary = await FindPrimary.RunAsync(_deployment, cancellation).ConfigureAwait(false);
+            return await _deployment.Nodes.ChangingAsync(primary.Node, permit, cancellation).ConfigureAwait(false);
+        }
+    }
 
     // Patroni reports the method only in its log (patroni/postgresql/bootstrap.py, create_replica).
     private static string? MethodIn(IEnumerable<string> log) =>

@@ -34,6 +34,7 @@ internal sealed record WaitForReplica : NodeStep
         [
             "(PostgreSQL) SELECT received_tli, status FROM pg_stat_wal_receiver",
             "(Patroni, if it has diverged and cannot be rewound) POST /reinitialize",
+            $"(PostgreSQL on {primary.Name}, if pg_basebackup waits for one) CHECKPOINT",
         ],
         Idempotent = true,
         Proof = "PostgreSQL there receives a stream of the primary's timeline.",
@@ -68,7 +69,16 @@ internal sealed record WaitForReplica : NodeStep
         var (waited, diverged, nextCheck) = (Stopwatch.StartNew(), new Stopwatch(), TimeSpan.Zero);
         while (!(await LookAsync(cancellation).ConfigureAwait(false)).IsDone)
         {
-            if (waited.Elapsed >= nextCheck)
+            var (status, _) = await DrException.TryAsync(() => Deployment.Patroni.GetStatusAsync(Seen, cancellation))
+                .ConfigureAwait(false);
+            if (status is { State: PatroniState.CreatingReplica })
+            {
+                diverged.Reset();
+                var postgres = Deployment.Topology.Postgres!;
+                await BaseBackupCheckpoint.HurryAsync(RunNodes.Change(Primary), postgres, cancellation)
+                    .ConfigureAwait(false);
+            }
+            else if (status is { IsPrimary: false, Paused: false } && waited.Elapsed >= nextCheck)
             {
                 await RebuildIfStuckAsync(diverged, messages, cancellation).ConfigureAwait(false);
                 nextCheck = waited.Elapsed + s_betweenChecks;
@@ -81,7 +91,8 @@ internal sealed record WaitForReplica : NodeStep
     private async Task RebuildIfStuckAsync(
         Stopwatch diverged, IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        if (await FindDivergenceAsync(cancellation).ConfigureAwait(false) is not { } evidence)
+        var finding = StandbyDivergence.FindAsync(Deployment, Seen, Deployment.Nodes.Get(Primary), cancellation);
+        if (await finding.ConfigureAwait(false) is not { } evidence)
         {
             diverged.Reset();
             return;
@@ -112,16 +123,6 @@ internal sealed record WaitForReplica : NodeStep
         var why = obstacle ?? "Patroni's log there says why";
         messages?.Report(new OperationMessage(
             IsWarning: true, $"Rebuilding {Node}: {evidence}, and Patroni cannot rewind it ({why})."));
-    }
-
-    private async Task<string?> FindDivergenceAsync(CancellationToken cancellation)
-    {
-        var (status, _) = await DrException.TryAsync(() => Deployment.Patroni.GetStatusAsync(Seen, cancellation))
-            .ConfigureAwait(false);
-        return status is { IsPrimary: false, Paused: false, State: not PatroniState.CreatingReplica }
-            ? await StandbyDivergence.FindAsync(Deployment, Seen, Deployment.Nodes.Get(Primary), cancellation)
-                .ConfigureAwait(false)
-            : null;
     }
 
     private async Task<string?> FindObstacleAsync(CancellationToken cancellation)
