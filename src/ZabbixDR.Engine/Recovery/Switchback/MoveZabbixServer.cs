@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Topology;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Switchback;
 
@@ -17,6 +18,7 @@ internal sealed record MoveZabbixServer : RunStep
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_stopped = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
+    private ILookup<string?, INode>? _hostsByName;
 
     public required string Site { get; init; }
 
@@ -43,6 +45,7 @@ internal sealed record MoveZabbixServer : RunStep
             null => StepState.NotDone("no Zabbix server is active"),
             var active when IsHere(active) => StepState.Done($"{NameOf(active)} is active"),
             var active when CanMove(active, nodes) => StepState.NotDone($"{NameOf(active)} is active"),
+            _ when nodes.Any(IsReconnecting) => StepState.NotDone($"the server at site {Site} does not report"),
             var active => StepState.Done(
                 $"{NameOf(active)} stays active: no server at site {Site} is ready to take over"),
         };
@@ -94,7 +97,7 @@ internal sealed record MoveZabbixServer : RunStep
         for (; ; await Task.Delay(s_pause, cancellation).ConfigureAwait(false))
         {
             var nodes = await ReadAsync(cancellation).ConfigureAwait(false);
-            if (nodes.Any(node => IsActive(node) && isWanted(node)))
+            if (nodes.Any(node => IsActive(node) && isWanted(node)) && !nodes.Any(IsReconnecting))
             {
                 return nodes;
             }
@@ -104,9 +107,28 @@ internal sealed record MoveZabbixServer : RunStep
     // While the primary moves, nobody can be asked.
     private async Task<IReadOnlyList<ZabbixHaNode>> ReadAsync(CancellationToken cancellation)
     {
+        _hostsByName ??= await ReadNamesAsync(cancellation).ConfigureAwait(false);
         var asking = () => ReadZabbixHaNodes.RunAsync(Deployment, cancellation);
         return (await DrException.TryAsync(asking).ConfigureAwait(false)).Value?.Nodes ?? [];
     }
+
+    private async Task<ILookup<string?, INode>> ReadNamesAsync(CancellationToken cancellation)
+    {
+        var hosts = Deployment.Nodes.With(NodeRole.ZabbixServer).Where(host => RunNodes.IsReached(host.Name)).ToList();
+        var names = await Task.WhenAll(hosts.Select(NameOnAsync)).ConfigureAwait(false);
+        return names.Zip(hosts).ToLookup(pair => pair.First, pair => pair.Second);
+
+        async Task<string?> NameOnAsync(INode host)
+        {
+            var layout = await NodePlatform.ReadAsync(host, cancellation).ConfigureAwait(false);
+            var path = new NodePaths(Deployment.Topology, layout).ZabbixServerConfigFile;
+            return (await ZabbixServerFile.ReadAsync(host, path, cancellation).ConfigureAwait(false))?.HaName;
+        }
+    }
+
+    // A load balancer may need longer to find the new primary. After the failover delay, the server counts as lost.
+    private bool IsReconnecting(ZabbixHaNode node) =>
+        node.Status == ZabbixHaStatus.Standby && node.Age > s_fresh && node.Age <= node.FailoverDelay && IsHere(node);
 
     private bool CanMove(ZabbixHaNode active, IReadOnlyList<ZabbixHaNode> nodes) =>
         HostOf(active) is not null && nodes.Any(IsReady);
@@ -118,9 +140,11 @@ internal sealed record MoveZabbixServer : RunStep
 
     private bool IsHere(ZabbixHaNode node) => HostOf(node)?.Definition.Site == Site;
 
-    // HANodeName is free text, and often the name of the host. NodeAddress is what frontends connect to.
-    private INode? HostOf(ZabbixHaNode node) => Deployment.Nodes.With(NodeRole.ZabbixServer)
-        .FirstOrDefault(host => host.Definition.Address == node.Address || host.Name == node.Name);
+    // NodeAddress is what frontends connect to, and need not be the address in the topology.
+    private INode? HostOf(ZabbixHaNode node) => _hostsByName![node.Name].ToList() is [var named]
+        ? named
+        : Deployment.Nodes.With(NodeRole.ZabbixServer)
+            .FirstOrDefault(host => host.Definition.Address == node.Address || host.Name == node.Name);
 
     private static string NameOf(ZabbixHaNode node) => node.Name.Length == 0 ? node.Address : node.Name;
 }
