@@ -152,7 +152,9 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
             await InTree("useradd", "--create-home", "--shell", "/bin/bash", user).RunCheckedAsync(cancellation);
 
         var units = In("etc/systemd/system");
-        foreach (var unit in RoleUnits.Select(unit => unit + ".service"))
+
+        // A copy has them disabled already, and would lose the name php-fpm.
+        foreach (var unit in RoleUnits.Where(_ => generation.Shapes.Count == 0).Select(unit => unit + ".service"))
             await InTree("systemctl", "--quiet", "disable", unit).RunAsync(cancellation);
 
         // Its name has PHP's version. Here it gets one without.
