@@ -50,6 +50,7 @@ internal static partial class SecretText
         var text = secret.Success && !PlainPath().IsMatch(value.Value) ? line[..value.Index] + Mask : line;
         text = InAddress().Replace(text, Mask);
         text = AsOption().Replace(text, Mask);
+        text = AfterUser().Replace(text, Mask);
         return Random().Replace(text, Mask);
     }
 
@@ -57,7 +58,7 @@ internal static partial class SecretText
     private const string Words = "(pass(?!iv)|pwd|psk|secret|token|credential|authorization|community|key)";
 
     [GeneratedRegex(
-        @"(pass(?!iv)|pwd|psk|secret|token|credential|netrc|keytab|shadow)|(^|[._-])(key|id_[a-z0-9]+)$"
+        @"(pass(?!iv)|pwd|psk|secret|token|credential|netrc|userlist|keytab|shadow)|(^|[._-])(key|id_[a-z0-9]+)$"
         + @"|\.(p12|pfx|jks|gpg|kdbx)$",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex SecretName();
@@ -87,6 +88,10 @@ internal static partial class SecretText
     // -u USER:PASSWORD, --user USER:PASSWORD, auth USER:PASSWORD, -p PASSWORD
     [GeneratedRegex(@"(?<=(^|\s)(-u|--user|auth)[\s=]*[^\s:]+:)\S+|(?<=\s-p\s*)\S+", RegexOptions.CultureInvariant)]
     private static partial Regex AsOption();
+
+    // PgBouncer's "USER" "PASSWORD", createUser of snmptrapd, ETCDCTL_USER=USER:PASSWORD
+    [GeneratedRegex("""(?<=^[;\s]*"[^"]*"\s+)".*|(?<=createUser\s).+|(?<=_USER=[^\s:]+:)\S+""")]
+    private static partial Regex AfterUser();
 
     // Long text of letters and digits that no person has typed. An equals sign ends it: name=1 is a setting.
     [GeneratedRegex(

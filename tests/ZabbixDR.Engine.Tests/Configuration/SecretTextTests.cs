@@ -55,6 +55,13 @@ public sealed class SecretTextTests
     }
 
     [Theory]
+    [InlineData("\"zabbix\" \"hunter2\"")]
+    [InlineData("createUser -e 0x80 traps SHA hunter2 AES")]
+    [InlineData("ETCDCTL_USER='root:hunter2' etcdctl snapshot save x")]
+    public void A_password_after_a_user_name_is_masked(string line) =>
+        Assert.DoesNotContain("hunter2", SecretText.Of([line])[0], StringComparison.Ordinal);
+
+    [Theory]
     [InlineData("ttl: 30")]
     [InlineData("  bin_dir: /usr/lib/postgresql/17/bin")]
     [InlineData("  keyfile: /etc/patroni/pki/client.key")]
