@@ -39,6 +39,8 @@ public sealed class ClusterRestoreTests(LabFixture fixture) : IAsyncLifetime
         }
 
         Run("Invoke-PgBackRestBackup Full -Topology $t -Confirm:$false; Backup-DrConfiguration -Topology $t");
+        Run("Set-PatroniConfiguration -Parameter @{ wal_sender_timeout = '17s' } -Topology $t -Confirm:$false");
+        Run("Save-EtcdSnapshot -Topology $t");
         await QueryAsync(before, "CREATE TABLE archived AS SELECT generate_series(1, 1000) n");
         var segment = await QueryAsync(before, "SELECT pg_walfile_name(pg_switch_wal())");
         await UntilAsync(before, $"SELECT last_archived_wal >= '{segment}' FROM pg_stat_archiver", "t");
@@ -56,6 +58,13 @@ public sealed class ClusterRestoreTests(LabFixture fixture) : IAsyncLifetime
         Assert.Equal("pg-siteB", await Lab.LeaderAsync());
         Assert.Equal("1000", await QueryAsync("pg-siteB", "SELECT count(*) FROM archived"));
         Assert.Equal(database, await QueryAsync("pg-siteB", "SELECT system_identifier FROM pg_control_system()"));
+        Assert.Equal("17s", await QueryAsync("pg-siteB", "SHOW wal_sender_timeout"));
+        if (Lab.Plan.Generation.IsReference)
+        {
+            await Lab.ExecCheckedAsync("pg-siteA", "systemctl", "is-active", "pgbouncer");
+            await Lab.ExecCheckedAsync("etcd-1", "sh", "-c", "etcdctl user get patroni | grep patroni-role");
+        }
+
         var next = await QueryAsync("pg-siteB", "SELECT pg_walfile_name(pg_switch_wal())");
         await UntilAsync("pg-siteB", $"SELECT last_archived_wal >= '{next}' FROM pg_stat_archiver", "t");
         Assert.Contains(

@@ -334,7 +334,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
 
             await fixture.Lab.ExecCheckedAsync(s_places[0], "sh", "-c", "printf x >>\"$1\"", "sh", copy);
             var tested = Run("Get-DrConfigurationBackup -Topology $t | Test-DrConfigurationBackup", topology)
-                .Require().As<DrConfigurationBackup>();
+                .Require().As<DrConfigurationBackup>().Where(one => one.HasManifest).ToList();
 
             Assert.Equal([null, .. s_places], tested.Select(one => one.Node));
             Assert.Equal(
@@ -354,7 +354,8 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
     [Fact]
     public async Task A_copy_on_a_node_serves_where_this_machine_has_no_archive()
     {
-        const string Copy = "Get-DrConfigurationBackup -Topology $t | Where-Object Node -eq etcd-1 | ";
+        const string Copy =
+            "Get-DrConfigurationBackup -Topology $t | Where-Object Node -eq etcd-1 | Select-Object -First 1 | ";
         var topology = WithKeyAndCopies();
         await ShellAsync(Host, "echo x >/etc/zabbix/new");
         try
@@ -442,7 +443,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
         var with = fixture.Session.Run($"{Command} -IncludeHostKey", _folder.FullName).Require();
 
         Assert.Contains("/etc/ssh/ssh_host_ed25519_key", await NamesInAsync(with), StringComparison.Ordinal);
-        Assert.DoesNotContain("/etc/ssh/", await NamesInAsync(BackUp().Require()), StringComparison.Ordinal);
+        Assert.DoesNotContain("/ssh_host_", await NamesInAsync(BackUp().Require()), StringComparison.Ordinal);
 
         Task<string> NamesInAsync(ScriptRun run) =>
             HereAsync("tar", "--list", "--gzip", "--file", Assert.Single(run.As<DrConfigurationBackup>()).Path);
@@ -459,7 +460,8 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
         var node = manifest.GetProperty("nodes").EnumerateArray()
             .Single(one => one.GetProperty("name").GetString() == "pg-siteA");
         var facts = node.GetProperty("facts");
-        Assert.Equal("pg-siteA", facts.GetProperty("hostName").GetString());
+        Assert.Equal(
+            (await ShellAsync("pg-siteA", "uname -n")).Output.Trim(), facts.GetProperty("hostName").GetString());
         Assert.Contains("patroni.service", Texts("enabledUnits"));
         // The lab's hosts in the shape of Rocky Linux 9 have no package manager.
         var isDebian = (await fixture.Lab.ExecAsync("pg-siteA", "sh", "-c", "command -v dpkg-query")).Succeeded;
@@ -471,6 +473,9 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
         string[] needed =
         [
             "/etc/hosts", "/etc/sudoers.d/zabbixdr", fixture.Lab.HostPaths.PatroniFile,
+            .. fixture.Lab.Plan.Generation.IsReference
+                ? new[] { "/etc/pgbouncer/userlist.txt", "/usr/local/bin/zabbix-config-backup.sh" }
+                : [$"{fixture.Lab.HostPaths.PostgresConfig}/pg_hba.conf"],
             .. isDebian ? ["/etc/postgresql-common/createcluster.conf"] : Array.Empty<string>(),
         ];
         Assert.Empty(needed.Except(paths));

@@ -181,6 +181,38 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_archive_that_a_script_left_on_a_node_is_compared_and_restored_and_never_removed()
+    {
+        const string Name = "zabbix-config-20200314_030000.tar.gz";
+        const string Place = "/var/backups/zabbix-config";
+        var topology = _fixture.TopologyWith("directory: zabbix-config", $"directory: {_folder}");
+        await ShellAsync(ZabbixHost, $"""
+            set -e; mkdir -p {Place}/20200314_030000; cd {Place}
+            rsync -a --relative /etc/zabbix/ 20200314_030000/zabbix-server/
+            tar -czf {Name} --remove-files 20200314_030000
+            echo '# x' >>/etc/zabbix/zabbix_server.conf
+            """);
+        try
+        {
+            Assert.Contains("stays", Assert.Single(Pipe("Remove-DrConfigurationBackup -Confirm:$false").Warnings));
+            var found = Assert.Single(Pipe("Compare-DrConfiguration").As<DrConfigurationDifference>());
+            Assert.Equal((ZabbixHost, "/etc/zabbix/zabbix_server.conf"), (found.Node, found.Path));
+
+            Pipe("Restore-DrConfiguration -Confirm:$false");
+
+            Assert.Empty(Compare());
+        }
+        finally
+        {
+            await ShellAsync(ZabbixHost, $"rm {Place}/{Name}");
+        }
+
+        ScriptRun Pipe(string command) => Run(
+            $"param($t) Get-DrConfigurationBackup {Name} -Topology $t | Where-Object Node | {command} -Topology $t",
+            topology);
+    }
+
+    [Fact]
     public async Task Asking_what_it_would_do_changes_nothing_and_shows_no_password()
     {
         await ShellAsync(ZabbixHost, "sed -i 's/^DBPassword=.*/DBPassword=another/' /etc/zabbix/zabbix_server.conf");

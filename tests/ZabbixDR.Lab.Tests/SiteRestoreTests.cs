@@ -41,10 +41,8 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
     [Fact]
     public void A_site_that_works_is_left_alone()
     {
-        var error = fixture.Session.Run("param($t) Restore-DrSite A -Topology $t -Confirm:$false", Lab.TopologyFile)
-            .SingleError;
+        AssertNothingToRebuild();
 
-        Assert.StartsWith("NothingToRebuild,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.False(Directory.Exists(Path.Combine(_folder, "zabbixdr", "runs")));
     }
 
@@ -59,17 +57,31 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
             await Lab.WaitHealthyAsync();
         }
 
+        // A name in an included file, and a job whose script needs a folder: all outside the usual paths.
+        await ShellAsync("zbx-siteA", """
+            set -e; install -d -o zabbix -m 750 /srv/site /srv/reports
+            grep ^HANodeName= /etc/zabbix/zabbix_server.conf >/srv/site/ha.conf
+            sed -i 's|^HANodeName=.*|Include=/srv/site/*.conf|' /etc/zabbix/zabbix_server.conf
+            echo 'date >/srv/reports/last' >/srv/site/report; chmod 755 /srv/site/report
+            echo '0 4 * * * zabbix /srv/site/report' >/etc/cron.d/report
+            """);
+        Run("Backup-DrConfiguration -Topology $t");
         var writing = WriteAsync();
         await Task.Delay(TimeSpan.FromSeconds(2));
         await LoseAsync();
 
-        // As Debian's package does: it founds a cluster of its own.
-        await Lab.ExecCheckedAsync("etcd-1", "systemctl", "start", "etcd");
+        if (!Lab.Plan.Generation.IsReference)
+        {
+            // As Debian's package does: it founds a cluster of its own.
+            await Lab.ExecCheckedAsync("etcd-1", "systemctl", "start", "etcd");
+        }
 
         var run = Assert.Single(Run("Restore-DrSite A -Topology $t -Confirm:$false").As<DrRun>());
 
         Assert.Equal(DrRunStatus.Succeeded, run.Status);
         await IsWholeAsync();
+        await ShellAsync("zbx-siteA", "test -f /etc/cron.d/report && runuser -u zabbix -- sh -c /srv/site/report");
+        AssertNothingToRebuild();
         await Lab.ExecCheckedAsync(Writer, "touch", Stop);
         var confirmed = (await writing).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => int.Parse(line, CultureInfo.InvariantCulture)).ToHashSet();
@@ -87,20 +99,19 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
     public async Task Missing_packages_of_all_hosts_are_told_before_anything_is_changed()
     {
         await LoseAsync();
-        foreach (var (host, unit) in s_services)
-        {
-            await ShellAsync(
-                host,
-                $"rm \"$(systemctl show --property=FragmentPath --value {unit})\"; systemctl daemon-reload");
-        }
+        var library = Lab.Plan.Generation.IsReference ? "timescaledb" : "pg_stat_statements";
+        await ShellAsync("etcd-1", "rm -f /usr/bin/etcd /usr/local/bin/etcd");
+        await ShellAsync("pg-siteA", $"rm {Lab.HostPaths.PostgresPrograms}/../lib/{library}.so");
+        await ShellAsync("zbx-siteA", "rm /usr/lib/systemd/system/zabbix-server.service; systemctl daemon-reload");
 
         var error = fixture.Session.Run("param($t) Restore-DrSite A -Topology $t -Confirm:$false", Lab.TopologyFile)
             .SingleError;
 
         Assert.StartsWith("HostsNotPrepared,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
-        Assert.All(s_services, service => Assert.Contains(
-            $"{service.Host} lacks the service {service.Unit}", error.Exception.Message, StringComparison.Ordinal));
-        Assert.Contains("The old pg-siteA had", error.Exception.Message, StringComparison.Ordinal);
+        Assert.Matches("etcd-1 lacks the program /usr/(local/)?bin/etcd", error.Exception.Message);
+        Assert.Matches($"pg-siteA lacks the library {library}", error.Exception.Message);
+        Assert.Matches("zbx-siteA lacks the service zabbix-server", error.Exception.Message);
+        Assert.Matches(@"The old etcd-1 had \S*etcd\S* 3\.", error.Exception.Message);
         Assert.Equal("", await ShellAsync("pg-siteA", "ls /etc/pgbackrest/pgbackrest.conf /var/lib/zabbixdr || :"));
     }
 
@@ -121,6 +132,14 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
         await IsWholeAsync();
     }
 
+    private void AssertNothingToRebuild()
+    {
+        var error = fixture.Session.Run("param($t) Restore-DrSite A -Topology $t -Confirm:$false", Lab.TopologyFile)
+            .SingleError;
+
+        Assert.StartsWith("NothingToRebuild,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
+    }
+
     private async Task LoseAsync()
     {
         _isReplaced = true;
@@ -138,7 +157,8 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
     private Task<CommandOutcome> WriteAsync()
     {
         var servers = string.Join(',', Lab.Plan.WithRole(LabPlan.PostgresRole).Select(server => server.Address));
-        var database = $"host={servers} user=zabbix dbname=zabbix target_session_attrs=read-write";
+        var database = $"host={servers} port={Lab.Plan.Generation.PostgresPort} user=zabbix dbname=zabbix "
+            + "target_session_attrs=read-write";
         return Lab.ExecAsync(
             Writer,
             [
@@ -179,6 +199,12 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
     private async Task IsWholeAsync()
     {
         await Lab.WaitHealthyAsync();
+        if (Lab.Plan.Generation.IsReference)
+        {
+            await ShellAsync("pg-siteA", "systemctl is-active pgbouncer");
+            await ShellAsync("etcd-1", "nft list ruleset | grep 2379 && test -d /var/lib/etcd/backup");
+        }
+
         var members = await Lab.ExecCheckedAsync("etcd-2", "etcdctl", "member", "list");
         Assert.Equal(3, members.Output.Split('\n').Count(line => line.Contains("started", StringComparison.Ordinal)
             && line.EndsWith("false", StringComparison.Ordinal)));
