@@ -6,7 +6,7 @@ namespace ZabbixDR.Lab.Tests;
 internal sealed class FrontendApi(TwoSiteLab lab)
 {
     private const string Host = "zbx-siteA";
-    private const string Units = "haproxy php-fpm nginx";
+    private const string Units = "haproxy nginx $(basename /usr/lib/systemd/system/php*-fpm.service)";
 
     // A user needs a password that is hard to guess.
     public const string Password = "Rack-7-of-Vienna";
