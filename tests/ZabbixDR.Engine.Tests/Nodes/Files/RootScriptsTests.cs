@@ -20,6 +20,7 @@ public sealed partial class RootScriptsTests
         ["receive-files.sh"] = "run by the folder's owner",
         ["put-files.sh"] = "run by the folder's owner, or by root, which then only renames and links plain names",
         ["copy-timeline.sh"] = "run by the database's user",
+        ["standalone-server.sh"] = "run by the database's user",
         ["WalDumpScript.cs"] = "run by the database's user",
         ["MountRepository.cs"] = "run by pgBackRest's user",
         ["unit-start.sh"] = "/var/lib/zabbixdr is root's",
