@@ -49,6 +49,10 @@ public sealed class ReferenceSearchTests
         var obstacle = ConfigurationRestorePlan.ObstacleOn(here.Nodes.Get("pg-a"), here.Topology, node.References);
         Assert.All(files, path => Assert.Null(obstacle(path)));
 
+        var shared = node.References with { Folders = [new($"{home}/bin", "root", "staff", "2775")] };
+        Assert.False(ConfigurationRestorePlan.Covers(here.Topology, here.Nodes.All[0], shared)($"{home}/bin/vip.env"));
+        Assert.Contains($"{home}/etc/patroni.yml", node.References.WithOrigins([$"{home}/bin/vip.env"]));
+
         here.Write("../issued/1.crt", "renewed");
         here.Write("../conf/postgresql.conf", "primary_conninfo = 'host=b'");
         var found = await here.Comparison.WithArchiveAsync(archive, null, [here.Nodes.Get("pg-a")], 1, default);

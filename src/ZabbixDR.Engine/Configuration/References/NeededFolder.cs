@@ -5,4 +5,11 @@ namespace ZabbixDR.Engine.Configuration.References;
 /// <param name="Owner">The name of its owner.</param>
 /// <param name="Group">The name of its group.</param>
 /// <param name="Mode">Its permission bits in octal.</param>
-internal sealed record NeededFolder(string Path, string Owner, string Group, string Mode);
+internal sealed record NeededFolder(string Path, string Owner, string Group, string Mode)
+{
+    /// <summary>Whether it is root's, and other accounts may write in it. Root then changes nothing there.</summary>
+    public bool IsShared() => Owner == "root" && Mode is [.., var group, var others]
+        && (IsWritable(others) || (IsWritable(group) && Group != "root"));
+
+    private static bool IsWritable(char digit) => digit is '2' or '3' or '6' or '7';
+}

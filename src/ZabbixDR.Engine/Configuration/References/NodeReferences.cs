@@ -13,6 +13,9 @@ internal sealed partial record NodeReferences(
     IReadOnlyList<string> Programs,
     IReadOnlyList<string> Libraries)
 {
+    /// <summary>The purpose of a path begins with this, and goes on with the file that names it.</summary>
+    public const string NamedIn = "named in ";
+
     // What does not outlive a boot, and what belongs to one installation of the system.
     private static readonly PathPatterns s_never = new([
         "/proc", "/sys", "/dev", "/run", "/tmp", "/boot", "/var/run", "/var/lock", "/var/tmp", "/var/lib/zabbixdr",
@@ -32,6 +35,16 @@ internal sealed partial record NodeReferences(
 
     /// <summary>Whether a path belongs to one boot or one installation of the system.</summary>
     public static bool IsOfHost(string path) => s_never.Include(path);
+
+    /// <summary>Some paths, and the files that lead to them. These tell which service uses them.</summary>
+    public IReadOnlyList<string> WithOrigins(IEnumerable<string> paths)
+    {
+        var all = paths.ToList();
+        var origins = Paths.Where(one => one.Purpose.StartsWith(NamedIn, StringComparison.Ordinal))
+            .Where(one => all.Exists(path => $"{path}/".StartsWith($"{one.Path}/", StringComparison.Ordinal)))
+            .Select(one => one.Purpose[NamedIn.Length..]).Except(all).ToList();
+        return origins.Count == 0 ? all : WithOrigins([.. all, .. origins]);
+    }
 
     /// <summary>Whether what was read from a manifest has all its parts.</summary>
     public bool IsWhole() => this is { Paths: not null, Folders: not null, Programs: not null, Libraries: not null }

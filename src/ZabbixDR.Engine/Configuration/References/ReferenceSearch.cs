@@ -106,12 +106,12 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
             return false;
         }
 
-        var file = found.Mention.File;
+        var file = SafeText.Of(found.Mention.File);
         foreach (var path in new[] { found.Place, found.Real }.Where(NodeReferences.Permits))
         {
             if (!_covered.Include(path))
             {
-                _paths.TryAdd(path, file == path ? "a job or unit of the deployment" : SafeText.Of($"named in {file}"));
+                _paths.TryAdd(path, file == path ? "a job or unit of the deployment" : NodeReferences.NamedIn + file);
             }
         }
 

@@ -38,13 +38,14 @@ public static class ConfigurationRestorePlan
         var source = ConfigurationSource.Of(node, topology, includeHostKeys: true).With(references);
         var covered = new PathPatterns(source.Paths.Select(path => path.Path));
         var excluded = new PathPatterns(source.Excluded);
+        var shared = new PathPatterns((references?.Folders ?? [])
+            .Where(folder => folder.IsShared() && NodeReferences.Permits(folder.Path)).Select(folder => folder.Path));
         return path => path switch
         {
             // A rebuilt host has other disks, and does not start with the old list of them.
             Disks => "it lists the disks of the old host",
             _ when excluded.Include(path) => "configuration.exclude has it",
-            _ when path.StartsWith("/var/spool/cron/crontabs/", StringComparison.Ordinal) =>
-                "several accounts may write in its folder, so it must be installed with crontab -u USER FILE",
+            _ when shared.Include(path) => "several accounts may write in its folder, and root changes nothing there",
             _ when covered.Include(path) => null,
             _ => "Backup-DrConfiguration does not read this path: a link led there, or somebody changed the archive",
         };

@@ -86,7 +86,8 @@ internal sealed record NodeToRestore(
             || EntryDifference.Between(entry, now).Count > 0).Select(entry => entry.Path)
             .Where(path => !EntryDifference.IsWrittenByPatroni(path, live));
         var needed = (references?.Folders ?? []).Where(folder => NodeReferences.Permits(folder.Path)).ToList();
-        var folders = FolderToRestore.Sort(different, entries, With(live, needed), path => obstacle(path) is null);
+        var known = await WithAsync(node, live, needed, cancellation).ConfigureAwait(false);
+        var folders = FolderToRestore.Sort(different, entries, known, path => obstacle(path) is null);
         if (folders.Count == 0)
         {
             return null;
@@ -94,8 +95,8 @@ internal sealed record NodeToRestore(
 
         var restored = folders.SelectMany(folder => folder.Paths).Select(path => entries[path]).ToList();
         await RequireOwnersAsync(node, restored, cancellation).ConfigureAwait(false);
-        var services = await ServiceToRestart.FindAsync(
-            deployment, node, [.. restored.Select(entry => entry.Path)], cancellation).ConfigureAwait(false);
+        var used = (references ?? NodeReferences.None).WithOrigins(restored.Select(entry => entry.Path));
+        var services = await ServiceToRestart.FindAsync(deployment, node, used, cancellation).ConfigureAwait(false);
         var running = services.Where(service => !service.IsStopped).ToList();
         return new NodeToRestore(node, archived.Archive, folders, restored.Sum(entry => entry.Size), running)
         {
@@ -104,11 +105,16 @@ internal sealed record NodeToRestore(
         };
     }
 
-    // They exist by the time that the files are written.
-    private static Dictionary<string, ManifestEntry> With(
-        IReadOnlyDictionary<string, ManifestEntry> live, List<NeededFolder> folders)
+    // They exist by the time that the files are written. Nothing can be renamed from above into a mount point.
+    private static async Task<Dictionary<string, ManifestEntry>> WithAsync(
+        INode node,
+        IReadOnlyDictionary<string, ManifestEntry> live,
+        List<NeededFolder> folders,
+        CancellationToken cancellation)
     {
-        var made = folders.Select(one => new ManifestEntry(
+        var list = new ObservingCommand("findmnt", "--list", "--noheadings", "--output=TARGET");
+        var mounts = folders.Count == 0 ? [] : (await node.RunAsync(list, cancellation).ConfigureAwait(false)).Lines;
+        var made = folders.ExceptBy(mounts, one => one.Path).Select(one => new ManifestEntry(
             one.Path, ManifestEntryType.Directory, 0, one.Mode, one.Owner, one.Group, 0, 0, default, null, null));
         return EntryDifference.ByPath(made.Concat(live.Values));
     }

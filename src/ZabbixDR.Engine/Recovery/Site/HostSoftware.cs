@@ -36,6 +36,15 @@ internal static partial class HostSoftware
         {
             needed.AddRange([$"program {host.Paths.PostgresBinDirectory}/postgres", "program pgbackrest"]);
             needed.AddRange((libraries ?? old?.References?.Libraries ?? []).Select(name => $"library {name}"));
+
+            // An archive that followed no references has Patroni's file, and not the folder that it names.
+            var patroni = old is { References: null } && files.Paths.Contains(host.Paths.PatroniConfigFile)
+                ? await files.ReadAsync(host.Paths.PatroniConfigFile, cancellation).ConfigureAwait(false)
+                : null;
+            needed.AddRange(ConfigDir().Matches(patroni ?? "").Select(match => match.Groups[1].Value.TrimEnd('/'))
+                .Where(folder => folder != host.Paths.PostgresDataDirectory)
+                .Where(folder => !files.Paths.Contains($"{folder}/postgresql.conf"))
+                .Select(folder => $"config_dir {folder}"));
         }
 
         var useful = units.Services.Where(unit => !OldUnits.IsWritten(old, unit)).Select(unit => $"service {unit}")
@@ -84,6 +93,9 @@ internal static partial class HostSoftware
 
         return needed;
     }
+
+    [GeneratedRegex("""^ +config_dir: *['"]?(/[\w./-]+)""", RegexOptions.Multiline)]
+    private static partial Regex ConfigDir();
 
     // PGDG's extensions for RHEL end with the major version, such as pg_cron_16.
     [GeneratedRegex(@"^(etcd|patroni|postgresql|pgbackrest|pgbouncer|timescaledb|zabbix|\S+_\d\d )")]

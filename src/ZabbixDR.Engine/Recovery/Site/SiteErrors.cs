@@ -46,12 +46,15 @@ internal static class SiteErrors
         var packages = hosts.Select(host => (host.Node.Name, Packages: PackagesOf(archived?[host.Node.Name].Files)))
             .Where(host => host.Packages.Length > 0)
             .Select(host => $" The old {host.Name} had {host.Packages}.");
+        var folder = found.Any(line => line.Contains("the config_dir ", StringComparison.Ordinal))
+            ? " The archive has no config_dir: copy it from another server, or create it for PostgreSQL's user."
+            : "";
         return DrException.Of(
             DrErrorKind.Precondition,
             hosts[0].Node.Name,
             Tried,
             string.Join("; ", found),
-            $"Nothing was changed. Install the packages, and run the command again.{string.Concat(packages)}");
+            $"Nothing was changed. Install the packages, and run the command again.{folder}{string.Concat(packages)}");
     }
 
     private static string PackagesOf(ManifestNode? node) => string.Join(", ", HostSoftware.PackagesOf(node?.Facts));

@@ -17,6 +17,7 @@ for wanted; do
     case $wanted in
         service\ *) [ "$(systemctl show --property=LoadState --value -- "$name")" != not-found ] ;;
         program\ *) command -v "$name" >/dev/null ;;
+        config_dir\ *) [ -d "$name" ] ;;
         library\ *) has_library "$name" ;;
     esac || echo "$wanted"
 done

@@ -46,6 +46,12 @@ public sealed class ClusterRestorePlanTests
             _steps.TakeWhile(step => step != join), step => step is MoveDataAside && step.Node == join.Node));
     }
 
+    [Theory]
+    [InlineData("pg-a")]
+    [InlineData("pg-b")]
+    public void The_pooler_starts_after_Patroni(string node) => Assert.Single(
+        _steps.Where(step => step.Node == node).SkipWhile(step => step is not UnfenceUnit).OfType<StartServices>());
+
     [Fact]
     public void Each_step_has_an_id_of_its_own() =>
         Assert.Equal(_steps.Length, _steps.Select(step => step.Id).Distinct().Count());
@@ -65,6 +71,7 @@ public sealed class ClusterRestorePlanTests
         return ClusterRestorePlan.Steps(session, Run, new ClusterToRestore(path, "", servers[0], servers[1..], members)
         {
             OldData = [servers[1]],
+            Services = [.. servers.Select(server => (server.Node, (IReadOnlyList<string>)["pgbouncer.service"]))],
             Units =
             [
                 .. servers.Select(server => (server.Node, server.Unit)),
