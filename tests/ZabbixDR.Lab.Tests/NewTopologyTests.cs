@@ -5,7 +5,7 @@ public sealed class NewTopologyTests : IDisposable
 {
     private const string Discover =
         """
-        param($path, $folder, $node) New-DrTopology $path -FromNode $node -User zabbixdr -IdentityFile "$folder/id_ed25519" -KnownHostsFile "$folder/known_hosts" -SecretDirectory (Split-Path $path) -Name found -Verbose 4>&1
+        param($path, $folder, $node) New-DrTopology $path -FromNode $node -User zabbixdr -IdentityFile "$folder/id_ed25519" -KnownHostsFile "$folder/known_hosts" -SecretDirectory ([IO.Path]::GetDirectoryName($path)) -Name found -Verbose 4>&1
         """;
 
     private readonly LabFixture _fixture;

@@ -41,10 +41,17 @@ public sealed class WatcherRights(LabFixture fixture) : IAsyncLifetime
             leader, "sh", "-ec", "printf %s \"$2\" >\"$1\"; chmod 644 \"$1\"", "sh", file, Rule.Sql!);
         await PsqlAsync(leader, "-f", file);
         await PsqlAsync(leader, "-f", file); // an administrator may run it again
+        await EditHbaAsync($"s/^\\( *- \\)local all postgres peer/&\\n\\1local all {User} peer/");
+        foreach (var host in new[] { "pg-siteA", "pg-siteB" })
+        {
+            await fixture.Lab.ExecCheckedAsync(
+                host, "sh", "-c", $"until runuser -u {User} -- psql -Xw -d postgres -c ''; do sleep 1; done");
+        }
     }
 
     public async Task DisposeAsync()
     {
+        await EditHbaAsync($"/local all {User} peer/d");
         foreach (var node in Rule.Nodes)
         {
             await fixture.Lab.ExecCheckedAsync(node, "rm", "-f", Rule.Path, Rule.ProgramPath!);
@@ -53,6 +60,15 @@ public sealed class WatcherRights(LabFixture fixture) : IAsyncLifetime
         await PsqlAsync(
             await fixture.Lab.LeaderAsync(), "-d", "zabbix", "-c", $"DROP OWNED BY {User}", "-c", $"DROP ROLE {User}");
     }
+
+    // The reference deployment asks every local user but postgres for a password.
+    private Task EditHbaAsync(string edit) => fixture.Lab.Plan.Generation.IsReference
+        ? fixture.Lab.ExecCheckedAsync(
+            "pg-siteA", "sh", "-ec",
+            "old=$(patronictl show-config); printf '%s\\n' \"$old\" | sed \"$0\" "
+                + "| patronictl edit-config -q --force --replace -",
+            edit)
+        : Task.CompletedTask;
 
     private async Task PsqlAsync(string leader, params string[] arguments) =>
         await fixture.Lab.ExecCheckedAsync(

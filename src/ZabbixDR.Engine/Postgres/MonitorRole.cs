@@ -12,7 +12,8 @@ internal static class MonitorRole
     public static string Sql(string role, string database)
     {
         return $"""
-            -- pg_hba.conf must let it in by peer authentication: local all all peer
+            -- pg_hba.conf must let it in by peer authentication, above any line that asks for a password:
+            -- local all {role} peer
             DO $$ BEGIN CREATE ROLE "{role}" LOGIN; EXCEPTION WHEN duplicate_object THEN NULL; END $$;
             ALTER ROLE "{role}" CONNECTION LIMIT 10; -- so that Zabbix always has one left
             GRANT pg_monitor TO "{role}";

@@ -2,7 +2,7 @@ using ZabbixDR.Engine.Patroni;
 
 namespace ZabbixDR.Engine.Backups.Archiving;
 
-/// <summary>How patroni.yml lets Patroni restore backups. A fault there does not keep WAL from being archived.</summary>
+/// <summary>How patroni.yml lets Patroni restore backups. A fault there does not prevent archiving.</summary>
 internal static class RestoreMethods
 {
     /// <summary>The name of the method.</summary>
