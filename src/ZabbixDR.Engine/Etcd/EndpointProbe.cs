@@ -52,7 +52,7 @@ internal static class EndpointProbe
             found = found.Version is null && metrics is not null ? Describe(found, metrics) : found;
             found = found with
             {
-                HasLeader = metrics?.HasLeader ?? found.HasLeader,
+                HasLeader = found.HasLeader ?? metrics?.HasLeader,
                 State = StateOf(error.Kind, answered: found.Version is not null),
                 Reason = metrics?.HasLeader == false ? $"{NoLeader} {error.Remedy}" : error.Message,
             };

@@ -23,8 +23,9 @@ public sealed class EtcdCluster
         _settings = settings;
         var isTunneled = settings.Via == AccessRoute.Ssh;
 
-        // Through SSH there are two connections: to the node, and from there to the member.
-        var limit = (topology.Access.ConnectTimeout ?? AccessSettings.DefaultConnectTimeout) * (isTunneled ? 2 : 1);
+        // SSH applies a short limit itself. After it, the relay has still to start and to connect.
+        var usual = AccessSettings.DefaultConnectTimeout;
+        var limit = topology.Access.ConnectTimeout is { } own && (!isTunneled || own > usual) ? own : usual;
         _members = [.. nodes.With(NodeRole.Etcd).Select(one => new EtcdTarget(one.Definition, settings, limit, secrets)
         {
             Wire = wire,

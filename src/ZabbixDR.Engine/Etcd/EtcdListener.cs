@@ -25,7 +25,7 @@ internal sealed record EtcdListener
     /// <summary>A certificate that it accepts, and its key, as PEM; null if none is needed.</summary>
     public (string Certificate, Secret Key)? Client { get; init; }
 
-    /// <summary>Why its settings could not be read; null if they were. A member without TLS is reached anyway.</summary>
+    /// <summary>Why its settings could not be read; null if they were. Without TLS it is reached anyway.</summary>
     public DrException? Obstacle { get; init; }
 
     /// <summary>Reads the settings and the files.</summary>

@@ -10,8 +10,8 @@ internal static class EtcdVersions
     public const string UpgradePatroni = "Upgrade Patroni to 4.1.1 or later.";
 
     /// <summary>
-    /// A finding if a version lacks the fixes of force-new-cluster; else null. They came in 3.5.22 and 3.6.1 for members,
-    /// and in 3.5.25 and 3.6.6 for learners (etcd's changelogs). That of 3.4 lists neither.
+    /// A finding if a version lacks the fixes of force-new-cluster; else null. They came in 3.5.22 and 3.6.1 for
+    /// members, and in 3.5.25 and 3.6.6 for learners (etcd's changelogs). That of 3.4 lists neither.
     /// </summary>
     public static string? LeavesMembers(IEnumerable<string?> etcd) =>
         etcd.FirstOrDefault(one => Parse(one) is (3, < 5, _) or (3, 5, < 25) or (3, 6, < 6)) is { } version

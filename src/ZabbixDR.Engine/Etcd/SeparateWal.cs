@@ -14,8 +14,8 @@ internal sealed record SeparateWal(string Path, string Aside, string User)
         config.WalDirectory is { } path ? new(path, $"{path}.before-{run}", config.User) : null;
 
     /// <summary>
-    /// Throws if the directory cannot be replaced by another one beside it. etcd itself does that when it starts without
-    /// data (server/storage/wal/wal.go, Create).
+    /// Throws if the directory cannot be replaced by another one beside it. etcd itself does that when it starts
+    /// without data (server/storage/wal/wal.go, Create).
     /// </summary>
     /// <exception cref="DrException"><c>EtcdWalElsewhere</c>, and those of <see cref="INode"/>.</exception>
     public static async Task RequireMovableAsync(INode node, EtcdMemberConfig config, CancellationToken cancellation)

@@ -36,17 +36,22 @@ internal sealed record EtcdFound(EtcdNodeFound[] Nodes, EtcdEndpoint[] Endpoints
     private static async Task<EtcdEndpoint[]> LookUntilSettledAsync(
         DeploymentSession deployment, CancellationToken cancellation)
     {
-        var nodes = deployment.Nodes.With(NodeRole.Etcd);
-        for (var clock = Stopwatch.StartNew(); ; await Task.Delay(s_pause, cancellation).ConfigureAwait(false))
+        var looking = deployment.Nodes.With(NodeRole.Etcd).Select(node => LookAsync(node.Name));
+        var endpoints = await Task.WhenAll(looking).ConfigureAwait(false);
+
+        // The time counts from here: the first answers may be old once the members that are off have timed out.
+        for (var clock = Stopwatch.StartNew(); IsUnsettled() && clock.Elapsed < s_settling;)
         {
-            var endpoints = await Task.WhenAll(
-                nodes.Select(node => deployment.Etcd.LookAsync(node.Name, cancellation))).ConfigureAwait(false);
-            var isUnsettled = Array.Exists(endpoints, one => one.HasLeader is true)
-                && !Array.Exists(endpoints, QuorumRules.IsProvenBy);
-            if (!isUnsettled || clock.Elapsed > s_settling)
-            {
-                return endpoints;
-            }
+            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            var again = endpoints.Select(one => one.Version is null ? Task.FromResult(one) : LookAsync(one.Name));
+            endpoints = await Task.WhenAll(again).ConfigureAwait(false);
         }
+
+        return endpoints;
+
+        Task<EtcdEndpoint> LookAsync(string member) => deployment.Etcd.LookAsync(member, cancellation);
+
+        bool IsUnsettled() =>
+            Array.Exists(endpoints, one => one.HasLeader is true) && !Array.Exists(endpoints, QuorumRules.IsProvenBy);
     }
 }

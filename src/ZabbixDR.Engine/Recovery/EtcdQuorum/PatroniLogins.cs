@@ -7,8 +7,8 @@ using ZabbixDR.Engine.Runs;
 namespace ZabbixDR.Engine.Recovery.EtcdQuorum;
 
 /// <summary>
-/// Waits until each Patroni has found the repaired etcd, and restarts one that does not. Some versions keep a token that
-/// etcd has forgotten (<see cref="EtcdVersions.LocksOut"/>).
+/// Waits until each Patroni has found the repaired etcd, and restarts one that does not. Some versions keep a token
+/// that etcd has forgotten (<see cref="EtcdVersions.LocksOut"/>).
 /// </summary>
 /// <param name="deployment">The deployment.</param>
 /// <param name="nodes">The nodes of the run.</param>

@@ -10,8 +10,8 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <para>It lists the files that Save-EtcdSnapshot wrote: in etcd.snapshots.directory on this machine, and in
 /// etcd.snapshots.nodeDirectory on the nodes in etcd.snapshots.copies. Revision is known only for files on this
 /// machine.</para>
-/// <para>It also lists etcd-snapshot-*.db in /var/lib/etcd/backup on all members of etcd, where a script of your own may
-/// have saved them. Pipe one to Restore-EtcdSnapshot to restore it. This needs the sudo profile Operate.</para>
+/// <para>It also lists etcd-snapshot-*.db in /var/lib/etcd/backup on all members of etcd, where a script of your own
+/// may have saved them. Pipe one to Restore-EtcdSnapshot to restore it. This needs the sudo profile Operate.</para>
 /// <para>With -Verify, every file is read completely where it is stored, and Status tells if the checksum at its end is
 /// correct. No file is sent over the network for this. A node that cannot be asked is an error; the other places are
 /// still listed.</para>
