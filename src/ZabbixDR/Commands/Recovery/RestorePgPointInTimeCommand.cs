@@ -39,7 +39,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <item>The Zabbix servers are stopped, then Patroni and PostgreSQL on every node, the primary last. The data is
 /// exchanged by renaming, and Patroni starts. Its keys in etcd stay, so that its configuration is kept and the old
 /// standby cannot take the lead. The outage is some seconds, however large the database is.</item>
-/// <item>Zabbix starts. The standbys rewind themselves and follow. A full backup is taken, after which nothing
+/// <item>Zabbix starts. The standbys are rewound, or else rebuilt. A full backup is taken, after which nothing
 /// expires.</item>
 /// </list>
 /// <para>Zabbix proxies keep their values meanwhile, for one hour by default (ProxyOfflineBuffer). The database roles
