@@ -4,8 +4,13 @@ using System.Text.Json;
 namespace ZabbixDR.Lab.Tests;
 
 [Collection(LabTestGroup.Name)]
-public sealed class PatroniTests(LabFixture fixture)
+public sealed class PatroniTests(LabFixture fixture) : IAsyncLifetime
 {
+    // The direct route needs the REST port.
+    public Task InitializeAsync() => fixture.Lab.SetFirewallAsync(isOpen: true);
+
+    public Task DisposeAsync() => fixture.Lab.SetFirewallAsync(isOpen: false);
+
     [Theory]
     [InlineData("direct")]
     [InlineData("ssh")]
@@ -129,6 +134,7 @@ public sealed class PatroniTests(LabFixture fixture)
         finally
         {
             await fixture.Lab.StartAsync(old);
+            fixture.Session.Run(LabPatroni.Rejoin(fixture.Lab)).Require();
             await fixture.Lab.WaitHealthyAsync(TimeSpan.FromMinutes(3));
         }
     }
@@ -166,7 +172,7 @@ public sealed class PatroniTests(LabFixture fixture)
             fixture.Session.Run("param($t) Get-PatroniCluster -Topology $t", topology).Require().As<PatroniCluster>());
 
     private string Via(string route, int port = 8008) =>
-        fixture.TopologyWith("port: 8008\n    via: direct", $"port: {port}\n    via: {route}");
+        fixture.TopologyWithRest($"port: {port}\n    via: {route}");
 
     private async Task<string> ReplicaAsync() =>
         await fixture.Lab.LeaderAsync() == "pg-siteA" ? "pg-siteB" : "pg-siteA";

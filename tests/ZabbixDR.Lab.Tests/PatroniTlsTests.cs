@@ -4,7 +4,7 @@ namespace ZabbixDR.Lab.Tests;
 /// Patroni's REST interface with TLS, client certificates and a password, really set up on both members and put back.
 /// </summary>
 [Collection(LabTestGroup.Name)]
-public sealed class PatroniTlsTests(LabFixture fixture)
+public sealed class PatroniTlsTests(LabFixture fixture) : IAsyncLifetime
 {
     private const string Folder = "/etc/patroni/rest";
 
@@ -17,6 +17,11 @@ public sealed class PatroniTlsTests(LabFixture fixture)
     ];
 
     private string File => fixture.Lab.HostPaths.PatroniFile;
+
+    // The direct route needs the REST port.
+    public Task InitializeAsync() => fixture.Lab.SetFirewallAsync(isOpen: true);
+
+    public Task DisposeAsync() => fixture.Lab.SetFirewallAsync(isOpen: false);
 
     [Fact]
     public async Task What_TLS_and_the_password_need_is_named_where_it_is_missing_and_with_all_a_change_succeeds()
@@ -44,6 +49,11 @@ public sealed class PatroniTlsTests(LabFixture fixture)
             const string Set = "Set-PatroniConfiguration -MaximumLagOnFailover 2097152";
             Refusal(Set, Ca, "direct", "PatroniForbidden");
             Refusal(Set, Certificate, "direct", "PatroniLoginRefused");
+            const string Recover = "Restore-PgPointInTime -Latest -InPlace -WhatIf";
+            Refusal(Recover, Certificate, "ssh", "PatroniLoginRefused");
+            var ready = fixture.Session.Run(
+                "param($t) Test-DrReadiness patroni.login -Topology $t", Topology(Ca, "ssh"));
+            Assert.Equal([CheckStatus.Fail, CheckStatus.Fail], ready.As<DrCheck>().Select(check => check.Status));
             Refusal(
                 Set, Certificate + "\n    user: patroni\n    password: file:rest/wrong", "ssh", "PatroniLoginRefused");
 
@@ -95,6 +105,7 @@ public sealed class PatroniTlsTests(LabFixture fixture)
                 "-c",
                 $"cp {File} {File}.before; mkdir -p {Folder}; printf %s \"$1\" >{Folder}/ca.crt; printf %s \"$2\" "
                     + $">{Folder}/server.crt; printf %s \"$3\" >{Folder}/server.key; chown -R postgres {Folder}; "
+                + $"sed -i '/^  authentication: {{username/d' {File}; "
                 + $"sed -i 's|^  connect_address: {address}:8008$|&\\n  certfile: {Folder}/server.crt\\n  keyfile: "
                 + $"{Folder}/server.key\\n  cafile: {Folder}/ca.crt\\n  verify_client: optional\\n  authentication: "
                 + $"{{username: patroni, password: it is a secret}}|' {File}; "
@@ -128,5 +139,5 @@ public sealed class PatroniTlsTests(LabFixture fixture)
     }
 
     private string Topology(string settings, string via) =>
-        fixture.TopologyWith("port: 8008\n    via: direct", $"port: 8008\n    via: {via}{settings}");
+        fixture.TopologyWithRest($"port: 8008\n    via: {via}{settings}");
 }

@@ -11,6 +11,20 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("zabbixdr-readiness-");
 
     [Fact]
+    public void The_REST_login_and_the_rewind_login_are_tried_on_each_server()
+    {
+        var (status, finding) = fixture.Lab.Plan.Generation.IsReference
+            ? (CheckStatus.Warn, "no pg_hba.conf entry")
+            : (CheckStatus.Pass, "from pg-site");
+
+        var rewind = Run("cluster.rewind");
+
+        Assert.All(rewind, check => Assert.Contains(finding, check.Finding, StringComparison.Ordinal));
+        Assert.Equal([status, status], rewind.Select(check => check.Status));
+        Assert.Equal([CheckStatus.Pass, CheckStatus.Pass], Run("patroni.login").Select(check => check.Status));
+    }
+
+    [Fact]
     public void A_stanza_that_no_repository_has_fails_and_the_topology_s_own_passes()
     {
         var wrong = fixture.TopologyWith("stanza: zabbix-cluster", "stanza: nobody");
@@ -93,8 +107,9 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     public async Task What_the_next_failure_would_need_fails_beforehand()
     {
         var standby = await fixture.Lab.LeaderAsync() == "pg-siteA" ? "pg-siteB" : "pg-siteA";
-        var idle = await fixture.Lab.QueryAsync(
+        var idleName = await fixture.Lab.QueryAsync(
             await fixture.Lab.LeaderAsync(), "zabbix", "SELECT name FROM ha_node WHERE status = 0");
+        var idle = idleName == fixture.Lab.Plan.HaNodeName("zbx-siteA") ? "zbx-siteA" : "zbx-siteB";
         Assert.All(
             [One("zabbix.servers"), .. Run("stanza.status")], check => Assert.Equal(CheckStatus.Pass, check.Status));
         await fixture.Lab.ExecCheckedAsync(standby, "mv", "/etc/pgbackrest/pgbackrest.conf", "/etc/pgbackrest/away");
@@ -166,7 +181,9 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
             "select pg_logical_emit_message(false, 'zdr', ''), pg_switch_wal(); "
                 + "select last_archived_time > last_failed_time from pg_stat_archiver");
         var mended = One("archiver.status");
-        Assert.Equal(CheckStatus.Pass, mended.Status);
+
+        // The reference deployment has no archive_timeout.
+        Assert.Equal(fixture.Lab.Plan.Generation.IsReference ? CheckStatus.Warn : CheckStatus.Pass, mended.Status);
         Assert.NotEqual(
             "", await fixture.Lab.QueryAsync(leader, "postgres", "select last_failed_wal from pg_stat_archiver"));
         Assert.Equal(CheckStatus.Fail, One("archiver.status", arguments: "-MaxArchiveAge 00:00:00").Status);
@@ -308,6 +325,11 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     [Trait("Category", "Campaign")]
     public async Task Without_a_majority_of_etcd_the_member_that_is_left_and_the_primary_fail()
     {
+        var failsafe = fixture.Lab.Plan.Generation.IsReference ? "true" : "null";
+        await SetFailsafeAsync("false");
+
+        // Each member reads the configuration once in loop_wait.
+        await Task.Delay(TimeSpan.FromSeconds(10));
         await fixture.Lab.KillAsync("etcd-1");
         await fixture.Lab.KillAsync("etcd-2");
         try
@@ -328,6 +350,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
         {
             await Task.WhenAll(fixture.Lab.StartAsync("etcd-1"), fixture.Lab.StartAsync("etcd-2"));
             await fixture.Lab.WaitHealthyAsync();
+            await SetFailsafeAsync(failsafe);
         }
 
         Assert.Equal(CheckStatus.Pass, One("cluster.primary").Status);

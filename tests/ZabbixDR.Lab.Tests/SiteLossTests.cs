@@ -64,11 +64,12 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
         var rows = await EndAsync("pg-siteA", writing);
         await AllThereAsync("pg-siteA", rows);
         RequireSoon(rows, asked);
-        Assert.Equal("zbx-siteA", await ActiveZabbixAsync("pg-siteA"));
+        Assert.Equal(Lab.Plan.HaNodeName("zbx-siteA"), await ActiveZabbixAsync("pg-siteA"));
 
         // The old majority ends itself where it reaches the survivor, and joins again.
         await Lab.StartAsync("B");
         fixture.Session.Run("Repair-EtcdQuorum -Confirm:$false").Require();
+        fixture.Session.Run(LabPatroni.Rejoin(Lab)).Require();
         await Lab.WaitHealthyAsync();
         Assert.Equal("pg-siteA", await Lab.LeaderAsync());
     }
@@ -104,6 +105,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
         await AllThereAsync("pg-siteB", rows);
 
         await Lab.StartAsync("A");
+        fixture.Session.Run(LabPatroni.Rejoin(Lab)).Require();
         await Lab.WaitHealthyAsync();
         await AllThereAsync("pg-siteB", rows);
     }
@@ -275,7 +277,9 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
             "Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false; "
                 + "while (-not ($found = Get-DrScenario).IsHealthy) { "
                 + "if ($found.Next -eq 'Repair-EtcdQuorum') { Repair-EtcdQuorum -Confirm:$false } "
-                + "[Threading.Thread]::Sleep(2000) }")
+                + "if ($found.Next -like 'Reset-PatroniMember *') { "
+            + "Reset-PatroniMember $found.Next.Split(' ')[1] -Force -Wait -Confirm:$false } "
+            + "[Threading.Thread]::Sleep(2000) }")
             .Require();
         await Lab.WaitHealthyAsync();
         await AllThereAsync(await Lab.LeaderAsync(), await EndAsync("pg-siteA", writing));

@@ -116,6 +116,7 @@ public sealed class SurvivalTests(LabFixture fixture) : IDisposable
         {
             await MendAsync(lab, loss.Lost);
             await (loss.Before is null ? Task.CompletedTask : lab.StartAsync(loss.Before));
+            await RunAsync(lab, LabPatroni.Rejoin(lab) + "\n@{ }");
             await lab.WaitHealthyAsync(TimeSpan.FromMinutes(5));
         }
 

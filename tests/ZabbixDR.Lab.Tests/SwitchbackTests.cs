@@ -24,7 +24,7 @@ public sealed class SwitchbackTests(LabFixture fixture)
             Assert.Equal((planned.Id, DrRunStatus.Succeeded), (run.Id, run.Status));
             var primary = await fixture.Lab.LeaderAsync();
             Assert.Equal(site, SiteOf(primary));
-            Assert.Equal($"zbx-site{site} is active", run.Steps[^1].Detail);
+            Assert.Equal($"{fixture.Lab.Plan.HaNodeName($"zbx-site{site}")} is active", run.Steps[^1].Detail);
             Assert.Equal(
                 "sync", await fixture.Lab.QueryAsync(
                     primary, "postgres", "SELECT sync_state FROM pg_stat_replication"));

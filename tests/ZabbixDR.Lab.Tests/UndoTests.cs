@@ -242,7 +242,7 @@ public sealed class UndoTests : IAsyncLifetime
         {
             var listed = (await Lab.ExecCheckedAsync(member, "ls", Data)).Output.Split(
                 '\n', StringSplitOptions.RemoveEmptyEntries);
-            Assert.Equal(["member"], listed.Where(name => name != $"member.undone-{undo}"));
+            Assert.Equal(["member"], listed.Where(name => name != $"member.undone-{undo}" && name != "backup"));
             Assert.False(
                 (await Lab.ExecAsync(
                     member, "sh", "-c", "systemctl list-units --all 'zabbixdr-*' | grep -F zabbixdr-")).Succeeded);
