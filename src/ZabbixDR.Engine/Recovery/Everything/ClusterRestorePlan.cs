@@ -125,6 +125,8 @@ public static class ClusterRestorePlan
                 .. replicas.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, BuildsReplica)),
                 .. Start(node => replicas.Any(server => server.Node.Name == node.Name)),
                 .. replicas.Select(server => WaitForReplica.Plan(server.Node, target.Node, set.DatabaseSize)),
+            ]),
+            .. PlanSteps.InParallel([
                 found.Zabbix.Count == 0 ? null : WaitForZabbix.Plan(),
 
                 // 5. Start all services at each boot from now on, and clean up.

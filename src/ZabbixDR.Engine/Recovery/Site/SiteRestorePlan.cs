@@ -93,8 +93,9 @@ public static class SiteRestorePlan
             .. Join(site),
 
             // 5. Wait until all of them work, and start them at each boot from now on.
+            .. PlanSteps.InParallel(
+                servers.Select(server => WaitForReplica.Plan(server.Node, site.Primary!, site.DatabaseSize))),
             .. PlanSteps.InParallel([
-                .. servers.Select(server => WaitForReplica.Plan(server.Node, site.Primary!, site.DatabaseSize)),
                 servers.Count > 0 && site.IsSynchronous ? WaitForSyncStandby.Plan() : null,
                 zabbix.Count > 0 ? WaitForZabbix.Plan(zabbix) : null,
                 .. hosts.Where(host => host.Units.Count > 0)

@@ -6,6 +6,7 @@ namespace ZabbixDR.Engine.Recovery.Site;
 internal sealed record WaitForSyncStandby : RunStep
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+    private long? _lag;
 
     public static WaitForSyncStandby Plan() => new()
     {
@@ -23,6 +24,7 @@ internal sealed record WaitForSyncStandby : RunStep
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var cluster = await Deployment.Patroni.GetClusterAsync(cancellation).ConfigureAwait(false);
+        _lag = cluster.Members.Where(member => !member.IsPrimary).Min(member => member.LagBytes);
         var standby = cluster.Members.FirstOrDefault(member => cluster.SyncStandbys.Contains(member.Name)
             && member is { IsAnswering: true, State: PatroniState.Streaming or PatroniState.Running });
         return standby is null
@@ -30,6 +32,19 @@ internal sealed record WaitForSyncStandby : RunStep
             : StepState.Done($"{standby.Name} is a synchronous standby");
     }
 
-    public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
-        this.UntilDoneAsync(s_pause, cancellation);
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        var least = long.MaxValue;
+        while (!(await LookAsync(cancellation).ConfigureAwait(false)).IsDone)
+        {
+            // The message counts as progress.
+            if (_lag is { } lag && lag < least)
+            {
+                least = lag;
+                messages?.Report(new OperationMessage(IsWarning: false, $"The standby is {lag} bytes behind."));
+            }
+
+            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+        }
+    }
 }
