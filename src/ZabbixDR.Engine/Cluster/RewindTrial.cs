@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
@@ -7,7 +8,7 @@ using ZabbixDR.Engine.Postgres;
 namespace ZabbixDR.Engine.Cluster;
 
 /// <summary>Tries what Patroni needs to rewind a server from another one (patroni/postgresql/rewind.py).</summary>
-internal static class RewindTrial
+internal static partial class RewindTrial
 {
     // Data checksums and Patroni's wal_log_hints are the same on all members. pg_rewind's manual lists the functions.
     private const string Query =
@@ -19,7 +20,10 @@ internal static class RewindTrial
         """;
 
     private static readonly string[] s_options =
-        ["password", "sslmode", "sslcert", "sslkey", "sslrootcert", "sslcrl", "gssencmode", "channel_binding"];
+    [
+        "password", "sslmode", "sslcert", "sslkey", "sslrootcert", "sslcrl", "sslcrldir", "gssencmode",
+        "channel_binding",
+    ];
 
     /// <summary>Why Patroni cannot rewind a server; null if it can. Changes nothing.</summary>
     /// <param name="deployment">The deployment.</param>
@@ -41,12 +45,13 @@ internal static class RewindTrial
 
         var login = Login(deployment.Topology.Postgres!, own, source);
         var answer = await node.RunAsync(login, cancellation).ConfigureAwait(false);
+        var failure = $"the rewind login to {source.Name} fails: {answer.Error.Trim().Split('\n')[0]}";
         return answer.Output.Trim().Split('|') switch
         {
             ["t", "t"] => null,
             ["f", _] => "the database has neither data checksums nor wal_log_hints",
             [_, "f"] => "the rewind user may not execute pg_ls_dir, pg_stat_file and pg_read_binary_file",
-            _ => $"the rewind login to {source.Name} fails: {answer.Error.Trim().Split('\n')[0]}",
+            _ => Refusal().IsMatch(failure) ? failure : throw RewindUntried(node, failure),
         };
     }
 
@@ -72,10 +77,14 @@ internal static class RewindTrial
         };
     }
 
+    // Anything else may pass, such as a timeout or too many clients.
+    [GeneratedRegex("pg_hba|authentication failed|no password supplied|FATAL: .*(not exist|not permitted|denied)")]
+    private static partial Regex Refusal();
+
     private static DrException RewindUntried(INode node, string why) => DrException.Of(
-        DrErrorKind.NotFound,
+        DrErrorKind.Remote,
         node.Name,
         "Trying the rewind login",
         why,
-        "Set patroni.configFile in the topology file.");
+        "Check Patroni's configuration on that node, and its connection to the other servers.");
 }

@@ -36,6 +36,7 @@ internal sealed record WaitForReplica : NodeStep
             "(Patroni, if it has diverged and cannot be rewound) POST /reinitialize",
             $"(PostgreSQL on {primary.Name}, if pg_basebackup waits for one) CHECKPOINT",
         ],
+        Destructive = true,
         Idempotent = true,
         Proof = "PostgreSQL there receives a stream of the primary's timeline.",
         Undo = "Not needed: a standby is a copy of the primary.",

@@ -144,8 +144,14 @@ internal sealed record HostToRebuild(INode Node)
         DeploymentSession deployment, INode node, PrimaryNode primary, string run, CancellationToken cancellation)
     {
         var server = await ServerToRecover.LookAsync(deployment, node, run, cancellation).ConfigureAwait(false);
+
+        // A former primary that Patroni cannot rewind runs, or starts forever, and never follows.
+        var hasDiverged = server is { IsWritable: false, State.IsStopped: false }
+            && await StandbyDivergence.FindAsync(deployment, node, primary.Node, cancellation).ConfigureAwait(false)
+                is not null;
         return server switch
         {
+            _ when hasDiverged => server,
             { State.IsStarting: true } => throw server.State.Failure!,
             { Status: { } status } when status.SystemIdentifier == primary.SystemIdentifier => null,
             _ => server,
