@@ -79,9 +79,9 @@ internal sealed record PromoteSurvivor : RunStep
     public override IEnumerable<Prerequisite> Needs() =>
         Servers.SelectMany(server => new Prerequisite[]
         {
-            // It only verifies the promotion, and must not keep the service down.
+            // The service is down already, and Patroni may promote a server without them.
             new PsqlLoginNeeded(server) { IsOptional = true },
-            new PatroniLoginNeeded(server) { IsOptional = !MayLackCommits },
+            new PatroniLoginNeeded(server) { IsOptional = true },
         });
 
     public override IEnumerable<AwaitedService> Awaits() =>
