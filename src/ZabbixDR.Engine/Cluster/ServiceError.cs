@@ -9,10 +9,14 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
 {
     private const int Longest = 600;
 
+    /// <summary>Whether a standby has replayed all of the archive, and cannot stream.</summary>
+    public bool IsOfStream => Line.Contains("to the primary server", StringComparison.Ordinal)
+        || Line.Contains("WAL stream", StringComparison.Ordinal);
+
     /// <summary>Finds the last error that names a cause, or else the last one; null if there is none.</summary>
     public static ServiceError? In(IReadOnlyList<string> log)
     {
-        var lines = log.Where(line => !Harmless().IsMatch(line)).ToList();
+        var lines = log.Select(AsText).Where(line => !Harmless().IsMatch(line)).ToList();
         var permanent = lines.FindLast(Permanent().IsMatch);
         if ((permanent ?? lines.FindLast(Cause().IsMatch) ?? lines.FindLast(Symptom().IsMatch)) is not { } found)
         {
@@ -22,6 +26,18 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         var text = Password().Replace(found.Trim(), "$1***");
         return new(text.Length > Longest ? $"{text[..Longest]}…" : text, permanent is not null);
     }
+
+    // Of PostgreSQL's csvlog and jsonlog, only time, severity and message: other fields have the query.
+    private static string AsText(string line) =>
+        Structured().Match(line) is { Success: true } record ? record.Result("${time} ${level}:  ${text}") : line;
+
+    [GeneratedRegex(
+        """
+        ^(?<time>\d{4}-[^,]+),.*?,(?<level>[A-Z]+),[0-9A-Z]{5},"(?<text>(?:[^"]|"")*)
+        | ^\{"timestamp":"(?<time>[^"]+)".*?"error_severity":"(?<level>\w+)".*?"message":"(?<text>(?:[^"\\]|\\.)*)
+        """,
+        RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex Structured();
 
     // Every start and stop logs the first ones. The others may quote the data of users.
     [GeneratedRegex(

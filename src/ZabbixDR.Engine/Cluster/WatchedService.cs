@@ -30,6 +30,7 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
     private readonly HashSet<string> _permanent = new(StringComparer.Ordinal);
     private UnitTraffic? _traffic;
     private PatroniOnNode? _patroni;
+    private ServiceError? _last;
     private int _foundDown;
 
     /// <summary>Reads the service. If that fails, the failure is its error.</summary>
@@ -42,6 +43,9 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
     /// <summary>Evaluates a reading together with the earlier ones.</summary>
     internal WaitReport Evaluate(string unit, ServiceError? error, bool hasProgress, bool isDown)
     {
+        // A standby that cannot stream would follow a busy primary through the archive forever.
+        hasProgress &= error is not { IsOfStream: true } || error == _last;
+        _last = error;
         _foundDown = isDown ? _foundDown + 1 : 0;
         if (error is { IsPermanent: true } && !hasProgress)
         {

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Topology;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Cluster;
 
@@ -19,9 +20,9 @@ internal static partial class ZabbixServerLog
     {
         var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
         var paths = new NodePaths(deployment.Topology, platform);
-        var configuration = await NodeFiles.ReadTextAsync(node, paths.ZabbixServerConfigFile, cancellation)
-            .ConfigureAwait(false) ?? "";
-        var file = Setting(configuration, "LogFile");
+        var configuration = await ZabbixServerFile.ReadAsync(node, paths.ZabbixServerConfigFile, cancellation)
+            .ConfigureAwait(false);
+        var file = configuration?.Setting("LogType") is null or "file" ? configuration?.Setting("LogFile") : null;
         var command = await CommandAsync(node, file, paths.ZabbixServerUnit, cancellation).ConfigureAwait(false);
         var log = await node.RunAsync(command, cancellation).ConfigureAwait(false);
         if (ErrorIn(log.Output) is not { Length: > 0 } error)
@@ -60,11 +61,6 @@ internal static partial class ZabbixServerLog
         file is not null && await NodeFiles.StatAsync(node, file, cancellation).ConfigureAwait(false) is { } log
             ? new ObservingCommand("tail", "-n", Lines, "--", file) { User = log.Owner }
             : new ObservingCommand("journalctl", "--no-pager", "-o", "cat", "-n", Lines, "-u", unit) { User = "root" };
-
-    /// <summary>A setting in the server's configuration; null where it is not set.</summary>
-    internal static string? Setting(string configuration, string name) => configuration.Split('\n')
-        .Select(line => line.Split('=', 2))
-        .LastOrDefault(parts => parts.Length == 2 && parts[0].Trim() == name)?[1].Trim();
 
     [GeneratedRegex("authentication failed|no pg_hba.conf entry|does not match|database upgrade (failed|in HA mode)")]
     private static partial Regex Permanent();

@@ -32,10 +32,10 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
     /// <summary>The last reading of the services.</summary>
     public WaitReport Last { get; private set; } = WaitReport.Nothing;
 
-    /// <summary>Passes a message of the work on. A new one counts as progress, unless it is a warning.</summary>
+    /// <summary>Passes a message of the work on. A new one counts as progress.</summary>
     public void Report(OperationMessage value)
     {
-        _lastMessage = value.IsWarning ? _lastMessage : value.Text;
+        _lastMessage = value.Text;
         messages?.Report(value);
     }
 

@@ -18,6 +18,22 @@ public sealed class WatchedServiceTests
         new ServiceError(cause, isPermanent),
         ServiceError.In([cause, "ERROR: postmaster is not running", "FATAL:  the database system is starting up"]));
 
+    [Theory]
+    [InlineData("""2026-01-02 UTC,,,7,,a.7,1,,,,0,FATAL,58P01,"could not load library",,,,,,"SELECT 1",,""")]
+    [InlineData("""{"timestamp":"2026-01-02 UTC","error_severity":"FATAL","message":"could not load library"}""")]
+    public void A_log_in_CSV_or_JSON_is_read_too(string line) =>
+        Assert.Equal(new ServiceError("2026-01-02 UTC FATAL:  could not load library", true), ServiceError.In([line]));
+
+    [Fact]
+    public void Replay_from_the_archive_is_no_progress_while_the_stream_keeps_failing()
+    {
+        var service = new WatchedService(null!, s_node, NodeRole.Postgres, isAwaited: true);
+        var error = ServiceError.In(["FATAL:  could not connect to the primary server: Connection refused"]);
+
+        Assert.False(service.Evaluate("patroni", error, hasProgress: true, isDown: false).HasProgress);
+        Assert.True(service.Evaluate("patroni", error, hasProgress: true, isDown: false).HasProgress);
+    }
+
     [Fact]
     public void Statements_and_passwords_are_not_shown()
     {
