@@ -195,7 +195,10 @@ public sealed class PatroniTests(LabFixture fixture) : IAsyncLifetime
         {
             var role = Field(member, "Role").Replace(" ", "", StringComparison.Ordinal);
             var state = $"{Field(member, "State")} {Field(member, "TL")}";
-            return $"{Field(member, "Member")} {Field(member, "Host")} {role} {state}".ToUpperInvariant();
+
+            // patronictl adds a port other than 5432.
+            var host = Field(member, "Host").Split(':')[0];
+            return $"{Field(member, "Member")} {host} {role} {state}".ToUpperInvariant();
         }
 
         static string Field(JsonElement member, string name) => member.GetProperty(name).ToString();
