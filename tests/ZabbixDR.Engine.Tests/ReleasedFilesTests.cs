@@ -4,10 +4,10 @@ using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Recovery.Drill;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Schedules;
+using ZabbixDR.Engine.Tests.Configuration;
 using ZabbixDR.Engine.Tests.Nodes;
 using ZabbixDR.Engine.Topology;
 
@@ -78,8 +78,9 @@ public sealed class ReleasedFilesTests
     [MemberData(nameof(Files), "archives/*")]
     public async Task An_archive_is_known_by_its_name_and_matches_its_manifest(string file)
     {
-        var key = ArchiveName.IsSealed(file) ? new Secret("the-key-of-a-fixture-protects-nothing") : null;
-        await using var archive = await ArchiveReader.OpenAsync(PathOf(file), key, CancellationToken.None);
+        var key = ArchiveName.IsSealed(file) ? "the-key-of-a-fixture-protects-nothing" : null;
+        using var local = new LocalArchives(key);
+        await using var archive = await ArchiveReader.OpenAsync(local.Archives, PathOf(file), CancellationToken.None);
 
         await archive.CheckAsync(CancellationToken.None);
 
