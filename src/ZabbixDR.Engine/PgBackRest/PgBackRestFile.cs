@@ -42,6 +42,9 @@ public sealed record PgBackRestFile
     /// <summary>The number of full backups to keep.</summary>
     public int? RetentionFull { get; init; }
 
+    /// <summary>Whether <see cref="RetentionFull"/> counts days instead.</summary>
+    public bool RetainsByTime { get; init; }
+
     /// <summary>The number of differential backups to keep.</summary>
     public int? RetentionDiff { get; init; }
 
@@ -109,6 +112,7 @@ public sealed record PgBackRestFile
             Stanzas = stanzas,
             RepositoryHost = OfRepository("host"),
             RepositoryHostUser = OfRepository("host-user"),
+            RetainsByTime = OfRepository("retention-full-type") == "time",
             Repositories = [.. numbers.Order()],
             StoragePort = Number(OfRepository("storage-port")),
             StorageCaFile = OfRepository("storage-ca-file"),

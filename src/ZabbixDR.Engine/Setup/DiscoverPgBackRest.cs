@@ -76,13 +76,20 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
             Number = number,
             Type = RepositoryType.Posix,
             Path = file.RepositoryPath,
-            RetentionFull = file.RetentionFull,
+            RetentionFull = file.RetainsByTime ? null : file.RetentionFull,
             RetentionDiff = file.RetentionDiff,
             CipherPass = file.IsEncrypted
                 ? found.Secret(cipherKey, "The repository's passphrase", DraftDefaults.CipherPassVariable + suffix)
                 : null,
         };
-        if (file.RepositoryType != "s3")
+        if (file.RepositoryType is not ("posix" or "s3"))
+        {
+            found.Warn(key, $"Repository {number} has the type {file.RepositoryType}, which the topology file cannot "
+                + "describe. Do not run Install-PgBackRestConfiguration: it would turn it into a local directory.");
+            return repository;
+        }
+
+        if (file.RepositoryType == "posix")
         {
             found.Notes[key] = "If this directory is an NFS mount, use type: nfs with server, export and mount.";
             return repository;

@@ -22,18 +22,31 @@ internal static class RestoreMethods
                 "Remove bootstrap.method from the file.");
         }
 
-        // Patroni passes the method's other keys as options, and without no_params its own. pgBackRest refuses them.
-        if (Setting("command") is { } command && command.Split(' ').Contains("restore")
-            && (Setting("no_params")?.ToLowerInvariant() is not ("true" or "yes" or "on")
-                || Setting("keep_existing_recovery_conf") is not null))
+        if (WhyNoReplica(key => patroni.Text("postgresql", Name, key), target.Stanza) is { } reason)
         {
             yield return (
-                $"{patroni.Path} has postgresql.{Name}, which cannot create a replica: pgBackRest refuses its options, "
-                    + "and Patroni needs another method, such as basebackup",
+                $"{patroni.Path} has postgresql.{Name}, which cannot create a replica: {reason}",
                 $"Set postgresql.{Name} to {{ command: {target.Restore}, keep_data: true, no_params: true }}, "
                     + "then run patronictl reload.");
         }
+    }
 
-        string? Setting(string key) => patroni.Text("postgresql", Name, key);
+    // Patroni passes the method's other keys as options, and without no_params its own (bootstrap.py, create_replica).
+    private static string? WhyNoReplica(Func<string, string?> setting, string stanza)
+    {
+        var words = setting("command")?.Split([' ', '=', '"', '\''], StringSplitOptions.RemoveEmptyEntries) ?? [];
+        return words switch
+        {
+            _ when !words.Contains("restore") => null,
+            _ when !IsOn("no_params") || setting("keep_existing_recovery_conf") is not null =>
+                "pgBackRest refuses its options, and Patroni needs another method, such as basebackup",
+            _ when setting("no_master") is not null => "Patroni 4 passes no_master to pgBackRest; use no_leader",
+            _ when words.Contains("--stanza") && !words.Contains(stanza) => "it restores another stanza",
+            _ when IsOn("keep_data") && !words.Contains("--delta") =>
+                "keep_data needs --delta, unless pgbackrest.conf has delta=y",
+            _ => null,
+        };
+
+        bool IsOn(string key) => setting(key)?.ToLowerInvariant() is "true" or "yes" or "on" or "1";
     }
 }
