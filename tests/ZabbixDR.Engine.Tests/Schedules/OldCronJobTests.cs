@@ -10,7 +10,8 @@ public sealed class OldCronJobTests
     private const string Ours = "pgbackrest --stanza=zabbix-cluster";
     private const string Full = Ours + " --type=full backup";
 
-    private static readonly DrTopology s_topology = TopologyReader.Parse("/t.yaml", TopologySamples.Whole).Require();
+    private static readonly DrTopology s_topology =
+        TopologyReader.Parse("/t.yaml", TopologySamples.Whole).Require() with { Schedule = JobTime.Usual };
 
     private static readonly Dictionary<string, string> s_scripts = new()
     {
@@ -22,7 +23,7 @@ public sealed class OldCronJobTests
             now=$(date +%s)
             to="/srv/etcd/${now}.db"
             ETCDCTL_API=3 etcdctl --user 'root:a;b' \
-              snapshot save "${to}"
+              snapshot save --endpoints https://10.1.0.21:2380 "${to}"
             if ! etcdutl snapshot status "$to"; then echo "bad: $(date '+%F')" >&2; fi
             find /srv/etcd -name "*.db" -mtime +7 -delete
             """,
@@ -70,6 +71,10 @@ public sealed class OldCronJobTests
     [InlineData("rsync -a /etc/zabbix vault:/srv", "another host")]
     [InlineData("t=incr; test -e /x && t=diff; " + Ours + " --type=$t backup", "incremental")]
     [InlineData("for s in zabbix-cluster other; do pgbackrest --stanza $s verify; done", "stanza cannot be read")]
+    [InlineData("cd /nfs && tar czf x.tgz /etc/zabbix", "network file system")]
+    [InlineData("etcdctl --endpoints=10.9.9.9:2380 snapshot save /srv/x.db", "another etcd")]
+    [InlineData(Full + " && find /var/log/postgresql -mtime +7 -delete", "removes other files")]
+    [InlineData(Full + "; " + Ours + " info >/var/lib/zabbix/backup.json", "writes or removes")]
     [InlineData("/opt/loop.sh", "also runs loop.sh")]
     public async Task A_job_that_does_more_stays(string command, string reason)
     {
@@ -88,9 +93,9 @@ public sealed class OldCronJobTests
     public async Task Other_lines_are_no_jobs(string line) => Assert.Empty(await FindAsync(line));
 
     [Fact]
-    public async Task A_job_stays_unless_its_successor_is_there_works_and_runs_as_often()
+    public async Task A_job_stays_unless_its_successor_is_there_and_works()
     {
-        var found = await FindAsync($"0 1 * * * root {Full}\n0 2 * * * root /opt/etcd.sh\n0 */4 * * * root {Full}");
+        var found = await FindAsync($"0 1 * * 0 root {Full}\n0 2 * * * root /opt/etcd.sh");
         var (full, etcd) = (Installed(DrScheduledJob.FullBackup), Installed(DrScheduledJob.EtcdSnapshot));
 
         Assert.NotNull(found[0].WhyNeeded(s_topology, [etcd]));
@@ -101,7 +106,20 @@ public sealed class OldCronJobTests
             "env:ETCD_ROOT_PASSWORD",
             found[1].WhyNeeded(s_topology, [etcd with { LastResult = null }]),
             StringComparison.Ordinal);
-        Assert.Contains("more often", found[2].WhyNeeded(s_topology, [full]), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("full", "0 1 * * sun", false)]
+    [InlineData("full", "0 1 1,15 * *", false)]
+    [InlineData("full", "0 1 * * *", true)]
+    [InlineData("diff", "@daily", false)]
+    [InlineData("diff", "0 */12 * * 1-6", true)]
+    [InlineData("diff", "0 1 * * 1-6|0 13 * * 1-6", true)]
+    public async Task Lines_that_together_run_more_often_than_the_schedule_stay(string type, string times, bool stays)
+    {
+        var lines = times.Split('|').Select(time => $"{time} postgres {Ours} --type={type} backup\n");
+
+        Assert.Equal(stays, (await FindAsync(string.Concat(lines)))[0].More is not null);
     }
 
     [Fact]
@@ -124,6 +142,6 @@ public sealed class OldCronJobTests
     };
 
     private static Task<IReadOnlyList<OldCronJob>> FindAsync(string text) =>
-        new CronFile("/etc/cron.d/old", Encoding.UTF8.GetBytes(text))
-            .FindAsync(s_topology, s_topology.Nodes[0], name => Task.FromResult(s_scripts.GetValueOrDefault(name)));
+        new CronFile("/etc/cron.d/old", Encoding.UTF8.GetBytes(text)).FindAsync(
+            new(s_topology, s_topology.Nodes[0], ["/nfs"], name => Task.FromResult(s_scripts.GetValueOrDefault(name))));
 }

@@ -19,34 +19,40 @@ internal sealed partial class CronFile(string path, byte[] content)
         path.StartsWith("/var/spool/", StringComparison.Ordinal) ? System.IO.Path.GetFileName(path) : null;
 
     /// <summary>Finds the backup jobs in it.</summary>
-    /// <param name="topology">The deployment.</param>
-    /// <param name="node">The host.</param>
-    /// <param name="readScript">Reads a script there.</param>
-    public async Task<IReadOnlyList<OldCronJob>> FindAsync(
-        DrTopology topology, DrTopologyNode node, Func<string, Task<string?>> readScript)
+    public async Task<IReadOnlyList<OldCronJob>> FindAsync(CronHost host)
     {
-        var found = new List<OldCronJob>();
-        foreach (var (line, command, isFrequent) in Entries())
+        var found = new List<(OldCronJob Job, double Rate)>();
+        foreach (var (line, command, rate) in Entries())
         {
-            var work = new CronWork(topology, readScript);
+            var work = new CronWork(host);
             await work.ReadAsync(command).ConfigureAwait(false);
-            var isDaily = topology.Schedule
-                .Any(time => work.Jobs.Contains(time.Job) && Once().IsMatch(time.Time ?? ""));
-            var more = work.More ?? line switch
-            {
-                0 => "it is a script, not a line of a table: remove it by hand",
-                _ when isFrequent && isDaily => "it runs more often than the scheduled job",
-                _ when node.Roles.Count == 0 && work.Jobs.Contains(DrScheduledJob.Configuration) =>
-                    "it copies files of this machine, which is not a node",
-                _ => null,
-            };
             if (work.Jobs.Count > 0)
             {
-                found.Add(new OldCronJob(node.Name, path, line, [.. work.Jobs]) { More = more });
+                found.Add((new OldCronJob(host.Node.Name, path, line, [.. work.Jobs]) { More = work.More }, rate));
             }
         }
 
-        return found;
+        return [.. found.Select(one => one.Job with { More = one.Job.More ?? Obstacle(one.Job) })];
+
+        string? Obstacle(OldCronJob job) => job switch
+        {
+            { Line: 0 } => "it is a script, not a line of a table: remove it by hand",
+            _ when IsMoreOften(job.Jobs) => "it runs more often than the scheduled job; see schedule in the topology",
+            _ when host.Node.Roles.Count == 0 && job.Jobs.Contains(DrScheduledJob.Configuration) =>
+                "it copies files of this machine, which is not a node",
+            _ => null,
+        };
+
+        // A full backup stands in for a differential one.
+        bool IsMoreOften(IReadOnlyList<DrScheduledJob> jobs)
+        {
+            var hasDiff = jobs.Contains(DrScheduledJob.DiffBackup);
+            var scheduled = host.Topology.Schedule
+                .Where(time => jobs.Contains(time.Job) || (hasDiff && time.Job == DrScheduledJob.FullBackup))
+                .Select(time => time.Time).OfType<string>().Sum(CronRate.OfCalendar);
+            var same = found.Where(one => one.Job.More is null && one.Job.Jobs.Intersect(jobs).Any());
+            return scheduled > 0 && same.Sum(one => one.Rate) > scheduled;
+        }
     }
 
     /// <summary>The content with some lines turned into comments. All other bytes stay.</summary>
@@ -66,12 +72,12 @@ internal sealed partial class CronFile(string path, byte[] content)
     }
 
     // Each command begins with the table's variables.
-    private IEnumerable<(int Line, string Command, bool IsFrequent)> Entries()
+    private IEnumerable<(int Line, string Command, double Rate)> Entries()
     {
         var text = Encoding.UTF8.GetString(content);
         if (User is null && path != "/etc/crontab" && !path.StartsWith("/etc/cron.d/", StringComparison.Ordinal))
         {
-            yield return (0, text, false);
+            yield return (0, text, 0);
             yield break;
         }
 
@@ -81,9 +87,8 @@ internal sealed partial class CronFile(string path, byte[] content)
             if (Entry().Match(lines[index]) is { Success: true } entry)
             {
                 var rest = lines[index][entry.Length..];
-                var isFrequent = !entry.Groups["time"].Value.All(letter => letter is ' ' or '\t' or >= '0' and <= '9');
                 var command = User is null ? rest.Split([' ', '\t'], 2)[^1] : rest;
-                yield return (index + 1, variables + command, isFrequent);
+                yield return (index + 1, variables + command, CronRate.OfCron(entry.Value.TrimStart('-')));
             }
             else if (Variable().Match(lines[index]) is { Success: true } variable)
             {
@@ -92,13 +97,9 @@ internal sealed partial class CronFile(string path, byte[] content)
         }
     }
 
-    [GeneratedRegex(@"\A-?(?:(?<time>@hourly)|@\w+|(?<time>[0-9*~]\S*\s+\S+)(?:\s+\S+){3})\s+")]
+    [GeneratedRegex(@"\A-?(?:@\w+|[0-9*~]\S*(?:\s+\S+){4})\s+")]
     private static partial Regex Entry();
 
     [GeneratedRegex("""\A(\w+)\s*=\s*["']?([^"']*)""")]
     private static partial Regex Variable();
-
-    // A time of systemd.time(7) with one hour and one minute.
-    [GeneratedRegex(@"(\A| )[0-9]+(:[0-9]+)+\z")]
-    private static partial Regex Once();
 }

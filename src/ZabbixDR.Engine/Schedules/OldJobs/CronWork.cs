@@ -1,18 +1,18 @@
+using ZabbixDR.Engine.Nodes.Files;
+
 namespace ZabbixDR.Engine.Schedules.OldJobs;
 
 /// <summary>What a cron job does, with the scripts that it calls: which backups, and what else.</summary>
-/// <param name="topology">The deployment.</param>
-/// <param name="readScript">Reads a script by its path or name; null if it is none, or cannot be read.</param>
-internal sealed class CronWork(DrTopology topology, Func<string, Task<string?>> readScript)
+/// <param name="host">Its host.</param>
+internal sealed class CronWork(CronHost host)
 {
     private const int Deepest = 4;
 
     // What a backup script needs around its backup.
     private static readonly string[] s_helpers =
     [
-        ":", "[", "[[", "basename", "cat", "cd", "chmod", "chown", "date", "dirname", "du", "echo", "exit", "false",
-        "find", "grep", "gzip", "hostname", "logger", "ls", "mkdir", "printf", "rm", "set", "sleep", "tee", "test",
-        "true", "umask", "uname", "case",
+        ":", "[", "[[", "basename", "case", "cat", "date", "dirname", "du", "echo", "exit", "false", "grep", "hostname",
+        "logger", "ls", "mkdir", "printf", "set", "sleep", "test", "true", "umask", "uname",
     ];
 
     // Programs that run another one, each with its options that take a value.
@@ -38,7 +38,9 @@ internal sealed class CronWork(DrTopology topology, Func<string, Task<string?>> 
         ["/etc/zabbix", "/usr/lib/zabbix", "/etc/patroni", "/etc/pgbackrest", "/etc/pgbackrest.conf", "/etc/etcd"];
 
     private readonly Dictionary<string, string> _variables = new(StringComparer.Ordinal);
-    private readonly List<string> _staged = [];
+    private readonly List<string> _targets = [];
+    private readonly List<string> _touched = [];
+    private string _folder = "";
 
     /// <summary>The scheduled jobs that do the same.</summary>
     public SortedSet<DrScheduledJob> Jobs { get; } = [];
@@ -46,8 +48,23 @@ internal sealed class CronWork(DrTopology topology, Func<string, Task<string?>> 
     /// <summary>The first thing that it does and they do not; null if there is none. It quotes no argument.</summary>
     public string? More { get; private set; }
 
-    /// <summary>Reads shell text.</summary>
-    public async Task ReadAsync(string text, int depth = 0)
+    /// <summary>Reads the job's command.</summary>
+    public async Task ReadAsync(string command)
+    {
+        await ReadAsync(command, 0).ConfigureAwait(false);
+        if (_targets.Exists(target => host.Shares.Any(share => IsBelow(target, share))))
+        {
+            More ??= "it writes to a network file system";
+        }
+
+        var own = _targets.Select(AsOwner.FolderOf).Where(folder => folder != "/").ToList();
+        if (_touched.Exists(path => !own.Exists(folder => IsBelow(path, folder))))
+        {
+            More ??= "it also writes or removes other files";
+        }
+    }
+
+    private async Task ReadAsync(string text, int depth)
     {
         foreach (var words in ShellText.Commands(text, _variables))
         {
@@ -70,7 +87,7 @@ internal sealed class CronWork(DrTopology topology, Func<string, Task<string?>> 
                 TakePgBackRest(words);
                 break;
             case "etcdctl" when words.Contains("snapshot") && words.Contains("save"):
-                Jobs.Add(DrScheduledJob.EtcdSnapshot);
+                TakeSnapshot(words);
                 break;
             case "etcdctl" or "etcdutl" when words.Contains("status") || words.Contains("health"):
                 break;
@@ -86,7 +103,7 @@ internal sealed class CronWork(DrTopology topology, Func<string, Task<string?>> 
             case "tar" or "cp" or "rsync":
                 TakeCopy(program, words[1..]);
                 break;
-            case var _ when s_helpers.Contains(program) && Option(words, "-exec") is null or "rm":
+            case var _ when TakeHousekeeping(program, words.Skip(1).ToArray()):
                 break;
             case var _ when depth < Deepest && s_launchers.TryGetValue(program, out var valued):
                 await LaunchAsync(program, words[1..], valued, depth).ConfigureAwait(false);
@@ -130,7 +147,7 @@ internal sealed class CronWork(DrTopology topology, Func<string, Task<string?>> 
         // Each read is a command on the node. So inside a script, only a path or NAME.sh is taken for another script.
         var isName = SafeName.Is(program);
         var isScript = isName && depth < Deepest && (depth == 0 || words[0] is ['/', ..] or [.., '.', 's', 'h']);
-        if (!isScript || await readScript(words[0]).ConfigureAwait(false) is not { } script)
+        if (!isScript || await host.ReadScript(words[0]).ConfigureAwait(false) is not { } script)
         {
             More ??= $"it also runs {(isName ? program : "another command")}";
             return;
@@ -145,12 +162,48 @@ internal sealed class CronWork(DrTopology topology, Func<string, Task<string?>> 
         await ReadAsync(script, depth + 1).ConfigureAwait(false);
     }
 
+    // False for a program that is not of this kind.
+    private bool TakeHousekeeping(string program, string[] words)
+    {
+        var operands = words.Where(word => !word.StartsWith('-')).Select(word => Path.Combine(_folder, word));
+        if (program == "cd")
+        {
+            _folder = operands.FirstOrDefault("");
+            return true;
+        }
+
+        var touched = program switch
+        {
+            ">" or "tee" => operands.Where(path => !IsBelow(path, "/dev") && !IsBelow(path, "/var/log")
+                && Path.GetExtension(path) is not (".log" or ".out" or ".err" or ".lock")),
+            "rm" or "gzip" => operands,
+            "chmod" or "chown" => operands.Skip(1),
+            "find" when Option(words, "-exec") is null or "rm" => words.TakeWhile(word => !word.StartsWith('-'))
+                .DefaultIfEmpty(".").Select(word => Path.Combine(_folder, word)),
+            _ => s_helpers.Contains(program) ? [] : null,
+        };
+        _touched.AddRange(touched ?? []);
+        return touched is not null;
+    }
+
+    private void TakeSnapshot(string[] words)
+    {
+        Jobs.Add(DrScheduledJob.EtcdSnapshot);
+        var endpoints = Option(words, "--endpoints")
+            ?? _variables.GetValueOrDefault("ETCDCTL_ENDPOINTS", "127.0.0.1:2379");
+        More ??= endpoints.Split(',', '\n').All(host.IsOurEtcd) ? null : "its endpoint may be another etcd";
+        var file = words.Zip(words.Skip(1)).SkipWhile(pair => pair.First != "save").FirstOrDefault(pair =>
+            !pair.Second.StartsWith('-')
+            && (!pair.First.StartsWith('-') || pair.First.Contains('=', StringComparison.Ordinal)));
+        _targets.Add(Path.Combine(_folder, file.Second ?? ""));
+    }
+
     private void TakePgBackRest(string[] words)
     {
         var stanza = Option(words, "--stanza") ?? _variables.GetValueOrDefault("PGBACKREST_STANZA");
         var isOpen = stanza is null || stanza.AsSpan().ContainsAny('$', '\n');
         var command = words.FirstOrDefault(word => word is "backup" or "verify" or "info" or "check" or "expire");
-        if (topology.PgBackRest is not { } settings || command is null || (!isOpen && stanza != settings.Stanza))
+        if (host.Topology.PgBackRest is not { } settings || command is null || (!isOpen && stanza != settings.Stanza))
         {
             More ??= "it also runs pgbackrest for another purpose or stanza";
         }
@@ -188,19 +241,19 @@ internal sealed class CronWork(DrTopology topology, Func<string, Task<string?>> 
         var (target, sources) = isTar ? (paths[0], paths[1..]) : (paths[^1], paths[..^1]);
         var folder = isTar ? Option(words, "-C") ?? "" : "";
         var all = sources.SelectMany(one => one.Split('\n', StringSplitOptions.RemoveEmptyEntries));
-        foreach (var source in all.Select(one => Path.Combine(folder, one)))
+        foreach (var source in all.Select(one => Path.Combine(_folder, folder, one)))
         {
             if (s_archived.Any(archived => IsBelow(source, archived)))
             {
                 Jobs.Add(DrScheduledJob.Configuration);
             }
-            else if (!isTar || !_staged.Exists(staged => IsBelow(staged, source)))
+            else if (!isTar || !_targets.Exists(staged => IsBelow(staged, source)))
             {
                 More ??= "it also copies other files";
             }
         }
 
-        _staged.Add(target);
+        _targets.Add(Path.Combine(_folder, target));
         More ??= target.Split('/')[0].Contains(':', StringComparison.Ordinal) ? "it copies to another host" : null;
     }
 }

@@ -15,6 +15,9 @@ public sealed class HostCron
 
     private const int LargestFile = 1024 * 1024;
     private static readonly string s_script = NodeScript.Read("read-cron.sh");
+    private static readonly ObservingCommand s_shares =
+        new("awk", "$3 ~ /^(nfs|cifs|smb|ceph|fuse[.]|autofs)/ { print $2 }", "/proc/mounts");
+
     private readonly DeploymentSession _deployment;
     private readonly IReadOnlyList<CronFile> _files;
 
@@ -39,14 +42,17 @@ public sealed class HostCron
     public static async Task<HostCron> ReadAsync(
         DeploymentSession deployment, INode node, bool asRoot, CancellationToken cancellation)
     {
-        var (jobs, scripts) = (new List<OldCronJob>(), new Dictionary<string, string?>(StringComparer.Ordinal));
+        var (jobs, scripts) = (new List<OldCronJob>(), new Dictionary<(string, string?), string?>());
         try
         {
-            var files = await ReadFilesAsync(node, asRoot, [], cancellation).ConfigureAwait(false);
+            var files = await ReadFilesAsync(node, asRoot ? RunAs.Root : null, [], cancellation).ConfigureAwait(false);
+            var shares = (await node.RunAsync(s_shares, cancellation).ConfigureAwait(false)).Lines;
             foreach (var file in files)
             {
-                jobs.AddRange(
-                    await file.FindAsync(deployment.Topology, node.Definition, ScriptAsync).ConfigureAwait(false));
+                // Root does not open the paths that a user has written into a table of their own.
+                var user = asRoot ? file.User ?? RunAs.Root : null;
+                var host = new CronHost(deployment.Topology, node.Definition, shares, name => ScriptAsync(name, user));
+                jobs.AddRange(await file.FindAsync(host).ConfigureAwait(false));
             }
 
             return new HostCron(deployment, node, files) { Jobs = jobs, IsComplete = asRoot };
@@ -56,12 +62,16 @@ public sealed class HostCron
             return await ReadAsync(deployment, node, asRoot: false, cancellation).ConfigureAwait(false);
         }
 
-        async Task<string?> ScriptAsync(string name)
+        async Task<string?> ScriptAsync(string name, string? user)
         {
-            if (!scripts.TryGetValue(name, out var text))
+            if (!scripts.TryGetValue((name, user), out var text))
             {
-                var found = await ReadFilesAsync(node, asRoot, [name], cancellation).ConfigureAwait(false);
-                scripts[name] = text = found.Select(file => Encoding.UTF8.GetString(file.Content)).FirstOrDefault();
+                // A table may outlive its user.
+                var (found, failure) = await DrException
+                    .TryAsync(() => ReadFilesAsync(node, user, [name], cancellation)).ConfigureAwait(false);
+                found ??= failure!.Kind == DrErrorKind.Permission ? [] : throw failure;
+                text = found.Select(file => Encoding.UTF8.GetString(file.Content)).FirstOrDefault();
+                scripts[(name, user)] = text;
             }
 
             return text;
@@ -97,11 +107,11 @@ public sealed class HostCron
     }
 
     private static async Task<IReadOnlyList<CronFile>> ReadFilesAsync(
-        INode node, bool asRoot, string[] program, CancellationToken cancellation)
+        INode node, string? user, string[] program, CancellationToken cancellation)
     {
         var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. program])
         {
-            User = asRoot ? RunAs.Root : null,
+            User = user,
             Title = "a script that reads cron's files",
         };
         var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);

@@ -15,7 +15,10 @@ internal static partial class ShellText
     private static readonly string[] s_keywords =
         ["if", "then", "elif", "else", "fi", "esac", "do", "done", "!", "{", "}", "export", "local", "readonly"];
 
-    /// <summary>The words of each command, without quotes, redirections, keywords and assignments.</summary>
+    /// <summary>
+    /// The words of each command, without quotes, keywords and assignments. A redirection of output is a command of
+    /// its own: &gt; and the file.
+    /// </summary>
     /// <param name="text">The text.</param>
     /// <param name="variables">The known variables. Assignments are added; unknown variables stay as they are.</param>
     public static IEnumerable<string[]> Commands(string text, Dictionary<string, string> variables)
@@ -31,6 +34,12 @@ internal static partial class ShellText
             if (token.Groups["word"].Success)
             {
                 Take(token.Value, words, variables);
+            }
+            else if (token.Groups["file"] is { Success: true } file)
+            {
+                List<string> redirection = [">"];
+                Take(file.Value, redirection, variables);
+                yield return [.. redirection];
             }
             else if (token.Groups["end"].Success && words.Count > 0)
             {
@@ -65,7 +74,9 @@ internal static partial class ShellText
     }
 
     // A comment, a pattern of case, a redirection, the end of a command, or a word.
-    [GeneratedRegex($@"#.*|(?<=(\bin|;;)\s+)[\w*|.-]+\)|[0-9&]?[<>]+&?[ \t]*{Word}|(?<end>[;&|()\n])|(?<word>{Word})")]
+    [GeneratedRegex(
+        $@"#.*|(?<=(\bin|;;)\s+)[\w*|.-]+\)|[0-9]?(<+|>&)[ \t]*{Word}|[0-9&]?>+[ \t]*(?<file>{Word})"
+        + $@"|(?<end>[;&|()\n])|(?<word>{Word})")]
     private static partial Regex Token();
 
     [GeneratedRegex("'(?<text>[^']*)'|\"(?<text>[^\"]*)\"")]
