@@ -30,9 +30,11 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, PostgresSetting
     /// The servers that exist. Zabbix keeps the row of a server that was renamed, or ran alone before.
     /// </summary>
     internal static IEnumerable<ZabbixHaNode> Current(IReadOnlyList<ZabbixHaNode> servers) => servers.Where(server =>
-        server.Status is ZabbixHaStatus.Active or ZabbixHaStatus.Standby
-        || !servers.Any(other => other.LastAccess > server.LastAccess
+        IsRunning(server) || !servers.Any(other => other.LastAccess > server.LastAccess
             && (server.Name.Length == 0 || (other.Address == server.Address && other.Address != "localhost"))));
+
+    private static bool IsRunning(ZabbixHaNode server) =>
+        server.Status is ZabbixHaStatus.Active or ZabbixHaStatus.Standby;
 
     private async Task<string?> SearchAsync(CancellationToken cancellation)
     {
@@ -82,6 +84,12 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, PostgresSetting
             ? [server.Address]
             : [.. clients, server.Name, .. found.Hosts.Select(host => host.Address)];
         var (node, failure) = await found.Ssh.FindAsync(addresses, IsServerAsync, cancellation).ConfigureAwait(false);
+        if (node is null && isNamed && !IsRunning(server) && file?.HaName is [_, ..])
+        {
+            // The server at this address has another name by now.
+            return;
+        }
+
         if (node is null && !isNamed)
         {
             found.Warn("nodes", $"The Zabbix server {name} has no NodeAddress, and was not found. Add it to the file.");
