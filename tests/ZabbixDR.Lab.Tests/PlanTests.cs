@@ -42,6 +42,17 @@ public sealed class PlanTests : IAsyncLifetime
     }
 
     [Fact]
+    public void A_point_in_time_plan_does_not_depend_on_which_etcd_member_answers_first()
+    {
+        var plans = Run(Lab.TopologyFile, "1..3 | ForEach-Object { New-DrPlan { Restore-PgPointInTime -Latest } }");
+
+        Assert.All(plans.Require().As<DrPlan>(), plan => Assert.Contains(
+            "Member = etcd-1",
+            plan.Steps.Single(step => step.Id == "verify-configuration").ToString(),
+            StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_restore_that_is_forced_is_planned_as_such()
     {
         using (var file = File.OpenWrite(_snapshot))

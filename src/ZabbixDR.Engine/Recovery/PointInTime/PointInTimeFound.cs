@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Patroni;
@@ -69,7 +70,7 @@ internal sealed record PointInTimeFound(
         var primary = FindPrimary(servers);
         var target = FindTarget(servers, primary, request.Node);
         var path = FindPathAsync(deployment, request.Search, isArchiving: primary is not null, cancellation);
-        var patroni = FindConfigurationAsync(deployment, target.Node, cancellation);
+        var patroni = FindConfigurationAsync(deployment, target.Node, off, cancellation);
         var zabbix = FindZabbixAsync(deployment, off, cancellation);
 
         // If several of them fail, the error of the first is thrown.
@@ -144,10 +145,16 @@ internal sealed record PointInTimeFound(
     }
 
     private static async Task<(string Member, ConfigurationToKeep Found)> FindConfigurationAsync(
-        DeploymentSession deployment, INode target, CancellationToken cancellation)
+        DeploymentSession deployment, INode target, IReadOnlyList<INode> off, CancellationToken cancellation)
     {
         const string Looking = "Looking for a healthy etcd member, which Patroni needs to promote a server";
-        var member = await deployment.Etcd.FindHealthyAsync(Looking, cancellation).ConfigureAwait(false);
+        var fastest = await deployment.Etcd.FindHealthyAsync(Looking, cancellation).ConfigureAwait(false);
+
+        // The first healthy one in the topology: the plan is made again before it runs, and must come out the same.
+        var earlier = deployment.Nodes.With(NodeRole.Etcd).TakeWhile(node => node.Name != fastest).Except(off)
+            .Select(node => deployment.Etcd.LookAsync(node.Name, cancellation));
+        var states = await Task.WhenAll(earlier).ConfigureAwait(false);
+        var member = Array.Find(states, QuorumRules.IsProvenBy)?.Name ?? fastest;
         var found = await ConfigurationToKeep.FindAsync(deployment, member, target, null, cancellation)
             .ConfigureAwait(false);
         if (found is null)
