@@ -180,8 +180,20 @@ public sealed class PatroniClient : IDisposable
     private async Task<PatroniStatusDocument> GetStatusDocumentAsync(
         INode node, TimeSpan timeLimit, CancellationToken cancellation)
     {
-        var status = await _members[node.Name].GetAsync(
-            "patroni", PatroniJson.Default.PatroniStatusDocument, timeLimit, cancellation).ConfigureAwait(false);
+        var ask = () => _members[node.Name].GetAsync(
+            "patroni", PatroniJson.Default.PatroniStatusDocument, timeLimit, cancellation);
+        PatroniStatusDocument status;
+        try
+        {
+            status = await ask().ConfigureAwait(false);
+        }
+        catch (DrException closed) when (closed is { Kind: DrErrorKind.Remote, InnerException: HttpRequestException })
+        {
+            // A healthy Patroni may drop one request right after a change of its configuration.
+            await Task.Delay(TimeSpan.FromMilliseconds(300), cancellation).ConfigureAwait(false);
+            status = await ask().ConfigureAwait(false);
+        }
+
         return status.Program?.Scope is { } scope && scope != Settings.Scope
             ? throw PatroniScopeDiffers(node, scope)
             : status;
