@@ -15,7 +15,7 @@ internal static partial class DiscoveredLayout
         foreach (var host in hosts)
         {
             // No command needs the name of a proxy or repository host, so these share their host's node.
-            var name = Unsafe().Replace(host.Name, "_");
+            var name = SafeName.From(host.Name);
             var same = nodes.FindIndex(one => host.Role is NodeRole.Proxy or NodeRole.Repository
                 ? one.Ip == host.Ip
                 : IsNamed(one.Node, name) && (one.Ip == host.Ip || host.Role == NodeRole.Etcd));
@@ -70,9 +70,6 @@ internal static partial class DiscoveredLayout
 
         return sites;
     }
-
-    [GeneratedRegex(@"\A(-|\.\.|\.\z)|[^A-Za-z0-9._-]+")]
-    private static partial Regex Unsafe();
 
     [GeneratedRegex("(?<![a-z])site[-_ ]?([a-z])(?![a-z])", RegexOptions.IgnoreCase)]
     private static partial Regex SiteInName();

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -99,7 +100,7 @@ internal static class LostPart
     private static Fault? OfZabbix(Situation now, DrNodeStatus node)
     {
         var server = now.Status.ZabbixNodes
-            .FirstOrDefault(one => one.Name == node.Name || one.Address == node.Address);
+            .FirstOrDefault(one => one.RunsOn(node.Name, node.Address));
         return server is null || !ServiceText.IsDown(server)
             ? null
             : new Fault(

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -186,7 +187,7 @@ internal sealed class Remainder
     private bool IsLeft(string? name) => _left.Any(node => node.Name == name);
 
     private bool Is(DrNodeStatus node, ZabbixHaStatus status) => _status.ZabbixNodes.Any(
-        server => server.Status == status && (server.Name == node.Name || server.Address == node.Address));
+        server => server.Status == status && server.RunsOn(node.Name, node.Address));
 
     /// <summary>What becomes of a service.</summary>
     /// <param name="Text">In words.</param>

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -117,7 +118,7 @@ internal sealed class Situation(DrStatus status)
             && member is { IsPrimary: true, State: PatroniState.Running }) is true;
 
     private bool IsSilent(ZabbixHaNode server) =>
-        Silent.Any(node => node.Name == server.Name || node.Address == server.Address);
+        Silent.Any(node => server.RunsOn(node.Name, node.Address));
 
     private DateTimeOffset? LastReport(Func<ZabbixHaNode, bool> isMeant) =>
         Status.ObservedAt - Status.ZabbixNodes.Where(isMeant).Select(server => (TimeSpan?)server.Age).Min();

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -135,7 +136,7 @@ internal sealed record StatusFound
         var node = reading.Node;
         var endpoint = Array.Find(Etcd, one => one.Name == node.Name);
         var member = MemberOf(node);
-        var server = Array.Find(zabbix, one => one.Name == node.Name || one.Address == node.Address);
+        var server = Array.Find(zabbix, one => one.RunsOn(node.Name, node.Address));
         string?[] services =
         [
             endpoint is null ? null : ServiceText.Of(endpoint),

@@ -9,6 +9,13 @@ internal static class SafeName
     /// <summary>The rule, for messages: "must be …".</summary>
     public const string Form = "a name of letters, digits, '.', '_' and '-' that does not begin with '-' or '..'";
 
+    /// <summary>Makes a valid name of a text that is not empty, with underscores for other characters.</summary>
+    public static string From(string text)
+    {
+        var name = string.Concat(text.Select(letter => Is($"_{letter}") ? letter : '_'));
+        return name.Length == 0 || Is(name) ? name : $"_{name[1..]}";
+    }
+
     /// <summary>Whether a text is a valid name.</summary>
     /// <param name="text">The text.</param>
     /// <param name="others">Further characters to allow.</param>

@@ -144,7 +144,7 @@ internal sealed record MoveZabbixServer : RunStep
     private INode? HostOf(ZabbixHaNode node) => _hostsByName![node.Name].ToList() is [var named]
         ? named
         : Deployment.Nodes.With(NodeRole.ZabbixServer)
-            .FirstOrDefault(host => host.Definition.Address == node.Address || host.Name == node.Name);
+            .FirstOrDefault(host => node.RunsOn(host.Name, host.Definition.Address));
 
     private static string NameOf(ZabbixHaNode node) => node.Name.Length == 0 ? node.Address : node.Name;
 }
