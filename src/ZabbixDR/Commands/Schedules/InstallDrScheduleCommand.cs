@@ -96,6 +96,13 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
     /// <inheritdoc/>
     protected override async Task FinishAsync(IReadOnlyList<INode> hosts, CancellationToken cancellation)
     {
+        // This machine comes last: it may also be one of the nodes, whose files have then changed.
+        await OfferAsync(hosts.Intersect(Deployment.Nodes.All), cancellation);
+        await OfferAsync(hosts.Except(Deployment.Nodes.All), cancellation);
+    }
+
+    private async Task OfferAsync(IEnumerable<INode> hosts, CancellationToken cancellation)
+    {
         var deployment = Deployment;
         var outcomes = hosts.ForEachAsync(
             (node, stop) => HostCron.ReadAsync(deployment, node, asRoot: true, stop),
