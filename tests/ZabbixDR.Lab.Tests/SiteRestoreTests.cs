@@ -102,7 +102,7 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
         var library = Lab.Plan.Generation.IsReference ? "timescaledb" : "pg_stat_statements";
         await ShellAsync("etcd-1", "rm -f /usr/bin/etcd /usr/local/bin/etcd");
         await ShellAsync("pg-siteA", $"rm {Lab.HostPaths.PostgresPrograms}/../lib/{library}.so");
-        await ShellAsync("zbx-siteA", "rm /usr/lib/systemd/system/zabbix-server.service; systemctl daemon-reload");
+        await ShellAsync("zbx-siteA", "rm /usr/sbin/zabbix_server");
 
         var error = fixture.Session.Run("param($t) Restore-DrSite A -Topology $t -Confirm:$false", Lab.TopologyFile)
             .SingleError;
@@ -110,7 +110,7 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
         Assert.StartsWith("HostsNotPrepared,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Matches("etcd-1 lacks the program /usr/(local/)?bin/etcd", error.Exception.Message);
         Assert.Matches($"pg-siteA lacks the library {library}", error.Exception.Message);
-        Assert.Matches("zbx-siteA lacks the service zabbix-server", error.Exception.Message);
+        Assert.Matches("zbx-siteA lacks the program /usr/sbin/zabbix_server", error.Exception.Message);
         Assert.Matches(@"The old etcd-1 had \S*etcd\S* 3\.", error.Exception.Message);
         Assert.Equal("", await ShellAsync("pg-siteA", "ls /etc/pgbackrest/pgbackrest.conf /var/lib/zabbixdr || :"));
     }

@@ -33,6 +33,7 @@ internal sealed record CompanionService(string Unit, string? Settings = null)
         new("zabbix-proxy.service"),
         new("zabbix-java-gateway.service"),
         new("zabbix-web-service.service"),
+        new("vip-manager.service"),
         new("keepalived.service", "/etc/keepalived"),
     ];
 

@@ -62,7 +62,7 @@ internal sealed class NodeSpool : IAsyncDisposable
             var spool = new NodeSpool(stream)
             {
                 Absent = found.Absent,
-                Errors = [.. found.Errors, .. complaints, .. failures],
+                Errors = [.. found.Errors, .. complaints, .. failures, .. search.Gaps],
                 Entries = entries,
                 Facts = facts,
                 References = references,

@@ -5,6 +5,10 @@
 echo "host $(uname -n)"
 echo "system $PRETTY_NAME"
 systemctl list-unit-files --no-legend --state=enabled | while read -r unit _; do echo "unit $unit"; done
+# That list has only the template of an instance.
+for link in /etc/systemd/system/*.wants/*@?*.*; do
+    if [ -L "$link" ]; then echo "unit ${link##*/}"; fi
+done
 if command -v dpkg-query >/dev/null; then
     # shellcheck disable=SC2016 # These are fields of dpkg-query.
     dpkg-query --show --showformat='${db:Status-Abbrev}package ${Package} ${Version} ${Architecture}\n' |

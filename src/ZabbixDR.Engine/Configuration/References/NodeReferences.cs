@@ -24,14 +24,15 @@ internal sealed partial record NodeReferences(
         "/etc/*-release", "/etc/debian_version", "/etc/crypttab", "/etc/mtab", "/etc/lvm", "/etc/mdadm*",
         "/etc/network", "/etc/netplan", "/etc/NetworkManager", "/etc/sysconfig/network*", "/etc/default/grub*",
         "/etc/ssh/ssh_host_*", "/etc/ld.so.*", "/etc/alternatives", "/etc/init.d", "/etc/pki/ca-trust/extracted",
-        "/etc/ssl/certs/ca-certificates.crt",
+        "/etc/ssl/certs/ca-certificates.crt", "/root/.ssh", "/root/.gnupg", "/home/*/.ssh", "/var/lib/private",
     ]);
 
     /// <summary>No references.</summary>
     public static NodeReferences None { get; } = new([], [], [], []);
 
     /// <summary>Whether a path may be archived and restored because a file names it.</summary>
-    public static bool Permits(string path) => Plain().IsMatch(path) && !IsOfHost(path) && !Shared().IsMatch(path);
+    public static bool Permits(string path) =>
+        Plain().IsMatch(path) && !IsOfHost(path) && !Shared().IsMatch(path) && !SystemProgram().IsMatch(path);
 
     /// <summary>Whether a path belongs to one boot or one installation of the system.</summary>
     public static bool IsOfHost(string path) => s_never.Include(path);
@@ -55,9 +56,14 @@ internal sealed partial record NodeReferences(
     [GeneratedRegex(@"\A(/(?!\.\.?(/|\z))[^/*?\[\\\p{Cc}]+)+\z")]
     private static partial Regex Plain();
 
+    // Zabbix's manual puts the trap receiver, a Perl script, into /usr/bin.
+    [GeneratedRegex(@"\A(/usr)?/s?bin(?!.*\.(pl|py|sh)\z)(/|\z)")]
+    private static partial Regex SystemProgram();
+
     // The folders that every system has, and that many programs share.
     [GeneratedRegex(
         @"\A(/(etc|home|root|opt|srv|mnt|media)|/usr(/local)?(/(s?bin|lib(64|exec)?|share|etc))?"
-        + @"|/var(/(lib|log|spool|cache))?|/etc/(ssh|default|sysconfig|systemd(/system)?|(ssl|pki(/tls)?)(/certs)?))\z")]
+        + @"|/var(/(lib|log|spool|cache))?"
+        + @"|/etc/(ssh|default|sysconfig|systemd(/system)?|(ssl|pki(/tls)?)(/certs)?))\z")]
     private static partial Regex Shared();
 }

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Configuration.References;
@@ -20,6 +22,30 @@ internal static class ReferenceOrigins
     [
         "/etc/crontab", "/etc/cron.*", "/var/spool/cron", "/etc/systemd/system/*.service",
     ];
+
+    /// <summary>What the units of the node's roles name once their variables and specifiers are replaced.</summary>
+    public static async Task<List<PathMention>> OfUnitsAsync(
+        INode node, DrTopology topology, CancellationToken cancellation)
+    {
+        var (mentions, paths) = (new List<PathMention>(), new NodePaths(topology, PlatformLayout.Debian));
+        foreach (var name in node.Definition.Roles.Select(paths.UnitOf).OfType<string>())
+        {
+            // Where systemd does not answer, the unit's files are still read as text.
+            var (unit, _) = await DrException.TryAsync(() => UnitDefinition.ReadAsync(node, name, cancellation))
+                .ConfigureAwait(false);
+            if (unit is null)
+            {
+                continue;
+            }
+
+            var lines = unit.Variables.Select(one => $"{one.Key}={one.Value}").Concat(unit.EnvironmentFiles)
+                .Append(string.Join(' ', unit.Command));
+            mentions.AddRange(
+                lines.SelectMany(line => PathMention.In($"/etc/systemd/system/{name}", line, isScript: false)));
+        }
+
+        return mentions;
+    }
 
     /// <summary>The configuration and the units of the node's services.</summary>
     public static IEnumerable<PathMention> Of(ConfigurationSource source, DrTopology topology)

@@ -15,6 +15,8 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
     // A larger file is data. Of a larger text, no line is read.
     private const long Largest = 1024 * 1024;
 
+    private const long LargestFolder = 64 * Largest;
+
     // PostgreSQL, Zabbix and PgBouncer each permit ten levels of includes.
     private const int Levels = 16;
 
@@ -36,6 +38,9 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
     private readonly SortedDictionary<string, string> _paths = new(StringComparer.Ordinal);
     private readonly List<(string File, string Line)> _lines = [];
 
+    /// <summary>What is named and left out, one sentence each.</summary>
+    public List<string> Gaps { get; } = [];
+
     /// <summary>Searches.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public async Task<NodeReferences> RunAsync(CancellationToken cancellation)
@@ -46,12 +51,14 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
         }
 
         var mentions = ReferenceOrigins.Of(source, topology)
+            .Concat(await ReferenceOrigins.OfUnitsAsync(source.Node, topology, cancellation).ConfigureAwait(false))
             .Concat(await FindJobsAsync(cancellation).ConfigureAwait(false)).ToList();
         for (var level = 0; level < Levels && mentions.Count > 0; level++)
         {
             var unknown = mentions.FindAll(one => IsWanted(one.Path) && _asked.Add((one.Path, one.Use)));
             var found = await FoundPath.FindAsync(source, unknown, cancellation).ConfigureAwait(false);
             found.RemoveAll(one => !IsWanted(one.Real));
+            await LeaveOutLargeAsync(found, cancellation).ConfigureAwait(false);
             var texts = found.Where(Take).Select(one => one.Real).Where(_read.Add).ToList();
             var lines = await ReadAsync(texts, cancellation).ConfigureAwait(false);
             _lines.AddRange(lines);
@@ -66,6 +73,28 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
             .Select(one => new ConfigurationPath(one.Key, Optional: true, one.Value)).ToList();
         var folders = await FindFoldersAsync(paths, cancellation).ConfigureAwait(false);
         return new NodeReferences(paths, folders, [.. _programs], PreloadedLibraries.In(_lines));
+    }
+
+    // One folder with data in it must not cost the node its whole backup.
+    private async Task LeaveOutLargeAsync(List<FoundPath> found, CancellationToken cancellation)
+    {
+        var folders = found.Where(one => one is { Kind: FoundKind.Folder, Mention.Use: PathUse.Include })
+            .Select(one => one.Real).Where(path => NodeReferences.Permits(path) && !_covered.Include(path));
+        foreach (var folder in folders.Distinct().ToList())
+        {
+            var excluded = source.Excluded.Select(path => $"--exclude={path}");
+            var du = new ObservingCommand("du", ["-sb", $"--threshold={LargestFolder}", .. excluded, "--", folder])
+            {
+                User = source.User,
+                AcceptedExitCodes = [0, 1],
+            };
+            if ((await source.Node.RunAsync(du, cancellation).ConfigureAwait(false)).Output.Length > 0)
+            {
+                found.RemoveAll(one => one.Real == folder);
+                Gaps.Add($"{folder} is named in the configuration and is larger than {ByteSize.ToText(LargestFolder)}: "
+                    + "add it to configuration.include or configuration.exclude");
+            }
+        }
     }
 
     // Notes what the archive needs of a path, and tells whether its lines may name more.

@@ -39,7 +39,7 @@ public static class HostFilesPlan
             .ConfigureAwait(false);
         var lost = await LostDeployment.FindAsync(deployment, archives.Nodes, run, cancellation).ConfigureAwait(false);
         var files = await Task.WhenAll(lost.Hosts.Select(host => HostToRebuild.FindFilesAsync(
-            deployment, archives.Nodes[host.Node.Name], host.Node, cancellation))).ConfigureAwait(false);
+            deployment, archives.Nodes[host.Node.Name], host, cancellation))).ConfigureAwait(false);
         var steps = Array.TrueForAll(files, node => node is null)
             ? []
             : Steps(run, [.. lost.Hosts.Zip(files, (host, node) => (host, node, host.OwnUnits))]);

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
@@ -31,6 +32,7 @@ internal static partial class HostSoftware
         var units = OldUnits.Of(old, host.Units, deployment.Topology);
         var vital = host.Units.Concat(units.Services.Intersect([CompanionService.PoolerUnit(deployment.Topology)]));
         var files = new RestoredFiles(deployment.Configuration, archived, host.Node);
+        units = await WithoutJobsAsync(units, old, files, cancellation).ConfigureAwait(false);
         var needed = await ProgramsOfAsync(host.Node, vital, files, cancellation).ConfigureAwait(false);
         if (host.Node.Definition.Roles.Contains(NodeRole.Postgres))
         {
@@ -63,6 +65,7 @@ internal static partial class HostSoftware
             OwnUnits = units.Own,
             Services = [.. units.Services.Where(unit => !missing.Contains($"service {unit}"))],
             Enabled = now.EnabledUnits,
+            Unowned = [.. UnownedOf(old, now)],
             Differences =
             [
                 .. missing.Except(needed),
@@ -76,6 +79,34 @@ internal static partial class HostSoftware
     public static IEnumerable<string> PackagesOf(NodeFacts? facts) => (facts?.Packages ?? [])
         .Where(package => OfDeployment().IsMatch(package)).Concat(facts?.Programs ?? [])
         .Select(package => SafeText.Of(string.Join(' ', package.Split(' ').Take(2))));
+
+    // To start a unit of Type=oneshot is to run a job, which may expire or mirror backups.
+    private static async Task<OldUnits> WithoutJobsAsync(
+        OldUnits units, ManifestNode? old, RestoredFiles files, CancellationToken cancellation)
+    {
+        var jobs = new List<string>();
+        foreach (var unit in units.Services.Where(unit => OldUnits.IsWritten(old, unit)))
+        {
+            var file = $"/etc/systemd/system/{CompanionService.FileOf(unit)}";
+            var text = await files.ReadAsync(file, cancellation).ConfigureAwait(false) ?? "";
+            var isJob = OneShot().IsMatch(text) || OldUnits.IsWritten(old, Path.ChangeExtension(unit, ".timer"));
+            jobs.AddRange(isJob ? [unit] : []);
+        }
+
+        return units with { Services = [.. units.Services.Except(jobs)], Others = [.. units.Others, .. jobs] };
+    }
+
+    private static IEnumerable<string> UnownedOf(ManifestNode? old, NodeFacts now)
+    {
+        static IEnumerable<string> Names(IEnumerable<string>? lines) => (lines ?? []).Select(one => one.Split(':')[0]);
+
+        var users = Names(old?.Facts?.Users).Except(Names(now.Users)).ToList();
+        var groups = Names(old?.Facts?.Groups).Except(Names(now.Groups)).ToList();
+        var named = new PathPatterns(
+            (old?.References?.Paths ?? []).Select(one => one.Path).Where(NodeReferences.Permits));
+        return (old?.Entries ?? []).Where(entry => users.Contains(entry.Owner) || groups.Contains(entry.Group))
+            .Select(entry => entry.Path).Where(named.Include);
+    }
 
     private static async Task<List<string>> ProgramsOfAsync(
         INode node, IEnumerable<string> units, RestoredFiles files, CancellationToken cancellation)
@@ -96,6 +127,9 @@ internal static partial class HostSoftware
 
     [GeneratedRegex("""^ +config_dir: *['"]?(/[\w./-]+)""", RegexOptions.Multiline)]
     private static partial Regex ConfigDir();
+
+    [GeneratedRegex(@"^\s*Type\s*=\s*oneshot", RegexOptions.Multiline)]
+    private static partial Regex OneShot();
 
     // PGDG's extensions for RHEL end with the major version, such as pg_cron_16.
     [GeneratedRegex(@"^(etcd|patroni|postgresql|pgbackrest|pgbouncer|timescaledb|zabbix|\S+_\d\d )")]

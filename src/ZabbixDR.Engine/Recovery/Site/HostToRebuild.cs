@@ -79,7 +79,7 @@ internal sealed record HostToRebuild(INode Node)
             return null;
         }
 
-        var files = await FindFilesAsync(deployment, archived, node, cancellation).ConfigureAwait(false);
+        var files = await FindFilesAsync(deployment, archived, host, cancellation).ConfigureAwait(false);
         var hasOldData = server is not null
             && await server.RequireFillableAsync(services.DatabaseSize, cancellation).ConfigureAwait(false);
         var source = new RestoredFiles(deployment.Configuration, archived, node);
@@ -110,16 +110,13 @@ internal sealed record HostToRebuild(INode Node)
     /// <exception cref="DrException"><c>ConfigurationOwnersMissing</c>, and those of the node.</exception>
     public static async Task<NodeToRestore?> FindFilesAsync(
         DeploymentSession deployment,
-        ArchivedNode archived,
-        INode node,
+        ArchivedNode archived, NewHost host,
         CancellationToken cancellation)
     {
-        var isCovered = ConfigurationRestorePlan.Covers(deployment.Topology, node, archived.Files.References);
-        var paths = EntryDifference.ByPath(archived.Files.Entries).Keys.Where(isCovered)
-            .Where(path => !path.StartsWith(SshServer, StringComparison.Ordinal))
+        var paths = EntryDifference.ByPath(archived.Files.Entries).Keys.Where(Restores(deployment, archived, host))
             .Select(path => SafeText.Of(path)).ToHashSet(StringComparer.Ordinal);
         var files =
-            await NodeToRestore.LookAsync(deployment, node, archived, paths, cancellation).ConfigureAwait(false);
+            await NodeToRestore.LookAsync(deployment, host.Node, archived, paths, cancellation).ConfigureAwait(false);
         return files is null ? null : files with { IsRebuilt = true };
     }
 
@@ -128,15 +125,21 @@ internal sealed record HostToRebuild(INode Node)
     public static async Task<IReadOnlyList<string>> FindLeftAsync(
         DeploymentSession deployment, ArchivedNode archived, NewHost host, CancellationToken cancellation)
     {
-        var isCovered = ConfigurationRestorePlan.Covers(deployment.Topology, host.Node, archived.Files.References);
+        var isRestored = Restores(deployment, archived, host);
         var left = archived.Files.Entries.Where(entry => entry.Type == ManifestEntryType.File)
-            .Where(entry => !isCovered(entry.Path) || entry.Path.StartsWith(SshServer, StringComparison.Ordinal))
-            .ToList();
+            .Where(entry => !isRestored(entry.Path)).ToList();
         var source = new ConfigurationSource(
             host.Node, "root", [.. left.Select(entry => new ConfigurationPath(entry.Path, Optional: true, ""))], []);
         var live = await new LiveSource(source).ListAsync(cancellation).ConfigureAwait(false);
         var different = left.Where(entry => live.GetValueOrDefault(entry.Path)?.Sha256 != entry.Sha256);
         return [.. host.Differences, .. different.Select(entry => $"{entry.Path} (in the archive)")];
+    }
+
+    private static Func<string, bool> Restores(DeploymentSession deployment, ArchivedNode archived, NewHost host)
+    {
+        var isCovered = ConfigurationRestorePlan.Covers(deployment.Topology, host.Node, archived.Files.References);
+        return path => isCovered(path) && !path.StartsWith(SshServer, StringComparison.Ordinal)
+            && !host.Unowned.Any(left => $"{path}/".StartsWith($"{left}/", StringComparison.Ordinal));
     }
 
     // A server that is starting may belong to the cluster. Its data must not be moved then.

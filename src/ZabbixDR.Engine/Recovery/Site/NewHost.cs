@@ -32,6 +32,9 @@ internal sealed record NewHost(INode Node, NodePaths Paths, IReadOnlyList<string
     /// <summary>The other services of the old host that can be started here.</summary>
     public IReadOnlyList<string> Services { get; init; } = [];
 
+    /// <summary>The named paths of the archive whose owner or group this host lacks. They are left out.</summary>
+    public IReadOnlyList<string> Unowned { get; init; } = [];
+
     /// <summary>The units that are enabled already.</summary>
     public IReadOnlyList<string> Enabled { get; init; } = [];
 

@@ -3,9 +3,9 @@ using ZabbixDR.Engine.Configuration;
 namespace ZabbixDR.Engine.Recovery.Site;
 
 /// <summary>The units that were enabled on a lost host, beside those of its roles.</summary>
-/// <param name="Own">The mounts and timers that the administrator had written.</param>
+/// <param name="Own">The mounts that the administrator had written, and the module's timers.</param>
 /// <param name="Services">The services whose settings the archive has, in the order in which they start.</param>
-/// <param name="Others">The others. They are the system's, or the archive does not have their settings.</param>
+/// <param name="Others">The system's, other timers, and those whose settings the archive lacks.</param>
 internal sealed record OldUnits(IReadOnlyList<string> Own, IReadOnlyList<string> Services, IReadOnlyList<string> Others)
 {
     /// <summary>Sorts the units of an archived node.</summary>
@@ -16,8 +16,11 @@ internal sealed record OldUnits(IReadOnlyList<string> Own, IReadOnlyList<string>
     {
         // A template has no state of its own.
         var enabled = (old?.Facts?.EnabledUnits ?? []).Select(unit => unit.Trim()).Except(ofRoles)
-            .Where(unit => SafeName.Is(unit, @"\:")).ToList();
+            .Where(unit => SafeName.Is(unit, @"\:@") && !unit.Contains("@.", StringComparison.Ordinal)).ToList();
+
+        // A job that expires or mirrors backups could destroy them while the host is still empty.
         var written = enabled.Where(unit => IsWritten(old, unit))
+            .Where(unit => Path.GetExtension(unit) != ".timer" || unit.StartsWith("zabbixdr", StringComparison.Ordinal))
             .ToLookup(unit => Path.GetExtension(unit) == ".service");
         var companions =
             from service in CompanionService.Of(topology)

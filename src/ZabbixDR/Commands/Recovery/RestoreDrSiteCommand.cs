@@ -23,7 +23,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>A service that works is left alone, so you can run the command again. These are the steps of the run:</para>
 /// <list type="bullet">
 /// <item>The configuration comes from the newest archive of Backup-DrConfiguration. Services that the packages have
-/// started are stopped. Mounts, schedules, firewall, pooler, agents and web servers of the old hosts start again.</item>
+/// started are stopped. Mounts, schedules, firewall, pooler, agents and web servers of the old hosts
+/// start again.</item>
 /// <item>Patroni builds the replica from a backup or from the primary.</item>
 /// <item>The lost members of etcd are removed. The new ones join one at a time, as learners, and are promoted.</item>
 /// <item>Zabbix starts. At the end, PostgreSQL has a synchronous standby again if it had one, and all services start
