@@ -60,9 +60,10 @@ internal sealed record EtcdListener
             Client = certificate is null || key is null ? null : (texts[certificate], new Secret(texts[key])),
         };
 
+        // As etcd's user, who may choose these paths.
         async Task<(string, string)> ReadFileAsync(string path) => (
             path,
-            await NodeFiles.ReadTextAsync(node, path, cancellation).ConfigureAwait(false)
+            await NodeFiles.ReadTextAsync(node, path, cancellation, startup.Unit.User).ConfigureAwait(false)
                 ?? throw NodeFileErrors.From(node.Name, $"Reading {path}", $"{path}: No such file or directory"));
     }
 }

@@ -58,8 +58,8 @@ internal sealed class EtcdStartup
     public static async Task<EtcdStartup> ReadAsync(INode node, string unit, CancellationToken cancellation)
     {
         var definition = await UnitDefinition.ReadAsync(node, unit, cancellation).ConfigureAwait(false);
-        return await OfAsync(node.Name, definition, path => NodeFiles.ReadTextAsync(node, path, cancellation))
-            .ConfigureAwait(false);
+        var read = (string path) => NodeFiles.ReadTextAsync(node, path, cancellation, definition.User);
+        return await OfAsync(node.Name, definition, read).ConfigureAwait(false);
     }
 
     /// <summary>Reads the settings that a unit leads to.</summary>
