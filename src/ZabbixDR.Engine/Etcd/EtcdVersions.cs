@@ -7,7 +7,7 @@ internal static class EtcdVersions
     public const string UpgradeEtcd = "Upgrade etcd to 3.5.25, 3.6.6 or later.";
 
     /// <summary>What to do about <see cref="LocksOut"/>.</summary>
-    public const string UpgradePatroni = "Upgrade Patroni to 4.1.1 or later.";
+    public const string UpgradePatroni = "Upgrade Patroni to 3.3.9, 4.0.8, 4.1.1 or later.";
 
     /// <summary>
     /// A finding if a version lacks the fixes of force-new-cluster; else null. They came in 3.5.22 and 3.6.1 for
@@ -21,13 +21,14 @@ internal static class EtcdVersions
 
     /// <summary>
     /// A finding if a Patroni does not expect the logins that etcd requires since 3.4.42, 3.5.28 and 3.6.9; else null
-    /// (Patroni's release notes, 4.1.1).
+    /// (Patroni's release notes, 3.3.9, 4.0.8, 4.1.1).
     /// </summary>
     public static string? LocksOut(IEnumerable<string?> etcd, IEnumerable<string?> patroni)
     {
         var strict = etcd.FirstOrDefault(
             one => Parse(one) is (3, 4, >= 42) or (3, 5, >= 28) or (3, 6, >= 9) or (3, > 6, _));
-        var old = patroni.FirstOrDefault(one => Parse(one)?.CompareTo((4, 1, 1)) < 0);
+        var old = patroni.FirstOrDefault(
+            one => Parse(one) is (1 or 2, _, _) or (3, < 3, _) or (3, 3, < 9) or (4, 0, < 8) or (4, 1, 0));
         return strict is null || old is null
             ? null
             : $"with authentication, Patroni {old} may not log in to etcd {strict} again after etcd's restart";

@@ -17,6 +17,7 @@ public sealed class EtcdVersionsTests
     [InlineData("3.6.5", "4.1.1", EtcdVersions.UpgradeEtcd)]
     [InlineData("3.6.8", "4.0.7", "")]
     [InlineData("3.7.1", "4.0.7", EtcdVersions.UpgradePatroni)]
+    [InlineData("3.7.1", "4.0.8", "")]
     [InlineData("3.7.1", "4.1.1", "")]
     public void Readiness_warns_of_versions_that_put_a_repair_at_risk(string etcd, string patroni, string remedies)
     {
