@@ -29,10 +29,13 @@ internal static class MembersToRestore
         var nodes = deployment.Nodes.With(NodeRole.Etcd);
         var looking = nodes.Select(node => LookAsync(deployment, node, size + WalSegment, run, cancellation));
         var members = await Task.WhenAll(looking).ConfigureAwait(false);
+
+        // etcd ignores initial-cluster once it has data, so it often lacks the members that were added later.
         var all = string.Join(',', members.Select(member => member.Config.OwnEntry));
-        members = Array.ConvertAll(members, member => member.Config.InitialCluster.Length > 0
-            ? member
-            : member with { Config = member.Config with { InitialCluster = all } });
+        var known = members.Select(member => member.Config.Name).ToHashSet(StringComparer.Ordinal);
+        members = Array.ConvertAll(members, member => known.IsProperSupersetOf(member.Config.MemberNames.Except([""]))
+            ? member with { Config = member.Config with { InitialCluster = all } }
+            : member);
         var names = string.Join(", ", members.Select(member => member.Config.Name).Order(StringComparer.Ordinal));
         return Array.Find(members, member => string.Join(", ", member.Config.MemberNames) != names) is { } other
             ? throw EtcdRestoreErrors.EtcdMembersDiffer(other, names)
