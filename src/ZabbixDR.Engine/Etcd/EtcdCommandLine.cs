@@ -9,8 +9,8 @@ internal sealed record EtcdCommandLine(IReadOnlyList<string> Launcher, IReadOnly
 {
     private const string Prefix = "ETCD_";
 
-    /// <summary>The command's words.</summary>
-    public IEnumerable<string> Words => Launcher.Concat(Flags.Select(flag => $"--{flag.Name}={flag.Value}"));
+    /// <summary>The unit, if it starts etcd by <c>sh -c</c>; else null.</summary>
+    private UnitDefinition? Shell { get; init; }
 
     /// <summary>Reads the command. A variable that the command itself assigns counts as a flag.</summary>
     public static EtcdCommandLine Of(UnitDefinition unit)
@@ -22,7 +22,38 @@ internal sealed record EtcdCommandLine(IReadOnlyList<string> Launcher, IReadOnly
         var assigned = before[true].Select(word => word.Split('=', 2)).Select(parts => (FlagOf(parts[0])!, parts[^1]));
         return new EtcdCommandLine(
             [.. isShell ? before[false].TakeLast(1) : before[false]],
-            [.. assigned, .. Parse([.. words.Skip(count).TakeWhile(word => !IsOperator(word))])]);
+            [.. assigned, .. Parse([.. words.Skip(count).TakeWhile(word => !IsOperator(word))])])
+        {
+            Shell = isShell ? unit : null,
+        };
+    }
+
+    /// <summary>The command without some flags; null if it has none of them.</summary>
+    public IReadOnlyList<string>? Without(IReadOnlyCollection<string?> names)
+    {
+        if (!HasAny(this))
+        {
+            return null;
+        }
+
+        // A script may do more than start etcd. It is kept, unless the flags come from one of its variables.
+        if (Shell is { Command: [var shell, var option, var script] })
+        {
+            string[] edited = [shell, option, UnitWords.Remove(script, IsPart)];
+            if (!HasAny(Of(Shell with { Command = edited })))
+            {
+                return edited;
+            }
+        }
+
+        var rest = Flags.Where(flag => !names.Contains(flag.Name));
+        return [.. Launcher, .. rest.Select(flag => $"--{flag.Name}={flag.Value}")];
+
+        bool HasAny(EtcdCommandLine line) => line.Flags.Any(flag => names.Contains(flag.Name));
+
+        bool IsPart(string before, string word) => IsFlag(word)
+            ? names.Contains(word.TrimStart('-').Split('=')[0])
+            : names.Contains(FlagOf(word.Split('=')[0])) || (IsFlag(before) && names.Contains(before.TrimStart('-')));
     }
 
     /// <summary>The flag that a variable stands for; null if it is none of etcd's.</summary>

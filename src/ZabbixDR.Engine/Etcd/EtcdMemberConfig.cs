@@ -16,6 +16,7 @@ namespace ZabbixDR.Engine.Etcd;
 internal sealed record EtcdMemberConfig(
     string Name, string User, string DataDirectory, string InitialCluster, string PeerUrls)
 {
+    private static readonly string[] s_needed = ["name", "data-dir", "wal-dir", "initial-advertise-peer-urls"];
     private static readonly string[] s_discovery =
         ["discovery", "discovery-srv", "discovery-token", "discovery-endpoints"];
 
@@ -75,19 +76,20 @@ internal sealed record EtcdMemberConfig(
                 node,
                 unit,
                 $"force-new-cluster is on in {startup.ConfigFile ?? unit}, so each start removes all other members",
-                "Remove that setting. A recovery sets it for one start by itself.");
+                "Remove that setting: a recovery sets it for one start by itself. If it is in an archive, take an "
+                + "older one, or give the new host a drop-in for the unit that names a corrected file.");
         }
 
-        if (startup.CommandLine.Flags.FirstOrDefault(IsComputed) is { Name: { } computed })
+        if (Array.Find(s_needed, flag => IsComputed(startup[flag])) is { } computed)
         {
             throw EtcdConfigUnsupported(
-                node, unit, $"a shell command computes --{computed}", "Write its value into the unit.");
+                node, unit, $"{computed} is known only when etcd starts", "Write its value into the unit.");
         }
 
+        var cluster = IsComputed(startup["initial-cluster"]) ? null : startup["initial-cluster"];
         var (name, data) = (Require("name"), startup.DataDirectory ?? Require("data-dir"));
         var wal = startup.PathOf("wal-dir");
-        return new EtcdMemberConfig(
-            name, definition.User, data, startup["initial-cluster"] ?? "", Require("initial-advertise-peer-urls"))
+        return new EtcdMemberConfig(name, definition.User, data, cluster ?? "", Require("initial-advertise-peer-urls"))
         {
             CommandLine = startup.CommandLine,
             ConfigFile = startup.ConfigFile,
@@ -100,8 +102,8 @@ internal sealed record EtcdMemberConfig(
             startup[flag] ?? throw EtcdConfigIncomplete(node, unit, startup.ConfigFile, flag);
     }
 
-    private static bool IsComputed((string Name, string Value) flag) =>
-        flag.Value.Contains("$(", StringComparison.Ordinal) || flag.Value.Contains('`', StringComparison.Ordinal);
+    // What is left of a shell's substitutions and of systemd's specifiers.
+    private static bool IsComputed(string? value) => value.AsSpan().ContainsAny('$', '`', '%');
 
     private static DrException EtcdConfigUnsupported(INode node, string unit, string found, string remedy) =>
         DrException.Of(DrErrorKind.Precondition, node.Name, $"Reading how {unit} starts etcd", found, remedy);

@@ -52,10 +52,18 @@ public sealed class EtcdMemberConfigTests
     public async Task Variables_that_the_unit_itself_sets_may_have_quotes_and_specifiers()
     {
         var config = await ReadAsync(
-            "/usr/bin/etcd\nEnvironment=ETCD_NAME=%l \"ETCD_INITIAL_ADVERTISE_PEER_URLS=https://[fd00::1]:2380\"");
+            "/usr/bin/etcd\nEnvironment=ETCD_NAME=%l-%m \"ETCD_INITIAL_ADVERTISE_PEER_URLS=https://[fd00::1]:2380\"");
 
-        Assert.Equal("host=https://[fd00::1]:2380", config.OwnEntry);
+        Assert.Equal("host-1f3a=https://[fd00::1]:2380", config.OwnEntry);
     }
+
+    [Theory]
+    [InlineData("/bin/sh -c '/bin/etcd --name $(hostname)'")]
+    [InlineData("/bin/sh -c '. /etc/paths; /bin/etcd --data-dir $DATA/etcd'")]
+    [InlineData("/bin/etcd --name %b")]
+    public async Task A_needed_setting_that_is_computed_at_the_start_is_not_guessed(string start) => Assert.Equal(
+        "EtcdConfigUnsupported",
+        (await Assert.ThrowsAsync<DrException>(() => ReadAsync(start, (Environment, Variables)))).Id);
 
     [Theory]
     [InlineData("")]
@@ -101,7 +109,11 @@ public sealed class EtcdMemberConfigTests
         "/bin/etcd --initial-cluster-state new --cors '5%% $$x' --auto-tls",
         "/bin/etcd \"--cors=5%% $$x\" --auto-tls=true",
         "ETCD_INITIAL_CLUSTER_STATE=existing")]
-    [InlineData("/bin/sh -c 'exec /bin/etcd --discovery-srv=example.org'", "/bin/etcd", "ETCD_DISCOVERY_SRV=")]
+    [InlineData(
+        "/bin/sh -c '. /etc/tls; exec /bin/etcd --discovery-srv example.org --cors $(hostname -i)'",
+        "/bin/sh -c \". /etc/tls; exec /bin/etcd   --cors $$(hostname -i)\"",
+        "ETCD_DISCOVERY_SRV=")]
+    [InlineData("sh -c '/bin/etcd $A'\nEnvironment=A=--initial-cluster=a", "/bin/etcd", "ETCD_INITIAL_CLUSTER=all")]
     [InlineData($"/bin/etcd --config-file {File}", "/bin/etcd", "ETCD_CONFIG_FILE=/run/zabbixdr-one.yml")]
     [InlineData($"/bin/etcd\nEnvironment=ETCD_CONFIG_FILE={File}", null, "ETCD_CONFIG_FILE=/run/zabbixdr-one.yml")]
     public async Task A_member_joins_whichever_form_its_settings_have(string start, string? command, string variable)
@@ -147,7 +159,7 @@ public sealed class EtcdMemberConfigTests
         EtcdMemberConfig.ReadAsync(
             Member([
                 .. files,
-                ("etcd.service", $"host.test\0/etc/systemd/system/etcd.service\0{Unit}ExecStart={start}\0"),
+                ("etcd.service", $"host.test 1f3a\0/etc/systemd/system/etcd.service\0{Unit}ExecStart={start}\0"),
             ]),
             "etcd.service",
             CancellationToken.None);

@@ -59,7 +59,7 @@ internal sealed partial record UnitDefinition(
         }
 
         var settings = InOrder(files.Keys).SelectMany(path => ServiceSettings(files[path]))
-            .ToLookup(setting => setting.Name, setting => WithoutSpecifiers(setting.Value, unit, fields[0]));
+            .ToLookup(setting => setting.Name, setting => WithoutSpecifiers(setting.Value, unit, fields[0].Split(' ')));
         return await OfAsync(settings, readFile).ConfigureAwait(false);
     }
 
@@ -67,6 +67,14 @@ internal sealed partial record UnitDefinition(
         ILookup<string, string> settings, Func<string, Task<string?>> readFile)
     {
         var variables = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var (kind, root) in new[] { ("State", "/var/lib"), ("Configuration", "/etc"), ("Runtime", "/run") })
+        {
+            if (All($"{kind}Directory").FirstOrDefault() is { } name)
+            {
+                variables[$"{kind.ToUpperInvariant()}_DIRECTORY"] = $"{root}/{name}";
+            }
+        }
+
         foreach (var parts in All("Environment").SelectMany(UnitWords.Split).Select(word => word.Split('=', 2)))
         {
             variables[parts[0]] = parts.ElementAtOrDefault(1) ?? "";
@@ -128,16 +136,21 @@ internal sealed partial record UnitDefinition(
         }
     }
 
-    private static string WithoutSpecifiers(string value, string unit, string host) =>
+    private static string WithoutSpecifiers(string value, string unit, string[] host) =>
         Specifier().Replace(value, found => found.Value[1] switch
         {
             '%' => "%",
-            'H' => host,
-            'l' => host.Split('.')[0],
+            'H' => host[0],
+            'l' => host[0].Split('.')[0],
+            'm' => host[^1],
             'n' => unit,
             'N' => Path.GetFileNameWithoutExtension(unit),
             'p' => Path.GetFileNameWithoutExtension(unit).Split('@')[0],
             'i' or 'I' => Instance().Match(unit).Value,
+            'u' or 'g' => "root",
+            'h' => "/root",
+            'd' => $"/run/credentials/{unit}",
+            'C' => "/var/cache",
             'E' => "/etc",
             'S' => "/var/lib",
             'L' => "/var/log",

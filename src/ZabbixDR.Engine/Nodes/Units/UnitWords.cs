@@ -15,9 +15,23 @@ internal static partial class UnitWords
             ? Split(variables.GetValueOrDefault(word[1..], ""))
             : [InBraces().Replace(word, found => found.Value == "$$" ? "$" : ValueOf(found, variables))];
 
-    /// <summary>Splits the script of <c>sh -c</c>. A command substitution stays as it is.</summary>
+    /// <summary>Splits the script of <c>sh -c</c>. What only the shell can compute stays as it is.</summary>
     public static IEnumerable<string> OfShell(string script, IReadOnlyDictionary<string, string> variables) =>
-        Split(ShellVariable().Replace(script, found => ValueOf(found, variables)));
+        Split(ShellVariable().Replace(
+            script, found => variables.GetValueOrDefault(found.Groups["name"].Value, found.Value)));
+
+    /// <summary>Removes words from a line, and leaves the others as they are written.</summary>
+    /// <param name="line">The line.</param>
+    /// <param name="isRemoved">Decides by the word before, and the word itself.</param>
+    public static string Remove(string line, Func<string, string, bool> isRemoved)
+    {
+        var word = "";
+        return Word().Replace(line, found =>
+        {
+            (var before, word) = (word, Split(found.Value).Single());
+            return isRemoved(before, word) ? "" : found.Value;
+        });
+    }
 
     /// <summary>Writes a command in which systemd replaces nothing.</summary>
     public static string Join(IEnumerable<string> words) => string.Join(' ', words.Select(word =>

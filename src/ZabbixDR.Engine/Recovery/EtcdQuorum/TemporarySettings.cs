@@ -36,8 +36,7 @@ internal sealed record TemporarySettings(string File, IReadOnlyList<string> Chan
 
         // etcd does not start if a flag and its variable are both set (pkg/flags/flag.go, verifyEnv).
         var names = settings.Variables().Select(variable => EtcdCommandLine.FlagOf(variable.Split('=')[0])).ToList();
-        var rest = line with { Flags = [.. line.Flags.Where(flag => !names.Contains(flag.Name))] };
-        return settings with { Command = rest.Flags.Count == line.Flags.Count ? null : UnitWords.Join(rest.Words) };
+        return settings with { Command = line.Without(names) is { } words ? UnitWords.Join(words) : null };
     }
 
     /// <summary>The path of the changed copy that belongs to an environment file.</summary>
