@@ -7,6 +7,7 @@ namespace ZabbixDR.Lab.Tests;
 public sealed class EtcdCopyTests : IAsyncLifetime
 {
     private const string Kept = "/srv/etcd-kept";
+    private const string ByHand = "/var/lib/etcd/backup";
     private static readonly string[] s_places = ["pg-siteA", "etcd-2"];
     private readonly LabFixture _fixture;
     private readonly string _folder = Directory.CreateTempSubdirectory("zabbixdr-kept-").FullName;
@@ -110,7 +111,7 @@ public sealed class EtcdCopyTests : IAsyncLifetime
             var run = Run("Get-EtcdSnapshot -Verify");
 
             Assert.Equal("pg-siteA", run.SingleError.TargetObject);
-            Assert.Equal([null, "etcd-2"], run.As<EtcdSnapshotFile>().Select(file => file.Node));
+            Assert.Equal([null, "etcd-2"], Own(run).Select(file => file.Node));
         }
         finally
         {
@@ -166,6 +167,35 @@ public sealed class EtcdCopyTests : IAsyncLifetime
         finally
         {
             await _fixture.Lab.ExecCheckedAsync("zbx-siteA", "rm", "/var/lib/zabbixdr/lock");
+        }
+    }
+
+    [Fact]
+    public async Task A_snapshot_of_the_administrators_script_is_listed_and_can_be_restored()
+    {
+        const string Theirs = $"{ByHand}/etcd-snapshot-20260314_020000.db";
+        await _fixture.Lab.ExecCheckedAsync(
+            "etcd-3", "sh", "-ec",
+            $"mkdir -p {ByHand}; ETCDCTL_ENDPOINTS=https://127.0.0.1:2379 etcdctl snapshot save {Theirs}; "
+                + $"touch -d '-2 hours' {Theirs}");
+        try
+        {
+            var file = Assert.Single(Run("Get-EtcdSnapshot *20260314_* -Verify").Require().As<EtcdSnapshotFile>());
+            Assert.Equal(("etcd-3", Theirs, EtcdSnapshotStatus.Valid), (file.Node, file.Path, file.Status));
+
+            const string Plan = "param($f, $t) New-DrPlan { $f | Restore-EtcdSnapshot -Topology $t }";
+            Assert.Single(_fixture.Session.Run(Plan, file, _topology).Require().As<DrPlan>());
+            Assert.Equal(file.CreatedAt, Assert.Single(Listed()).CreatedAt, TimeSpan.FromSeconds(1));
+
+            var shared = _fixture.TopologyWith("keepDays: 7", "keepDays: 7\n    copies: [etcd-2, etcd-3]");
+            var checks = _fixture.Session.Run("param($t) Test-DrReadiness etcd.snapshot-copies -Topology $t", shared);
+            Assert.Equal(
+                [CheckStatus.Pass, CheckStatus.Warn],
+                checks.Require().As<DrCheck>().OrderBy(check => check.Node).Select(check => check.Status));
+        }
+        finally
+        {
+            await _fixture.Lab.ExecCheckedAsync("etcd-3", "rm", Theirs);
         }
     }
 
@@ -286,7 +316,10 @@ public sealed class EtcdCopyTests : IAsyncLifetime
     private ScriptRun Run(string command) => _fixture.Session.Run($"param($t) {command} -Topology $t", _topology);
 
     private IReadOnlyList<EtcdSnapshotFile> Listed(string switches = "") =>
-        Run($"Get-EtcdSnapshot {switches}").Require().As<EtcdSnapshotFile>();
+        [.. Own(Run($"Get-EtcdSnapshot {switches}").Require())];
+
+    private static IEnumerable<EtcdSnapshotFile> Own(ScriptRun run) =>
+        run.As<EtcdSnapshotFile>().Where(file => Path.GetDirectoryName(file.Path) != ByHand);
 
     private async Task<string[]> KeptOnAsync(string place) =>
         (await _fixture.Lab.ExecCheckedAsync(place, "ls", Kept)).Output.Split(

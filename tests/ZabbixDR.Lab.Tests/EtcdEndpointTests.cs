@@ -41,8 +41,9 @@ public sealed class EtcdEndpointTests(LabFixture fixture) : IDisposable
     {
         var endpoint = Assert.Single(fixture.Session.Run("Test-EtcdEndpoint etcd-2").Require().As<EtcdEndpoint>());
 
-        const string curl = "curl -s --cacert /etc/etcd/pki/ca.crt --cert /etc/etcd/pki/root.crt "
-            + "--key /etc/etcd/pki/root.key https://127.0.0.1:2379/metrics";
+        var root = fixture.Lab.HostPaths.EtcdRootPair;
+        var curl = $"curl -s --cacert /etc/etcd/pki/ca.crt --cert {root}.crt "
+            + $"--key {root}.key https://127.0.0.1:2379/metrics";
         var metrics = await fixture.Lab.ExecCheckedAsync(
             "etcd-2", "sh", "-c", curl + " | awk '$1 == \"etcd_server_quota_backend_bytes\" { printf \"%d\", $2 }'");
         Assert.Equal(long.Parse(metrics.Output, CultureInfo.InvariantCulture), endpoint.Quota);
@@ -61,7 +62,7 @@ public sealed class EtcdEndpointTests(LabFixture fixture) : IDisposable
     [Fact]
     public async Task A_member_that_is_full_is_unhealthy_with_its_alarm_and_its_quota()
     {
-        await SetQuotaAsync("ETCD_QUOTA_BACKEND_BYTES=65536");
+        await SetQuotaAsync("65536");
         try
         {
             // Each member raises its own alarm; the put is refused or comes in before it.
@@ -79,7 +80,7 @@ public sealed class EtcdEndpointTests(LabFixture fixture) : IDisposable
         }
         finally
         {
-            await SetQuotaAsync("");
+            await SetQuotaAsync("2147483648");
             await fixture.Lab.ExecCheckedAsync("etcd-1", "etcdctl", "alarm", "disarm");
             await fixture.Lab.ExecAsync("etcd-1", "etcdctl", "del", "/zabbixdr-test/last-straw");
             await fixture.Lab.WaitHealthyAsync();
@@ -214,15 +215,19 @@ public sealed class EtcdEndpointTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    public void The_way_through_ssh_is_said_to_be_missing()
+    public void SSH_alone_is_enough_for_status_metrics_snapshots_and_the_checks_of_certificates()
     {
-        var topology = fixture.TopologyWith("etcd:\n  via: direct", "etcd:\n  via: ssh");
+        using var session = ModuleSession.Open(fixture.TopologyWithSshAlone());
 
-        var error = fixture.Session.Run("param($t) Test-EtcdEndpoint -Topology $t", topology).SingleError;
+        var endpoints = session.Run("Test-EtcdEndpoint").Require().As<EtcdEndpoint>();
+        var snapshot = session.Run("Save-EtcdSnapshot | Test-EtcdSnapshot").Require().As<EtcdSnapshotCheck>();
+        var checks = session.Run("Test-DrReadiness etcd.authority, etcd.certificates").Require().As<DrCheck>();
 
-        Assert.StartsWith("EtcdViaSshUnavailable,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
-        Assert.Contains(
-            "etcd.via: ssh is not available in this version", error.Exception.Message, StringComparison.Ordinal);
+        Assert.Equal(
+            Enumerable.Repeat<(string?, string, long?)>((null, "https", 2L << 30), 3),
+            endpoints.Select(one => (one.Reason, one.Endpoint.Scheme, one.Quota)));
+        Assert.Equal(EtcdSnapshotStatus.Valid, Assert.Single(snapshot).Status);
+        Assert.Equal(6, checks.Count(check => check.Status is CheckStatus.Pass or CheckStatus.Warn));
     }
 
     [Fact]
@@ -279,9 +284,11 @@ public sealed class EtcdEndpointTests(LabFixture fixture) : IDisposable
         Assert.Equal(runs, fixture.Session.Run("Get-DrRun").Require().Output.Count);
     }
 
-    private async Task SetQuotaAsync(string line) => await fixture.Lab.ExecCheckedAsync(
-        "etcd-3", "sh", "-ec", "sed -i /QUOTA/d $0; echo \"$1\" >>$0; systemctl restart etcd",
-        fixture.Lab.HostPaths.EtcdFile, line);
+    private async Task SetQuotaAsync(string bytes)
+    {
+        await fixture.Lab.SetEtcdAsync("etcd-3", "quota-backend-bytes", bytes);
+        await fixture.Lab.ExecCheckedAsync("etcd-3", "systemctl", "restart", "etcd");
+    }
 
     // Only the leader hands the lead over, and only to a member of its own.
     private async Task LeadAsync(string member) => await fixture.Lab.ExecCheckedAsync(

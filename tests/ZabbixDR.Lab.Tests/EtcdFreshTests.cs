@@ -56,8 +56,8 @@ public sealed class EtcdFreshTests : IAsyncLifetime
         await Lab.ExecAsync("etcd-1", "etcdctl", "user", "delete", "watcher");
         await Lab.ExecAsync("etcd-1", "etcdctl", "role", "delete", "looks");
         await Lab.ExecCheckedAsync(
-            await Lab.LeaderAsync(), "patronictl", "edit-config", "-s", "failsafe_mode=null",
-            "--force");
+            await Lab.LeaderAsync(), "patronictl", "edit-config", "-s",
+            $"failsafe_mode={(Lab.Plan.Generation.IsReference ? "true" : "null")}", "--force");
     }
 
     [Fact]
@@ -77,9 +77,9 @@ public sealed class EtcdFreshTests : IAsyncLifetime
         Assert.Contains("watcher", await EtcdctlAsync("user", "list"), StringComparison.Ordinal);
         Assert.Contains(
             "failsafe_mode",
-            (await AskAsync("etcdctl --user watcher:seen get --print-value-only " + $"{Scope}/config")).Output,
+            (await Lab.AsNoEtcdUserAsync($"etcdctl --user watcher:seen get --print-value-only {Scope}/config")).Output,
             StringComparison.Ordinal);
-        Assert.False((await AskAsync($"etcdctl --user watcher:seen put {Scope}/config x")).Succeeded);
+        Assert.False((await Lab.AsNoEtcdUserAsync($"etcdctl --user watcher:seen put {Scope}/config x")).Succeeded);
         Assert.Equal("", await EtcdctlAsync("get", $"{Scope}/failover"));
     }
 
@@ -101,9 +101,11 @@ public sealed class EtcdFreshTests : IAsyncLifetime
                 .Require().As<EtcdSnapshotCheck>()).Folders);
         await EtcdctlAsync("del", "/registry/pods/one");
 
-        // A password alone, which nobody can read.
-        await Lab.ExecCheckedAsync(
-            "etcd-1", "sh", "-c", "echo another | etcdctl user passwd watcher --interactive=false");
+        // A password alone, which nobody can read. etcd 3.4 does not tell of that; it shows a changed role.
+        var change = (await EtcdctlAsync("version")).Contains("version: 3.4", StringComparison.Ordinal)
+            ? "etcdctl user revoke-role watcher looks"
+            : "echo another | etcdctl user passwd watcher --interactive=false";
+        await Lab.ExecCheckedAsync("etcd-1", "sh", "-c", change);
         AssertRefused("SnapshotUsersOld", "or a password were changed after");
         Assert.Empty(_fixture.Session.Run("Get-DrRun").Require().Output);
 
@@ -120,11 +122,15 @@ public sealed class EtcdFreshTests : IAsyncLifetime
     [Trait("Category", "Campaign")]
     public async Task Without_a_snapshot_force_sets_up_the_topologys_user_and_Patronis_own()
     {
-        await EtcdctlAsync("user", "add", "patroni:patronis");
-        await EtcdctlAsync("role", "add", "patroni");
-        await EtcdctlAsync("role", "grant-permission", "--prefix=true", "patroni", "readwrite", $"{Scope}/");
-        await EtcdctlAsync("user", "grant-role", "patroni", "patroni");
-        await PatroniLoginAsync("patroni", "patronis");
+        if (!Lab.Plan.Generation.IsReference)
+        {
+            await EtcdctlAsync("user", "add", "patroni:patronis");
+            await EtcdctlAsync("role", "add", "patroni");
+            await EtcdctlAsync("role", "grant-permission", "--prefix=true", "patroni", "readwrite", $"{Scope}/");
+            await EtcdctlAsync("user", "grant-role", "patroni", "patroni");
+            await PatroniLoginAsync("patroni", "patronis");
+        }
+
         try
         {
             var empty = Directory.CreateDirectory(Path.Combine(_folder, "none")).FullName;
@@ -153,10 +159,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
         }
         finally
         {
-            await PatroniLoginAsync("root", Password);
-            await Lab.WaitHealthyAsync();
-            await Lab.ExecAsync("etcd-1", "etcdctl", "user", "delete", "patroni");
-            await Lab.ExecAsync("etcd-1", "etcdctl", "role", "delete", "patroni");
+            await Lab.ResetAsync();
         }
     }
 
@@ -207,10 +210,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
     private async Task IsFreshAsync()
     {
         await Lab.WaitHealthyAsync();
-        var unknown = await AskAsync($"etcdctl get {Scope}/config");
-        Assert.False(unknown.Succeeded);
-        Assert.Contains("permission denied", unknown.Error, StringComparison.Ordinal);
-        Assert.Contains("Authentication Status: true", await EtcdctlAsync("auth", "status"), StringComparison.Ordinal);
+        Assert.True(await Lab.EtcdRequiresLoginAsync());
         Assert.Equal(_leader, await Lab.LeaderAsync());
         Assert.True(JsonNode.DeepEquals(
             JsonNode.Parse(_configuration),
@@ -235,7 +235,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
         {
             Assert.Equal(
                 ["member"],
-                (await Lab.ExecCheckedAsync(member, "ls", Data)).Output
+                (await Lab.ExecCheckedAsync(member, "ls", "--ignore=backup", Data)).Output
                     .Split('\n', StringSplitOptions.RemoveEmptyEntries)
                     .Where(name => !name.StartsWith("member.before-", StringComparison.Ordinal)));
             Assert.False((await Lab.ExecAsync(member, "sh", "-c", "ls -d /run/zabbixdr.*")).Succeeded);
@@ -249,8 +249,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
     {
         foreach (var member in s_members)
         {
-            await Lab.ExecCheckedAsync(
-                member, "sh", "-c", $"systemctl kill --signal=KILL etcd; systemctl stop etcd; rm -rf {Data}");
+            await Lab.DestroyEtcdAsync(member);
         }
     }
 
@@ -267,12 +266,6 @@ public sealed class EtcdFreshTests : IAsyncLifetime
         await Lab.WaitHealthyAsync();
         _leader = await Lab.LeaderAsync();
     }
-
-    // With the certificate of Patroni's kind, which names nobody.
-    private Task<CommandOutcome> AskAsync(string etcdctl) => Lab.ExecAsync(
-        _leader, "sh", "-c",
-        "ETCDCTL_API=3 ETCDCTL_CACERT=/etc/patroni/pki/ca.crt ETCDCTL_CERT=/etc/patroni/pki/client.crt "
-            + $"ETCDCTL_KEY=/etc/patroni/pki/client.key ETCDCTL_ENDPOINTS=https://10.77.1.11:2379 {etcdctl}");
 
     private async Task<string> EtcdctlAsync(params string[] arguments) =>
         (await Lab.ExecCheckedAsync("etcd-1", ["etcdctl", .. arguments])).Output;

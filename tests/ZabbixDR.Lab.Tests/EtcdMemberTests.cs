@@ -96,7 +96,7 @@ public sealed class EtcdMemberTests(LabFixture fixture)
     [Fact]
     public void Where_none_answers_each_is_told_with_its_reason()
     {
-        var topology = fixture.TopologyWith("etcd:\n  via: direct", "etcd:\n  clientPort: 2378\n  via: direct");
+        var topology = fixture.TopologyWith("etcd:\n  via:", "etcd:\n  clientPort: 2378\n  via:");
 
         var error = fixture.Session.Run("param($t) Get-EtcdMember -Topology $t", topology).SingleError;
 

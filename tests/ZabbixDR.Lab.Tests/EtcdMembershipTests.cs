@@ -26,7 +26,7 @@ public sealed class EtcdMembershipTests(LabFixture fixture)
                 Assert.Single(fixture.Session.Run("Get-EtcdMember").Require().Warnings),
                 StringComparison.Ordinal);
 
-            await fixture.Lab.ExecCheckedAsync("etcd-3", "sh", "-ec", $"rm -rf {fixture.Lab.HostPaths.EtcdData}");
+            await fixture.Lab.DestroyEtcdAsync("etcd-3");
             var learner = Assert.Single(
                 fixture.Session.Run("Add-EtcdMember etcd-3 -LearnerOnly -Confirm:$false").Require().As<EtcdMember>());
             Assert.Equal((true, false, "etcd-3"), (learner.IsLearner, learner.IsStarted, learner.Node));
@@ -43,16 +43,9 @@ public sealed class EtcdMembershipTests(LabFixture fixture)
             Assert.Equal("https://10.77.2.13:2380", await LearnerAsync());
 
             var adding = Task.Run(() => fixture.Session.Run("Add-EtcdMember etcd-3 -Confirm:$false"));
-            await fixture.Lab.ExecCheckedAsync(
-                "etcd-3",
-                "sh",
-                "-ec",
-                "sed -i -e \"s|^ETCD_INITIAL_CLUSTER=.*|ETCD_INITIAL_CLUSTER=$1|\" "
-                    + "-e 's/^ETCD_INITIAL_CLUSTER_STATE=.*/ETCD_INITIAL_CLUSTER_STATE=existing/' "
-                    + $"{fixture.Lab.HostPaths.EtcdFile}; "
-                    + "systemctl start etcd",
-                "sh",
-                learner.InitialCluster!);
+            await fixture.Lab.SetEtcdAsync("etcd-3", "initial-cluster", learner.InitialCluster!);
+            await fixture.Lab.SetEtcdAsync("etcd-3", "initial-cluster-state", "existing");
+            await SystemctlAsync("start", "etcd-3");
             var voter = Assert.Single((await adding).Require().As<EtcdMember>());
             Assert.Equal((learner.Id, "etcd-3", false), (voter.Id, voter.Name, voter.IsLearner));
             Assert.Equal(["etcd-1", "etcd-2", "etcd-3"], await VotersAsync());

@@ -33,6 +33,21 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Readiness_fails_for_the_members_that_a_repair_would_refuse()
+    {
+        await Lab.SetEtcdAsync("etcd-2", "force-new-cluster", "true");
+        await Lab.SetEtcdAsync("etcd-3", "wal-dir", "/srv/wal");
+        var run = _fixture.Session.Run("Test-DrReadiness recovery.etcd-quorum");
+        await Task.WhenAll(s_members[1..].Select(
+            member => Lab.ExecCheckedAsync(member, "sed", "-i", "$d", Lab.HostPaths.EtcdFile)));
+
+        var checks = run.Require().As<DrCheck>().OrderBy(check => check.Node).ToList();
+        Assert.Equal([CheckStatus.Pass, CheckStatus.Fail, CheckStatus.Fail], checks.Select(check => check.Status));
+        Assert.Contains("force-new-cluster is on", checks[1].Finding, StringComparison.Ordinal);
+        Assert.Contains("etcd may not write in /srv/", checks[2].Finding, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_quorum_that_is_there_is_left_alone()
     {
         var before = await MembersAsync("etcd-1");
@@ -101,7 +116,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
     public async Task The_last_member_keeps_the_data_and_the_others_come_back_as_they_can()
     {
         await LoseAsync("etcd-1");
-        await Lab.ExecCheckedAsync("etcd-1", "rm", "-rf", Data);
+        await Lab.DestroyEtcdAsync("etcd-1");
         await Lab.KillAsync("etcd-2");
 
         var first = Repair("-Fenced B").Require();
@@ -220,7 +235,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
     public async Task Any_two_may_be_lost(string survivor, string destroyed, string other)
     {
         await LoseAsync(destroyed, other);
-        await Lab.ExecCheckedAsync(destroyed, "rm", "-rf", Data);
+        await Lab.DestroyEtcdAsync(destroyed);
 
         var run = Assert.Single(Repair($"-Survivor {survivor}").Require().As<DrRun>());
 
@@ -287,7 +302,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
             Assert.False(
                 (await Lab.ExecAsync(
                     member, "sh", "-c",
-                    $"ls {Fence} /run/systemd/system/etcd.service.d/* /run/zabbixdr-*.env "
+                    $"ls {Fence} /run/systemd/system/etcd.service.d/* /run/zabbixdr-*.env /run/zabbixdr-*.yml "
                         + "2>/dev/null | grep .")).Succeeded,
                 member);
             Assert.False(

@@ -55,8 +55,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
             await Lab.LeaderAsync(), "zabbix", "SELECT system_identifier FROM pg_control_system()");
         foreach (var member in s_members)
         {
-            await Lab.ExecCheckedAsync(
-                member, "sh", "-c", $"systemctl kill --signal=KILL etcd; systemctl stop etcd; rm -rf {Data}");
+            await Lab.DestroyEtcdAsync(member);
         }
 
         var run = Restore().Require();
@@ -77,7 +76,9 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
     [Fact]
     public async Task It_goes_back_and_keeps_what_was_and_PostgreSQL_never_stops()
     {
-        const long RevisionsAhead = 1_000_000_000;
+        // Early releases of etcd 3.4 and 3.5 cannot raise the revision.
+        var help = await Lab.ExecAsync("etcd-1", "sh", "-c", "etcdutl $0 || etcdctl $0", "snapshot restore --help");
+        var ahead = help.Output.Contains("--bump-revision", StringComparison.Ordinal) ? 1_000_000_000 : 0;
         var leader = await Lab.LeaderAsync();
         var started = await Lab.QueryAsync(leader, "zabbix", "SELECT pg_postmaster_start_time()");
         var snapshot = Assert.Single(_fixture.Session.Run("param($f) Test-EtcdSnapshot $f", _snapshot)
@@ -97,17 +98,17 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
         var run = Assert.Single(Restore().Require().As<DrRun>());
 
         await IsBackAsync();
-        Assert.True(await RevisionAsync() > snapshot + RevisionsAhead);
+        Assert.True(await RevisionAsync() > snapshot + ahead);
         var next = Assert.Single(
             _fixture.Session.Run("param($d) Save-EtcdSnapshot -Directory $d | Test-EtcdSnapshot", _folder)
                 .Require().As<EtcdSnapshotCheck>());
-        Assert.Equal((EtcdSnapshotStatus.Valid, true), (next.Status, next.Revision > snapshot + RevisionsAhead));
+        Assert.Equal((EtcdSnapshotStatus.Valid, true), (next.Status, next.Revision > snapshot + ahead));
 
         // A unit of Type=notify that is active has a quorum, which one member alone has not: its
         // start was not waited for.
         Assert.Equal("etcd.service is activating", run.Steps.Single(step => step.Step == "start-etcd-1").Detail);
         Assert.EndsWith(
-            "; users root (authentication on)",
+            $"; users {Lab.EtcdUsers()} (authentication on)",
             run.Steps.Single(step => step.Step == "wait-etcd").Detail,
             StringComparison.Ordinal);
         Assert.Equal(
@@ -118,7 +119,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
             await Lab.ExecCheckedAsync(member, "test", "-f", $"{Data}/member.before-{run.Id}/snap/db");
             Assert.Equal(
                 ["member", $"member.before-{run.Id}"],
-                (await Lab.ExecCheckedAsync(member, "ls", Data)).Output.Split(
+                (await Lab.ExecCheckedAsync(member, "ls", "--ignore=backup", Data)).Output.Split(
                     '\n', StringSplitOptions.RemoveEmptyEntries));
         }
 
@@ -277,7 +278,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
         await Lab.ExecCheckedAsync(leader, "sh", "-c", $"echo 'zabbixdr ALL=(postgres) !/usr/bin/python3' >{NoRelay}");
         AssertUnknown("BecomeRefused", Lab.TopologyFile);
         await Lab.ExecCheckedAsync(leader, "rm", NoRelay);
-        AssertUnknown("ServerHidden", _fixture.TopologyWith("  port: 5432", "  port: 5433"));
+        AssertUnknown("ServerHidden", _fixture.TopologyWith($"port: {Lab.Plan.Generation.PostgresPort}", "port: 5439"));
 
         Assert.Equal("later", await MarkAsync());
         Assert.All(_fixture.Session.Run("Get-DrLock").Require().As<DrLock>(), held => Assert.Null(held.Run));
@@ -356,7 +357,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
         await Lab.ExecCheckedAsync(
             Member, "sh", "-c",
             $"systemctl stop etcd && mv {Data} /tmp/data && mkdir {Data} && mount -t tmpfs -o size=260m,mode=700 tmpfs "
-                + $"{Data} && cp -a /tmp/data/member {Data}/ && chown etcd: {Data} && systemctl start etcd");
+                + $"{Data} && cp -a /tmp/data/. {Data}/ && chown etcd: {Data} && systemctl start etcd");
         try
         {
             await Lab.WaitHealthyAsync();
@@ -402,53 +403,6 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_member_with_a_configuration_file_is_restored_by_it_and_one_with_WAL_elsewhere_is_refused()
-    {
-        const string Member = "etcd-2";
-        const string File = "/etc/etcd/etcd.yml";
-        const string DropIn = "/etc/systemd/system/etcd.service.d/by-file.conf";
-        await Lab.ExecCheckedAsync(Member, "sh", "-c", $$"""
-            set -eu
-            {
-                sed -n 's/^ETCD_//p' {{Lab.HostPaths.EtcdFile}} | grep -Ev '(CERT|KEY|CA|CLIENT_CERT_AUTH)[A-Z_]*=' | while IFS='=' read -r name value; do
-                    printf '%s: %s\n' "$(echo "$name" | tr 'A-Z_' 'a-z-')" "$value"
-                done
-                for kind in client peer; do
-                    prefix=$([ $kind = peer ] && echo PEER_ || :)
-                    echo "$kind-transport-security:"
-                    echo "  cert-file: $(sed -n "s/^ETCD_${prefix}CERT_FILE=//p" {{Lab.HostPaths.EtcdFile}})"
-                    echo "  key-file: $(sed -n "s/^ETCD_${prefix}KEY_FILE=//p" {{Lab.HostPaths.EtcdFile}})"
-                    echo "  trusted-ca-file: $(sed -n "s/^ETCD_${prefix}TRUSTED_CA_FILE=//p" {{Lab.HostPaths.EtcdFile}})"
-                    echo "  client-cert-auth: true"
-                done
-            } >{{File}}
-            mkdir -p {{Path.GetDirectoryName(DropIn)}}
-            printf '[Service]\nEnvironmentFile=\nExecStart=\nExecStart=/usr/bin/etcd --config-file={{File}}\n' >{{DropIn}}
-            systemctl daemon-reload
-            systemctl restart etcd
-            """);
-        try
-        {
-            await Lab.WaitHealthyAsync();
-            Assert.Equal(DrRunStatus.Succeeded, Assert.Single(Restore().Require().As<DrRun>()).Status);
-            await IsBackAsync();
-
-            await Lab.ExecCheckedAsync(Member, "sh", "-c", $"echo 'wal-dir: /var/lib/etcd/wal' >>{File}");
-            var refused = Restore().SingleError;
-            Assert.Equal(
-                ("EtcdWalElsewhere", Member), (refused.FullyQualifiedErrorId.Split(',')[0], refused.TargetObject));
-        }
-        finally
-        {
-            await Lab.ExecCheckedAsync(
-                Member, "sh", "-c",
-                $"rm -f {DropIn} {File}; rmdir {Path.GetDirectoryName(DropIn)} 2>/dev/null; systemctl daemon-reload; "
-                    + "systemctl restart etcd");
-        }
-    }
-
-    [Fact]
-    [Trait("Category", "Campaign")]
     public async Task A_database_without_a_checksum_is_restored_with_force()
     {
         var unsummed = Path.Combine(_folder, "unsummed.db");
@@ -474,7 +428,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
         var failed = _fixture.Session.Run("Get-DrRun | Resume-DrRun -Confirm:$false").SingleError;
 
         Assert.Contains(
-            "they are root, stranger (authentication on), and must be root (authentication on)",
+            $"they are {Lab.EtcdUsers()}, stranger (authentication on), and must be {Lab.EtcdUsers()} (authentication",
             failed.Exception.ToString(),
             StringComparison.Ordinal);
         await EtcdctlAsync("user", "delete", "stranger");
@@ -585,7 +539,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
             // Once aside, once in place: the old data is the one that knows the later mark.
             Assert.Equal(
                 ["member", $"member.before-{run.Id}"],
-                (await Lab.ExecCheckedAsync(member, "ls", Data)).Output.Split(
+                (await Lab.ExecCheckedAsync(member, "ls", "--ignore=backup", Data)).Output.Split(
                     '\n', StringSplitOptions.RemoveEmptyEntries));
             await Lab.ExecCheckedAsync(member, "grep", "-q", "-a", "later", $"{Data}/member.before-{run.Id}/snap/db");
         }
@@ -605,7 +559,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
     {
         await Lab.WaitHealthyAsync();
         Assert.Equal(_mark, await MarkAsync());
-        Assert.Contains("Authentication Status: true", await EtcdctlAsync("auth", "status"), StringComparison.Ordinal);
+        Assert.True(await Lab.EtcdRequiresLoginAsync());
         Assert.Equal(
             "2",
             await Lab.QueryAsync(

@@ -32,7 +32,8 @@ public sealed class RunbookTests(LabFixture fixture) : IDisposable
         }
 
         Assert.Contains(
-            "ETCD_FORCE_NEW_CLUSTER", await File.ReadAllTextAsync(Path.Combine(_folder, "site-B-lost.md")),
+            fixture.Lab.Plan.Generation.IsReference ? ".yml: force-new-cluster: true" : "ETCD_FORCE_NEW_CLUSTER",
+            await File.ReadAllTextAsync(Path.Combine(_folder, "site-B-lost.md")),
             StringComparison.Ordinal);
         Assert.Equal(
             "RunbookExists",
