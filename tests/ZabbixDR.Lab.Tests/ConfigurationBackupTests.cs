@@ -355,7 +355,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
     public async Task A_copy_on_a_node_serves_where_this_machine_has_no_archive()
     {
         const string Copy =
-            "Get-DrConfigurationBackup -Topology $t | Where-Object Node -eq etcd-1 | Select-Object -First 1 | ";
+            "Get-DrConfigurationBackup -Topology $t | Where-Object Node -eq etcd-1 | Where-Object HasManifest | ";
         var topology = WithKeyAndCopies();
         await ShellAsync(Host, "echo x >/etc/zabbix/new");
         try
