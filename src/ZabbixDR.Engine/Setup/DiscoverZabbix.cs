@@ -1,4 +1,3 @@
-using System.Data.Common;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Zabbix;
@@ -144,14 +143,7 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, PostgresSetting
         var session = await new PostgresClient(postgres).OpenAsync(node, database, cancellation).ConfigureAwait(false);
         await using (session.ConfigureAwait(false))
         {
-            try
-            {
-                return await read(session).ConfigureAwait(false);
-            }
-            catch (DbException error)
-            {
-                throw PostgresErrors.From(node, $"Reading database {database}", error);
-            }
+            return await read(session).ConfigureAwait(false);
         }
     }
 }

@@ -17,7 +17,7 @@ internal sealed record ProxyAddresses(string Name, bool IsPassive, IReadOnlyList
     private const int Passive = 6;
 
     /// <summary>Reads all proxies, by name.</summary>
-    /// <exception cref="DbException">The tables cannot be read.</exception>
+    /// <exception cref="DrException">The tables cannot be read.</exception>
     public static async Task<IReadOnlyList<ProxyAddresses>> ReadAsync(
         PostgresSession session, CancellationToken cancellation)
     {
@@ -39,7 +39,8 @@ internal sealed record ProxyAddresses(string Name, bool IsPassive, IReadOnlyList
             const string Columns = "name, operating_mode, address, local_address, allowed_addresses";
             proxies = await CopyAsync("proxy", Columns, OfProxy).ConfigureAwait(false);
         }
-        catch (DbException error) when (error.SqlState == PostgresErrorCodes.UndefinedTable)
+        catch (DrException error)
+            when (error.InnerException is DbException { SqlState: PostgresErrorCodes.UndefinedTable })
         {
             proxies = await CopyAsync("hosts", "host, status, proxy_address", OfHost).ConfigureAwait(false);
         }
