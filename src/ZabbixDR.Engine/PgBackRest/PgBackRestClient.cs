@@ -421,6 +421,10 @@ public sealed class PgBackRestClient
     internal string FetchBesideCommand(INode node, int repository, string dataDirectory, string lockDirectory) =>
         On(node).FetchBeside(repository, dataDirectory, lockDirectory);
 
+    /// <summary>The restore_command of a server that recovers while the service is down.</summary>
+    internal string FetchAheadCommand(INode node, int repository, string dataDirectory, string folder) =>
+        On(node).FetchAhead(repository, dataDirectory, folder);
+
     /// <summary>
     /// The program and first arguments that fetch a WAL segment to a file on the node. The segment and the file must
     /// follow.

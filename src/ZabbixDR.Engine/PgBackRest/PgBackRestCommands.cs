@@ -139,9 +139,22 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     {
         var fetch = FetchSegment(repository);
         string[] options = [$"--pg1-path={dataDirectory}", .. ScratchOptions(lockDirectory)];
-        var command = ShellQuoting.Quote([.. fetch.SkipLast(1), .. options, fetch[^1]]);
-        return $"{command.Replace("%", "%%", StringComparison.Ordinal)} %f \"%p\"";
+        return AsRestoreCommand([.. fetch.SkipLast(1), .. options, fetch[^1]]);
     }
+
+    /// <summary>
+    /// The restore_command of a server that recovers while the service is down. With archive-async, it prefetches into
+    /// a spool in the server's folder. As an argument, the spool would be refused without archive-async.
+    /// </summary>
+    public string FetchAhead(int repository, string dataDirectory, string folder) => AsRestoreCommand(
+    [
+        "env", $"PGBACKREST_SPOOL_PATH={folder}/spool", "PGBACKREST_ARCHIVE_GET_QUEUE_MAX=256MB",
+        Program, .. Config, $"--stanza={Stanza}", .. Repository(repository), $"--pg1-path={dataDirectory}",
+        .. ScratchOptions($"{folder}/lock"), "--log-level-console=off", "--log-level-stderr=warn", "archive-get",
+    ]);
+
+    private static string AsRestoreCommand(IEnumerable<string> command) =>
+        $"{ShellQuoting.Quote([.. command]).Replace("%", "%%", StringComparison.Ordinal)} %f \"%p\"";
 
     /// <summary>Removes a set with all sets that depend on it, or all sets beyond retention.</summary>
     public ChangingCommand Expire(ExpireRequest request) => new(Program, [.. Config, .. Expiry(request), "expire"])

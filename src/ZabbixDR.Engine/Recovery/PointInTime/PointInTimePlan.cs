@@ -240,7 +240,7 @@ public static class PointInTimePlan
         // Without a target, it recovers to the end of the archive.
         var pause = request.Target.Kind == RecoveryTargetKind.Latest ? [] : StandaloneSettings.Pausing;
         var beside = found.StopsFirst ? [] : StandaloneSettings.Beside;
-        return target.Standalone(deployment, found.Path.Set, data, [.. pause, .. beside]) with
+        return target.Standalone(deployment, found.Path.Set, data, !found.StopsFirst, [.. pause, .. beside]) with
         {
             IsBackground = !found.StopsFirst,
             Leaves = found.Leaves,

@@ -65,12 +65,16 @@ internal sealed record ServerToRecover(
     /// <param name="deployment">The deployment.</param>
     /// <param name="set">The set.</param>
     /// <param name="data">The directory that it is restored into.</param>
+    /// <param name="isBeside">Whether the service runs meanwhile.</param>
     /// <param name="settings">Further settings, from <see cref="StandaloneSettings"/>.</param>
     public StandaloneServer Standalone(
-        DeploymentSession deployment, PgBackRestBackup set, string data, params IEnumerable<string> settings)
+        DeploymentSession deployment, PgBackRestBackup set, string data, bool isBeside = false,
+        params IEnumerable<string> settings)
     {
-        var locks = $"{StandaloneServer.FolderOf(Run)}/lock";
-        var fetch = deployment.PgBackRest.FetchBesideCommand(Node, set.Repository, data, locks);
+        var folder = StandaloneServer.FolderOf(Run);
+        var fetch = isBeside
+            ? deployment.PgBackRest.FetchBesideCommand(Node, set.Repository, data, $"{folder}/lock")
+            : deployment.PgBackRest.FetchAheadCommand(Node, set.Repository, data, folder);
         var elsewhere = data == DataDirectory ? null : DataDirectory;
         return new StandaloneServer(Run, BinDirectory, data, elsewhere, deployment.Topology.Postgres!)
         {
