@@ -142,11 +142,7 @@ public sealed class EtcdCopyTests : IAsyncLifetime
             line => line.Contains($"{good.Copies[1].Path} on etcd-2", StringComparison.Ordinal));
         Assert.Empty(Directory.GetFileSystemEntries(_folder));
 
-        // The lock of somebody else ends the run behind all that looks at the snapshot, and before anything is changed.
-        await _fixture.Lab.ExecCheckedAsync(
-            "zbx-siteA", "sh", "-c",
-            """mkdir -p /var/lib/zabbixdr; """
-                + """echo '{"run":"20260101T000000Z-beef","owner":"alice@elsewhere","since":"2026-01-01T00:00:00Z"}' >/var/lib/zabbixdr/lock""");
+        await HoldLockAsync();
         try
         {
             var refused = Run(
@@ -171,7 +167,7 @@ public sealed class EtcdCopyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_snapshot_of_the_administrators_script_is_listed_and_can_be_restored()
+    public async Task A_snapshot_of_the_administrators_script_is_listed_and_fetched_for_a_restore()
     {
         const string Theirs = $"{ByHand}/etcd-snapshot-20260314_020000.db";
         await _fixture.Lab.ExecCheckedAsync(
@@ -183,8 +179,9 @@ public sealed class EtcdCopyTests : IAsyncLifetime
             var file = Assert.Single(Run("Get-EtcdSnapshot *20260314_* -Verify").Require().As<EtcdSnapshotFile>());
             Assert.Equal(("etcd-3", Theirs, EtcdSnapshotStatus.Valid), (file.Node, file.Path, file.Status));
 
-            const string Plan = "param($f, $t) New-DrPlan { $f | Restore-EtcdSnapshot -Topology $t }";
-            Assert.Single(_fixture.Session.Run(Plan, file, _topology).Require().As<DrPlan>());
+            await HoldLockAsync();
+            var refused = Run("Get-EtcdSnapshot *20260314_* -Topology $t | Restore-EtcdSnapshot -Confirm:$false");
+            Assert.StartsWith("LockHeld,", refused.SingleError.FullyQualifiedErrorId, StringComparison.Ordinal);
             Assert.Equal(file.CreatedAt, Assert.Single(Listed()).CreatedAt, TimeSpan.FromSeconds(1));
 
             var shared = _fixture.TopologyWith("keepDays: 7", "keepDays: 7\n    copies: [etcd-2, etcd-3]");
@@ -196,6 +193,7 @@ public sealed class EtcdCopyTests : IAsyncLifetime
         finally
         {
             await _fixture.Lab.ExecCheckedAsync("etcd-3", "rm", Theirs);
+            await _fixture.Lab.ExecCheckedAsync("zbx-siteA", "rm", "-f", "/var/lib/zabbixdr/lock");
         }
     }
 
@@ -306,6 +304,11 @@ public sealed class EtcdCopyTests : IAsyncLifetime
             await _fixture.Lab.WaitHealthyAsync();
         }
     }
+
+    // The lock of somebody else ends a run behind all that looks at the snapshot, and before anything is changed.
+    private async Task HoldLockAsync() => await _fixture.Lab.ExecCheckedAsync(
+        "zbx-siteA", "sh", "-c", "mkdir -p /var/lib/zabbixdr; echo \"$0\" >/var/lib/zabbixdr/lock",
+        """{"run":"20260101T000000Z-beef","owner":"alice@elsewhere","since":"2026-01-01T00:00:00Z"}""");
 
     private string WithCopies() => _fixture.TopologyWith(
         "keepDays: 7",
