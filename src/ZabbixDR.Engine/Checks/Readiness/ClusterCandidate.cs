@@ -53,13 +53,12 @@ internal sealed class ClusterCandidate : ICheck
         member is { IsPrimary: false, IsAnswering: true, State: PatroniState.Running }
         && Version.TryParse(member.PatroniVersion, out var version) && version < new Version(3, 0, 4);
 
-    private static string? WhyNot(
-        PatroniMember member, PatroniCluster cluster, IReadOnlyList<string> idle) => member switch
+    private static string? WhyNot(PatroniMember one, PatroniCluster cluster, IReadOnlyList<string> idle) => one switch
     {
-        { IsAnswering: false } => $"does not answer ({member.Reason})",
-        { State: not PatroniState.Streaming } when !MayStream(member) || idle.Contains(member.Name) =>
-            $"is in state {member.State} and does not stream",
-        _ when "true".Equals(member.Tags.GetValueOrDefault("nofailover"), StringComparison.OrdinalIgnoreCase) =>
+        { IsAnswering: false } => $"does not answer ({one.Reason})",
+        { State: not PatroniState.Streaming } when !MayStream(one) || idle.Contains(one.Name) =>
+            $"is in state {one.State} and does not stream",
+        _ when "true".Equals(one.Tags.GetValueOrDefault("nofailover"), StringComparison.OrdinalIgnoreCase) =>
             "has the tag nofailover",
         { LagBytes: { } lag } when lag > cluster.MaximumLagOnFailover =>
             $"is {ByteSize.ToText(lag)} behind, more than maximum_lag_on_failover",
