@@ -64,6 +64,20 @@ internal sealed class ConfirmedRows : IAsyncDisposable
         return int.Parse(there, CultureInfo.InvariantCulture);
     }
 
+    /// <summary>The rows that were confirmed by now and that the primary does not have, in their order.</summary>
+    public async Task<int[]> MissingAsync()
+    {
+        var missing = await _lab.QueryAsync(
+            await _lab.LeaderAsync(),
+            "postgres",
+            $"select generate_series(1, {Count}) except select id from {Table} order by 1");
+        return
+        [
+            .. missing.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                .Select(id => int.Parse(id, CultureInfo.InvariantCulture)),
+        ];
+    }
+
     public async ValueTask DisposeAsync()
     {
         await EndAsync();
