@@ -37,9 +37,10 @@ internal sealed record ClusterTimeline
     /// <summary>Finds the cluster's timeline in an archive.</summary>
     /// <param name="paths">The path to each timeline of the archive.</param>
     /// <param name="ends">The timelines at which a recovery can end.</param>
+    /// <param name="isAbandoned">Whether the cluster is known to have left a timeline; null if that is unknown.</param>
     /// <returns>The timeline; or null, and why it is not known.</returns>
     public (int? Timeline, string? WhyUnknown) In(
-        IReadOnlyDictionary<int, TimelinePath> paths, IReadOnlyCollection<int> ends)
+        IReadOnlyDictionary<int, TimelinePath> paths, IReadOnlyCollection<int> ends, Predicate<int>? isAbandoned = null)
     {
         if (IsSplit)
         {
@@ -62,10 +63,15 @@ internal sealed record ClusterTimeline
             possible = [.. own.Where(end => Servers.All(server => paths[end].Timelines.Contains(server.Timeline)))];
         }
 
-        if (possible.Count > 1 && LastFork is { } last
-            && possible.Where(end => paths[end].Fork == last).ToList() is [var latest])
+        if (possible.Count > 1 && LastFork is { } fork
+            && possible.Where(end => paths[end].Fork == fork).ToList() is [var latest])
         {
             return (latest, null);
+        }
+
+        if (isAbandoned is not null && possible.FindAll(end => !isAbandoned(end)) is [var last])
+        {
+            return (last, null);
         }
 
         return possible switch

@@ -96,6 +96,9 @@ internal static class ReadClusterTimeline
         var command = new ObservingCommand(program, "-D", paths.PostgresDataDirectory!)
         {
             User = deployment.Topology.Postgres!.User,
+
+            // A new host has no data.
+            AcceptedExitCodes = [0, 1],
         };
         var output = await node.RunAsync(command, cancellation).ConfigureAwait(false);
         return ControlFile.Parse(output.Lines) is { End: var (timeline, lsn) }

@@ -56,9 +56,20 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, int? retentionF
             return (spans, null, null);
         }
 
-        var (current, why) = read.Cluster.In(archive.Ways, [.. spans.Select(span => span.Way.Timeline).Distinct()]);
+        var newest = content.Backups.Where(one => one.DatabaseId == archive.DatabaseId).MaxBy(one => one.StoppedAt);
+        var (current, why) = read.Cluster.In(
+            archive.Ways,
+            [.. spans.Select(span => span.Way.Timeline).Distinct()],
+            timeline => WasAbandonedBefore(newest, archive, timeline));
         return (current is null ? spans : finder.Find(own: current), current, why);
     }
+
+    // Only the cluster is backed up. It has left a timeline that does not lead through its newest set, and to which
+    // nothing was archived since. A point-in-time recovery ends with such a set.
+    private static bool WasAbandonedBefore(PgBackRestBackup? newest, WalArchive archive, int timeline) =>
+        newest is { Timeline: { } own, LsnStop: { } stop }
+        && !archive.Ways[timeline].Passes(own, PgLsn.Parse(stop))
+        && archive.Segments.All(one => one.Key.Timeline != timeline || one.Value.Time <= newest.StoppedAt);
 
     // A major upgrade of PostgreSQL starts a new archive, in which the timelines start at 1 again.
     private static bool IsNewest(RepositoryContent content, WalArchive archive) =>

@@ -330,6 +330,32 @@ public sealed class RecoveryPathTests
     }
 
     [Fact]
+    public async Task Without_any_server_a_timeline_that_ended_before_the_newest_backup_is_not_asked_about()
+    {
+        var cluster = Recovered().Set("after", 3, 7, 21);
+        cluster.Cluster = new ClusterTimeline();
+
+        var path = (await cluster.JudgeAsync(s_latest)).Path;
+
+        Assert.Equal((3, "after"), (path?.Timeline, path?.Set.Label));
+    }
+
+    [Fact]
+    public async Task Without_any_server_a_timeline_that_went_on_after_the_newest_backup_is_asked_about()
+    {
+        ArchivedCluster[] clusters =
+        [
+            Recovered().Set("after", 3, 7, 21).Write(1, 13, 22, 1),
+            Recovered().Set("after", 3, 7, 21).Fork(3, 8, 4).Write(4, 8, 23, 2),
+        ];
+        foreach (var cluster in clusters)
+        {
+            cluster.Cluster = new ClusterTimeline();
+            Assert.True((await cluster.JudgeAsync(s_latest)).IsAmbiguous);
+        }
+    }
+
+    [Fact]
     public async Task What_a_recovery_loses_is_told_in_time_and_in_transactions()
     {
         var cluster = new ArchivedCluster().Write(1, 1, 1, 12).Set("full", 1, 2, 2).Leads(1, 13);
