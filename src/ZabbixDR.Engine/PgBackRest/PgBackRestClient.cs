@@ -217,8 +217,13 @@ public sealed class PgBackRestClient
     {
         var command = StanzasCommand(node);
         var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+
+        // Older versions, 2.45 among them, complain on standard error, where other warnings stand too.
+        var ofOlder = result.Error.Split('\n').Select(line => ConsoleLine.Read(line)?.Text ?? "").Where(text =>
+            text.StartsWith("configuration file contains ", StringComparison.Ordinal)
+            || text.StartsWith("environment contains ", StringComparison.Ordinal));
         return result.ExitCode == 0
-            ? ConsoleLine.Split(result.Bytes).Warnings
+            ? [.. ConsoleLine.Split(result.Bytes).Warnings.Union(ofOlder)]
             : throw PgBackRestErrors.From(node.Name, command, result.ExitCode, BackupConsole.ErrorIn(result.Error));
     }
 
