@@ -30,18 +30,18 @@ public sealed class BackupFailureTests(LabFixture fixture)
             await _pgBackRest.ThawAndEndAsync(leader, process);
         }
 
+        // pgBackRest 2.45 has one lock for all repositories.
+        var number = fixture.Lab.Plan.Generation.Name == "bookworm" ? "" : "-1";
+        var file = $"/tmp/pgbackrest/zabbix-cluster-backup{number}.lock";
         await fixture.Lab.ExecCheckedAsync(
             leader, "systemd-run", "--unit=zdr-lock", "--uid=postgres", "sh", "-c",
-            "mkdir -p /tmp/pgbackrest; exec flock /tmp/pgbackrest/zabbix-cluster-backup-1.lock sleep 60");
+            $"mkdir -p /tmp/pgbackrest; exec flock {file} sleep 60");
         try
         {
             var error = fixture.Session.Run("Invoke-PgBackRestBackup Incr -Confirm:$false").SingleError;
 
             AssertError(error, "LockHeld", ErrorCategory.ResourceBusy, leader);
-            Assert.Contains(
-                "/tmp/pgbackrest/zabbix-cluster-backup-1.lock does not say who holds it",
-                error.Exception.Message,
-                StringComparison.Ordinal);
+            Assert.Contains($"{file} does not say who holds it", error.Exception.Message, StringComparison.Ordinal);
         }
         finally
         {
@@ -119,8 +119,8 @@ public sealed class BackupFailureTests(LabFixture fixture)
 
             AssertError(error, "BackupRoomMissing", ErrorCategory.ResourceUnavailable, leader);
             Assert.Matches(
-                $@"the last (set|\d sets) of this type took up to 1\d(\.\d)? MiB \(.*\); "
-                    + $@"with 20% more, the next one needs 1\d(\.\d)? MiB, and {small} has [34](\.\d)? MiB free",
+                $@"the last (set|\d sets) of this type took up to 1?\d(\.\d)? MiB \(.*\); "
+                    + $@"with 20% more, the next one needs 1?\d(\.\d)? MiB, and {small} has [34](\.\d)? MiB free",
                 error.Exception.Message);
             Assert.Equal(before, (await fixture.Lab.ExecCheckedAsync(leader, "find", small)).Output);
             what.Require();

@@ -45,7 +45,7 @@ public sealed class EtcdEndpointTests(LabFixture fixture) : IDisposable
         var curl = $"curl -s --cacert /etc/etcd/pki/ca.crt --cert {root}.crt "
             + $"--key {root}.key https://127.0.0.1:2379/metrics";
         var metrics = await fixture.Lab.ExecCheckedAsync(
-            "etcd-2", "sh", "-c", curl + " | awk '$1 == \"etcd_server_quota_backend_bytes\" { printf \"%d\", $2 }'");
+            "etcd-2", "sh", "-c", curl + " | awk '$1 == \"etcd_server_quota_backend_bytes\" { printf \"%.f\", $2 }'");
         Assert.Equal(long.Parse(metrics.Output, CultureInfo.InvariantCulture), endpoint.Quota);
 
         var expiry = await fixture.Lab.ExecCheckedAsync(

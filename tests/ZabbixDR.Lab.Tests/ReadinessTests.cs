@@ -70,6 +70,9 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
             await fixture.Lab.QueryAsync(leader, "postgres", "DROP TABLESPACE space");
         }
 
+        // Other tests leave gaps in the WAL, and the first gap after the newest backup is the one that is named.
+        fixture.Session.Run("Invoke-PgBackRestBackup Diff").Require();
+
         // A segment that archive_command called done, and that never arrived.
         var lost = (await fixture.Lab.QueryAsync(leader, "postgres", Switch)).Split('\n')[^1];
         var next = (await fixture.Lab.QueryAsync(leader, "postgres", Switch)).Split('\n')[^1];

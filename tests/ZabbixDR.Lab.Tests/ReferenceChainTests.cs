@@ -36,7 +36,7 @@ public sealed class ReferenceChainTests(LabFixture fixture) : IAsyncLifetime, ID
     [Fact]
     public async Task Each_recovery_runs_unaided_after_discovery_and_every_confirmed_row_is_accounted_for()
     {
-        await using var rows = await ConfirmedRows.BeginAsync(Lab);
+        await using var rows = await ConfirmedRows.BeginAsync(Lab, TimeSpan.FromSeconds(0.5));
         Adopt();
         await RequireServiceAsync(rows);
 

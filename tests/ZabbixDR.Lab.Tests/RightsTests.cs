@@ -235,10 +235,10 @@ public sealed class RightsTests(LabFixture fixture, WatcherRights rights) : ICla
         var leader = await fixture.Lab.LeaderAsync();
 
         var refused = await fixture.Lab.ExecAsync(
-            leader, "runuser", "-u", Watcher, "--", "psql", "-X", "-d", database, "-c", sql);
+            leader, "runuser", "-u", Watcher, "--", "psql", "-X", "-vVERBOSITY=sqlstate", "-d", database, "-c", sql);
 
         Assert.NotEqual(0, refused.ExitCode);
-        Assert.Contains("ermission denied", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("42501", refused.Error, StringComparison.Ordinal); // insufficient_privilege
     }
 
     [Fact]

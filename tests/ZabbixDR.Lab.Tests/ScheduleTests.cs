@@ -204,6 +204,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         await SnapshotComesAsync();
 
         // A job that still runs would write its end into the file that is removed next.
+        await Lab.ExecCheckedAsync(Management, "systemctl", "stop", "zabbixdr-lab-etcd-snapshot.timer");
         await Wait.UntilAsync("the job to end", s_patience, async _ => (await Lab.ExecAsync(
             Management, "grep", "-q", "^ended", "/var/lib/zabbixdr/schedule/lab-etcd-snapshot")).Succeeded
                 ? null

@@ -25,12 +25,14 @@ internal sealed class ConfirmedRows : IAsyncDisposable
     /// <summary>The time during which no row was confirmed.</summary>
     public TimeSpan Outage { get; private set; }
 
-    public static async Task<ConfirmedRows> BeginAsync(TwoSiteLab lab)
+    /// <param name="lab">The lab.</param>
+    /// <param name="pause">The time between two rows. Without one, the writer takes most of a processor.</param>
+    public static async Task<ConfirmedRows> BeginAsync(TwoSiteLab lab, TimeSpan pause = default)
     {
         var leader = await lab.LeaderAsync();
         await lab.QueryAsync(leader, "postgres", $"drop table if exists {Table}; create table {Table} (id int)");
         var rows = new ConfirmedRows(lab);
-        rows._writing = rows.WriteAsync(leader);
+        rows._writing = rows.WriteAsync(leader, pause);
         return rows;
     }
 
@@ -90,7 +92,7 @@ internal sealed class ConfirmedRows : IAsyncDisposable
         await _writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task WriteAsync(string leader)
+    private async Task WriteAsync(string leader, TimeSpan pause)
     {
         var servers = _lab.Hosts.Where(host => host.Role == "postgres").Select(host => host.Name).ToList();
         for (var gap = Stopwatch.StartNew(); !_stop.IsCancellationRequested;)
@@ -102,11 +104,12 @@ internal sealed class ConfirmedRows : IAsyncDisposable
                 Outage += gap.Elapsed > s_usual ? gap.Elapsed : TimeSpan.Zero;
                 gap.Restart();
                 Count++;
+                await Task.Delay(pause);
             }
             else
             {
                 leader = servers[(servers.IndexOf(leader) + 1) % servers.Count];
-                await Task.Delay(100);
+                await Task.Delay(pause + TimeSpan.FromMilliseconds(100));
             }
         }
     }
