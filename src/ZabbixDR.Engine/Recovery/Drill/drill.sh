@@ -16,11 +16,17 @@ check() {
     head -n 40 "$said" | sed "s/^/@said $1 /"
     echo "@code $1 $code"
 }
+# A server that cannot fetch a segment only says that it is missing.
+tell_if_full() {
+    if [ "$(df -k --output=avail -- "$scratch" | tail -n 1)" -lt 16384 ]; then
+        echo "No space left on device: $scratch has no room for a WAL segment"
+    fi
+}
 start() {
     as "$serve" &
     server=$!
     until as_user "$user" sed -n 8p "$scratch/data/postmaster.pid" 2>/dev/null | grep -q '^ready'; do
-        kill -0 "$server" 2>/dev/null || exit 1
+        kill -0 "$server" 2>/dev/null || { tell_if_full; exit 1; }
         sleep 0.5
     done
 }
