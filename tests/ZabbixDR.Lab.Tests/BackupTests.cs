@@ -84,7 +84,7 @@ public sealed class BackupTests(LabFixture fixture)
         var set = Assert.Single(fixture.Session.Run("Get-PgBackRestBackup (Get-PgBackRestBackup -Latest).Label")
             .Require().As<PgBackRestBackup>());
 
-        Assert.Equal("true", set.Options!["checksum-page"]);
+        Assert.Equal(fixture.Lab.Plan.Generation.IsReference ? "false" : "true", set.Options!["checksum-page"]);
         Assert.Equal(
             (await fixture.Lab.ExecCheckedAsync(leader, "sh", "-c", Sum, "sh", set.Label)).Output.Trim(),
             set.OptionsChecksum);
