@@ -18,6 +18,10 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
 
     private const string Program = "pgbackrest";
     private const string KeepArchiveMode = "--archive-mode=preserve";
+
+    // The configuration of a repository host names the servers, and pgBackRest would refuse to restore there.
+    private const string OnThisHost = "--reset-pg1-host";
+    private const string ShortWait = "--io-timeout=5";
     private const string ManifestFilter = @"--filter=(^|/)backup\.(manifest|info)(\.copy)?$";
 
     // The range of pgBackRest's own exit codes (src/build/error/error.yaml). All others are from the shell, sudo or a
@@ -122,6 +126,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         [
             .. restore.SkipLast(1).Where(argument => argument is not ("--delta" or KeepArchiveMode)),
             "--no-delta",
+            OnThisHost,
             .. ScratchOptions(place.LockDirectory),
             $"--tablespace-map-all={place.TablespaceDirectory}",
             "--reset-tablespace-map",
@@ -138,8 +143,8 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     public string FetchBeside(int repository, string dataDirectory, string lockDirectory)
     {
         var fetch = FetchSegment(repository);
-        string[] options = [$"--pg1-path={dataDirectory}", .. ScratchOptions(lockDirectory)];
-        return AsRestoreCommand([.. fetch.SkipLast(1), .. options, fetch[^1]]);
+        string[] options = [$"--pg1-path={dataDirectory}", OnThisHost, .. ScratchOptions(lockDirectory)];
+        return AsRestoreCommand([.. fetch.SkipLast(1).Where(word => word != ShortWait), .. options, fetch[^1]]);
     }
 
     /// <summary>
@@ -153,8 +158,11 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         .. ScratchOptions($"{folder}/lock"), "--log-level-console=off", "--log-level-stderr=warn", "archive-get",
     ]);
 
+    // PostgreSQL takes each exit code up to 125 for the end of the archive, and promotes (RestoreArchivedFile in
+    // xlogarchive.c). Of pgBackRest's codes, only 1 means that.
     private static string AsRestoreCommand(IEnumerable<string> command) =>
-        $"{ShellQuoting.Quote([.. command]).Replace("%", "%%", StringComparison.Ordinal)} %f \"%p\"";
+        $"{ShellQuoting.Quote([.. command]).Replace("%", "%%", StringComparison.Ordinal)} %f \"%p\""
+        + " || exit $(($? == 1 ? 1 : 126))";
 
     /// <summary>Removes a set with all sets that depend on it, or all sets beyond retention.</summary>
     public ChangingCommand Expire(ExpireRequest request) => new(Program, [.. Config, .. Expiry(request), "expire"])
@@ -410,7 +418,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         new("df", "-B1", "--output=avail", "--", directory) { User = user };
 
     // Standard output carries only the answer, standard error the warnings and errors.
-    private static string[] Quiet => ["--log-level-console=off", "--log-level-stderr=warn", "--io-timeout=5"];
+    private static string[] Quiet => ["--log-level-console=off", "--log-level-stderr=warn", ShortWait];
 
     private static string[] ScratchOptions(string lockDirectory) =>
         [$"--lock-path={lockDirectory}", "--log-level-file=off"];

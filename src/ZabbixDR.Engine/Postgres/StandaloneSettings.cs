@@ -6,6 +6,7 @@ namespace ZabbixDR.Engine.Postgres;
 /// </summary>
 internal static class StandaloneSettings
 {
+    private const int FirstWithKeepSize = 13;
     private const int FirstWithArchiveLibrary = 15;
 
     // Only the log says why a recovery has stopped. Times in its messages follow TimeZone, not log_timezone.
@@ -50,6 +51,10 @@ internal static class StandaloneSettings
     /// </summary>
     public static IReadOnlyList<string> ForDrill { get; } =
         ["archive_mode=off", "max_worker_processes=0", "max_prepared_transactions=1000", .. Beside];
+
+    /// <summary>For a server that no standby follows: it keeps no WAL for one.</summary>
+    public static string KeepsNoWal(PostgresSettings postgres) =>
+        postgres.Version >= FirstWithKeepSize ? "wal_keep_size=0" : "wal_keep_segments=0";
 
     /// <summary>The settings of every such server. Debian's files have the paths of the server in use.</summary>
     public static IEnumerable<string> Of(string folder, string data, PostgresSettings postgres) =>

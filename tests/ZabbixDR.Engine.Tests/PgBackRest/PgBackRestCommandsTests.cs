@@ -62,6 +62,7 @@ public sealed class PgBackRestCommandsTests
         [
             "--spool-path=/scratch/data/spool", "--lock-path=/scratch/lock", "--no-link-all", "--reset-link-map",
             "--reset-tablespace-map", "--no-delta", "--archive-mode=off", "--target-timeline=current",
+            "--reset-pg1-host",
         ];
         Assert.Empty(expected.Except(command));
         Assert.Empty(command.Intersect(["--delta", "--archive-mode=preserve"]));

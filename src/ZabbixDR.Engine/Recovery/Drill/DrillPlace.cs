@@ -158,6 +158,6 @@ internal sealed record DrillPlace(
         request.Node,
         Finding,
         reasons.Count == 0 ? "the topology has no node of role postgres or scratch" : string.Join("; ", reasons),
-        "Free some space, or give another node the role scratch in the topology. It needs only PostgreSQL's programs "
-            + "and pgBackRest with its configuration. Nothing was changed.");
+        "Free some space, or give another node the role scratch in the topology. It needs PostgreSQL's programs "
+            + "and extensions, and pgBackRest with its configuration. Nothing was changed.");
 }

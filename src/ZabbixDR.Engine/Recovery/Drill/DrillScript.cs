@@ -119,7 +119,8 @@ internal sealed record DrillScript(
         return new StandaloneServer(Id, Place.BinDirectory, Scratch.DataDirectory, Place.DataDirectory, postgres)
         {
             ConfigDirectory = Place.ConfigDirectory,
-            Options = StandaloneSettings.Arguments([.. StandaloneSettings.ForDrill, $"restore_command={fetch}"]),
+            Options = StandaloneSettings.Arguments(
+                [.. StandaloneSettings.ForDrill, StandaloneSettings.KeepsNoWal(postgres), $"restore_command={fetch}"]),
         };
     }
 }
