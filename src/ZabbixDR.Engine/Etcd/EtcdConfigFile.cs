@@ -29,7 +29,7 @@ internal sealed record EtcdConfigFile(string Node, string Path, string? Text)
         {
             foreach (var (key, value) in section as Dictionary<object, object?> ?? [])
             {
-                settings[$"{prefix}{key}"] = value as string ?? "";
+                settings[$"{prefix}{key}"] = value as string ?? (value is Dictionary<object, object?> ? "{}" : "");
             }
         }
     }

@@ -18,7 +18,7 @@ internal sealed record EtcdMemberConfig(
 {
     private static readonly string[] s_needed = ["name", "data-dir", "wal-dir", "initial-advertise-peer-urls"];
     private static readonly string[] s_discovery =
-        ["discovery", "discovery-srv", "discovery-token", "discovery-endpoints"];
+        ["discovery", "discovery-srv", "discovery-token", "discovery-endpoints", "discovery-config"];
 
     /// <summary>Its settings that find the other members. etcd refuses them beside initial-cluster.</summary>
     public IReadOnlyList<string> Discovery { get; init; } = [];

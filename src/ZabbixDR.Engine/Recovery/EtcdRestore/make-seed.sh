@@ -27,9 +27,11 @@ done
 ask put "$folder/initialize" "$identifier" >/dev/null
 printf '%s' "$ZABBIXDR_CONFIGURATION" | ask put "$folder/config" >/dev/null
 if [ $# -eq 0 ] && [ -n "$user" ]; then
-    printf '%s\n' "$ZABBIXDR_PASSWORD" | ask user add "$user" --interactive=false
+    # With --interactive=false, etcdctl would read the password up to its first blank.
+    add_user() { printf '%s\n' "$2" "$2" | ask user add "$1"; }
+    add_user "$user" "$ZABBIXDR_PASSWORD"
     if [ -n "$patroni" ]; then
-        printf '%s\n' "$ZABBIXDR_PATRONI_PASSWORD" | ask user add "$patroni" --interactive=false
+        add_user "$patroni" "$ZABBIXDR_PATRONI_PASSWORD"
         ask role add "$patroni"
         ask role grant-permission --prefix=true "$patroni" readwrite "$folder/"
         ask user grant-role "$patroni" "$patroni"
