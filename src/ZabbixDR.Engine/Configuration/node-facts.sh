@@ -4,7 +4,9 @@
 . /etc/os-release
 echo "host $(uname -n)"
 echo "system $PRETTY_NAME"
-systemctl list-unit-files --no-legend --state=enabled | while read -r unit _; do echo "unit $unit"; done
+# An enabled unit has a link there. Asked about all units, systemd would compute for seconds.
+find /etc/systemd/system -type l -printf '%f\0%l\0' 2>/dev/null | sed -z 's|.*/||' | grep -z '[.]' | sort -zu |
+    xargs -0r systemctl list-unit-files --no-legend --state=enabled -- | while read -r unit _; do echo "unit $unit"; done
 # That list has only the template of an instance.
 for link in /etc/systemd/system/*.wants/*@?*.*; do
     if [ -L "$link" ]; then echo "unit ${link##*/}"; fi
