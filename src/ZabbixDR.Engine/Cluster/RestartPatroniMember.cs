@@ -22,8 +22,8 @@ public sealed class RestartPatroniMember
     /// <summary>The member.</summary>
     public PatroniMember Member => _target.Member;
 
-    /// <summary>Its node.</summary>
-    public INode Node => _target.Node;
+    /// <summary>What is going on, for the progress.</summary>
+    public string Title => $"Restarting PostgreSQL on {Member.Name}";
 
     /// <summary>True where the member is the leader: its restart interrupts service.</summary>
     public bool Leads => _target.Leads;
@@ -76,7 +76,7 @@ public sealed class RestartPatroniMember
         await using (work.ConfigureAwait(false))
         {
             var before = await _deployment.Patroni.GetStatusAsync(_target.Node, cancellation).ConfigureAwait(false);
-            progress.Report(new OperationProgress($"Restarting PostgreSQL on {Member.Name}"));
+            progress.Report(new OperationProgress(Title));
             if (!await work.Changes.RestartAsync(onlyPending, timeLimit, cancellation).ConfigureAwait(false))
             {
                 return Result(restarted: false, before, clock.Elapsed);
@@ -92,6 +92,21 @@ public sealed class RestartPatroniMember
             return back is null ? throw MemberNotBack() : Result(restarted: true, back, clock.Elapsed);
         }
     }
+
+    /// <summary>As <see cref="RunAsync"/>. If it takes long, it reports why from the member's log.</summary>
+    public Task<PatroniRestart> RunWatchedAsync(
+        ChangePermit permit,
+        bool onlyPending,
+        TimeSpan timeLimit,
+        IProgress<OperationProgress> progress,
+        IProgress<OperationMessage>? messages,
+        CancellationToken cancellation) => ServiceWatch.OfPatroniAsync(
+            _deployment,
+            Title,
+            [_target.Node],
+            stop => RunAsync(permit, onlyPending, timeLimit, progress, stop),
+            messages,
+            cancellation);
 
     private async Task<bool> IsBackAsync(PatroniStatus before, PatroniStatus now, CancellationToken cancellation) =>
         now.State == PatroniState.Running && now.StartedAt is not null && now.StartedAt != before.StartedAt

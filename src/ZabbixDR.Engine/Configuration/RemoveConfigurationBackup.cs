@@ -103,4 +103,12 @@ public static class RemoveConfigurationBackup
         return new ConfigurationRetention(
             needed, (backup, stop) => TestConfigurationBackup.RunAsync(archives, backup.Node, backup.Path, stop));
     }
+
+    /// <summary>The error for a command that names nothing to remove.</summary>
+    public static DrException RetentionUnset() => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        "Removing configuration archives",
+        "no rule and no archive was given",
+        "Give -OlderThan, -KeepLast or both, or pipe the archives to remove.");
 }

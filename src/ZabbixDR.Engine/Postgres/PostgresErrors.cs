@@ -56,7 +56,8 @@ internal static class PostgresErrors
     private static DrException PostgresLoginRefused(INode node, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Authentication, node.Name, tried, Answer(cause),
         "pg_hba.conf must allow peer authentication for the operating-system user in postgres.user: "
-            + "local all postgres peer. postgres.monitorUser needs such a line too, above any that asks for a password.",
+            + "local all postgres peer. postgres.monitorUser needs such a line too, "
+            + "above any that asks for a password.",
         cause);
 
     private static DrException PostgresPermissionDenied(INode node, string tried, Exception cause) => DrException.Of(

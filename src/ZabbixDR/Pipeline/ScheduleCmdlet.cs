@@ -31,6 +31,10 @@ public abstract class ScheduleCmdlet : NodesCmdlet
     protected sealed override string[]? Given =>
         InputObject.Length > 0 ? [.. InputObject.Select(job => job.Node)] : Node;
 
+    /// <summary>Whether -WhatIf or its preference variable is set.</summary>
+    protected bool IsWhatIf => LanguagePrimitives.IsTrue(
+        MyInvocation.BoundParameters.GetValueOrDefault("WhatIf") ?? GetVariableValue("WhatIfPreference"));
+
     /// <summary>Ends the command before it changes any node.</summary>
     protected sealed override void TellUnknown(DrException failure) => throw failure;
 

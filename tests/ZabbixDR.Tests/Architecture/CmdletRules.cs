@@ -5,7 +5,8 @@ namespace ZabbixDR.Tests.Architecture;
 /// <summary>What holds for each cmdlet; every rule gives the breaches as sentences.</summary>
 internal sealed class CmdletRules
 {
-    private static readonly string[] s_questions = ["AskToChange", "AskToRun", "RunPlanAsync", "ShouldProcess"];
+    private static readonly string[] s_questions =
+        ["AskToChange", "AskToRun", "TryAndAskAsync", "RunPlanAsync", "ShouldProcess"];
     private readonly CompiledCode _code;
 
     public CmdletRules(CompiledCode code) => _code = code;

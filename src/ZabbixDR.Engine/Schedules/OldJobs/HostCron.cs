@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
@@ -76,6 +77,37 @@ public sealed class HostCron
 
             return text;
         }
+    }
+
+    /// <summary>Reads several hosts as root.</summary>
+    public static async IAsyncEnumerable<NodeOutcome<HostCron>> ReadEachAsync(
+        DeploymentSession deployment,
+        IReadOnlyList<INode> hosts,
+        [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        // This machine comes last: it may also be one of the nodes, whose files have then changed.
+        foreach (var some in new[] { hosts.Intersect(deployment.Nodes.All), hosts.Except(deployment.Nodes.All) })
+        {
+            var outcomes = some.ForEachAsync(
+                (node, stop) => ReadAsync(deployment, node, asRoot: true, stop),
+                NodeFanOut.DefaultThrottleLimit,
+                cancellation);
+            await foreach (var outcome in outcomes.ConfigureAwait(false))
+            {
+                yield return outcome;
+            }
+        }
+    }
+
+    /// <summary>The cron jobs that these scheduled jobs replace, and a warning for those that must stay.</summary>
+    public (IReadOnlyList<OldCronJob> Replaced, IEnumerable<string> Warnings) Compare(
+        DrTopology topology, IReadOnlyList<DrSchedule> installed)
+    {
+        var jobs = Jobs.Where(job => installed.Any(one => job.Jobs.Contains(one.Job)))
+            .ToLookup(job => job.WhyNeeded(topology, installed));
+        var warnings = jobs.Where(same => same.Key is not null)
+            .Select(needed => $"{Node.Name}: cron keeps running {string.Join(", ", needed)}: {needed.Key}.");
+        return ([.. jobs[null]], warnings);
     }
 
     /// <summary>Turns the lines of jobs into comments, after it has copied each file.</summary>

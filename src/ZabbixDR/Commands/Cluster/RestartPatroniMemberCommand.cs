@@ -122,14 +122,7 @@ public sealed class RestartPatroniMemberCommand : DeploymentCmdlet
             return null;
         }
 
-        var what = $"Restarting PostgreSQL on {restart.Member.Name}";
-        using var progress = Progress(what);
-        return await ServiceWatch.OfPatroniAsync(
-            Deployment,
-            what,
-            [restart.Node],
-            stop => restart.RunAsync(permit, Pending, Timeout, progress, stop),
-            Messages(),
-            cancellation);
+        using var progress = Progress(restart.Title);
+        return await restart.RunWatchedAsync(permit, Pending, Timeout, progress, Messages(), cancellation);
     }
 }

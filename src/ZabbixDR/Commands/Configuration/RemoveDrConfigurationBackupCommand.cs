@@ -66,7 +66,7 @@ public sealed class RemoveDrConfigurationBackupCommand : DeploymentCmdlet
         var directory = archives.Directory(FileSystemPath(Directory));
         if (_asked.Count == 0 && OlderThan is null && KeepLast is null)
         {
-            throw RetentionUnset();
+            throw RemoveConfigurationBackup.RetentionUnset();
         }
 
         var before = OlderThan is { } age ? DateTimeOffset.UtcNow - age : (DateTimeOffset?)null;
@@ -117,11 +117,4 @@ public sealed class RemoveDrConfigurationBackupCommand : DeploymentCmdlet
             WriteFailure(failure);
         }
     }
-
-    private static DrException RetentionUnset() => DrException.Of(
-        DrErrorKind.InvalidInput,
-        null,
-        "Removing configuration archives",
-        "no rule and no archive was given",
-        "Give -OlderThan, -KeepLast or both, or pipe the archives to remove.");
 }

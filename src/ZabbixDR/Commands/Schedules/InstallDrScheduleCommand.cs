@@ -85,30 +85,15 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
         }
         else
         {
-            var isPlanned = MyInvocation.BoundParameters.TryGetValue("WhatIf", out var given)
-                ? LanguagePrimitives.IsTrue(given)
-                : LanguagePrimitives.IsTrue(GetVariableValue("WhatIfPreference"));
             _installed.AddRange(
-                wanted.Jobs.Select(job => isPlanned ? job with { State = DrScheduleState.Installed } : job));
+                wanted.Jobs.Select(job => IsWhatIf ? job with { State = DrScheduleState.Installed } : job));
         }
     }
 
     /// <inheritdoc/>
     protected override async Task FinishAsync(IReadOnlyList<INode> hosts, CancellationToken cancellation)
     {
-        // This machine comes last: it may also be one of the nodes, whose files have then changed.
-        await OfferAsync(hosts.Intersect(Deployment.Nodes.All), cancellation);
-        await OfferAsync(hosts.Except(Deployment.Nodes.All), cancellation);
-    }
-
-    private async Task OfferAsync(IEnumerable<INode> hosts, CancellationToken cancellation)
-    {
-        var deployment = Deployment;
-        var outcomes = hosts.ForEachAsync(
-            (node, stop) => HostCron.ReadAsync(deployment, node, asRoot: true, stop),
-            NodeFanOut.DefaultThrottleLimit,
-            cancellation);
-        await foreach (var outcome in outcomes)
+        await foreach (var outcome in HostCron.ReadEachAsync(Deployment, hosts, cancellation))
         {
             try
             {
@@ -131,18 +116,11 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
         WriteObject(jobs, enumerateCollection: true);
     }
 
-    // Only the jobs that this command was given can replace a cron job.
     private async Task OfferAsync(HostCron cron, CancellationToken cancellation)
     {
-        var (name, topology) = (cron.Node.Name, Deployment.Topology);
-        var jobs = cron.Jobs.Where(job => _installed.Exists(one => job.Jobs.Contains(one.Job)))
-            .ToLookup(job => job.WhyNeeded(topology, _installed));
-        foreach (var needed in jobs.Where(same => same.Key is not null))
-        {
-            WriteWarning($"{name}: cron keeps running {string.Join(", ", needed)}: {needed.Key}.");
-        }
-
-        if (jobs[null].ToList() is not [_, ..] replaced)
+        var (name, (replaced, warnings)) = (cron.Node.Name, cron.Compare(Deployment.Topology, _installed));
+        warnings.ToList().ForEach(WriteWarning);
+        if (replaced.Count == 0)
         {
             return;
         }

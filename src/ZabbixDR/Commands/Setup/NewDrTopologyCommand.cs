@@ -46,7 +46,7 @@ namespace ZabbixDR.Commands.Setup;
     VerbsCommon.New, "DrTopology",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low, DefaultParameterSetName = "Discover")]
 [OutputType(typeof(DrTopology))]
-public sealed class NewDrTopologyCommand : AsyncCmdlet
+public sealed class NewDrTopologyCommand : AccessCmdlet
 {
     private SessionAccess? _session;
 
@@ -98,18 +98,6 @@ public sealed class NewDrTopologyCommand : AsyncCmdlet
     [ValidateNotNullOrEmpty]
     public string? SecretDirectory { get; set; }
 
-    /// <summary>Login user on the nodes. Default: as in ssh_config(5).</summary>
-    [Parameter]
-    public string? User { get; set; }
-
-    /// <summary>Private key for the nodes. Default: as in ssh_config(5).</summary>
-    [Parameter]
-    public string? IdentityFile { get; set; }
-
-    /// <summary>File with trusted host keys. Default: as in ssh_config(5).</summary>
-    [Parameter]
-    public string? KnownHostsFile { get; set; }
-
     /// <summary>
     /// Trusts a node that is not in a known_hosts file yet, and records its key, as Connect-DrDeployment does.
     /// </summary>
@@ -139,9 +127,7 @@ public sealed class NewDrTopologyCommand : AsyncCmdlet
 
     private async Task<TopologyDraft> DraftAsync(string path, CancellationToken cancellation)
     {
-        var (key, hosts) = (FileSystemPath(IdentityFile), FileSystemPath(KnownHostsFile));
-        var access = new AccessSettings { User = User, IdentityFile = key, KnownHostsFile = hosts };
-        var name = Name ?? "zabbix";
+        var (name, access) = (Name ?? "zabbix", Access);
         switch (ParameterSetName)
         {
             case "Discover":
