@@ -99,6 +99,13 @@ public sealed class LoginTests(LabFixture fixture) : IAsyncLifetime
             Look(null, $"\n  sshConfigFile: {config}").Reason,
             StringComparison.Ordinal);
 
+        // The pipe of Windows' agent, whose service does not run: nobody waits for its answer.
+        Configure(@"IdentityAgent \\\\.\\pipe\\openssh-ssh-agent" + "\nIdentityFile none");
+        Assert.Contains(
+            "openssh-ssh-agent cannot be reached",
+            Look(null, $"\n  sshConfigFile: {config}").Reason,
+            StringComparison.Ordinal);
+
         void Configure(string text)
         {
             File.WriteAllText(config, text + "\n");

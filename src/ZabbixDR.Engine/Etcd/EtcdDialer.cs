@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Security;
 using System.Net.Sockets;
+using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Etcd;
 
@@ -22,10 +23,12 @@ internal static class EtcdDialer
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            var limit = target.ConnectTimeout.TotalSeconds.ToString("0.#", CultureInfo.InvariantCulture);
-            throw new TimeoutException($"no connection within {limit} s");
+            throw NoConnection(target.ConnectTimeout);
         }
     }
+
+    private static TimeoutException NoConnection(TimeSpan limit) =>
+        new(string.Create(CultureInfo.InvariantCulture, $"no connection within {limit.TotalSeconds:0.#} s"));
 
     private static async ValueTask<Stream> OpenAsync(EtcdTarget target, CancellationToken cancellation)
     {
@@ -33,8 +36,15 @@ internal static class EtcdDialer
         try
         {
             // IdnHost has an IPv6 address without its brackets.
-            await socket.ConnectAsync(target.Endpoint.IdnHost, target.Endpoint.Port, cancellation)
-                .ConfigureAwait(false);
+            var (host, port) = (target.Endpoint.IdnHost, target.Endpoint.Port);
+            var connecting = socket.ConnectAsync(host, port, cancellation).AsTask();
+            if (target.ConnectTimeout == AccessSettings.DefaultConnectTimeout
+                && await SilentHost.IsSilentAsync(host, port, connecting).ConfigureAwait(false))
+            {
+                throw NoConnection(SilentHost.Limit);
+            }
+
+            await connecting.ConfigureAwait(false);
             return new ReadAheadStream(new NetworkStream(socket, ownsSocket: true));
         }
         catch

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.IO.Pipes;
 using System.Net.Sockets;
 
@@ -18,6 +19,10 @@ internal sealed class SshAgent
     // The limit of OpenSSH for an answer (authfd.c).
     private const uint LongestAnswer = 256 * 1024;
     private const string PipePrefix = @"\\.\pipe\";
+
+    // .NET waits for a missing pipe as for a busy one. Windows does not start its agent by default.
+    private static readonly TimeSpan s_pipeWait = TimeSpan.FromMilliseconds(300);
+    private static readonly ConcurrentDictionary<string, Lazy<Task<IReadOnlyList<SshAgentKey>>>> s_listings = new();
     private readonly string _address;
     private readonly TimeSpan _limit;
 
@@ -29,11 +34,36 @@ internal sealed class SshAgent
     /// <summary>The pipe of the Windows agent service.</summary>
     public static string WindowsPipe => PipePrefix + "openssh-ssh-agent";
 
-    /// <summary>The agent's keys, in the agent's order.</summary>
+    /// <summary>The agent's keys, in the agent's order. Connections that start together share one request.</summary>
     /// <exception cref="SshAgentException">The agent does not answer.</exception>
-    public IReadOnlyList<SshAgentKey> Keys()
+    public async Task<IReadOnlyList<SshAgentKey>> KeysAsync(CancellationToken cancellation)
     {
-        var answer = Ask([IdentitiesRequest], IdentitiesAnswer);
+        var listing = s_listings.GetOrAdd(_address, _ => new(ListAsync));
+        try
+        {
+            return await listing.Value.WaitAsync(cancellation).ConfigureAwait(false);
+        }
+        finally
+        {
+            s_listings.TryRemove(new(_address, listing));
+        }
+    }
+
+    /// <summary>Signs data with one of the agent's keys.</summary>
+    /// <exception cref="SshAgentException">The agent refuses or does not answer.</exception>
+    public byte[] Sign(byte[] key, byte[] data, uint flags)
+    {
+        var number = new byte[4];
+        BinaryPrimitives.WriteUInt32BigEndian(number, flags);
+        byte[] question = [SignRequest, .. SshReader.Of(key), .. SshReader.Of(data), .. number];
+
+        // SSH.NET requests signatures on its own thread, without a synchronization context.
+        return AskAsync(question, SignAnswer, _limit).GetAwaiter().GetResult().String();
+    }
+
+    private async Task<IReadOnlyList<SshAgentKey>> ListAsync()
+    {
+        var answer = await AskAsync([IdentitiesRequest], IdentitiesAnswer, s_pipeWait).ConfigureAwait(false);
         var keys = new List<SshAgentKey>();
         for (var left = answer.Number(); left > 0; left--)
         {
@@ -44,22 +74,12 @@ internal sealed class SshAgent
         return keys;
     }
 
-    /// <summary>Signs data with one of the agent's keys.</summary>
-    /// <exception cref="SshAgentException">The agent refuses or does not answer.</exception>
-    public byte[] Sign(byte[] key, byte[] data, uint flags)
-    {
-        var number = new byte[4];
-        BinaryPrimitives.WriteUInt32BigEndian(number, flags);
-        return Ask([SignRequest, .. SshReader.Of(key), .. SshReader.Of(data), .. number], SignAnswer).String();
-    }
-
-    private SshReader Ask(byte[] question, byte expected)
+    private async Task<SshReader> AskAsync(byte[] question, byte expected, TimeSpan pipeWait)
     {
         using var limit = new CancellationTokenSource(_limit);
         try
         {
-            // SSH.NET requests signatures on its own thread, without a synchronization context.
-            var answer = new SshReader(AskAsync(question, limit.Token).GetAwaiter().GetResult());
+            var answer = new SshReader(await ExchangeAsync(question, pipeWait, limit.Token).ConfigureAwait(false));
             return answer.Byte() == expected
                 ? answer
                 : throw new SshAgentException($"the agent at {_address} refused", null);
@@ -76,9 +96,9 @@ internal sealed class SshAgent
         }
     }
 
-    private async Task<byte[]> AskAsync(byte[] question, CancellationToken cancellation)
+    private async Task<byte[]> ExchangeAsync(byte[] question, TimeSpan pipeWait, CancellationToken cancellation)
     {
-        var stream = await ConnectAsync(cancellation).ConfigureAwait(false);
+        var stream = await ConnectAsync(pipeWait, cancellation).ConfigureAwait(false);
         await using (stream.ConfigureAwait(false))
         {
             await stream.WriteAsync(SshReader.Of(question), cancellation).ConfigureAwait(false);
@@ -96,13 +116,13 @@ internal sealed class SshAgent
         }
     }
 
-    private async Task<Stream> ConnectAsync(CancellationToken cancellation)
+    private async Task<Stream> ConnectAsync(TimeSpan pipeWait, CancellationToken cancellation)
     {
         if (_address.StartsWith(PipePrefix, StringComparison.Ordinal))
         {
             var name = _address[PipePrefix.Length..];
             var pipe = new NamedPipeClientStream(".", name, PipeDirection.InOut, PipeOptions.Asynchronous);
-            await pipe.ConnectAsync(cancellation).ConfigureAwait(false);
+            await pipe.ConnectAsync(pipeWait, cancellation).ConfigureAwait(false);
             return pipe;
         }
 

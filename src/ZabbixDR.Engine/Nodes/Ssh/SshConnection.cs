@@ -64,7 +64,7 @@ internal sealed class SshConnection : IDisposable
         SshTarget target, string address, int port, Func<Exception?>? blocked, CancellationToken cancellation)
     {
         var knownHosts = KnownHosts.Load(target.KnownHostsFiles);
-        var identities = SshIdentities.Of(target, cancellation);
+        var identities = await SshIdentities.OfAsync(target, cancellation).ConfigureAwait(false);
         var settings = SshConnectionSettings.Make(target, identities, knownHosts, address, port);
         var client = new SshClient(settings) { KeepAliveInterval = TimeSpan.FromSeconds(15) };
         DrException? distrust = null;
@@ -79,7 +79,18 @@ internal sealed class SshConnection : IDisposable
         limit.CancelAfter(target.ConnectTimeout);
         try
         {
-            await client.ConnectAsync(limit.Token).ConfigureAwait(false);
+            var greeted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            client.ServerIdentificationReceived += (_, _) => greeted.TrySetResult();
+            var connecting = client.ConnectAsync(limit.Token);
+            var answered = Task.WhenAny(greeted.Task, connecting);
+            if (blocked is null && target.ConnectTimeout == AccessSettings.DefaultConnectTimeout
+                && await SilentHost.IsSilentAsync(address, port, answered).ConfigureAwait(false))
+            {
+                target = target with { ConnectTimeout = SilentHost.Limit };
+                await limit.CancelAsync().ConfigureAwait(false);
+            }
+
+            await connecting.ConfigureAwait(false);
             SilenceLimit.Set(client);
             return client;
         }

@@ -19,10 +19,9 @@ internal sealed class SshIdentities
     public Exception? Problem { get; }
 
     /// <summary>Reads the keys from the agent, and then the other keys from files.</summary>
-    public static SshIdentities Of(SshTarget target, CancellationToken cancellation)
+    public static async Task<SshIdentities> OfAsync(SshTarget target, CancellationToken cancellation)
     {
-        Exception? problem = null;
-        var agent = Agent(target, ref problem);
+        var (agent, problem) = await AskAgentAsync(target, cancellation).ConfigureAwait(false);
         var named = target.IdentityFiles.Select(SshKeyFile.PublicHalf).ToList();
         var keys = new List<IPrivateKeySource>(agent.Where(key => named.Exists(half => Same(half, key))));
         if (!target.IdentitiesOnly)
@@ -47,16 +46,17 @@ internal sealed class SshIdentities
         publicHalf is not null && key.PublicKey.AsSpan().SequenceEqual(publicHalf);
 
     // A missing agent is no error yet: the key files may be enough.
-    private static IReadOnlyList<SshAgentKey> Agent(SshTarget target, ref Exception? problem)
+    private static async Task<(IReadOnlyList<SshAgentKey> Keys, Exception? Problem)> AskAgentAsync(
+        SshTarget target, CancellationToken cancellation)
     {
         try
         {
-            return target.Agent is null ? [] : new SshAgent(target.Agent, target.ConnectTimeout).Keys();
+            var agent = target.Agent is null ? null : new SshAgent(target.Agent, target.ConnectTimeout);
+            return (agent is null ? [] : await agent.KeysAsync(cancellation).ConfigureAwait(false), null);
         }
         catch (SshAgentException error)
         {
-            problem = error;
-            return [];
+            return ([], error);
         }
     }
 
