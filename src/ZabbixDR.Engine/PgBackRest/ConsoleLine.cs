@@ -34,6 +34,18 @@ internal sealed partial record ConsoleLine(DateTimeOffset? Time, string Level, i
             match.Groups["text"].Value);
     }
 
+    /// <summary>The last error in a log, with its indented lines but not its hints; null if there is none.</summary>
+    public static ConsoleLine? LastError(IEnumerable<string> log)
+    {
+        var lines = log.ToList();
+        var at = lines.FindLastIndex(line => Read(line) is { Level: "ERROR" or "ASSERT" });
+        var more = lines.Skip(at + 1).TakeWhile(line => line.StartsWith(' ')).Select(line => line.Trim())
+            .Where(line => !line.StartsWith("HINT:", StringComparison.Ordinal));
+        return at >= 0 && Read(lines[at]) is { } first
+            ? first with { Text = string.Join(' ', more.Prepend(first.Text)) }
+            : null;
+    }
+
     /// <summary>
     /// Separates an answer on standard output from the warnings before it. pgBackRest prints configuration warnings
     /// there before it has read its log options (src/common/log.c starts with the console at level warn).

@@ -138,7 +138,7 @@ internal sealed class ArchivingDiagnosis : ICheck
 
         const string Id = "failing";
         var finding = $"archiving {archiver.LastFailedWal} failed at {archiver.LastFailedTime:u}, "
-            + $"after the last success ({archiver.LastArchivedTime:u})";
+            + (archiver.LastArchivedTime is { } last ? $"after the last success ({last:u})" : "and never succeeded");
         var cause = context.CauseOn(look.Node.Name, "storage", "s3", "stanza");
         var said = await LastErrorAsync(look, context, cancellation).ConfigureAwait(false);
         if (said is { Code: { } code })
@@ -173,8 +173,7 @@ internal sealed class ArchivingDiagnosis : ICheck
             : new ObservingCommand("tail", lines, "--", file) { User = topology.Postgres!.User };
         var (result, failure) = await DrException.TryAsync(() => look.Node.RunAsync(command, cancellation))
             .ConfigureAwait(false);
-        var last = result?.Lines.Select(ConsoleLine.Read)
-            .LastOrDefault(line => line is { Level: "ERROR" or "ASSERT" });
+        var last = ConsoleLine.LastError(result?.Lines ?? []);
         var found = last is null ? "no error of pgBackRest" : $"[{last.Code:000}] {last.Text}";
         look.Saw(command.ToString(), failure?.Message ?? found);
         return last;
