@@ -103,7 +103,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         Assert.True(await rows.GrowsAsync(TimeSpan.FromSeconds(30)), "nothing is written after the recovery");
         await IsBackAsync();
         Assert.Equal(
-            Lab.Plan.Generation.IsReference ? "off in this cluster" : "correct in the backup",
+            Lab.Plan.Generation.IsReference ? "not checked: the database has no checksums" : "correct in the backup",
             result.Checks["page checksums"]);
         var steps = result.Run.Steps.Select(step => $"{step.Step} {step.Elapsed?.TotalSeconds:0.0}");
         output.WriteLine($"No row for {rows.Outage.TotalSeconds:0.0} s. {string.Join(", ", steps)}");

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Schedules;
@@ -12,6 +13,7 @@ namespace ZabbixDR.Engine.Checks;
 internal sealed class CheckContext
 {
     private readonly List<DrCheck> _results = [];
+    private readonly Lazy<Task<DeploymentState>> _state;
     private readonly Lazy<Task<StanzaContent>> _backups;
     private readonly Lazy<Task<RecoveryWindows>> _windows;
     private readonly Lazy<Task<PatroniCluster>> _cluster;
@@ -27,6 +29,10 @@ internal sealed class CheckContext
     {
         Deployment = deployment;
         Thresholds = thresholds;
+
+        // A little shorter than a check's limit: then the answers that came are not lost with those that did not.
+        var limit = new[] { thresholds.TimeLimit * 0.8, ReadDeployment.LongerTimeLimit }.Min();
+        _state = new(() => ReadDeployment.RunAsync(deployment, limit, cancellation));
         _backups = new(() => ReadBackups.FromAnyNodeAsync(
             deployment, null, PgBackRestClient.DefaultTimeLimit, cancellation));
         _windows = new(() => ReadRecoveryWindows.RunAsync(deployment, null, thresholds.TimeLimit, cancellation));
@@ -65,6 +71,9 @@ internal sealed class CheckContext
         var faults = _results.Where(result => result.Status == CheckStatus.Fail && result.Node == node);
         return faults.Select(fault => fault.Id).FirstOrDefault(id => checks.Contains(id.Split('.')[0]));
     }
+
+    /// <summary>The state of the whole deployment.</summary>
+    public Task<DeploymentState> StateAsync(CancellationToken cancellation) => _state.Value.WaitAsync(cancellation);
 
     /// <summary>The content of the repositories.</summary>
     public Task<StanzaContent> BackupsAsync(CancellationToken cancellation) => _backups.Value.WaitAsync(cancellation);

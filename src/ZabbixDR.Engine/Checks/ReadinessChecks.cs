@@ -13,11 +13,13 @@ public static class ReadinessChecks
         new RecoveryTimeline(),
         new EtcdRestorePossible(),
         new EtcdRepairPossible(),
+        new FailoverPossible(),
         new RestoreProven(),
         new LockFree(),
         new BackupExists(),
         new BackupAge(),
         new FullBackupAge(),
+        new PageChecksums(),
         new StanzaState(),
         new StanzaChecked(),
         new ArchiverState(),
@@ -53,15 +55,10 @@ public static class ReadinessChecks
     /// <summary>The ids of all checks.</summary>
     public static IReadOnlyList<string> Ids { get; } = [.. s_all.Select(check => check.Id)];
 
-    /// <summary>Rejects an unknown id. The case does not matter.</summary>
+    /// <summary>The ids that a pattern selects. If it selects none, a gate would pass without any check.</summary>
     /// <exception cref="DrException"><c>ReadinessCheckUnknown</c>.</exception>
-    public static void RequireKnown(string id)
-    {
-        if (!Ids.Contains(id, StringComparer.OrdinalIgnoreCase))
-        {
-            throw ReadinessCheckUnknown(id);
-        }
-    }
+    public static IReadOnlyList<string> Matching(string pattern, Func<string, bool> isMatch) =>
+        Ids.Where(isMatch).ToList() is [_, ..] found ? found : throw ReadinessCheckUnknown(pattern);
 
     /// <summary>The checks with these ids.</summary>
     internal static IEnumerable<ICheck> With(IReadOnlyCollection<string> ids) =>

@@ -14,6 +14,10 @@ internal sealed record ClusterTimeline
     /// <summary>The servers that answered, where there is no primary.</summary>
     public IReadOnlyList<ServerTimeline> Servers { get; init; } = [];
 
+    /// <summary>The cluster's database; null if no server has told it.</summary>
+    public string? SystemIdentifier => Primary?.SystemIdentifier
+        ?? Servers.Select(server => server.Control?.SystemIdentifier).FirstOrDefault(known => known is not null);
+
     /// <summary>The cluster's last change of timeline, as Patroni recorded it; null where it is not known.</summary>
     public (int Parent, PgLsn At)? LastFork { get; init; }
 

@@ -35,12 +35,23 @@ internal static class ReadClusterTimeline
         {
             [] => timeline with
             {
-                Servers = [.. outcomes.Select(outcome => outcome.Value?.Server).OfType<ServerTimeline>()],
+                Servers = await Task.WhenAll(
+                    outcomes.Where(outcome => outcome.Value?.Server is not null).Select(WithControlAsync))
+                    .ConfigureAwait(false),
                 Why = $"no server accepts writes; {string.Join("; ", outcomes.Select(Describe))}",
             },
             [var only] => timeline with { Primary = only },
             _ => timeline with { IsSplit = true, Why = $"more than one server accepts writes: {Join(primaries)}" },
         };
+
+        async Task<ServerTimeline> WithControlAsync(NodeOutcome<Answer> outcome)
+        {
+            var server = outcome.Value!.Server!;
+            var reading = () => ControlFileAsync(deployment, outcome.Node, cancellation);
+            return server.Control is not null
+                ? server
+                : server with { Control = (await DrException.TryAsync(reading).ConfigureAwait(false)).Value?.Control };
+        }
     }
 
     private static string Join(IEnumerable<PrimaryNode> primaries) =>
@@ -58,7 +69,7 @@ internal static class ReadClusterTimeline
         {
             status = await deployment.Postgres.GetStatusAsync(node, cancellation).ConfigureAwait(false);
         }
-        catch (DrException failure) when (failure.Id == "PostgresNotRunning")
+        catch (DrException failure) when (failure.Id is PostgresErrors.NotRunningId or PostgresErrors.NotAcceptingId)
         {
             return new Answer(null, await ControlFileAsync(deployment, node, cancellation).ConfigureAwait(false));
         }
@@ -101,8 +112,8 @@ internal static class ReadClusterTimeline
             AcceptedExitCodes = [0, 1],
         };
         var output = await node.RunAsync(command, cancellation).ConfigureAwait(false);
-        return ControlFile.Parse(output.Lines) is { End: var (timeline, lsn) }
-            ? new ServerTimeline(node.Name, timeline, lsn)
+        return ControlFile.Parse(output.Lines) is { End: var (timeline, lsn) } control
+            ? new ServerTimeline(node.Name, timeline, lsn) { Control = control }
             : null;
     }
 

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Cluster;
 
@@ -50,8 +51,8 @@ public sealed class SwitchPatroniOver
     /// <param name="candidate">The member that becomes the leader; null for the one with the least lag.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
-    /// <c>CandidateUnfit</c>, <c>NoCandidate</c>, <c>LeaderUnclear</c>, <c>PatroniMemberUnknown</c>, and those of
-    /// <see cref="FindPrimary"/>.
+    /// <c>CandidateUnfit</c>, <c>CandidateCannotServe</c>, <c>NoCandidate</c>, <c>LeaderUnclear</c>,
+    /// <c>PatroniMemberUnknown</c>, and those of <see cref="FindPrimary"/>.
     /// </exception>
     public static async Task<SwitchPatroniOver> PrepareAsync(
         DeploymentSession deployment, string? candidate, CancellationToken cancellation)
@@ -68,9 +69,18 @@ public sealed class SwitchPatroniOver
         var next = candidate is null ? Best(deployment, cluster) : Named(deployment, cluster, candidate);
 
         // Without its PostgreSQL's answer, the new primary could not be verified after the switchover.
-        return primary.Unknown.FirstOrDefault(failure => failure.Node == next.Node.Name) is { } unknown
-            ? throw CandidateUnfit(next, $"its PostgreSQL does not answer ({unknown.Finding})")
+        if (primary.Unknown.FirstOrDefault(failure => failure.Node == next.Node.Name) is { } unknown)
+        {
+            throw CandidateUnfit(next, $"its PostgreSQL does not answer ({unknown.Finding})");
+        }
+
+        var software = await Task.WhenAll(ReadAsync(next.Node), ReadAsync(primary.Node)).ConfigureAwait(false);
+        return software[1].Value is { } serving && DatabaseSoftware.Against(software[0], serving) is { } unfit
+            ? throw CandidateCannotServe(next, unfit)
             : new SwitchPatroniOver(deployment, cluster, primary, leader, next);
+
+        async Task<Fact<DatabaseSoftware>> ReadAsync(INode node) => await DrException
+            .TryAsync(() => DatabaseSoftware.ReadAsync(deployment.Postgres, node, cancellation)).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -230,7 +240,7 @@ public sealed class SwitchPatroniOver
     {
         { Role: PatroniRole.Leader or PatroniRole.StandbyLeader } => "it is the leader already",
         { IsAnswering: false } => $"its Patroni does not answer ({member.Reason})",
-        _ when PatroniWords.IsTrue(member.Tags.GetValueOrDefault("nofailover")) => "it has the tag nofailover",
+        _ when PromotionRules.Limitation(member) is { } limitation => limitation.Reason,
         { State: not (PatroniState.Streaming or PatroniState.Running) } =>
             $"its PostgreSQL is {member.State}, not streaming",
         { Role: not PatroniRole.SyncStandby } when cluster.SynchronousMode == PatroniSynchronousMode.On =>
@@ -252,6 +262,13 @@ public sealed class SwitchPatroniOver
             ? "Name another member. Without -Candidate, the best standby takes over."
             : "Wait until Get-PatroniCluster shows it streaming, in synchronous mode as SyncStandby, or name another "
                 + "-Candidate.");
+
+    private static DrException CandidateCannotServe(PatroniTarget target, string reason) => DrException.Of(
+        DrErrorKind.Precondition,
+        target.Node.Name,
+        $"Switching over to {target.Member.Name}",
+        $"Zabbix could not work there: {reason}; nothing was changed",
+        "Install the primary's packages there, in the same version and edition, and restart PostgreSQL.");
 
     private static DrException NoCandidate(PatroniCluster cluster)
     {

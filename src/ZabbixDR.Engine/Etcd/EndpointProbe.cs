@@ -12,7 +12,12 @@ internal static class EndpointProbe
     /// <summary>
     /// Probes the member. Its failure is part of the result; only a missing file or secret on this machine throws.
     /// </summary>
-    public static async Task<EndpointFinding> LookAsync(EtcdTarget target, CancellationToken cancellation)
+    public static Task<EndpointFinding> LookAsync(EtcdTarget target, CancellationToken cancellation) =>
+        LookAsync(target, null, cancellation);
+
+    /// <summary>Probes the member, and then asks it more on the same connection, if it answers at once.</summary>
+    public static async Task<EndpointFinding> LookAsync(
+        EtcdTarget target, Func<EtcdConnection, Task>? more, CancellationToken cancellation)
     {
         var clock = Stopwatch.StartNew();
         var found = new EtcdEndpoint
@@ -34,6 +39,7 @@ internal static class EndpointProbe
             found = found.State == EtcdEndpointState.Healthy && found.IsLearner is false
                 ? await ProveAsync(connection, found, cancellation).ConfigureAwait(false)
                 : found;
+            await (more?.Invoke(connection) ?? Task.CompletedTask).ConfigureAwait(false);
         }
         catch (DrException error) when (error.Kind is not (DrErrorKind.Precondition or DrErrorKind.InvalidInput))
         {

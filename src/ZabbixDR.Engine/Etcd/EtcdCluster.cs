@@ -46,6 +46,35 @@ public sealed class EtcdCluster
     public async Task<EtcdEndpoint> LookAsync(string member, CancellationToken cancellation) =>
         (await EndpointProbe.LookAsync(Find(member), cancellation).ConfigureAwait(false)).Endpoint;
 
+    /// <summary>Probes one member, and reads its own list of members and a folder of keys.</summary>
+    /// <param name="member">The member's name.</param>
+    /// <param name="folder">The folder; null for none.</param>
+    /// <param name="cancellation">Ends the probe.</param>
+    /// <exception cref="DrException">Those of <see cref="LookAsync"/>.</exception>
+    internal async Task<EtcdView> ViewAsync(string member, string? folder, CancellationToken cancellation)
+    {
+        Fact<IReadOnlyList<EtcdMember>> members = default;
+        Fact<IReadOnlyDictionary<string, string>> keys = default;
+        var (endpoint, failure) =
+            await EndpointProbe.LookAsync(Find(member), ReadAsync, cancellation).ConfigureAwait(false);
+        return failure is null ? new(endpoint, members, keys) : new(endpoint, new(null, failure), new(null, failure));
+
+        async Task ReadAsync(EtcdConnection connection)
+        {
+            members = await DrException.TryAsync(() => ListAsync(connection)).ConfigureAwait(false);
+            if (folder is not null)
+            {
+                keys = await DrException.TryAsync(() => EtcdKeys.ReadFolderAsync(connection, folder, cancellation))
+                    .ConfigureAwait(false);
+            }
+        }
+
+        async Task<IReadOnlyList<EtcdMember>> ListAsync(EtcdConnection connection) => EtcdMemberList.Of(
+            await connection.MembersAsync(linearizable: false, cancellation).ConfigureAwait(false),
+            [.. _members.Select(target => target.Node)],
+            member).Members;
+    }
+
     /// <summary>The error for a name that no node with role etcd has.</summary>
     public DrException EtcdMemberNotInTopology(string member) => DrException.Of(
         DrErrorKind.NotFound,

@@ -19,6 +19,50 @@ internal static class EtcdKeys
         return answer.Kvs.Count == 0 ? null : answer.Kvs[0].Value.ToStringUtf8();
     }
 
+    /// <summary>The values in a folder as the member has them, by the key's path within the folder.</summary>
+    public static async Task<IReadOnlyDictionary<string, string>> ReadFolderAsync(
+        EtcdConnection connection, string folder, CancellationToken cancellation)
+    {
+        var request = new RangeRequest
+        {
+            Key = ByteString.CopyFromUtf8($"{folder}/"),
+            RangeEnd = ByteString.CopyFromUtf8($"{folder}0"),
+            Serializable = true,
+        };
+        var answer = await connection.KeysAsync(
+            $"Reading {folder}/", (client, options) => client.RangeAsync(request, options), cancellation)
+            .ConfigureAwait(false);
+        return answer.Kvs.GroupBy(pair => pair.Key.ToStringUtf8()[(folder.Length + 1)..])
+            .ToDictionary(same => same.Key, same => SafeText.OfJson(same.First().Value.ToStringUtf8()));
+    }
+
+    /// <summary>Creates a key that does not exist, with the lease of another key. The two expire together.</summary>
+    /// <returns>False if the key exists, or if the other one does not.</returns>
+    public static async Task<bool> CreateWithLeaseOfAsync(
+        EtcdConnection connection, string key, string value, string leased, CancellationToken cancellation)
+    {
+        var read = new RangeRequest { Key = ByteString.CopyFromUtf8(leased) };
+        var other = await connection.KeysAsync(
+            $"Reading {leased}", (client, options) => client.RangeAsync(read, options), cancellation)
+            .ConfigureAwait(false);
+        if (other.Kvs is not [{ Lease: not 0 and var lease }])
+        {
+            return false;
+        }
+
+        var name = ByteString.CopyFromUtf8(key);
+        var put = new PutRequest { Key = name, Value = ByteString.CopyFromUtf8(value), Lease = lease };
+        var request = new TxnRequest
+        {
+            Compare = { new Compare { Key = name, Target = Compare.Types.CompareTarget.Create, CreateRevision = 0 } },
+            Success = { new RequestOp { RequestPut = put } },
+        };
+        var answer = await connection.KeysAsync(
+            $"Creating {key}", (client, options) => client.TxnAsync(request, options), cancellation)
+            .ConfigureAwait(false);
+        return answer.Succeeded;
+    }
+
     /// <summary>Deletes one key.</summary>
     public static Task<DeleteRangeResponse> DeleteAsync(
         EtcdConnection connection, string key, CancellationToken cancellation)
@@ -74,20 +118,27 @@ internal static class EtcdKeys
     public static async Task<IReadOnlyList<string>> OutsideAsync(
         EtcdConnection connection, string folder, CancellationToken cancellation)
     {
+        const int Enough = 3;
         var (start, end) = (ByteString.CopyFrom(0), ByteString.CopyFrom(0));
         var (first, next) = (ByteString.CopyFromUtf8($"{folder}/"), ByteString.CopyFromUtf8($"{folder}0"));
-        var before = await ListAsync(connection, start, first, cancellation).ConfigureAwait(false);
+        var before = await ListAsync(connection, start, first, Enough, cancellation).ConfigureAwait(false);
 
         // The character after the slash is the zero: the keys between the two are the folder's.
-        return [.. before, .. await ListAsync(connection, next, end, cancellation).ConfigureAwait(false)];
+        return [.. before, .. await ListAsync(connection, next, end, Enough, cancellation).ConfigureAwait(false)];
+    }
+
+    /// <summary>The names of all keys.</summary>
+    public static async Task<IReadOnlyList<string>> AllAsync(EtcdConnection connection, CancellationToken cancellation)
+    {
+        var zero = ByteString.CopyFrom(0);
+        return [.. await ListAsync(connection, zero, zero, 0, cancellation).ConfigureAwait(false)];
     }
 
     // With one zero byte at both ends, the range would be all keys. As the end alone, it means no upper limit.
     private static async Task<IEnumerable<string>> ListAsync(
-        EtcdConnection connection, ByteString from, ByteString to, CancellationToken cancellation)
+        EtcdConnection connection, ByteString from, ByteString to, int limit, CancellationToken cancellation)
     {
-        const int Enough = 3;
-        var request = new RangeRequest { Key = from, RangeEnd = to, KeysOnly = true, Limit = Enough };
+        var request = new RangeRequest { Key = from, RangeEnd = to, KeysOnly = true, Limit = limit };
         var answer = await connection.KeysAsync(
             "Listing etcd's keys", (client, options) => client.RangeAsync(request, options), cancellation)
             .ConfigureAwait(false);

@@ -156,7 +156,8 @@ public sealed class PatroniClient : IDisposable
         }
     }
 
-    private async Task<PatroniView> ReadViewAsync(INode node, TimeSpan timeLimit, CancellationToken cancellation)
+    /// <summary>Asks one node for its status, the cluster and the configuration. Failures are in the result.</summary>
+    internal async Task<PatroniView> ReadViewAsync(INode node, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var rest = _members[node.Name];
         var statusAsked = DrException.TryAsync(() => GetStatusDocumentAsync(node, timeLimit, cancellation));

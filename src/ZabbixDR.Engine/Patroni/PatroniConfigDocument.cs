@@ -32,4 +32,10 @@ internal sealed record PatroniConfigDocument
     /// <summary>true or false, or a text such as <c>"on"</c>.</summary>
     [JsonPropertyName("failsafe_mode")]
     public JsonElement FailsafeMode { get; init; }
+
+    [JsonPropertyName("check_timeline")]
+    public JsonElement CheckTimeline { get; init; }
+
+    [JsonPropertyName("standby_cluster")]
+    public JsonElement StandbyCluster { get; init; }
 }

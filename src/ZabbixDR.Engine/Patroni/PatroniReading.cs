@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Patroni;
 /// <summary>Converts Patroni's documents into the module's records.</summary>
 internal static class PatroniReading
 {
-    private static readonly IReadOnlyDictionary<string, string> NoTags = new Dictionary<string, string>();
+    private static readonly string[] s_remoteLeader = ["host", "port", "restore_command"];
 
     /// <summary>A member's own status.</summary>
     public static PatroniStatus Status(PatroniStatusDocument document) => new(
@@ -62,6 +62,8 @@ internal static class PatroniReading
             LoopWait = Seconds(config?.LoopWait, 10),
             RetryTimeout = Seconds(config?.RetryTimeout, 10),
             MaximumLagOnFailover = Number(config?.MaximumLagOnFailover, 1048576),
+            CheckTimeline = config is null ? null : IsTrue(config.CheckTimeline),
+            IsStandbyCluster = config is null ? null : FollowsAnother(config.StandbyCluster),
             AnsweredBy = reader?.Node.Name,
             Reason = reader is null ? Unread(views) : null,
             ObservedAt = now,
@@ -83,11 +85,21 @@ internal static class PatroniReading
         return $"{failures.Findings}. {failures.Remedies}";
     }
 
-    private static bool IsOf(PatroniView view, PatroniMemberDocument member) =>
-        (view.Status?.Program?.Name ?? view.Node.Name) == member.Name || view.Node.Address == member.Host;
+    // patroni/global_config.py, is_standby_cluster.
+    private static bool FollowsAnother(JsonElement section) => section.ValueKind == JsonValueKind.Object
+        && s_remoteLeader.Any(key => section.TryGetProperty(key, out var value) && PatroniTags.IsTruthy(value) is true);
 
-    private static PatroniMember Listed(PatroniMemberDocument member, PatroniView? view) => WithStatus(
-        new PatroniMember
+    /// <summary>Whether a member of the cluster is the one that runs on a view's node.</summary>
+    public static bool IsOf(PatroniView view, string? name, string? host) =>
+        (view.Status?.Program?.Name ?? view.Node.Name) == name || view.Node.Address == host;
+
+    private static bool IsOf(PatroniView view, PatroniMemberDocument member) => IsOf(view, member.Name, member.Host);
+
+    private static PatroniMember Listed(PatroniMemberDocument member, PatroniView? view) => PatroniTags.Apply(
+        WithStatus(Recorded(member, view), view), view?.Status is { } own ? own.Tags : member.Tags);
+
+    private static PatroniMember Recorded(PatroniMemberDocument member, PatroniView? view) =>
+        new()
         {
             Name = member.Name ?? "",
             Role = PatroniWords.Role(member.Role),
@@ -97,16 +109,17 @@ internal static class PatroniReading
             Timeline = member.Timeline,
             LagBytes = member.Lag.ValueKind == JsonValueKind.Number ? member.Lag.GetInt64() : null,
             PendingRestart = member.PendingRestart,
-            Tags = member.Tags?.ToDictionary(tag => tag.Key, tag => tag.Value.ToString()) ?? NoTags,
             IsAnswering = false,
             Reason = view is null ? "The topology has no node with that name or address." : null,
-        },
-        view);
+        };
 
-    private static PatroniMember Unlisted(PatroniView view, PatroniView? reader) => WithStatus(
-        new PatroniMember
+    private static PatroniMember Unlisted(PatroniView view, PatroniView? reader) =>
+        PatroniTags.Apply(WithStatus(Unrecorded(view, reader), view), view.Status?.Tags);
+
+    private static PatroniMember Unrecorded(PatroniView view, PatroniView? reader) =>
+        new()
         {
-            Name = view.Node.Name,
+            Name = view.Status?.Program?.Name ?? view.Node.Name,
             Role = view.Status switch
             {
                 { SyncStandby: true } => PatroniRole.SyncStandby,
@@ -116,8 +129,7 @@ internal static class PatroniReading
             State = PatroniState.Unknown,
             IsAnswering = false,
             Reason = reader is null ? null : "The DCS does not know it.",
-        },
-        view);
+        };
 
     // A member's own status is newer than its record in the DCS.
     private static PatroniMember WithStatus(PatroniMember member, PatroniView? view) => view?.Status is not { } status
@@ -135,6 +147,7 @@ internal static class PatroniReading
             ServerVersion = status.ServerVersion,
             PatroniVersion = status.Program?.Version,
             SystemIdentifier = status.SystemIdentifier,
+            IsWatchdogFailed = status.WatchdogFailed,
             IsAnswering = true,
         };
 

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace ZabbixDR.Engine.Patroni;
@@ -33,6 +34,13 @@ internal sealed record PatroniStatusDocument
 
     [JsonPropertyName("failsafe_mode_is_active")]
     public bool FailsafeModeIsActive { get; init; }
+
+    [JsonPropertyName("watchdog_failed")]
+    public bool WatchdogFailed { get; init; }
+
+    /// <summary>The tags that are in force; absent if there is none.</summary>
+    [JsonPropertyName("tags")]
+    public IReadOnlyDictionary<string, JsonElement>? Tags { get; init; }
 
     [JsonPropertyName("pause")]
     public bool Pause { get; init; }

@@ -54,6 +54,16 @@ internal static class InfoReader
     public static IReadOnlyList<PgBackRestBackup> Backups(InfoDocument stanza, string node) =>
         [.. stanza.Backup.Select(backup => Describe(stanza, backup, node))];
 
+    /// <summary>The stanza's databases in all repositories.</summary>
+    public static IReadOnlyList<StanzaDatabase> Databases(InfoDocument stanza) =>
+    [
+        .. from database in stanza.Db
+           let archives = stanza.Archive.Where(
+               one => one.Database.Id == database.Id && one.Database.RepositoryKey == database.RepositoryKey)
+           select new StanzaDatabase(
+               database.RepositoryKey, database.Id, database.SystemIdentifier, archives.Max(one => one.Max)),
+    ];
+
     private static PgBackRestBackup Describe(InfoDocument stanza, InfoDocument.BackupPart backup, string node)
     {
         var (label, repository) = (backup.Label, backup.Database.RepositoryKey);
@@ -113,8 +123,8 @@ internal static class InfoReader
         return null;
     }
 
-    // The name of a WAL segment is three numbers of eight hexadecimal digits. The first is the timeline.
-    private static int? TimelineOf(string? segment)
+    /// <summary>The timeline of a WAL segment, which is the first of the three numbers in its name.</summary>
+    public static int? TimelineOf(string? segment)
     {
         var digits = segment is { Length: > TimelineDigits } ? segment.AsSpan(0, TimelineDigits) : default;
         return int.TryParse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var timeline)

@@ -159,6 +159,7 @@ public sealed class PgBackRestClient
         return new StanzaContent(InfoReader.Backups(document, node.Name), failures)
         {
             Repositories = [.. readable.Select(part => part.Key)],
+            Databases = InfoReader.Databases(document),
         };
     }
 
@@ -370,11 +371,13 @@ public sealed class PgBackRestClient
     /// <param name="timeLimit">The time limit of one listing.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="RepositoryReader.ReadAsync"/>.</exception>
-    internal Task<RepositoryContent> ListAsync(
+    internal async Task<RepositoryContent> ListAsync(
         INode node, int repository, StanzaContent content, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var backups = content.Backups.Where(backup => backup.Repository == repository).ToList();
-        return new RepositoryReader(On(node), node).ReadAsync(repository, backups, timeLimit, cancellation);
+        var read = await new RepositoryReader(On(node), node).ReadAsync(repository, backups, timeLimit, cancellation)
+            .ConfigureAwait(false);
+        return read with { Databases = [.. content.Databases.Where(one => one.Repository == repository)] };
     }
 
     /// <summary>Runs pgBackRest's verify, which reads every file of a repository and compares its checksum.</summary>

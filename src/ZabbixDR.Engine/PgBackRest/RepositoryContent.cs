@@ -14,4 +14,21 @@ internal sealed record RepositoryContent(
     string Node,
     IReadOnlyList<PgBackRestBackup> Backups,
     IReadOnlyList<WalArchive> Archives,
-    IReadOnlyDictionary<string, RepositoryFile> Manifests);
+    IReadOnlyDictionary<string, RepositoryFile> Manifests)
+{
+    /// <summary>The stanza's databases.</summary>
+    public IReadOnlyList<StanzaDatabase> Databases { get; init; } = [];
+
+    /// <summary>
+    /// The archive into which a database archives; null if there is none. Timelines of different databases have nothing
+    /// to do with each other.
+    /// </summary>
+    /// <param name="systemIdentifier">The database; null for the stanza's newest one.</param>
+    public WalArchive? ArchiveOf(string? systemIdentifier) => IsOfAnotherDatabase(systemIdentifier)
+        ? null
+        : Archives.Where(archive => Databases.All(one => one.Id <= archive.DatabaseId)).MaxBy(one => one.DatabaseId);
+
+    /// <summary>Whether the stanza is known to belong to another database, as before stanza-upgrade.</summary>
+    public bool IsOfAnotherDatabase(string? systemIdentifier) => systemIdentifier is not null
+        && Databases.MaxBy(one => one.Id) is { } newest && newest.SystemIdentifier != systemIdentifier;
+}

@@ -10,4 +10,13 @@ public sealed record StanzaContent(IReadOnlyList<PgBackRestBackup> Backups, IRea
 {
     /// <summary>The numbers of the repositories that could be read, including those without backup sets.</summary>
     public IReadOnlyList<int> Repositories { get; init; } = [];
+
+    /// <summary>The databases of each repository. A major upgrade adds one.</summary>
+    internal IReadOnlyList<StanzaDatabase> Databases { get; init; } = [];
+
+    /// <summary>The sets from which a database can be recovered.</summary>
+    /// <param name="systemIdentifier">The database; null for the newest one of each repository.</param>
+    internal IEnumerable<PgBackRestBackup> BackupsOf(string? systemIdentifier) => Backups.Where(
+        set => set.SystemIdentifier == (systemIdentifier ?? set.SystemIdentifier)
+            && !Databases.Any(one => one.Repository == set.Repository && one.Id > set.DatabaseId));
 }

@@ -16,6 +16,9 @@ internal sealed record ControlFile(
 {
     private const string WasPrimary = "shut down";
 
+    /// <summary>The database's system identifier.</summary>
+    public string? SystemIdentifier { get; init; }
+
     /// <summary>Whether it belongs to a primary that was shut down cleanly.</summary>
     public bool IsOfStoppedPrimary => State == WasPrimary;
 
@@ -47,6 +50,9 @@ internal sealed record ControlFile(
             PgLsn.Parse(Of("Latest checkpoint location")),
             int.Parse(Of("Min recovery ending loc's timeline"), CultureInfo.InvariantCulture),
             PgLsn.Parse(Of("Minimum recovery ending location")),
-            long.Parse(Of("Bytes per WAL segment"), CultureInfo.InvariantCulture));
+            long.Parse(Of("Bytes per WAL segment"), CultureInfo.InvariantCulture))
+        {
+            SystemIdentifier = values.GetValueOrDefault("Database system identifier"),
+        };
     }
 }

@@ -16,7 +16,10 @@ namespace ZabbixDR.Engine.Postgres;
 public class PostgresClient(PostgresSettings settings)
 {
     // Every server has this database, and maintenance tools connect to it.
-    private const string MaintenanceDatabase = "postgres";
+    internal const string MaintenanceDatabase = "postgres";
+
+    private const string ReadingStatus = "Reading PostgreSQL's state";
+    private const string ReadingArchiver = "Reading PostgreSQL's archiver statistics";
 
     private const string LastLsn =
         "CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END";
@@ -97,27 +100,14 @@ public class PostgresClient(PostgresSettings settings)
         PostgresSession.OpenAsync(node, settings, database ?? settings.Database, cancellation);
 
     /// <summary>Reads the state of the server on the node.</summary>
-    public virtual Task<PostgresStatus> GetStatusAsync(INode node, CancellationToken cancellation) => ReadOneAsync(
-        node,
-        "Reading PostgreSQL's state",
-        StatusQuery,
-        row => new PostgresStatus(row.GetBoolean(0), row.GetInt32(1), Lsn(row, 2), row.SafeString(3)),
-        cancellation);
+    public virtual Task<PostgresStatus> GetStatusAsync(INode node, CancellationToken cancellation) =>
+        ReadOneAsync(node, ReadingStatus, StatusQuery, Status, cancellation);
 
     /// <summary>
     /// Whether the server on the node is in recovery: a standby, or a server that has not finished its recovery.
     /// </summary>
     public async Task<bool> IsInRecoveryAsync(INode node, CancellationToken cancellation) =>
         (await GetStatusAsync(node, cancellation).ConfigureAwait(false)).IsInRecovery;
-
-    /// <summary>Reads when the last commit was made that the standby on the node has replayed.</summary>
-    internal Task<ReplayedCommit> GetLastReplayedCommitAsync(INode node, CancellationToken cancellation) =>
-        ReadOneAsync(
-            node,
-            "Reading the last commit that PostgreSQL has replayed",
-            "SELECT pg_last_xact_replay_timestamp()",
-            row => new ReplayedCommit(Time(row, 0)),
-            cancellation);
 
     /// <summary>Reads the ID that the next transaction of the server on the node will get.</summary>
     internal async Task<uint> GetNextTransactionAsync(INode node, CancellationToken cancellation) =>
@@ -129,13 +119,25 @@ public class PostgresClient(PostgresSettings settings)
             cancellation).ConfigureAwait(false);
 
     /// <summary>Reads the archiver's state of the server on the node.</summary>
-    public Task<PgArchiver> GetArchiverAsync(INode node, CancellationToken cancellation) => ReadOneAsync(
-        node,
-        "Reading PostgreSQL's archiver statistics",
-        ArchiverQuery,
-        row => new PgArchiver
+    public Task<PgArchiver> GetArchiverAsync(INode node, CancellationToken cancellation) =>
+        ReadOneAsync(node, ReadingArchiver, ArchiverQuery, row => Archiver(row, node.Name), cancellation);
+
+    /// <summary>Reads the archiver's state through an open session.</summary>
+    internal static async Task<PgArchiver> GetArchiverAsync(PostgresSession session, CancellationToken cancellation) =>
+        (await session.QueryAsync(ReadingArchiver, ArchiverQuery, row => Archiver(row, session.Node.Name), cancellation)
+            .ConfigureAwait(false))[0];
+
+    /// <summary>Reads the server's state through an open session.</summary>
+    internal static async Task<PostgresStatus> GetStatusAsync(PostgresSession session, CancellationToken stop) =>
+        (await session.QueryAsync(ReadingStatus, StatusQuery, Status, stop).ConfigureAwait(false))[0];
+
+    private static PostgresStatus Status(DbDataReader row) =>
+        new(row.GetBoolean(0), row.GetInt32(1), Lsn(row, 2), row.SafeString(3));
+
+    private static PgArchiver Archiver(DbDataReader row, string node) =>
+        new()
         {
-            Node = node.Name,
+            Node = node,
             IsInRecovery = row.GetBoolean(0),
             ArchiveMode = Enum.Parse<PgArchiveMode>(row.SafeString(1), ignoreCase: true),
             // If archiving is off, the server shows "(disabled)" instead of the command.
@@ -153,8 +155,7 @@ public class PostgresClient(PostgresSettings settings)
             WaitingCount = row.GetInt64(13),
             WaitingBytes = row.GetInt64(14),
             OldestWaiting = Time(row, 15) is { } oldest ? Time(row, 11)!.Value - oldest : null,
-        },
-        cancellation);
+        };
 
     /// <summary>Reads the data directory, version and system identifier of the server on the node.</summary>
     public Task<PostgresPlace> GetPlaceAsync(INode node, CancellationToken cancellation) => ReadOneAsync(

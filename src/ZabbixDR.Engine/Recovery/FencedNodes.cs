@@ -40,17 +40,25 @@ internal static class FencedNodes
     public static IReadOnlyList<FencedMember> Members(DeploymentSession deployment, IEnumerable<INode> nodes) =>
         [.. nodes.Select(node => FencedMember.Of(deployment.Topology, node.Definition, null))];
 
+    /// <summary>Whether a name is that of a site or a node.</summary>
+    public static bool IsKnown(DrTopology topology, string name) => Names(topology).Any(known => IsSame(known, name));
+
+    /// <exception cref="DrException"><c>FencedUnknown</c>.</exception>
+    public static void RequireKnown(DrTopology topology, IEnumerable<string> fenced)
+    {
+        if (fenced.FirstOrDefault(name => !IsKnown(topology, name)) is { } unknown)
+        {
+            throw FencedUnknown(unknown, Names(topology));
+        }
+    }
+
+    private static IEnumerable<string> Names(DrTopology topology) =>
+        topology.Sites.Select(site => site.Name).Concat(topology.Nodes.Select(node => node.Name));
+
     private static List<INode> Named(DeploymentSession deployment, IReadOnlyCollection<string> fenced)
     {
-        var (all, sites) = (deployment.Nodes.All, deployment.Topology.Sites);
-        foreach (var name in fenced)
-        {
-            if (!all.Any(node => IsSame(node.Name, name)) && !sites.Any(site => IsSame(site.Name, name)))
-            {
-                throw FencedUnknown(name, sites.Select(site => site.Name).Concat(all.Select(node => node.Name)));
-            }
-        }
-
+        var all = deployment.Nodes.All;
+        RequireKnown(deployment.Topology, fenced);
         return
         [
             .. all.Where(node => fenced.Any(name => IsSame(name, node.Name) || IsSame(name, node.Definition.Site))),

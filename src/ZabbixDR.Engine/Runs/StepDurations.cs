@@ -3,7 +3,7 @@ using ZabbixDR.Engine.Files;
 namespace ZabbixDR.Engine.Runs;
 
 /// <summary>
-/// Estimates the durations of steps from earlier runs, by the journals of the current user on this machine.
+/// Estimates the durations of steps from earlier runs of the same recovery, by this user's journals.
 /// </summary>
 internal static class StepDurations
 {
@@ -15,15 +15,20 @@ internal static class StepDurations
     {
         var deployment = DeploymentIdentity.Of(plan);
         var medians = known.Where(run => run.HasSucceeded && DeploymentIdentity.Of(run.Plan).IsSameAs(deployment))
+            .Where(run => run.Plan.Runbook == plan.Runbook)
             .SelectMany(run => run.Plan.Steps.Select(step => (Type: step.GetType(), Last: run.Last(step))))
-            .Where(step => step.Last is { Status: DrStepStatus.Done, Elapsed: not null })
-            .GroupBy(step => step.Type, step => step.Last!.Elapsed!.Value)
-            .ToDictionary(type => type.Key, type => (TimeSpan?)Median([.. type.Order()]));
+            .Where(step => step.Last is { Status: DrStepStatus.Done or DrStepStatus.AlreadyDone, Elapsed: not null })
+            .GroupBy(step => step.Type, step => step.Last!)
+            .ToDictionary(type => type.Key, type => (TimeSpan?)Median([.. Counting(type).Order()]));
         return plan with
         {
             Steps = [.. plan.Steps.Select(step => step with { Expected = medians.GetValueOrDefault(step.GetType()) })],
         };
     }
+
+    // A step that only verifies is always done already. For any other, such a run says nothing about its work.
+    private static IEnumerable<TimeSpan> Counting(IEnumerable<JournalLine> ends) =>
+        ends.GroupBy(end => end.Status == DrStepStatus.Done, end => end.Elapsed!.Value).MaxBy(done => done.Key)!;
 
     private static IEnumerable<RunHistory> Known(ILineFiles journals)
     {

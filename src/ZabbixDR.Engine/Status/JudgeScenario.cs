@@ -1,142 +1,126 @@
+using ZabbixDR.Engine.Observation;
+
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>
 /// Says what has happened, from one look at the deployment. The rules are in order: the first one that applies counts.
+/// Each names a command that changes the state, or a decision for a person, so that the advice never circles.
 /// </summary>
 public static class JudgeScenario
 {
     private static readonly Func<Situation, DrScenario?>[] s_rules =
     [
         NothingAnswers,
-        TwoPrimaries,
+        SplitBrain.Judge,
         UnfinishedRun,
+        NotKnown,
+        LostData.Judge,
         BlockedCommits,
+        SplitBrain.ForeignTimeline,
         LostSite.Judge,
         LostQuorum.Judge,
-        LostLink,
         LostPrimary.Judge,
+        LostLink,
+        LostQuorum.LeftOut,
         LostPart.Judge,
+        LostBackups.Judge,
     ];
 
     /// <summary>Judges a state.</summary>
-    public static DrScenario Of(DrStatus status)
+    public static DrScenario Of(DeploymentState state)
     {
-        var situation = new Situation(status);
+        var situation = new Situation(state);
         return s_rules.Select(rule => rule(situation)).FirstOrDefault(found => found is not null)
             ?? Healthy(situation);
     }
 
-    private static DrScenario? NothingAnswers(Situation now) => now.Silent.Count < now.Status.Nodes.Count ? null : new()
-    {
-        Title = "No node answers",
-        Evidence = [$"none of the {now.Status.Nodes.Count} nodes answers this machine"],
-        Alone = "not known",
-        Loses = "not known",
-        Next = "Get-DrNode | Format-List Name, Address, Reason",
-        Note = "This machine may have lost its network. Look from another place before you act.",
-        ObservedAt = now.Status.ObservedAt,
-    };
-
-    private static DrScenario? TwoPrimaries(Situation now)
-    {
-        var writing = now.Writing;
-        if (writing.Count < 2)
+    private static DrScenario? NothingAnswers(Situation now) => now.Silent.Count < now.State.Nodes.Count
+        ? null
+        : now.Scenario("No node answers", "not known", "not known") with
         {
-            return null;
-        }
-
-        var leader = now.Status.Patroni?.Leader;
-        var wrong = writing.FirstOrDefault(node => node.Name != leader) ?? writing[0];
-        return new()
-        {
-            Title = $"{writing.Count} servers accept writes: {string.Join(", ", writing)}",
-            Evidence = now.Evidence(),
-            Alone = "their data differs more with every write",
-            Loses = "what was written to the one that you stop",
-            Next = $"ssh {wrong.Address} sudo systemctl stop patroni",
-            Note = leader is null
-                ? "Choose the one to stop: etcd names no leader."
-                : $"etcd names {leader} as the leader. Stop Zabbix at the site of {wrong} too.",
-            ObservedAt = now.Status.ObservedAt,
+            Evidence = [$"none of the {now.State.Nodes.Count} nodes answers this machine"],
+            Decision = "Find out whether the hosts are off, and switch them on.",
+            Next = "Get-DrNode | Format-List Name, Address, Reason",
+            Note = "This machine may have lost its network. Look from another place before you act. "
+                + "If all hosts are gone, Restore-DrCluster rebuilds everything on new ones.",
         };
-    }
 
     private static DrScenario? UnfinishedRun(Situation now)
     {
-        if (now.Status.Lock is not { } held)
+        if (now.State.Nodes.Select(node => node.Lock.Value).FirstOrDefault(one => one?.Run is not null) is not { } held)
         {
             return null;
         }
 
-        string[] evidence = [$"run {held.Run} of {held.Owner} holds the lock", .. now.Evidence()];
         var lost = string.Join(",", now.LostSites);
         var withoutSite = lost.Length == 0
             ? ""
             : $" If it needs site {lost}, give it up with Remove-DrLock, and repeat its command with -Fenced {lost}.";
-        return new()
+        var scenario = now.Scenario("A recovery is not finished", "nothing, if the run has stopped", "nothing more");
+        return scenario with
         {
-            Title = "A recovery is not finished",
             Since = held.Since,
-            Evidence = evidence,
-            Alone = "nothing, if the run was interrupted",
-            Loses = "nothing more",
+            Evidence = [$"run {held.Run} of {held.Owner} holds the lock", .. scenario.Evidence],
+            Decision = "Make sure that the run is not working any more. If a step has failed, correct its cause.",
             Next = $"Resume-DrRun {held.Run}",
-            Note = $"First ask {held.Owner}: the run may still be working. Get-DrRun {held.Run} shows its steps."
-                + withoutSite,
-            ObservedAt = now.Status.ObservedAt,
+            Note = $"Ask {held.Owner}. Get-DrRun {held.Run} shows its steps and its error.{withoutSite}",
+        };
+    }
+
+    // A server that cannot be asked may be the primary. No advice is safe then.
+    private static DrScenario? NotKnown(Situation now)
+    {
+        var state = now.State;
+        var server = state.UnknownServers.FirstOrDefault();
+        var member = state.Readings.Etcd.FirstOrDefault(one => state.Etcd.HasQuorum is null && state.Answers(one.Name));
+        if (state.Primary is not null || (server?.Name ?? member?.Name) is not { } name)
+        {
+            return null;
+        }
+
+        var (what, node) = (server is null ? "etcd" : "PostgreSQL", state.Node(name));
+        return now.Scenario($"The state of {what} on {name} is not known", "not known", "not known") with
+        {
+            Decision = "Get access to it first: the service may be running. For a slow host, use -Timeout 60s.",
+            Next = node.State == NodeState.Reachable ? "Test-DrTopology" : $"Test-DrNode {NextCommand.Names(name)}",
+            Note = node.Reason ?? server?.Facts.Unknown?.Message ?? member?.Endpoint.Reason,
         };
     }
 
     private static DrScenario? BlockedCommits(Situation now)
     {
-        var isStrict = now.Status.Patroni is
-        {
-            SynchronousMode: not PatroniSynchronousMode.Off, SynchronousModeStrict: true,
-        };
-        return !isStrict || now.Status is not { Primary: { } primary, HasQuorum: true, SyncStandbys: [] } ? null : new()
-        {
-            Title = $"{primary} accepts no commit: there is no synchronous standby",
-            Since = now.LastWrite,
-            Evidence = now.Evidence(),
-            Alone = "commits go on when a standby is back",
-            Loses = "nothing: nothing is committed",
-            Next = NextCommand.AcceptCommits,
-            Note = "From then on, what is committed is lost if the primary is lost before a standby is back.",
-            ObservedAt = now.Status.ObservedAt,
-        };
-    }
-
-    private static DrScenario? LostLink(Situation now)
-    {
-        var isServing = now.Status.Primary is not null;
-        if (now.CutOffSite is not { } site || !(isServing || (now.MayFailOver && now.Candidate is not null)))
+        var state = now.State;
+        if (state is not { Primary.Facts.Value: { SynchronousStandbyNames.Length: > 0 } facts, Etcd.HasQuorum: true }
+            || facts.Senders.Count(one => one.State is PgSyncState.Sync or PgSyncState.Quorum)
+                >= CommitLoss.QuorumOf(facts)
+            || Remainder.WhyCommitsStayBlocked(state) is not { } remedy)
         {
             return null;
         }
 
-        var serves = isServing ? $"; {now.Status.Primary} serves" : "";
-        return new()
+        var title = $"{state.Primary} accepts no commit: there is no synchronous standby";
+        return now.Scenario(title, "commits go on when a standby is back", "nothing: nothing is committed") with
         {
-            Title = $"Site {site} is cut off from the others{serves}",
-            Since = isServing ? null : now.LastWrite,
-            Evidence = now.Evidence(),
-            Alone = isServing
-                ? $"site {site} joins by itself when the link is back"
-                : $"Patroni promotes {now.Candidate} by {now.FailoverDue:HH:mm:ss} UTC",
-            Loses = isServing ? now.LossNow() : LostPrimary.LossOfPromotion(now, now.Candidate!),
-            Next = NextCommand.Watch,
-            ObservedAt = now.Status.ObservedAt,
+            Since = now.LastWrite,
+            Decision = "Bring a standby back, or accept commits without one.",
+            Next = remedy,
+            Note = "From then on, what is committed is lost if the primary is lost before a standby is back.",
         };
     }
 
-    private static DrScenario Healthy(Situation now) => new()
+    private static DrScenario? LostLink(Situation now) => now.CutOffSite is not { } site ? null : now.Scenario(
+        $"Site {site} is cut off from the others; {now.State.Primary} serves",
+        $"site {site} joins by itself when the link is back",
+        now.LossNow()) with
     {
-        Title = "Everything runs",
-        IsHealthy = true,
-        Evidence = now.Evidence(),
-        Alone = "nothing has to happen",
-        Loses = now.LossNow(),
-        Note = "If data is missing or wrong, Find-PgRecoveryTarget finds the moment to go back to.",
-        ObservedAt = now.Status.ObservedAt,
+        Decision = $"Repair the network link to site {site}.",
+        Next = NextCommand.Watch,
     };
+
+    private static DrScenario Healthy(Situation now) =>
+        now.Scenario("Everything runs", "nothing has to happen", now.LossNow()) with
+        {
+            IsHealthy = true,
+            Note = "If data is missing or wrong, Find-PgRecoveryTarget finds the moment to go back to.",
+        };
 }

@@ -1,113 +1,175 @@
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Zabbix;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Status;
 
-/// <summary>The service runs, but a node or a part of it does not: the next failure would be worse.</summary>
+/// <summary>The database runs, but a node or a part of it does not: the next failure would be worse.</summary>
 internal static class LostPart
 {
-    // After a power cut, PostgreSQL recovers and rewinds first.
-    public static readonly TimeSpan Joining = TimeSpan.FromMinutes(2);
+    // Each part needs the ones before it.
+    private static readonly Func<Situation, DrScenario?>[] s_rules =
+        [NewHosts, Hosts, Etcd, EtcdMembers, Postgres, Zabbix];
 
-    public static DrScenario? Judge(Situation now)
+    public static DrScenario? Judge(Situation now) => First(s_rules, rule => rule(now));
+
+    private static DrScenario? NewHosts(Situation now) => now.Bare is not [_, ..] bare
+        ? null
+        : Of(now, $"No data or no configuration on {string.Join(", ", bare)}") with
+        {
+            Next = NextCommand.Rebuild(now.State, bare),
+        };
+
+    private static DrScenario? Hosts(Situation now)
     {
-        var fault = now.Status.Nodes.Select(node => Find(now, node)).FirstOrDefault(found => found is not null);
-        if (fault is null)
+        if (now.State.Nodes.FirstOrDefault(one => one.State != NodeState.Reachable) is not { } node)
         {
             return null;
         }
 
-        var scenario = new DrScenario
+        var scenario = Of(now, $"{node} does not let us in over SSH") with
         {
-            Scenario = fault.Node.Roles.Contains(NodeRole.ZabbixServer) ? FailureScenario.ServerFailure : null,
-            Title = fault.What,
-            Since = fault.Node.IsAnswering ? null : now.LastLifeOfSilent,
-            Evidence = now.Evidence(),
-            Alone = fault.Node.IsAnswering ? "nothing" : $"when {fault.Node} is on again, it joins by itself",
-            Loses = now.LossNow(),
-            Next = fault.Next,
-            Note = fault.Note,
-            ObservedAt = now.Status.ObservedAt,
+            Scenario = node.Node.Roles.Contains(NodeRole.ZabbixServer) ? FailureScenario.ServerFailure : null,
+            Decision = "Get access to it.",
+            Next = $"Test-DrNode {NextCommand.Names(node.Name)}",
+            Note = node.Reason,
         };
-        if (now.IsOldMajorityAway)
+        return !now.Silent.Contains(node) ? scenario : scenario with
         {
-            return scenario with
+            Title = $"{node} does not answer",
+            Since = now.LastLifeOfSilent,
+            Alone = $"when {node} is on again, it joins by itself",
+            Decision = "Switch the host on, or replace it.",
+            Note = $"On a new host, run {NextCommand.Rebuild(now.State, [node])}.",
+        };
+    }
+
+    private static DrScenario? Etcd(Situation now)
+    {
+        var state = now.State;
+        return LostQuorum.Alarm(now, Of(now, "")) ?? First(state.Readings.Etcd, member => member.Endpoint switch
+        {
+            { State: EtcdEndpointState.Unreachable } =>
+                LostService.Of(now, member.Name, NodeRole.Etcd, Of(now, $"etcd on {member} does not answer")),
+            _ when state.Etcd.Healthy.Contains(member.Name) => null,
+            var endpoint => Of(now, $"etcd on {member} is not a healthy voter") with
             {
-                Title = "etcd runs without the members that a repair has left out",
-                Since = null,
-                Alone = "nothing: they do not join by themselves",
-                Next = "Repair-EtcdQuorum",
-                Note = "It takes them back, one by one. New, empty hosts are rebuilt with Restore-DrSite instead.",
+                Decision = endpoint.Reason ?? "It is a learner. Once it has caught up, run: etcdctl member promote",
+                Next = $"Test-EtcdEndpoint {NextCommand.Names(member.Name)}",
+            },
+        });
+    }
+
+    private static DrScenario? EtcdMembers(Situation now)
+    {
+        if (now.State is { Readings.Etcd: [var first, ..], Etcd.Members: null })
+        {
+            return Of(now, "etcd's members cannot be read") with
+            {
+                Decision = first.Members.Unknown?.Message,
+                Next = "Get-EtcdMember",
             };
         }
 
-        return fault.Node.Uptime < Joining
-            ? scenario with
-            {
-                Title = $"{fault.Node} has just started",
-                Alone = "with its data, it joins by itself within about two minutes",
-                Next = NextCommand.Watch,
-                Note = IfEmpty(fault.Node),
-            }
-            : scenario;
-    }
-
-    private static Fault? Find(Situation now, DrNodeStatus node)
-    {
-        if (!node.IsAnswering)
+        var unstarted = now.State.Etcd.Members?.FirstOrDefault(member => member is { IsStarted: false, Node: null });
+        return unstarted is null ? null : Of(now, "etcd has a member that was never started") with
         {
-            return new Fault(node, $"{node} does not answer", $"Test-DrNode {node}", "Switch the host on.");
-        }
-
-        if (node.State != NodeState.Reachable)
-        {
-            return new Fault(node, $"{node} does not let us in over SSH", $"Test-DrNode {node}", node.Reason);
-        }
-
-        return OfEtcd(now, node) ?? OfPostgres(now, node) ?? OfZabbix(now, node);
-    }
-
-    private static Fault? OfEtcd(Situation now, DrNodeStatus node) =>
-        now.Status.Etcd.FirstOrDefault(one => one.Name == node.Name) switch
-        {
-            null => null,
-            { State: EtcdEndpointState.Unreachable } =>
-                new Fault(node, $"etcd on {node} is stopped", NextCommand.Start(node, "etcd"), IfEmpty(node)),
-            var one when QuorumRules.IsProvenBy(one) && one.Alarms.Count == 0 => null,
-            _ => new Fault(node, $"etcd on {node} is not healthy", $"Test-EtcdEndpoint {node}", null),
-        };
-
-    private static Fault? OfPostgres(Situation now, DrNodeStatus node)
-    {
-        var member = now.Status.Patroni?.Members
-            .FirstOrDefault(one => one.Name == node.Name || one.Host == node.Address);
-        return member switch
-        {
-            null or { IsPrimary: true, State: PatroniState.Running } or { State: PatroniState.Streaming } => null,
-            { IsAnswering: false } =>
-                new Fault(node, $"Patroni on {node} is stopped", NextCommand.Start(node, "patroni"), IfEmpty(node)),
-            { State: PatroniState.StartFailed or PatroniState.Crashed or PatroniState.Stopped } =>
-                new Fault(node, $"PostgreSQL on {node} does not run", $"Restart-PatroniMember {member}", null),
-            _ when !ServiceText.IsBehind(member) => null,
-            _ => new Fault(
-                node,
-                $"The standby {node} does not follow",
-                $"Reset-PatroniMember {member}",
-                "The command builds the standby anew."),
+            Decision = $"Start the member at {string.Join(", ", unstarted.PeerUrls)}, or remove it.",
+            Next = $"Remove-EtcdMember {NextCommand.Names(QuorumRules.Show(unstarted))}",
         };
     }
 
-    private static Fault? OfZabbix(Situation now, DrNodeStatus node)
+    private static DrScenario? Postgres(Situation now)
     {
-        var server = now.Status.ZabbixNodes
-            .FirstOrDefault(one => one.RunsOn(node.Name, node.Address));
-        return server is null || !ServiceText.IsDown(server)
+        var state = now.State;
+        var stopped = First(state.Servers, server => state.MemberOf(server) is { IsAnswering: true }
             ? null
-            : new Fault(
-                node, $"The Zabbix server on {node} does not run", NextCommand.Start(node, "zabbix-server"), null);
+            : LostService.Of(now, server.Name, NodeRole.Postgres, Of(now, $"Patroni on {server} does not answer")));
+        var paused = state.Patroni is not { Paused: true } ? null : Of(now, "Patroni is paused") with
+        {
+            Alone = "nothing: no standby takes over if the primary is lost",
+            Decision = "Make sure that the maintenance is over.",
+            Next = "Resume-PatroniCluster",
+        };
+        return state.Topology.Patroni is null
+            ? null
+            : stopped ?? paused ?? First(state.Servers.Except(state.Writers), server => Standby(now, server));
     }
 
-    private static string IfEmpty(DrNodeStatus node) => $"If the host is new and empty, run Restore-DrSite {node}.";
+    private static DrScenario? Standby(Situation now, ServerReading server)
+    {
+        var (state, member) = (now.State, now.State.MemberOf(server)!);
+        if (state.IsFollowing(server) && member.Host is not null)
+        {
+            return Succession.Of(state, server, [server]).Unfit is not { } unfit
+                ? null
+                : Of(now, $"Zabbix could not work on the standby {server}") with
+                {
+                    Decision = $"Install the primary's packages on {server}: {unfit}.",
+                    Next = $"Restart-PatroniMember {NextCommand.Names(member.Name)}",
+                };
+        }
 
-    private sealed record Fault(DrNodeStatus Node, string What, string Next, string? Note);
+        var scenario = Of(now, $"The standby {server} does not follow") with { Next = NextCommand.Watch };
+        if (state.Readings.CutOff.Contains(server.Name) || member.Host is null)
+        {
+            return scenario with { Decision = $"Repair its network link to {state.Primary} and to etcd." };
+        }
+
+        if (LostService.IsNew(state, server.Name, NodeRole.Postgres) || member.State == PatroniState.CreatingReplica)
+        {
+            return scenario with { Alone = $"{server} is starting, and joins by itself" };
+        }
+
+        var isIdle = member.State == PatroniState.Running;
+        return scenario with
+        {
+            Loses = $"what only {server} has, if it was a primary before. {state.Primary} does not have that now",
+            Decision = isIdle
+                ? null
+                : $"Read PostgreSQL's log on {server}. A long recovery, a bad setting or a full disk needs no rebuild.",
+            Next = $"Reset-PatroniMember {NextCommand.Names(member.Name)}{(isIdle ? "" : " -Force")}",
+            Note = "The command builds the standby anew. After a switchover, give it a minute first.",
+        };
+    }
+
+    private static DrScenario? Zabbix(Situation now)
+    {
+        var (state, zabbix) = (now.State, now.State.Zabbix);
+        if (state.Readings.Zabbix.Count == 0 || state.Primary is not { } primary)
+        {
+            return null;
+        }
+
+        if (primary.HaNodes.Value is null)
+        {
+            return Of(now, $"Zabbix's database on {primary} cannot be read") with
+            {
+                Decision = primary.HaNodes.Unknown?.Message,
+                Next = "Get-ZabbixHaNode",
+            };
+        }
+
+        // Without its configuration, a server is not recognized by its name. Each must have a report then.
+        var running = zabbix.Reports.Where(report => !ZabbixRules.IsDown(report)).ToList();
+        var missing = state.Readings.Zabbix.Where(one => !running.Exists(report => zabbix.NodeOf(report) == one.Name))
+            .OrderByDescending(one => state.Node(one.Name).Service(NodeRole.ZabbixServer)?.IsStopped).ToList();
+        if (missing.Count > running.Count(report => zabbix.NodeOf(report) is null))
+        {
+            var down = Of(now, $"The Zabbix server on {missing[0].Name} does not report");
+            return LostService.Of(
+                now, missing[0].Name, NodeRole.ZabbixServer, down with { Scenario = FailureScenario.ServerFailure });
+        }
+
+        return zabbix.Active is not null ? null : Of(now, "No Zabbix server is active") with
+        {
+            Scenario = FailureScenario.ServerFailure,
+            Alone = "a standby takes over after the failover delay",
+            Next = NextCommand.Watch,
+        };
+    }
+
+    private static DrScenario Of(Situation now, string title) => now.Scenario(title, "nothing", now.LossNow());
+
+    private static DrScenario? First<T>(IEnumerable<T> things, Func<T, DrScenario?> judge) =>
+        things.Select(judge).FirstOrDefault(found => found is not null);
 }

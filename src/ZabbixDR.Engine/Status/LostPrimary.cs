@@ -1,3 +1,6 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni;
+
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>etcd has a quorum, but no PostgreSQL server accepts writes.</summary>
@@ -5,110 +8,156 @@ internal static class LostPrimary
 {
     public static DrScenario? Judge(Situation now)
     {
-        if (now.Status.Primary is not null || !now.Status.Nodes.Any(node => node.Roles.Contains(NodeRole.Postgres)))
+        var state = now.State;
+        var cutOff = now.CutOffSite is { } site ? $", and site {site} is cut off" : "";
+        return state.Primary is not null || now.Servers.Count == 0
+            ? null
+            : Judge(now, now.Scenario($"The database has no primary{cutOff}", "nothing", "") with
+            {
+                Scenario = state.Patroni?.SynchronousMode is PatroniSynchronousMode.Off
+                    ? FailureScenario.DatabaseFailoverAsync
+                    : FailureScenario.DatabaseFailoverSync,
+                Since = now.LastWrite,
+            });
+    }
+
+    /// <summary>Completes a scenario without a primary.</summary>
+    public static DrScenario Judge(Situation now, DrScenario scenario)
+    {
+        if (now.Succession is not { } succession)
+        {
+            return scenario with
+            {
+                Loses = "nothing",
+                Decision = $"Repair the network link to site {now.CutOffSite}: only that site has a server.",
+                Next = NextCommand.Watch,
+            };
+        }
+
+        scenario = scenario with { Loses = succession.Loss.Text };
+        return Forgotten(now, scenario) ?? LostQuorum.Alarm(now, scenario) ?? NotStarting(now, succession, scenario)
+            ?? FirstOfAll(now, succession, scenario) ?? Promotion(now, succession, scenario);
+    }
+
+    /// <summary>What must happen before any command can promote the successor; null if nothing must.</summary>
+    public static DrScenario? FirstOfAll(Situation now, Succession succession, DrScenario scenario)
+    {
+        var next = succession.Next;
+
+        // A Patroni that starts without a quorum waits for it before it answers.
+        var waits = now.State.Etcd.HasQuorum is false
+            && now.State.Node(next.Name).Service(NodeRole.Postgres) is { IsStopped: false };
+        if (now.State.MemberOf(next) is not { IsAnswering: true } && !now.State.Writers.Contains(next) && !waits)
+        {
+            return LostService.Of(now, next.Name, NodeRole.Postgres, scenario);
+        }
+
+        return succession.Obstacle is { Kind: ObstacleKind.Faulty } fault
+            ? scenario with
+            {
+                Alone = $"nothing: Patroni cannot promote {next}, since {fault.Reason}",
+                Decision = fault.Remedy,
+                Next = NextCommand.Watch,
+            }
+            : null;
+    }
+
+    /// <summary>What to know before a failover; null if there is nothing.</summary>
+    public static string? NoteOn(Succession succession)
+    {
+        if (succession.Unfit is { } unfit)
+        {
+            return $"Zabbix cannot work on {succession.Next} as it is: {unfit}. Install the primary's packages there.";
+        }
+
+        return succession.Forced is { } why ? $"-Force promotes {succession.Next} although {why.Reason}." : null;
+    }
+
+    private static DrScenario Promotion(Situation now, Succession succession, DrScenario scenario)
+    {
+        var (next, obstacle) = (succession.Next, succession.Obstacle);
+        if (now.State.Patroni is { Paused: true } && now.SilentServers is [var silent, ..])
+        {
+            return scenario with
+            {
+                Alone = $"nothing: Patroni is paused. If {silent} is only cut off, it still accepts writes",
+                Decision = $"Switch {silent} on again, or make sure that it stays off: cut its power or its network.",
+                Next = NextCommand.Failover(succession, now.Fenced),
+                Note = NoteOn(succession),
+            };
+        }
+
+        if (obstacle is { Kind: ObstacleKind.Paused })
+        {
+            return scenario with
+            {
+                Alone = "nothing: Patroni is paused and promotes no server",
+                Next = "Resume-PatroniCluster",
+            };
+        }
+
+        if (obstacle is null or { Kind: ObstacleKind.NotRunning } && now.FailoverDue > now.State.At)
+        {
+            var alone = $"Patroni promotes {next} by {now.FailoverDue:HH:mm:ss} UTC";
+            return scenario with { Alone = alone, Next = NextCommand.Watch, Note = NoteOn(succession) };
+        }
+
+        if (obstacle is { Kind: ObstacleKind.NotRunning })
+        {
+            return scenario with
+            {
+                Alone = $"nothing yet: Patroni cannot promote {next}, since {obstacle.Reason}",
+                Decision = $"Wait if it has just started. Otherwise read the logs of Patroni and PostgreSQL on {next}.",
+                Next = now.State.Patroni is { Paused: true } ? "Resume-PatroniCluster" : NextCommand.Watch,
+            };
+        }
+
+        return scenario with
+        {
+            Alone = obstacle is null
+                ? $"nothing more: Patroni should have promoted {next} by now"
+                : $"nothing: Patroni does not promote {next}, since {obstacle.Reason}",
+            Decision = succession.NeedsForce ? $"Bring the last primary back, or go on with {next}." : null,
+            Next = NextCommand.Failover(succession, []),
+            Note = NoteOn(succession),
+        };
+    }
+
+    // The members answer, and etcd knows neither them nor their database.
+    private static DrScenario? Forgotten(Situation now, DrScenario scenario) =>
+        now.State is { Patroni.AnsweredBy: not null, Members: var members } && members.All(one => one.Host is null)
+            ? scenario with
+            {
+                Scenario = null,
+                Title = "etcd has lost Patroni's keys",
+                Loses = now.LossOfRepair,
+                Next = "Restore-EtcdSnapshot -Fresh",
+            }
+            : null;
+
+    // After a power cut, PostgreSQL recovers first.
+    private static DrScenario? NotStarting(Situation now, Succession succession, DrScenario scenario)
+    {
+        var (state, next) = (now.State, succession.Next);
+        if (now.Servers.Any(one => !state.DoesNotStart(one) || LostService.IsNew(state, one.Name, NodeRole.Postgres)))
         {
             return null;
         }
 
-        var isSynchronous = now.Status.Patroni?.SynchronousMode is not PatroniSynchronousMode.Off;
-        var scenario = new DrScenario
+        var silent = now.SilentServers;
+        var other = silent.Count == 0
+            ? "If it says that a timeline 'is not a child' of its history, use Remove-PgForeignTimeline."
+            : $"If {silent[0]} served last and can be started, start it instead: it has the newest data.";
+        return scenario with
         {
-            Scenario = isSynchronous
-                ? FailureScenario.DatabaseFailoverSync
-                : FailureScenario.DatabaseFailoverAsync,
-            Title = "The database has no primary",
-            Since = now.LastWrite,
-            Evidence = now.Evidence(),
-            Alone = "nothing",
-            Loses = "nothing yet",
-            ObservedAt = now.Status.ObservedAt,
+            Scenario = now.LostSites.Count > 0 ? scenario.Scenario : FailureScenario.DatabaseCorruption,
+            Title = now.LostSites.Count > 0
+                ? $"{scenario.Title}, and PostgreSQL on {next} does not get beyond its start"
+                : "No PostgreSQL server can start",
+            Loses = "what was not archived yet; the old data is kept",
+            Decision = "Read PostgreSQL's log: a long recovery after a crash, a wrong setting or a full disk needs no "
+                + $"restore. {other}",
+            Next = NextCommand.RecoverLatest(next.Name, now.Fenced),
         };
-        return Paused(now, scenario) ?? Forgotten(now, scenario) ?? Damaged(now, scenario) ?? Stopped(now, scenario)
-            ?? Stuck(now, scenario);
-    }
-
-    /// <summary>The answer where Patroni is paused; null where it is not.</summary>
-    public static DrScenario? Paused(Situation now, DrScenario scenario) => now.Status.Patroni is not { Paused: true }
-        ? null
-        : scenario with
-        {
-            Alone = "nothing: Patroni is paused and promotes no server",
-            Loses = "nothing yet",
-            Next = "Resume-PatroniCluster",
-        };
-
-    /// <summary>What the promotion of a node costs.</summary>
-    public static string LossOfPromotion(Situation now, DrNodeStatus candidate) =>
-        now.Status.SyncStandbys?.Contains(candidate.Name) is true
-            ? $"nothing: {candidate} was synchronous"
-            : $"the last commits that {candidate} did not receive";
-
-    // The DCS names no member, but the members answer.
-    private static DrScenario? Forgotten(Situation now, DrScenario scenario) =>
-        now.Status.Patroni is not { AnsweredBy: not null, Members: var members }
-            || members.Any(member => member.Host is not null)
-            ? null
-            : scenario with
-            {
-                Scenario = null,
-                Title = "etcd has lost Patroni's keys",
-                Loses = "nothing: the data is in PostgreSQL",
-                Next = "Restore-EtcdSnapshot -Fresh",
-            };
-
-    private static DrScenario? Damaged(Situation now, DrScenario scenario)
-    {
-        var members = now.Status.Patroni?.Members ?? [];
-        var failed = members.Count(member => member is { IsAnswering: true, State: PatroniState.StartFailed });
-        return failed == 0 || failed < members.Count
-            ? null
-            : scenario with
-            {
-                Scenario = FailureScenario.DatabaseCorruption,
-                Title = "No PostgreSQL server can start",
-                Loses = "what was not archived yet; the old data is kept",
-                Next = "Restore-PgPointInTime -Latest",
-                Note = "First read PostgreSQL's log on both nodes: a wrong setting or a full disk needs no recovery.",
-            };
-    }
-
-    private static DrScenario? Stopped(Situation now, DrScenario scenario)
-    {
-        var silent = now.Status.Patroni?.Members.Where(member => !member.IsAnswering).Select(member => member.Name);
-        var stopped = now.Servers.FirstOrDefault(
-            node => node.State == NodeState.Reachable && (silent?.Contains(node.Name) ?? true));
-        return stopped is null || now.MayFailOver ? null : scenario with
-        {
-            Loses = "nothing",
-            Next = NextCommand.Start(stopped, "patroni"),
-        };
-    }
-
-    private static DrScenario Stuck(Situation now, DrScenario scenario)
-    {
-        if (now.Candidate is not { } candidate)
-        {
-            return scenario with
-            {
-                Title = "No PostgreSQL node answers",
-                Next = $"Test-DrNode {now.Silent[0]}",
-                Note = "Switch the hosts on: they have the data.",
-            };
-        }
-
-        var loses = LossOfPromotion(now, candidate);
-        return now.MayFailOver
-            ? scenario with
-            {
-                Alone = $"Patroni promotes {candidate} by {now.FailoverDue:HH:mm:ss} UTC",
-                Loses = loses,
-                Next = NextCommand.Watch,
-            }
-            : scenario with
-            {
-                Alone = "nothing more: Patroni should have promoted a server by now",
-                Loses = loses,
-                Next = NextCommand.Failover(candidate.Site, null),
-            };
     }
 }

@@ -1,54 +1,95 @@
+using ZabbixDR.Engine.Observation;
+
 namespace ZabbixDR.Engine.Status;
 
-/// <summary>Only etcd is lost: it has no quorum, but no site with a PostgreSQL server is gone.</summary>
+/// <summary>etcd has no quorum although the servers are there, or a repair has left members out.</summary>
 internal static class LostQuorum
 {
     public static DrScenario? Judge(Situation now)
     {
-        if (now.Status.HasQuorum is not false)
+        var state = now.State;
+        if (state.Etcd.HasQuorum is not false)
         {
             return null;
         }
 
-        var isWriting = now.Status.Primary is not null;
-        var scenario = new DrScenario
+        var alone = state is { Primary: not null, Patroni.FailsafeActive: true }
+            ? "failsafe mode keeps the primary while all PostgreSQL nodes reach each other"
+            : "Patroni stops the primary until etcd has a quorum";
+        var scenario = now.Scenario("etcd has no quorum", alone, now.LossOfRepair) with
         {
-            Title = "etcd has no quorum",
-            Since = isWriting ? null : now.LastWrite,
-            Evidence = now.Evidence(),
-            Alone = isWriting && now.Status.Patroni?.FailsafeActive is true
-                ? "failsafe mode keeps the primary while all PostgreSQL nodes reach each other"
-                : "Patroni stops the primary until etcd has a quorum",
-            Loses = "nothing if the members still have their data",
-            ObservedAt = now.Status.ObservedAt,
+            Since = state.Primary is null ? now.LastWrite : null,
         };
-        var down = now.Status.Etcd.Where(one => one.State == EtcdEndpointState.Unreachable)
-            .Select(one => now.Status.Nodes.First(node => node.Name == one.Name)).ToList();
-        if (down.Find(node => node.State == NodeState.Reachable) is { } stopped)
+        var members = state.Readings.Etcd.Select(member => state.Node(member.Name)).ToList();
+        var silent = members.Where(now.Silent.Contains).Select(node => node.Name).ToList();
+        var kept = members.Where(node => state.Has(node.Name, NodeRole.Etcd)).ToList();
+        if (kept.Find(node => node.Service(NodeRole.Etcd) is { IsStopped: true }) is { } stopped)
+        {
+            return LostService.Of(now, stopped.Name, NodeRole.Etcd, scenario);
+        }
+
+        if (kept.Count * 2 > (state.Etcd.Voters ?? members.Count))
         {
             return scenario with
             {
-                Next = NextCommand.Start(stopped, "etcd"),
-                Note = "If its host is new and empty, run Repair-EtcdQuorum instead, and then Restore-DrSite.",
+                Decision = $"Wait for an election, or check the network between {string.Join(" and ", kept)}.",
+                Next = "Test-EtcdEndpoint",
             };
         }
 
-        if (down.Count == now.Status.Etcd.Count)
+        var off = string.Join(", ", silent.Union(now.SilentServers.Select(node => node.Name)));
+        return scenario with
         {
-            return scenario with
-            {
-                Title = "No member of etcd answers",
-                Alone = "not known",
-                Loses = "not known",
-                Next = "Get-DrScenario -Timeout 30s",
-                Note = "The answers may only be late. Restore-EtcdSnapshot is for members that are gone.",
-            };
-        }
-
-        return down.Count == 0 ? scenario with { Next = "Test-EtcdEndpoint" } : scenario with
-        {
-            Next = $"Repair-EtcdQuorum -Fenced {string.Join(",", down)}",
-            Note = "Only if these hosts do not come back. Otherwise switch them on: nothing is lost.",
+            Decision = off.Length == 0 ? null : $"Switch {off} on again, or make sure that they stay off.",
+            Next = kept.Count > 0 ? NextCommand.RepairQuorum([.. silent, .. state.Etcd.Strangers]) : Found(members),
         };
     }
+
+    /// <summary>etcd has its quorum by a repair, and the members that it left out have their old data.</summary>
+    public static DrScenario? LeftOut(Situation now)
+    {
+        var state = now.State;
+        var old = state.Etcd.LeftOut.Where(one => state.Has(one.Name, NodeRole.Etcd)).ToList();
+        if (old.Count == 0)
+        {
+            return null;
+        }
+
+        var title = $"etcd runs without {string.Join(", ", state.Etcd.LeftOut)}, which a repair has left out";
+        var scenario = now.Scenario(title, "nothing: they do not join by themselves", now.LossNow()) with
+        {
+            Next = NextCommand.RepairQuorum([]),
+            Note = "It takes them back, one by one. Do not start etcd or Patroni at their site before that.",
+        };
+        var cutOff = old.FindAll(member => state.Readings.CutOff.Contains(member.Name));
+        if (cutOff.Find(one => state.Node(one.Name).Service(NodeRole.Etcd) is { IsStopped: false }) is { } running)
+        {
+            return scenario with
+            {
+                Next = NextCommand.Systemctl(state, running.Name, "stop", NodeRole.Etcd),
+                Note = "It is cut off from the new cluster, and could form the old one again.",
+            };
+        }
+
+        return cutOff.Count == 0
+            ? scenario
+            : scenario with { Decision = $"Repair the network link of {string.Join(", ", cutOff)} first." };
+    }
+
+    /// <summary>Completes a scenario in which etcd refuses writes; null if it has no alarm.</summary>
+    public static DrScenario? Alarm(Situation now, DrScenario scenario) => now.State.Etcd.Alarmed is not { } member
+        ? null
+        : scenario with
+        {
+            Title = $"etcd on {member.Name} has raised an alarm, and refuses writes",
+            Alone = "nothing: Patroni cannot fail over",
+            Decision = member.Reason,
+            Next = $"Test-EtcdEndpoint {NextCommand.Names(member.Name)}",
+        };
+
+    // No member has data: etcd is founded again.
+    private static string Found(List<NodeReading> members) =>
+        members.Where(node => node.Service(NodeRole.Etcd)?.IsConfigured is not true).ToList() is [_, ..] unconfigured
+            ? $"Restore-DrConfiguration -Node {NextCommand.Names(unconfigured.Select(node => node.Name))}"
+            : "Restore-EtcdSnapshot -Fresh";
 }

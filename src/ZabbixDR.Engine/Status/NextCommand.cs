@@ -1,6 +1,11 @@
+using System.Globalization;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Topology;
+
 namespace ZabbixDR.Engine.Status;
 
-/// <summary>The commands that a scenario or a prediction names, with their parameters.</summary>
+/// <summary>The commands that a scenario or a prediction names, as they are typed in PowerShell.</summary>
 internal static class NextCommand
 {
     public const string Watch = "Get-DrStatus -Watch";
@@ -8,18 +13,60 @@ internal static class NextCommand
     /// <summary>Lets the primary accept commits without a synchronous standby.</summary>
     public const string AcceptCommits = "Set-PatroniConfiguration -SynchronousModeStrict:$false";
 
-    /// <summary>Moves the service to a site.</summary>
-    /// <param name="to">The site.</param>
-    /// <param name="fenced">The sites that must stay off; null where etcd has a quorum.</param>
-    public static string Failover(string to, string? fenced) =>
-        $"Invoke-DrFailover -To {to}{(fenced is null ? "" : $" -Fenced {fenced}")}";
+    /// <summary>Moves the service to the site of a successor.</summary>
+    /// <param name="to">The successor.</param>
+    /// <param name="fenced">The sites that must stay off; none where etcd has a quorum.</param>
+    public static string Failover(Succession to, IEnumerable<string> fenced) =>
+        $"Invoke-DrFailover -To {Names(to.Next.Node.Site)}{Fenced(fenced)}{(to.NeedsForce ? " -Force" : "")}";
 
     /// <summary>Recovers a server from the archive, up to its end.</summary>
-    /// <param name="server">The server.</param>
-    /// <param name="fenced">The sites that must stay off.</param>
-    public static string RecoverLatest(string server, string fenced) =>
-        $"Restore-PgPointInTime -Latest -Node {server} -Fenced {fenced}";
+    public static string RecoverLatest(string server, IEnumerable<string> fenced) =>
+        $"Restore-PgPointInTime -Latest -Node {Names(server)}{Fenced(fenced)}";
 
-    /// <summary>Starts a stopped service on a node that can be reached.</summary>
-    public static string Start(DrNodeStatus node, string unit) => $"ssh {node.Address} sudo systemctl start {unit}";
+    public static string RepairQuorum(IEnumerable<string> fenced) => $"Repair-EtcdQuorum{Fenced(fenced)}";
+
+    /// <summary>Rebuilds nodes: by the name of their site if they are all of it.</summary>
+    public static string Rebuild(DeploymentState state, IReadOnlyCollection<NodeReading> nodes)
+    {
+        var site = nodes.First().Site;
+        return state.Nodes.Where(node => node.Site == site).ToHashSet().SetEquals(nodes)
+            ? $"Restore-DrSite {Names(site)}"
+            : $"Restore-DrSite -Node {Names([.. nodes.Select(node => node.Name)])}";
+    }
+
+    /// <summary>Starts or stops the unit of a role on a node.</summary>
+    public static string Systemctl(DeploymentState state, string node, string verb, NodeRole role)
+    {
+        var unit = new NodePaths(state.Topology, PlatformLayout.Debian).UnitOf(role)!;
+        return Sudo(state, node, "systemctl", verb, unit.Replace(".service", "", StringComparison.Ordinal));
+    }
+
+    /// <summary>Runs sudo on a node. PowerShell removes one level of quotes, and the node's shell the other.</summary>
+    public static string Sudo(DeploymentState state, string node, params string[] arguments)
+    {
+        var (definition, user) = (state.Node(node).Node, state.Topology.Access.User);
+        string[] port = definition.SshPort is { } number ? ["-p", number.ToString(CultureInfo.InvariantCulture)] : [];
+        var login = user is null ? definition.Address : $"{user}@{definition.Address}";
+        string[] words = definition.IsLocal
+            ? ["sudo", .. arguments]
+            : ["ssh", .. port, login, "sudo", .. arguments.Select(word => ShellQuoting.Quote([word]))];
+        return string.Join(' ', words.Select(Word));
+    }
+
+    /// <summary>Names as the value of a parameter.</summary>
+    public static string Names(params IEnumerable<string> names) => string.Join(',', names.Select(Name));
+
+    private static string Fenced(IEnumerable<string> names) =>
+        Names(names) is { Length: > 0 } text ? $" -Fenced {text}" : "";
+
+    // PowerShell would read 1e3 or 01 as a number, and -a as a parameter.
+    private static string Name(string name) =>
+        name is [var first, ..] && char.IsAsciiLetter(first) ? Word(name) : Quoted(name);
+
+    private static string Word(string word) =>
+        word.All(letter => char.IsAsciiLetterOrDigit(letter) || "._-@/:".Contains(letter, StringComparison.Ordinal))
+            ? word
+            : Quoted(word);
+
+    private static string Quoted(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
 }

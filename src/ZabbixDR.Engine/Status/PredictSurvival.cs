@@ -1,55 +1,51 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.Failover;
 
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>
 /// Predicts what happens if a site, a link between sites or a node is lost: from the place of each node, its present
-/// state and Patroni's settings.
+/// state and the settings that are in force.
 /// </summary>
 public static class PredictSurvival
 {
-    // The default of wal_sender_timeout.
-    private static readonly TimeSpan s_standbyTimeout = TimeSpan.FromSeconds(60);
     private const string AskScenario = "See Get-DrScenario, and repeat the test when the service runs again.";
+    private static readonly CheckStatus[] s_worstFirst =
+        [CheckStatus.Fail, CheckStatus.Error, CheckStatus.Warn, CheckStatus.Pass];
 
-    /// <summary>Predicts each loss: first the sites, then the links, then the nodes.</summary>
+    /// <summary>
+    /// Predicts each loss: first the sites, then the links, then the nodes. Where it names a failover or a repair of
+    /// the quorum, it also tries whether that command would be refused.
+    /// </summary>
     public static async Task<IReadOnlyList<DrSurvival>> RunAsync(
-        DeploymentSession deployment, DrStatus status, CancellationToken cancellation)
+        DeploymentSession deployment, DeploymentState state, CancellationToken cancellation)
     {
-        ArgumentNullException.ThrowIfNull(deployment);
-        ArgumentNullException.ThrowIfNull(status);
-        if (status.Primary is not { } primary)
-        {
-            return Of(status);
-        }
+        return await Task.WhenAll(Predict(state).Select(TryAsync)).ConfigureAwait(false);
 
-        var node = deployment.Nodes.Get(primary);
-        var timeout = await deployment.Postgres.GetStandbyTimeoutAsync(node, cancellation).ConfigureAwait(false);
-        return Of(status, timeout);
+        async Task<DrSurvival> TryAsync((DrSurvival Survival, Remainder Left) loss)
+        {
+            var (survival, left) = loss;
+            if (left.LostSite is not { } site || state.Topology.Postgres?.MonitorUser is not null
+                || survival.Remediation?.Split(' ')[0] is not ("Invoke-DrFailover" or "Repair-EtcdQuorum"))
+            {
+                return survival;
+            }
+
+            var (_, refusal) = await DrException
+                .TryAsync(() => AssumedFailover.MakeAsync(deployment, state, site, cancellation))
+                .ConfigureAwait(false);
+            return refusal is null ? survival : survival with
+            {
+                Finding = $"{survival.Finding} {survival.Remediation} would be refused: {refusal.Finding}.",
+                Remediation = refusal.Remedy,
+            };
+        }
     }
 
     /// <summary>Predicts each loss from what was read.</summary>
-    /// <param name="status">The state before the loss.</param>
-    /// <param name="standbyTimeout">
-    /// How long PostgreSQL waits for a standby that does not answer; null for its default.
-    /// </param>
-    public static IReadOnlyList<DrSurvival> Of(DrStatus status, TimeSpan? standbyTimeout = null)
-    {
-        ArgumentNullException.ThrowIfNull(status);
-        var sites = status.Nodes.Select(node => node.Site).Distinct(StringComparer.Ordinal).ToList();
-        var links = from site in sites from other in sites.Skip(sites.IndexOf(site) + 1) select (site, other);
-        IEnumerable<(string Id, string Lost, Remainder Left)> losses =
-        [
-            .. sites.Select(site => ($"site.{site}", $"site {site}", WithoutSite(status, site))),
-            .. links.Select(link => (
-                $"link.{link.site}-{link.other}",
-                $"link {link.site}-{link.other}",
-                WithoutLink(status, link.site, link.other, standbyTimeout))),
-            .. status.Nodes.Select(node => ($"node.{node}", node.Name, WithoutNode(status, node))),
-        ];
-        return [.. losses.Select(loss => Judge(status, loss.Id, loss.Lost, loss.Left))];
-    }
+    public static IReadOnlyList<DrSurvival> Of(DeploymentState state) =>
+        [.. Predict(state).Select(one => one.Survival)];
 
     /// <summary>The error for a name that is no site, link or node.</summary>
     public static DrException LossUnknown(string name, IEnumerable<DrSurvival> known) => DrException.Of(
@@ -59,67 +55,84 @@ public static class PredictSurvival
         "the topology has no such site, link or node",
         $"It has: {string.Join(", ", known.Select(one => one.Lost))}.");
 
-    private static Remainder WithoutSite(DrStatus status, string site, TimeSpan? standbyTimeout = null) =>
-        new(status, [.. status.Nodes.Where(node => node.Site != site)], site) { StandbyTimeout = standbyTimeout };
+    private static IEnumerable<(DrSurvival Survival, Remainder Left)> Predict(DeploymentState state)
+    {
+        var nodes = state.Topology.Nodes;
+        var sites = nodes.Select(node => node.Site).Distinct(StringComparer.Ordinal).ToList();
+        var links = from site in sites from other in sites.Skip(sites.IndexOf(site) + 1) select (site, other);
+        IEnumerable<(string Id, string Lost, Remainder Left)> losses =
+        [
+            .. sites.Select(site => ($"site.{site}", $"site {site}", WithoutSite(state, site))),
+            .. links.Select(link => (
+                $"link.{link.site}-{link.other}",
+                $"link {link.site}-{link.other}",
+                WithoutLink(state, link.site, link.other))),
+            .. nodes.Select(node => ($"node.{node}", node.Name, new Remainder(state, name => name != node.Name))),
+        ];
+        return losses.Select(loss => (Judge(state, loss.Id, loss.Lost, loss.Left), loss.Left));
+    }
 
-    private static Remainder WithoutNode(DrStatus status, DrNodeStatus lost) =>
-        new(status, [.. status.Nodes.Where(node => node != lost)], lost.Name);
+    private static Remainder WithoutSite(DeploymentState state, string site, bool reachesEtcd = false) =>
+        new(state, name => state.Node(name).Site != site) { LostSite = site, LostReachEtcd = reachesEtcd };
 
     // The primary's side goes on if it keeps the quorum. A third site still reaches both.
-    private static Remainder WithoutLink(DrStatus status, string site, string other, TimeSpan? standbyTimeout)
+    private static Remainder WithoutLink(DeploymentState state, string site, string other)
     {
-        var home = status.Nodes.FirstOrDefault(node => node.Name == status.Primary)?.Site;
+        var home = state.Primary?.Node.Site;
         if (home != site && home != other)
         {
-            return new Remainder(status, status.Nodes, null);
-        }
-
-        var far = home == site ? other : site;
-        var near = WithoutSite(status, far);
-        if (!near.HasQuorum)
-        {
-            return WithoutSite(status, home);
+            return new Remainder(state, _ => true);
         }
 
         // A standby that still reaches etcd over a third site stays a synchronous one, until PostgreSQL gives it up.
-        var reachesEtcd = status.Etcd.Any(
-            member => member.Site != site && member.Site != other && QuorumRules.IsProvenBy(member));
-        return reachesEtcd ? WithoutSite(status, far, standbyTimeout ?? s_standbyTimeout) : near;
+        var reachesEtcd = state.Etcd.Healthy.Select(state.Node).Any(node => node.Site != site && node.Site != other);
+        var near = WithoutSite(state, home == site ? other : site, reachesEtcd);
+        var far = WithoutSite(state, home);
+        return near.HasQuorum || !far.HasQuorum ? near : far;
     }
 
-    private static DrSurvival Judge(DrStatus status, string id, string lost, Remainder left)
+    private static DrSurvival Judge(DeploymentState state, string id, string lost, Remainder left)
     {
-        if (status is not { Primary: not null, HasQuorum: true, Patroni: not null })
+        var (database, zabbix) = (Fate.Untouched, Fate.Untouched);
+        if (WhyUnpredictable(state) is { } why)
         {
-            return Result(CheckStatus.Error, "the service does not run completely, so nothing can be predicted") with
-            {
-                Remediation = AskScenario,
-            };
+            database = Fate.Unknown($"{why}, so nothing can be predicted", AskScenario);
+        }
+        else
+        {
+            database = left.Database();
+            zabbix = left.Zabbix(database);
         }
 
-        var database = left.Database();
-        var zabbix = left.Zabbix(database.Outage);
-        var needsOperator = database.Outage is null || zabbix.Outage is null;
-        var quorum = left.HasQuorum ? "" : $"etcd keeps {left.Voters} of {left.AllVoters} members: no quorum. ";
-        var state = needsOperator ? CheckStatus.Fail : database.LossBytes is 0 ? CheckStatus.Pass : CheckStatus.Warn;
-        return Result(state, $"{quorum}{database.Text}{zabbix.Text}") with
-        {
-            Primary = database.Primary,
-            Outage = needsOperator ? null : Longer(database.Outage!.Value, zabbix.Outage!.Value),
-            LossBytes = database.LossBytes,
-            Remediation = database.Command ?? zabbix.Command,
-        };
-
-        DrSurvival Result(CheckStatus status, string finding) => new()
+        var quorum = left.HasQuorum || database.Status == CheckStatus.Error
+            ? ""
+            : $"etcd keeps {left.Voters} of {state.Etcd.Voters} members: no quorum.";
+        return new DrSurvival
         {
             Id = id,
             Title = $"The service survives the loss of {lost}",
-            Status = status,
-            Finding = finding,
+            Status = s_worstFirst.First(status => status == database.Status || status == zabbix.Status),
+            Finding = $"{quorum} {database.Text} {zabbix.Text}".Trim(),
             Lost = lost,
             HasQuorum = left.HasQuorum,
+            Primary = database.Primary?.Name,
+            Outage = database.Outage is { } one && zabbix.Outage is { } other ? new[] { one, other }.Max() : null,
+            LossBytes = database.LossBytes,
+            Remediation = database.Command ?? zabbix.Command,
         };
     }
 
-    private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
+    private static string? WhyUnpredictable(DeploymentState state) => state switch
+    {
+        { Primary: null } or { Etcd.HasQuorum: false } => "the service does not run completely",
+        { Etcd.Rivals: [_, ..] } => "there are two etcd clusters",
+        { Etcd.Alarmed: { } member } => $"etcd on {member.Name} has raised an alarm",
+        { Etcd.HasQuorum: null } or { Etcd.Voters: null } => "etcd's members cannot be read",
+        { Primary.Facts.Value: null } => $"PostgreSQL on {state.Primary} cannot be asked",
+        { Patroni: null or { Ttl: null } or { LoopWait: null } } => "Patroni's configuration cannot be read",
+        _ when state.MemberOf(state.Primary) is not { IsAnswering: true } =>
+            $"Patroni on {state.Primary} does not answer",
+        _ when NewerTimeline.In(state).Count > 0 => "the archive has a foreign timeline",
+        _ => null,
+    };
 }

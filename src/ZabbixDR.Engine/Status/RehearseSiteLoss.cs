@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Drill;
 using ZabbixDR.Engine.Recovery.Failover;
 
@@ -47,15 +48,15 @@ public sealed class RehearseSiteLoss
     public static async Task<RehearseSiteLoss> PrepareAsync(
         DeploymentSession deployment, string? site, string? node, CancellationToken cancellation)
     {
-        var status = await ReadStatus.RunAsync(deployment, s_answers, cancellation).ConfigureAwait(false);
-        var lost = SiteOf(deployment.Topology, site, status.Primary);
-        var survival = PredictSurvival.Of(status).First(one => one.Id == $"site.{lost}");
+        var state = await ReadDeployment.RunAsync(deployment, s_answers, cancellation).ConfigureAwait(false);
+        var lost = SiteOf(deployment.Topology, site, state.Primary?.Name);
+        var survival = PredictSurvival.Of(state).First(one => one.Id == $"site.{lost}");
         var checks = new List<DrCheck> { Judge(survival) };
         DrPlan? plan = null;
         if (survival is { Outage: null, Status: not CheckStatus.Error })
         {
             (plan, var failure) = await DrException
-                .TryAsync(() => AssumedFailover.MakeAsync(deployment, lost, cancellation)).ConfigureAwait(false);
+                .TryAsync(() => AssumedFailover.MakeAsync(deployment, state, lost, cancellation)).ConfigureAwait(false);
             checks.Add(Judge(plan, failure));
         }
 
@@ -69,7 +70,7 @@ public sealed class RehearseSiteLoss
             WithoutSite = lost,
         };
         var restore = await RunDrill.PrepareAsync(deployment, request, cancellation).ConfigureAwait(false);
-        return new RehearseSiteLoss(lost, survival.Outage ?? MeasuredTime(plan), plan, checks, restore);
+        return new RehearseSiteLoss(lost, survival.Outage ?? plan?.Expected, plan, checks, restore);
     }
 
     /// <summary>Restores the newest backup, and returns the result of the whole rehearsal.</summary>
@@ -115,12 +116,6 @@ public sealed class RehearseSiteLoss
         Finding = survival.Finding,
         Remediation = survival.Remediation,
     };
-
-    /// <summary>
-    /// The duration of a plan, if each of its steps was measured in an earlier run. A part of it would look too short.
-    /// </summary>
-    internal static TimeSpan? MeasuredTime(DrPlan? plan) =>
-        plan?.Steps.All(step => step.Expected is not null) is true ? plan.Expected : null;
 
     private static DrCheck Judge(DrPlan? plan, DrException? failure) => new()
     {

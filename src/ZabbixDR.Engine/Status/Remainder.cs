@@ -1,206 +1,223 @@
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Zabbix;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>The nodes that are left after a loss and reach each other, and what they do by themselves.</summary>
-internal sealed class Remainder
+/// <param name="state">The state before the loss. It has a primary that has answered, and a quorum.</param>
+/// <param name="isLeft">Whether a node is left.</param>
+internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft)
 {
-    // The default of ha_failover_delay in Zabbix. A standby looks every 5 s.
-    private static readonly TimeSpan s_failoverDelay = TimeSpan.FromMinutes(1);
+    // A standby server of Zabbix looks every 5 s.
     private static readonly TimeSpan s_report = TimeSpan.FromSeconds(5);
 
     // After this time the kernel gives up a connection on which nothing is acknowledged.
     private static readonly TimeSpan s_connectionLimit = TimeSpan.FromMinutes(15);
 
-    private readonly DrStatus _status;
-    private readonly IReadOnlyList<DrNodeStatus> _left;
-    private readonly string? _lost;
+    /// <summary>The site that is lost or cut off; null if only one node is lost.</summary>
+    public string? LostSite { get; init; }
 
-    /// <summary>Describes what is left.</summary>
-    /// <param name="status">The state before the loss.</param>
-    /// <param name="left">The nodes that are left.</param>
-    /// <param name="lost">The site or node that is lost; null if no node is.</param>
-    public Remainder(DrStatus status, IReadOnlyList<DrNodeStatus> left, string? lost)
-    {
-        (_status, _left, _lost) = (status, left, lost);
-        var voters = status.Etcd.Where(one => one.IsLearner is not true && QuorumRules.IsProvenBy(one)).ToList();
-        Voters = voters.Count(one => IsLeft(one.Name));
+    /// <summary>Whether a standby that is cut off from the primary still reaches etcd.</summary>
+    public bool LostReachEtcd { get; init; }
 
-        // Where fewer than a majority of the topology's members have a quorum, etcd has no more members than these.
-        AllVoters = voters.Count * 2 > status.Etcd.Count ? status.Etcd.Count : voters.Count;
-    }
-
-    /// <summary>
-    /// How long PostgreSQL waits for a lost standby that still reaches etcd; null if none does. Zero is no limit.
-    /// </summary>
-    public TimeSpan? StandbyTimeout { get; init; }
+    /// <summary>Whether etcd keeps its quorum.</summary>
+    public bool HasQuorum => state.Etcd.KeepsQuorum(isLeft) is true;
 
     /// <summary>The number of healthy voters of etcd that are left.</summary>
-    public int Voters { get; }
+    public int Voters => state.Etcd.Healthy.Count(isLeft);
 
-    /// <summary>The number of voters of etcd before the loss.</summary>
-    public int AllVoters { get; }
+    private ServerReading Primary => state.Primary!;
 
-    /// <summary>Whether they are a majority.</summary>
-    public bool HasQuorum => Voters * 2 > AllVoters;
+    private ServerFacts Facts => Primary.Facts.Value!;
 
-    private PatroniCluster Patroni => _status.Patroni!;
+    private PatroniCluster Patroni => state.Patroni!;
+
+    private TimeSpan LoopWait => Patroni.LoopWait!.Value;
 
     // The leader's lock expires after the ttl, and a member looks once in loop_wait.
-    private TimeSpan FailoverTime => (Patroni.Ttl ?? TimeSpan.FromSeconds(30)) + LoopWait;
+    private TimeSpan FailoverTime => Patroni.Ttl!.Value + LoopWait;
 
-    private TimeSpan LoopWait => Patroni.LoopWait ?? TimeSpan.FromSeconds(10);
+    private List<ServerReading> Standbys =>
+        [.. state.Servers.Where(server => server != Primary && isLeft(server.Name) && state.Answers(server.Name))];
 
-    // Patroni gives up a synchronous standby when its key in etcd expires, or when PostgreSQL has closed its
-    // connection.
-    private TimeSpan CommitWait => StandbyTimeout switch
+    /// <summary>
+    /// The command that lets commits go on without a synchronous standby; null if Patroni does that by itself.
+    /// </summary>
+    public static string? WhyCommitsStayBlocked(DeploymentState state) => state.Patroni switch
     {
-        null => FailoverTime,
-        { Ticks: 0 } => s_connectionLimit,
-        { } timeout => timeout + LoopWait,
+        { SynchronousMode: PatroniSynchronousMode.Off } =>
+            "Set-PatroniConfiguration -Parameter @{ synchronous_standby_names = $null }",
+        { SynchronousModeStrict: true } => NextCommand.AcceptCommits,
+        _ => null,
     };
 
-    private IReadOnlyList<string> SyncStandbys => _status.SyncStandbys ?? [];
-
-    // The primary must reach each member that etcd knew last (patroni/ha.py, check_failsafe_topology). A member without
-    // a host has left etcd before.
-    private bool IsKeptByFailsafeMode => Patroni.FailsafeMode is true
-        && Patroni.Members.Where(member => member.Host is not null).All(
-            member => member.IsAnswering && _left.Any(node => node.Name == member.Name || node.Address == member.Host));
-
-    private List<string> SyncLeft => [.. SyncStandbys.Where(IsLeft)];
-
     /// <summary>What becomes of the database.</summary>
-    public Fate Database()
+    public Fate Database() => isLeft(Primary.Name) ? PrimaryLeft() : PrimaryLost();
+
+    /// <summary>What becomes of the Zabbix servers.</summary>
+    /// <param name="database">What becomes of the database.</param>
+    public Fate Zabbix(Fate database)
     {
-        var fate = IsLeft(_status.Primary) ? PrimaryLeft() : PrimaryLost();
-        var isStrict = Patroni is { SynchronousMode: not PatroniSynchronousMode.Off, SynchronousModeStrict: true };
-        var hasStandby = _left.Any(node => node.AcceptsWrites is not null && node.Name != fate.Primary);
-        return fate.Primary is null || !isStrict || hasStandby ? fate : fate with
+        var (zabbix, servers) = (state.Zabbix, state.Readings.Zabbix);
+        var left = servers.Where(one => isLeft(one.Name)).ToList();
+        var primary = database.Primary;
+        if (servers.Count == 0 || (left.Count == servers.Count && primary == Primary && LostSite is null))
         {
-            Text = $"{fate.Primary} is the primary, but synchronous_mode_strict accepts no commit without a standby.",
-            Outage = null,
-            Command = NextCommand.AcceptCommits,
+            return Fate.Untouched;
+        }
+
+        var active = zabbix.Active is { } report ? zabbix.NodeOf(report) : null;
+        var ways = left.Where(one => zabbix.ReportOf(one.Name) is { } own && !ZabbixRules.IsDown(own))
+            .Select(one => (one.Name, Path: PathOf(one, primary)))
+            .OrderBy(one => one.Path.Leads switch { true => 0, null => 1, false => 2 })
+            .ThenByDescending(one => one.Name == active).ToList();
+        var isUnmatched = zabbix.Reports.Any(one => !ZabbixRules.IsDown(one) && zabbix.NodeOf(one) is null);
+        if (left.Count > 0 && (Primary.HaNodes.Value is null || isUnmatched))
+        {
+            var why = isUnmatched ? "One of them matches no node of the topology." : "Their table cannot be read.";
+            return Fate.Unknown($"The state of the Zabbix servers is not known. {why}", "See Get-ZabbixHaNode.");
+        }
+
+        const string Correct = "Correct the way to the database: see Test-DrReadiness zabbix.database-path.";
+        return ways switch
+        {
+            [] => Fate.Down("No Zabbix server is left.", StartOrRebuild(left)),
+            [(_, (null, var why)), ..] => Fate.Unknown($"It is not known whether Zabbix can go on: {why}.", Correct),
+            [(_, (false, var why)), ..] => Fate.Down($"Zabbix does not reach {primary}: {why}.", Correct),
+            [var (name, _), ..] when name == active || database.Outage is null => Fate.Untouched,
+            [var (name, _), ..] => TakenOver(name, database.Outage.Value),
         };
     }
 
-    /// <summary>What becomes of the Zabbix servers.</summary>
-    /// <param name="outage">How long the database takes no writes.</param>
-    public Fate Zabbix(TimeSpan? outage)
+    // The standby sees in the database that the active server is silent.
+    private Fate TakenOver(string node, TimeSpan databaseOutage)
     {
-        var servers = _status.Nodes.Where(node => node.Roles.Contains(NodeRole.ZabbixServer)).ToList();
-        var active = servers.FirstOrDefault(node => Is(node, ZabbixHaStatus.Active));
-        if (servers.Count > 0 && _status.IsZabbixUnknown)
-        {
-            return new Fate(" The state of the Zabbix servers is not known.", outage);
-        }
-
-        if (servers.Count == 0 || active is null || IsLeft(active.Name))
-        {
-            return new Fate("", outage);
-        }
-
-        if (servers.FirstOrDefault(node => IsLeft(node.Name) && Is(node, ZabbixHaStatus.Standby)) is not { } next)
-        {
-            return new Fate(" No Zabbix server is left.", null) { Command = $"Restore-DrSite {active.Site}" };
-        }
-
-        if (outage is not { } away)
-        {
-            return new Fate("", null);
-        }
-
-        // The standby sees in the database that the active server is silent.
-        var delay = _status.ZabbixNodes.Select(one => one.FailoverDelay).FirstOrDefault() ?? s_failoverDelay;
-        var total = (delay > away ? delay : away) + s_report;
-        return new Fate($" Zabbix goes on at {next} after about {Ages.Text(total)}.", total);
+        var total = new[] { state.Zabbix.FailoverDelay, databaseOutage }.Max() + s_report;
+        return new Fate(CheckStatus.Pass, $"Zabbix goes on at {node} after about {Ages.Text(total)}.", total);
     }
+
+    // A server that reports has a way to this primary.
+    private (bool? Leads, string Why) PathOf(ZabbixReading server, ServerReading? primary) =>
+        primary is null || (primary == Primary && LostSite is null)
+            ? (true, "")
+            : state.Zabbix.PathOf(server, primary, isLeft);
+
+    private string StartOrRebuild(List<ZabbixReading> left) => left is [var stopped, ..]
+        ? NextCommand.Systemctl(state, stopped.Name, "start", NodeRole.ZabbixServer)
+        : NextCommand.Rebuild(state, [.. state.Nodes.Where(node => !isLeft(node.Name))]);
 
     private Fate PrimaryLeft()
     {
-        var primary = _status.Primary!;
-        if (!HasQuorum && !IsKeptByFailsafeMode)
+        // _handle_dcs_error, check_failsafe_topology: the primary must reach each member of the key /failsafe.
+        var known = state.Keys?.Failsafe ?? [];
+        var reached = Standbys.Append(Primary).Select(state.MemberOf).Where(member => member is { IsAnswering: true });
+        var isFailsafe = Patroni.FailsafeMode is true && known.Contains(state.MemberName(Primary))
+            && !known.Except(reached.Select(member => member!.Name)).Any();
+        var waits = CommitsWait();
+        if (!HasQuorum && !isFailsafe && (!Patroni.Paused || waits))
         {
-            return new Fate($"Patroni stops {primary}, and nothing comes back by itself.", null)
-            {
-                LossBytes = 0,
-                Command = Failover(primary),
-            };
+            var what = Patroni.Paused ? $"Commits on {Primary} wait for the lost standby" : $"Patroni stops {Primary}";
+            var failover = Failover(Succession.Of(state, Primary, [Primary]));
+            return Fate.Down($"{what}, and nothing comes back by itself.", failover) with { LossBytes = 0 };
         }
 
-        var stays = HasQuorum ? $"{primary} stays the primary." : $"Failsafe mode keeps {primary} the primary.";
-        if (SyncStandbys.Count == 0 || SyncLeft.Count > 0)
-        {
-            return new Fate(stays, TimeSpan.Zero) { Primary = primary, LossBytes = 0 };
-        }
-
-        var waits = $"Commits wait about {Ages.Text(CommitWait)} for the lost standby.";
-        return new Fate($"{stays} {waits}", CommitWait) { Primary = primary, LossBytes = 0 };
+        var stays = isFailsafe && !HasQuorum
+            ? $"Failsafe mode keeps {Primary} the primary."
+            : $"{Primary} stays the primary.";
+        var fate = new Fate(CheckStatus.Pass, stays, TimeSpan.Zero) { Primary = Primary, LossBytes = 0 };
+        var text = $"{stays} Commits wait about {Ages.Text(CommitWait())} for the lost standby.";
+        return waits ? Blocked(fate) ?? fate with { Text = text, Outage = CommitWait() } : fate;
     }
+
+    private bool CommitsWait()
+    {
+        var left = Standbys.Select(one => CommitLoss.SyncStateOf(state, Facts, one)).ToList();
+        var needed = Math.Max(CommitLoss.QuorumOf(Facts), Facts.Senders.Count(one => one.State == PgSyncState.Sync));
+        return Facts.SynchronousStandbyNames.Length > 0
+            && left.Count(one => one is PgSyncState.Sync or PgSyncState.Quorum) < needed;
+    }
+
+    // Patroni gives up a synchronous standby when its key in etcd expires, or when PostgreSQL has closed its
+    // connection.
+    private TimeSpan CommitWait() => (LostReachEtcd, Facts.StandbyTimeout) switch
+    {
+        (false, _) => FailoverTime,
+        (_, { Ticks: 0 }) => s_connectionLimit,
+        (_, var timeout) => timeout + LoopWait,
+    };
 
     private Fate PrimaryLost()
     {
-        var servers = _left.Where(node => node.Roles.Contains(NodeRole.Postgres) && node.AcceptsWrites is false)
-            .ToList();
-        if (servers.Count == 0)
+        if (Succession.Among(state, Standbys) is not { Next: var next, Loss: var loss } succession)
         {
-            return new Fate("No PostgreSQL server is left.", null) { Command = "Restore-DrCluster" };
+            return Fate.Down("No PostgreSQL server is left.", "Restore-DrCluster");
         }
 
-        // A quorum of standbys has the last commit only together: one of them may lack it.
-        var isSynchronous = Patroni.SynchronousMode is not PatroniSynchronousMode.Off;
-        var needed = Patroni.SynchronousMode == PatroniSynchronousMode.Quorum ? SyncStandbys.Count : 1;
-        var isSafe = SyncLeft.Count >= Math.Max(1, needed);
-        var next = SyncLeft.FirstOrDefault() ?? servers[0].Name;
-        var bytes = isSafe ? 0 : _status.LossBytes;
-        if (!HasQuorum || (isSynchronous && !isSafe))
+        if (succession.Unfit is { } unfit)
         {
-            var why = HasQuorum ? $"Patroni does not promote {next}: it may lack commits." : "Nobody is promoted.";
-            return new Fate(why, null) { LossBytes = bytes, Command = Failover(next) };
+            return Fate.Down($"Zabbix cannot work on {next}: {unfit}.", $"Install the primary's packages on {next}.");
         }
 
-        var loss = isSafe ? "No data is lost." : "The last commits can be lost: replication is asynchronous.";
-        return new Fate($"{next} becomes the primary after about {Ages.Text(FailoverTime)}. {loss}", FailoverTime)
+        if (succession.Obstacle is { Kind: ObstacleKind.NotRunning or ObstacleKind.Faulty } fault)
         {
-            Primary = next,
-            LossBytes = bytes is 0 && !isSafe ? null : bytes,
+            return Fate.Down($"Patroni cannot promote {next}: {fault.Reason}.", fault.Remedy);
+        }
+
+        var lost = loss.IsPossible is false ? "No data is lost." : $"The last commits can be lost: {loss.Why}.";
+        if (!HasQuorum || succession.Obstacle is not null)
+        {
+            var why = succession.Obstacle is { Reason: var reason }
+                ? $"Patroni does not promote {next}: {reason}."
+                : "Nobody is promoted.";
+            return Fate.Down($"{why} {lost}", Failover(succession)) with { LossBytes = loss.Bytes };
+        }
+
+        var status = loss.IsPossible is false ? CheckStatus.Pass : CheckStatus.Warn;
+        var text = $"{next} becomes the primary after about {Ages.Text(FailoverTime)}. {lost}";
+        var fate = new Fate(status, text, FailoverTime) { Primary = next, LossBytes = loss.Bytes };
+        var waits = Patroni.SynchronousMode != PatroniSynchronousMode.Off
+            || next.Facts.Value?.SynchronousStandbyNames is [_, ..];
+        var unknown = succession.Obstacles.Select(one => one.Reason).FirstOrDefault()
+            ?? succession.Unproven?.Finding ?? (loss.IsPossible is null ? loss.Why : null);
+        return (waits ? Blocked(fate) : null) ?? (unknown is null
+            ? fate
+            : Fate.Unknown($"It is not known whether {next} can take over: {unknown}.", "See Get-DrStatus."));
+    }
+
+    private Fate? Blocked(Fate fate)
+    {
+        // Patroni does not change a synchronous_standby_names that was set by hand.
+        var hasStandby = Patroni.SynchronousMode == PatroniSynchronousMode.Off
+            ? Standbys.Exists(
+                one => one != fate.Primary && CommitLoss.SyncStateOf(state, Facts, one) == PgSyncState.Potential)
+            : Standbys.Exists(
+                one => one != fate.Primary && state.IsFollowing(one) && state.MemberOf(one) is { NoSync: false });
+        return hasStandby || WhyCommitsStayBlocked(state) is not { } command ? null : fate with
+        {
+            Status = CheckStatus.Fail,
+            Text = $"{fate.Primary} is the primary, but it accepts no commit without a synchronous standby.",
+            Outage = null,
+            Command = command,
         };
     }
 
-    private string Failover(string to)
+    private string Failover(Succession to)
     {
-        var site = _status.Nodes.First(node => node.Name == to).Site;
-        var sites = _left.Where(node => node.Roles.Contains(NodeRole.Postgres)).Select(node => node.Site).Distinct();
-        if (HasQuorum || (sites.Count() == 1 && _status.Nodes.All(node => node.Name != _lost)))
+        var sites = state.Servers.Where(server => isLeft(server.Name)).Select(server => server.Node.Site).Distinct();
+        if (HasQuorum)
         {
-            return NextCommand.Failover(site, HasQuorum ? null : _lost);
+            return NextCommand.Failover(to, Patroni.Paused ? [LostSite ?? Primary.Name] : []);
+        }
+
+        if (sites.Count() == 1 && LostSite is not null)
+        {
+            return NextCommand.Failover(to, [LostSite, .. state.Etcd.Strangers]);
         }
 
         // Only etcd is lost: after its repair, Patroni chooses the right server.
-
-        var gone = _status.Etcd.Where(one => !IsLeft(one.Name) || !QuorumRules.IsProvenBy(one)).Select(one => one.Name);
-        return $"Repair-EtcdQuorum -Fenced {string.Join(",", gone)}";
-    }
-
-    private bool IsLeft(string? name) => _left.Any(node => node.Name == name);
-
-    private bool Is(DrNodeStatus node, ZabbixHaStatus status) => _status.ZabbixNodes.Any(
-        server => server.Status == status && server.RunsOn(node.Name, node.Address));
-
-    /// <summary>What becomes of a service.</summary>
-    /// <param name="Text">In words.</param>
-    /// <param name="Outage">How long it is away; null if it needs an operator.</param>
-    internal sealed record Fate(string Text, TimeSpan? Outage)
-    {
-        /// <summary>The primary afterwards.</summary>
-        public string? Primary { get; init; }
-
-        /// <summary>The data that can be lost, in bytes; null if it is not known.</summary>
-        public long? LossBytes { get; init; }
-
-        /// <summary>The command of the operator.</summary>
-        public string? Command { get; init; }
+        var gone = state.Readings.Etcd.Select(one => one.Name).Where(name => !isLeft(name) || !state.Answers(name));
+        return NextCommand.RepairQuorum(gone.Concat(state.Etcd.Strangers));
     }
 }

@@ -1,130 +1,141 @@
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Zabbix;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni;
 
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>What the rules of <see cref="JudgeScenario"/> ask about a state.</summary>
-internal sealed class Situation(DrStatus status)
+internal sealed class Situation
 {
     // How much longer than Patroni's own times a failover may take: fencing, promotion, a busy machine.
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(15);
 
-    public DrStatus Status { get; } = status;
+    public Situation(DeploymentState state)
+    {
+        State = state;
+        Silent = [.. state.Nodes.Where(node => !state.Answers(node.Name))];
+        var alive = state.Nodes.Except(Silent).Select(node => node.Site);
+        LostSites = [.. Silent.Select(node => node.Site).Except(alive).Order(StringComparer.Ordinal)];
+        Servers = [.. state.Servers.Where(server => state.Has(server.Name, NodeRole.Postgres))];
+        var leaderless = state.Readings.Etcd.Except(state.Etcd.LeftOut).Where(one => one.Endpoint.HasLeader is false);
+        var apart = leaderless.Select(one => one.Endpoint.Site)
+            .Except(state.Etcd.Healthy.Select(node => state.Node(node).Site));
+        CutOffSite = state.Etcd.HasQuorum is true && apart.ToList() is [var site] ? site : null;
+        List<ServerReading> left = [.. Servers.Where(one => one != state.Primary && one.Node.Site != CutOffSite)];
+        Succession = Succession.Among(state, left);
+
+        // A server that has every commit is started before a loss is accepted.
+        if (Succession is { Loss.IsPossible: not false })
+        {
+            Succession = left.Select(server => Succession.Of(state, server, left)).FirstOrDefault(
+                one => one is { Loss.IsPossible: false, Obstacle.Kind: ObstacleKind.NotRunning }) ?? Succession;
+        }
+    }
+
+    public DeploymentState State { get; }
+
+    /// <summary>The nodes that do not answer in any way.</summary>
+    public IReadOnlyList<NodeReading> Silent { get; }
 
     /// <summary>The sites of which no node answers.</summary>
-    public IReadOnlyList<string> LostSites { get; } =
-    [
-        .. status.Nodes.GroupBy(node => node.Site, StringComparer.Ordinal)
-            .Where(site => !site.Any(node => node.IsAnswering)).Select(site => site.Key),
-    ];
+    public IReadOnlyList<string> LostSites { get; }
 
-    /// <summary>
-    /// The site whose members of etcd do not reach the majority, although this machine reaches every node.
-    /// </summary>
-    public string? CutOffSite { get; } =
-        status.HasQuorum is true && status.Nodes.All(node => node.IsAnswering)
-        && status.Etcd.Where(one => one.HasLeader is false).Select(one => one.Site).Distinct().ToList() is [var site]
-            ? site
-            : null;
+    /// <summary>The site whose members of etcd answer this machine, and do not reach the majority.</summary>
+    public string? CutOffSite { get; }
 
-    /// <summary>
-    /// Whether etcd has its quorum by a repair, and the members that it went on without are still a majority of the old
-    /// cluster.
-    /// </summary>
-    public bool IsOldMajorityAway { get; } =
-        status.HasQuorum is true && status.Etcd.Count(QuorumRules.IsProvenBy) * 2 <= status.Etcd.Count;
+    /// <summary>The PostgreSQL servers whose hosts answer, and are not new.</summary>
+    public IReadOnlyList<ServerReading> Servers { get; }
 
-    public IReadOnlyList<DrNodeStatus> Silent { get; } = [.. status.Nodes.Where(node => !node.IsAnswering)];
+    /// <summary>The server that would follow the primary; null if there is none.</summary>
+    public Succession? Succession { get; }
 
-    /// <summary>The PostgreSQL nodes that answer.</summary>
-    public IReadOnlyList<DrNodeStatus> Servers { get; } =
-        [.. status.Nodes.Where(node => node.IsAnswering && node.Roles.Contains(NodeRole.Postgres))];
-
-    /// <summary>
-    /// The servers that accept writes, by the word of PostgreSQL itself, or of Patroni if PostgreSQL did not answer.
-    /// </summary>
-    public IReadOnlyList<DrNodeStatus> Writing => [.. Servers.Where(node => node.AcceptsWrites ?? IsLeading(node))];
+    /// <summary>The hosts that lack their data or their configuration.</summary>
+    public IReadOnlyList<NodeReading> Bare =>
+        [.. State.Nodes.Where(node => node.IsBare || State.Zabbix.IsUnconfigured(node.Name))];
 
     /// <summary>
     /// About the last moment at which the database took writes: the servers of Zabbix write there every 5 s. If no
     /// database can be read, the last moment at which a member of Patroni saw etcd.
     /// </summary>
-    public DateTimeOffset? LastWrite =>
-        LastReport(_ => true) ?? Status.Patroni?.Members.Max(member => member.DcsLastSeen);
+    public DateTimeOffset? LastWrite => LastReport(_ => true) ?? State.Members.Max(member => member.DcsLastSeen);
 
     /// <summary>About when the lost nodes were last alive.</summary>
     public DateTimeOffset? LastLifeOfSilent => LastReport(IsSilent);
 
     /// <summary>When Patroni should have promoted a standby by itself.</summary>
     public DateTimeOffset? FailoverDue =>
-        LastWrite + (Status.Patroni?.Ttl ?? TimeSpan.FromSeconds(30))
-        + (Status.Patroni?.LoopWait ?? TimeSpan.FromSeconds(10)) + s_grace;
+        LastWrite + (State.Patroni?.Ttl ?? TimeSpan.FromSeconds(30))
+        + (State.Patroni?.LoopWait ?? TimeSpan.FromSeconds(10)) + s_grace;
 
-    /// <summary>Whether Patroni still has time to promote a standby by itself.</summary>
-    public bool MayFailOver => FailoverDue > Status.ObservedAt;
+    /// <summary>The PostgreSQL nodes that do not answer. They may have newer data, or accept writes.</summary>
+    public IReadOnlyList<NodeReading> SilentServers =>
+        [.. Silent.Where(node => node.Node.Roles.Contains(NodeRole.Postgres))];
 
-    /// <summary>The node to promote: one that cannot lack commits, if it is known.</summary>
-    public DrNodeStatus? Candidate =>
-        Servers.Where(node => node.Site != CutOffSite).OrderByDescending(HasEveryCommit).FirstOrDefault();
+    /// <summary>The value of -Fenced that names the silent nodes.</summary>
+    public IEnumerable<string> Fenced =>
+        Silent.Select(node => LostSites.Contains(node.Site) ? node.Site : node.Name).Distinct();
 
-    /// <summary>What was found, in the order in which an administrator asks.</summary>
-    public string[] Evidence()
+    /// <summary>What a repair of etcd loses: Patroni then chooses among the servers that answer.</summary>
+    public string LossOfRepair => State.Primary is null && SilentServers.Count > 0 && Succession is { } next
+        ? next.Loss.Text
+        : "nothing: the data is in PostgreSQL";
+
+    /// <summary>A scenario with the evidence of this state.</summary>
+    public DrScenario Scenario(string title, string alone, string loses) =>
+        new() { Title = title, Alone = alone, Loses = loses, Evidence = Evidence(), ObservedAt = State.At };
+
+    /// <summary>What the loss of the primary would cost now.</summary>
+    public string LossNow()
     {
-        var sites = Status.Nodes.GroupBy(node => node.Site, StringComparer.Ordinal)
-            .Select(site => (site.Key, All: site.Count(), Silent: site.Where(node => !node.IsAnswering).ToList()))
+        if (Succession is { Loss: var loss } && State.IsFollowing(Succession.Next))
+        {
+            return loss.IsPossible is false ? loss.Text : $"if {State.Primary} is lost, {loss.Text}";
+        }
+
+        var archiver = State.Primary?.Facts.Value?.Archiver;
+        var since = archiver is { IsFailing: false, LastArchivedTime: { } last }
+            ? $" of the last {Ages.Text(archiver.ObservedAt - last)}"
+            : " since the last archived WAL";
+        return $"the data{since} if {State.Primary} is lost: no standby follows";
+    }
+
+    // In the order in which an administrator asks.
+    private string[] Evidence()
+    {
+        var sites = State.Nodes.GroupBy(node => node.Site).OrderBy(site => site.Key, StringComparer.Ordinal)
+            .Select(site => (site.Key, All: site.Count(), Silent: site.Where(Silent.Contains).ToList()))
             .Where(site => site.Silent.Count > 0)
             .Select(site => $"site {site.Key}: {site.Silent.Count} of {site.All} nodes do not answer"
                 + (site.Silent.Count == site.All ? "" : $" ({string.Join(", ", site.Silent)})"));
-        var healthy = Status.Etcd.Where(QuorumRules.IsProvenBy).Select(one => one.Name).ToList();
-        var answering = Status.Etcd.Where(one => one.State != EtcdEndpointState.Unreachable)
-            .Select(one => one.Name).ToList();
-        var members = healthy.Count > 0 ? healthy : answering;
-        var etcd = $"etcd: {(healthy.Count > 0 ? "quorum" : "no quorum")}, "
-            + $"{members.Count} of {Status.Etcd.Count} members{Named(members, Status.Etcd.Count)}";
-        return
+        IEnumerable<string?> lines =
         [
             .. sites,
-            .. Status.Etcd.Count == 0 ? Array.Empty<string>() : [etcd],
-            .. Servers.Select(node => $"{node}: {node.Service ?? "PostgreSQL's state is not known"}"),
-            .. Status.ZabbixNodes.Where(server => !IsSilent(server))
-                .Select(server => $"{NameOf(server)}: {ServiceText.Of(server)}"),
-            .. Status is { IsZabbixUnknown: true, Primary: not null }
-                ? ["Zabbix: not known, its tables could not be read (see Get-DrStatus)"]
-                : Array.Empty<string>(),
+            Bare.Count == 0 ? null : $"without data or configuration: {string.Join(", ", Bare)}",
+            State.Readings.Etcd.Count == 0 ? null : EtcdEvidence(),
+            .. Servers.Select(one => $"{one}: {DescribeStatus.ServicesOf(State, one.Name) ?? "not known"}"),
+            .. State.Zabbix.Reports.Where(server => !IsSilent(server))
+                .Select(server => $"{(server.Name.Length > 0 ? server.Name : "Zabbix")}: {ServiceText.Of(server)}"),
+            State is { Zabbix.Source: null, Primary: not null }
+                ? "Zabbix: not known, its tables could not be read (see Get-DrStatus)"
+                : null,
         ];
+        return [.. lines.OfType<string>()];
     }
 
-    /// <summary>Whether a node is the primary, or could be promoted without losing data.</summary>
-    public bool HasEveryCommit(DrNodeStatus node) =>
-        Status.Primary == node.Name || Status.SyncStandbys?.Contains(node.Name) is true;
-
-    /// <summary>What the loss of the primary costs now.</summary>
-    public string LossNow()
+    private string EtcdEvidence()
     {
-        if (Status.SyncStandbys is [var safe, ..])
-        {
-            return $"nothing: {safe} is synchronous";
-        }
-
-        var since = Status.ArchiveAge is { } age ? $" of the last {Ages.Text(age)}" : " since the last archived WAL";
-        return Status.LossBytes is { } bytes
-            ? $"about {ByteSize.ToText(bytes)} with the primary: no standby is synchronous"
-            : $"the data{since} if {Status.Primary} is lost: there is no standby";
+        var (etcd, all) = (State.Etcd, State.Readings.Etcd);
+        var members = etcd.HasQuorum is true
+            ? etcd.Healthy
+            : [.. all.Where(one => one.Endpoint.State != EtcdEndpointState.Unreachable).Select(one => one.Name)];
+        var quorum = etcd.HasQuorum switch { true => "quorum", false => "no quorum", null => "quorum not known" };
+        var names = members.Count == 0 || members.Count == all.Count ? "" : $" ({string.Join(", ", members)})";
+        var rivals = etcd.Rivals.Count == 0 ? "" : $"; a second cluster: {string.Join(", ", etcd.Rivals)}";
+        return $"etcd: {quorum}, {members.Count} of {etcd.Voters ?? all.Count} members{names}{rivals}";
     }
 
-    private bool IsLeading(DrNodeStatus node) => Status.Patroni?.Members.Any(
-        member => (member.Name == node.Name || member.Host == node.Address)
-            && member is { IsPrimary: true, State: PatroniState.Running }) is true;
-
-    private bool IsSilent(ZabbixHaNode server) =>
-        Silent.Any(node => server.RunsOn(node.Name, node.Address));
+    private bool IsSilent(ZabbixHaNode server) => Silent.Any(node => node.Name == State.Zabbix.NodeOf(server));
 
     private DateTimeOffset? LastReport(Func<ZabbixHaNode, bool> isMeant) =>
-        Status.ObservedAt - Status.ZabbixNodes.Where(isMeant).Select(server => (TimeSpan?)server.Age).Min();
-
-    private static string Named(List<string> names, int all) =>
-        names.Count == 0 || names.Count == all ? "" : $" ({string.Join(", ", names)})";
-
-    private static string NameOf(ZabbixHaNode server) => server.Name.Length > 0 ? server.Name : "Zabbix";
+        State.At - State.Zabbix.Reports.Where(isMeant).Min(server => (TimeSpan?)server.Age);
 }

@@ -67,6 +67,17 @@ public sealed record PatroniCluster
     /// </summary>
     public long? MaximumLagOnFailover { get; init; }
 
+    /// <summary>
+    /// True if no member on an older timeline is promoted; null if no member returned the dynamic configuration.
+    /// </summary>
+    public bool? CheckTimeline { get; init; }
+
+    /// <summary>
+    /// True if the cluster follows another one, and has no primary; null if no member returned the dynamic
+    /// configuration.
+    /// </summary>
+    public bool? IsStandbyCluster { get; init; }
+
     /// <summary>The member whose view of the DCS this is; null if none could read it.</summary>
     public string? AnsweredBy { get; init; }
 

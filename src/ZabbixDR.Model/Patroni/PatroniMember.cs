@@ -54,6 +54,18 @@ public sealed record PatroniMember
     /// <summary>The tags, such as nofailover.</summary>
     public IReadOnlyDictionary<string, string> Tags { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>True if its tags forbid its promotion: nofailover, or a failover_priority below 1.</summary>
+    public bool NoFailover { get; init; }
+
+    /// <summary>True if its tags keep it from being synchronous: nosync, or a sync_priority below 1.</summary>
+    public bool NoSync { get; init; }
+
+    /// <summary>Its tag failover_priority. Of members with the same WAL, the highest one is promoted.</summary>
+    public long FailoverPriority { get; init; } = 1;
+
+    /// <summary>True if it requires a watchdog, and cannot use it.</summary>
+    public bool IsWatchdogFailed { get; init; }
+
     /// <summary>The last time when the member reached the DCS, by its own clock; null if it does not answer.</summary>
     public DateTimeOffset? DcsLastSeen { get; init; }
 

@@ -56,10 +56,11 @@ public sealed record DrPlan
     public required IReadOnlyList<DrPlanStep> Steps { get; init; }
 
     /// <summary>
-    /// The sum of the expected durations of the steps, as far as they are known; null if none is known. Of nodes that
+    /// The sum of the expected durations of the steps, or null if one of them was never measured. Of nodes that
     /// work at the same time, the slowest one counts.
     /// </summary>
-    public TimeSpan? Expected => Steps.Any(step => step.Expected is not null) ? Duration() : null;
+    public TimeSpan? Expected =>
+        Steps.Count > 0 && Steps.All(step => step.Expected is not null) ? Duration() : null;
 
     private TimeSpan Duration()
     {

@@ -12,7 +12,7 @@ public sealed record DrScenario
     /// <summary>What has happened, in a few words.</summary>
     public required string Title { get; init; }
 
-    /// <summary>True if everything runs.</summary>
+    /// <summary>True if every service runs, each standby follows, WAL is archived and there is a backup.</summary>
     public bool IsHealthy { get; init; }
 
     /// <summary>
@@ -28,6 +28,11 @@ public sealed record DrScenario
 
     /// <summary>The data that is lost, or would be lost by the next command.</summary>
     public required string Loses { get; init; }
+
+    /// <summary>
+    /// What a person must decide or do first; null if <see cref="Next"/> can be run as it is.
+    /// </summary>
+    public string? Decision { get; init; }
 
     /// <summary>The next command, with its parameters; null if there is nothing to do.</summary>
     public string? Next { get; init; }

@@ -18,6 +18,12 @@ public sealed record DrStatus
     /// <summary>True if etcd has a quorum: a member answered a read that needs one.</summary>
     public bool? HasQuorum { get; init; }
 
+    /// <summary>The number of voters in etcd's own list of members.</summary>
+    public int? EtcdVoters { get; init; }
+
+    /// <summary>The nodes that form a second etcd cluster beside the deployment's. This is a split brain.</summary>
+    public IReadOnlyList<string> SecondEtcdCluster { get; init; } = [];
+
     /// <summary>The members of etcd.</summary>
     public IReadOnlyList<EtcdEndpoint> Etcd { get; init; } = [];
 
@@ -29,6 +35,11 @@ public sealed record DrStatus
     /// Null if there is none, or more than one.
     /// </summary>
     public string? Primary { get; init; }
+
+    /// <summary>
+    /// True if no server is known to accept writes, and one whose host is on could not be asked.
+    /// </summary>
+    public bool IsPrimaryUnknown { get; init; }
 
     /// <summary>
     /// The nodes that can be promoted without losing data, and run now; null if nobody can read Patroni's record.
@@ -48,8 +59,8 @@ public sealed record DrStatus
     public IReadOnlyList<ZabbixProxy> Proxies { get; init; } = [];
 
     /// <summary>
-    /// The data that would be lost with the primary now, in bytes; 0 with a synchronous standby, and null without a
-    /// standby.
+    /// The data that would be lost with the primary now, in bytes; 0 if commits wait for a synchronous standby, and
+    /// null if it is not known.
     /// </summary>
     public long? LossBytes { get; init; }
 
@@ -60,6 +71,9 @@ public sealed record DrStatus
 
     /// <summary>The newest backup set.</summary>
     public PgBackRestBackup? Backup { get; init; }
+
+    /// <summary>True if no backup was found, and a repository could not be read.</summary>
+    public bool IsBackupUnknown { get; init; }
 
     /// <summary>The time of the last restore drill that passed.</summary>
     public DateTimeOffset? RestoreProvenAt { get; init; }

@@ -132,6 +132,13 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     internal T AskHost<T>(Func<T> question)
     {
         ArgumentNullException.ThrowIfNull(question);
+
+        // The functions of a script module do not inherit $WhatIfPreference, and -WhatIf:$false overrides it.
+        if (PlansOnly.IsOn)
+        {
+            return default!;
+        }
+
         if (_cannotAsk)
         {
             throw NobodyToAnswer(NoScreen, null);

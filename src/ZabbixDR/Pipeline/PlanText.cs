@@ -35,12 +35,15 @@ internal static class PlanText
     {
         yield return $"{plan.Title} (run {plan.Id})";
         var nodes = plan.Steps.Select(step => step.Node).OfType<string>().Distinct();
-        yield return $"  works on: {string.Join(", ", nodes)}";
+        if (nodes.Any())
+        {
+            yield return $"  works on: {string.Join(", ", nodes)}";
+        }
+
         if (plan.Expected is { } total)
         {
-            var gap = plan.Steps.All(step => step.Expected is not null) ? "" : "; unknown for some steps";
             yield return $"  expected: {Seconds(total)} "
-                + $"(median of your earlier runs, not scaled to the amount of data{gap})";
+                + "(median of your earlier runs, not scaled to the amount of data)";
         }
 
         if (plan.Loses is { } loss)

@@ -1,5 +1,5 @@
 using System.Management.Automation;
-using ZabbixDR.Engine.Status;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Pipeline;
 
@@ -12,9 +12,9 @@ public abstract class StatusCmdlet : DeploymentCmdlet
     /// </summary>
     [Parameter]
     [Duration(IsLimit = true)]
-    public TimeSpan Timeout { get; set; } = ReadStatus.DefaultTimeLimit;
+    public TimeSpan Timeout { get; set; } = ReadDeployment.DefaultTimeLimit;
 
     /// <summary>Reads the state.</summary>
-    protected Task<DrStatus> ReadAsync(CancellationToken cancellation) =>
-        ReadStatus.RunAsync(Deployment, Timeout, cancellation);
+    protected Task<DeploymentState> ReadAsync(CancellationToken cancellation) =>
+        ReadDeployment.RunAsync(Deployment, Timeout, cancellation);
 }

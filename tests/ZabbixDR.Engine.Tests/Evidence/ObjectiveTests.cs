@@ -1,8 +1,9 @@
-using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Evidence.Objectives;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Drill;
 using ZabbixDR.Engine.Recovery.Switchback;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Tests.Observation;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 using ZabbixDR.Engine.Tests.Runs;
 
@@ -10,13 +11,12 @@ namespace ZabbixDR.Engine.Tests.Evidence;
 
 public sealed class ObjectiveTests
 {
-    private static readonly DrTopology s_topology =
-        SimulatedTopology.Of with { Objectives = RecoveryObjective.Usual };
+    private static readonly SampleDeployment s_healthy = new();
 
     [Fact]
     public void A_synchronous_standby_at_the_other_site_means_that_nothing_is_lost()
     {
-        var facts = Facts(Standby("pg-b", PgSyncState.Sync));
+        var facts = Facts(s_healthy);
 
         Assert.Equal(DrObjectiveStatus.Met, Judge(facts, FailureScenario.DatabaseFailoverSync).RpoStatus);
         Assert.Equal(TimeSpan.Zero, Judge(facts, FailureScenario.SiteLoss).ExpectedRpo);
@@ -25,7 +25,7 @@ public sealed class ObjectiveTests
     [Fact]
     public void A_synchronous_standby_at_the_site_that_is_lost_saves_nothing()
     {
-        var facts = Facts(Standby("pg-a", PgSyncState.Sync) with { Primary = "pg-a" });
+        var facts = Facts(s_healthy.Where("pg-siteB", one => one with { Node = one.Node with { Site = "A" } }));
 
         Assert.Equal(DrObjectiveStatus.Unknown, Judge(facts, FailureScenario.SiteLoss).RpoStatus);
     }
@@ -33,7 +33,7 @@ public sealed class ObjectiveTests
     [Fact]
     public void Without_a_synchronous_standby_nobody_can_promise_that_nothing_is_lost() => Assert.Equal(
         DrObjectiveStatus.Missed,
-        Judge(Facts(Standby("pg-b", PgSyncState.Async)), FailureScenario.DatabaseFailoverSync).RpoStatus);
+        Judge(Facts(s_healthy with { IsStandbySynchronous = false }), FailureScenario.DatabaseFailoverSync).RpoStatus);
 
     [Theory]
     [InlineData(20, 5, DrObjectiveStatus.Unknown)]
@@ -41,10 +41,11 @@ public sealed class ObjectiveTests
     public void Timeouts_can_prove_that_an_objective_is_missed_but_not_that_it_is_met(
         int ttl, int loopWait, DrObjectiveStatus status)
     {
-        var objective = Judge(
-            Facts(Standby("pg-b", PgSyncState.Sync), ttl, loopWait), FailureScenario.DatabaseFailoverSync);
+        var facts = Facts(s_healthy with { Config = $""" "ttl": {ttl}, "loop_wait": {loopWait} """ });
 
-        Assert.Equal(TimeSpan.FromSeconds(ttl + loopWait), objective.ExpectedRto);
+        var objective = Judge(facts, FailureScenario.DatabaseFailoverSync);
+
+        Assert.Null(objective.ExpectedRto);
         Assert.Equal(status, objective.RtoStatus);
     }
 
@@ -52,7 +53,7 @@ public sealed class ObjectiveTests
     public void What_nobody_measured_is_unknown_and_says_so()
     {
         var objective = Judge(
-            Facts(Standby("pg-b", PgSyncState.Sync)), FailureScenario.SiteLossWithoutQuorum);
+            Facts(s_healthy), FailureScenario.SiteLossWithoutQuorum);
 
         Assert.Null(objective.ExpectedRto);
         Assert.Equal(DrObjectiveStatus.Unknown, objective.RtoStatus);
@@ -70,7 +71,7 @@ public sealed class ObjectiveTests
             .Select(journal => RunHistory.Merge([(RunHistory.Here, journal.Lines)])!).ToList();
 
         var objective = Judge(
-            Facts(Standby("pg-b", PgSyncState.Sync)) with { Runs = runs }, FailureScenario.SiteLossWithoutQuorum);
+            Facts(s_healthy) with { Runs = runs }, FailureScenario.SiteLossWithoutQuorum);
 
         Assert.Equal(runs[0].Describe().Elapsed, objective.ExpectedRto);
         Assert.Equal(DrObjectiveStatus.Met, objective.RtoStatus);
@@ -86,7 +87,7 @@ public sealed class ObjectiveTests
             .Select(journal => RunHistory.Merge([(RunHistory.Here, journal.Lines)])!).ToList();
 
         var objective = Judge(
-            Facts(Standby("pg-b", PgSyncState.Sync)) with { Runs = runs }, FailureScenario.SiteLossWithoutQuorum);
+            Facts(s_healthy) with { Runs = runs }, FailureScenario.SiteLossWithoutQuorum);
 
         Assert.Equal(runs[0].Describe().Elapsed, objective.ExpectedRto);
     }
@@ -94,7 +95,7 @@ public sealed class ObjectiveTests
     [Fact]
     public void A_switchback_measures_the_change_of_the_primary()
     {
-        var facts = Facts(Standby("pg-b", PgSyncState.Sync)) with { Runs = [Switchback("00:00:02.5")] };
+        var facts = Facts(s_healthy) with { Runs = [Switchback("00:00:02.5")] };
 
         var objective = Judge(facts, FailureScenario.DatabaseFailoverSync);
 
@@ -102,7 +103,7 @@ public sealed class ObjectiveTests
     }
 
     [Fact]
-    public void The_pace_of_a_drill_gives_the_time_for_the_newest_backup()
+    public void The_pace_of_a_drill_can_prove_that_the_newest_backup_takes_too_long()
     {
         var drill = new ProvenRestore("set", "target", DateTimeOffset.UnixEpoch, TimeSpan.FromMinutes(10))
         {
@@ -110,16 +111,16 @@ public sealed class ObjectiveTests
         };
 
         var objective = Judge(
-            Facts(Standby("pg-b", PgSyncState.Sync)) with { Drill = drill }, FailureScenario.DatabaseCorruption);
+            Facts(s_healthy) with { Drill = drill }, FailureScenario.DatabaseCorruption);
 
-        Assert.Equal((drill.Estimated, DrObjectiveStatus.Missed), (objective.ExpectedRto, objective.RtoStatus));
+        Assert.Equal((null, DrObjectiveStatus.Missed), (objective.ExpectedRto, objective.RtoStatus));
     }
 
     [Fact]
     public void A_restore_drill_alone_cannot_prove_a_whole_recovery()
     {
         var drill = new ProvenRestore("set", "target", DateTimeOffset.UnixEpoch, TimeSpan.FromMinutes(10));
-        var facts = Facts(Standby("pg-b", PgSyncState.Sync)) with { Drill = drill };
+        var facts = Facts(s_healthy) with { Drill = drill };
 
         Assert.Equal(DrObjectiveStatus.Unknown, Judge(facts, FailureScenario.DatabaseCorruption).RtoStatus);
         Assert.Equal(
@@ -130,12 +131,13 @@ public sealed class ObjectiveTests
 
     [Fact]
     public void Without_an_objective_there_is_nothing_to_meet() => Assert.All(
-        ReadObjectives.Judge(SimulatedTopology.Of, Facts(Standby("pg-b", PgSyncState.Sync))),
+        ReadObjectives.Judge(
+            Facts(s_healthy.Where(all => all with { Topology = all.Topology with { Objectives = [] } }))),
         objective => Assert.Equal(
             (DrObjectiveStatus.NotSet, DrObjectiveStatus.NotSet), (objective.RpoStatus, objective.RtoStatus)));
 
     private static DrRecoveryObjective Judge(ObjectiveFacts facts, FailureScenario scenario) =>
-        Assert.Single(ReadObjectives.Judge(s_topology, facts), objective => objective.Scenario == scenario);
+        Assert.Single(ReadObjectives.Judge(facts), objective => objective.Scenario == scenario);
 
     private static RunHistory Switchback(string outage)
     {
@@ -169,30 +171,5 @@ public sealed class ObjectiveTests
         return history;
     }
 
-    private static PgStandby Standby(string node, PgSyncState state) =>
-        new() { Name = node, Node = node, Primary = "pg-a", Timeline = 1, SyncState = state };
-
-    private static ObjectiveFacts Facts(PgStandby standby, int ttl = 20, int loopWait = 5) => new()
-    {
-        Cluster = (new PatroniCluster
-        {
-            Scope = "zabbix-cluster",
-            Members = [],
-            Paused = false,
-            Ttl = TimeSpan.FromSeconds(ttl),
-            LoopWait = TimeSpan.FromSeconds(loopWait),
-            ObservedAt = DateTimeOffset.UnixEpoch,
-        }, null),
-        Standbys = ([standby], null),
-        Archiver = (new PgArchiver
-        {
-            Node = "pg-a",
-            IsInRecovery = false,
-            ArchiveMode = PgArchiveMode.On,
-            ArchivedCount = 1,
-            FailedCount = 0,
-            ObservedAt = DateTimeOffset.UnixEpoch,
-        }, null),
-        Zabbix = (new ZabbixHaReading([], null), null),
-    };
+    private static ObjectiveFacts Facts(DeploymentState state) => new() { State = state, Standbys = new([]) };
 }

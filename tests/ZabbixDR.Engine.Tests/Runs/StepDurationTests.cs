@@ -29,7 +29,7 @@ public sealed class StepDurationTests
             ]);
 
         Assert.Equal([TimeSpan.FromSeconds(3), null], plan.Steps.Select(step => step.Expected));
-        Assert.Equal(TimeSpan.FromSeconds(3), plan.Expected);
+        Assert.Null(plan.Expected);
     }
 
     [Fact]

@@ -1,18 +1,22 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.Status;
+using ZabbixDR.Engine.Tests.Observation;
+using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
 
 namespace ZabbixDR.Engine.Tests.Status;
 
 public sealed class JudgeScenarioTests
 {
+    private static readonly SampleDeployment s_healthy = new();
     private static readonly TimeSpan s_soon = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan s_late = TimeSpan.FromMinutes(5);
 
     [Fact]
     public void Healthy_is_an_answer_too()
     {
-        var scenario = JudgeScenario.Of(SampleStatus.Healthy());
+        var scenario = JudgeScenario.Of(s_healthy);
 
-        Assert.True(scenario.IsHealthy);
+        Assert.Equal(("Everything runs", true), (scenario.Title, scenario.IsHealthy));
         Assert.Null(scenario.Number);
         Assert.Null(scenario.Since);
         Assert.Null(scenario.Next);
@@ -22,20 +26,19 @@ public sealed class JudgeScenarioTests
     [Fact]
     public void A_lost_site_is_waited_for_until_the_failover_is_overdue()
     {
-        var healthy = SampleStatus.Healthy();
-        var soon = JudgeScenario.Of(healthy.WithoutSite("A", s_soon));
-        var late = JudgeScenario.Of(healthy.WithoutSite("A", s_late));
+        var lost = s_healthy.WithoutSite("A");
+        var (soon, late) = (JudgeScenario.Of(lost with { Since = s_soon }), JudgeScenario.Of(lost));
 
         Assert.Equal("4: Get-DrStatus -Watch", Short(soon));
         Assert.Equal("Patroni promotes pg-siteB by 02:45:30 UTC", soon.Alone);
         Assert.Equal("4: Invoke-DrFailover -To B", Short(late));
-        Assert.Equal(SampleStatus.Now - s_late, late.Since);
+        Assert.Equal(Now - lost.Since, late.Since);
     }
 
     [Fact]
     public void After_the_failover_the_lost_site_remains_to_be_restored()
     {
-        var scenario = JudgeScenario.Of(SampleStatus.Healthy().WithoutSite("A", s_late) with { Primary = "pg-siteB" });
+        var scenario = JudgeScenario.Of(s_healthy.WithoutSite("A") with { Leader = B });
 
         Assert.Equal("4: Restore-DrSite A", Short(scenario));
         Assert.Equal("Site A is lost; pg-siteB serves", scenario.Title);
@@ -44,158 +47,100 @@ public sealed class JudgeScenarioTests
     [Fact]
     public void A_site_whose_etcd_was_left_behind_must_not_start_as_it_is()
     {
-        var lost = SampleStatus.Healthy().WithoutSite("B", s_late);
-        var repaired = lost with
-        {
-            HasQuorum = true,
-            Primary = "pg-siteA",
-            Etcd = [.. lost.Etcd.Select(one => one.Name == "etcd-1" ? SampleStatus.Healthy().Etcd[0] : one)],
-        };
-
-        var scenario = JudgeScenario.Of(repaired);
+        var scenario = JudgeScenario.Of(s_healthy.WithoutSite("B") with { RepairedOn = "etcd-1" });
 
         Assert.Equal("4: Repair-EtcdQuorum", Short(scenario));
         Assert.Contains("Do not start its hosts as they are", scenario.Alone, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Members_that_a_repair_has_left_out_are_taken_back_even_if_they_have_just_started()
+    public void Members_that_a_repair_has_left_out_are_taken_back_and_never_started()
     {
-        var healthy = SampleStatus.Healthy();
-        var scenario = JudgeScenario.Of(healthy with
-        {
-            Nodes = [.. healthy.Nodes.Select(node => node with { Uptime = TimeSpan.FromSeconds(20) })],
-            Etcd =
-            [
-                healthy.Etcd[0],
-                .. healthy.Etcd.Skip(1).Select(
-                    one => one with { State = EtcdEndpointState.Unreachable, Latency = null }),
-            ],
-        });
+        var back = s_healthy with { RepairedOn = "etcd-1", Stopped = ["etcd-2", "etcd-3", B] };
 
-        Assert.Equal("Repair-EtcdQuorum", scenario.Next);
-    }
-
-    [Fact]
-    public void A_second_primary_is_seen_even_if_only_Patroni_tells_of_it()
-    {
-        var healthy = SampleStatus.Healthy();
-        var two = healthy with
-        {
-            Primary = null,
-            Nodes = [.. healthy.Nodes.Select(node => node with { AcceptsWrites = null })],
-            Patroni = healthy.Patroni! with
-            {
-                Members =
-                [
-                    .. healthy.Patroni.Members.Select(
-                        member => member with { IsPrimary = true, State = PatroniState.Running }),
-                ],
-            },
-        };
-
-        Assert.StartsWith("2 servers accept writes", JudgeScenario.Of(two).Title, StringComparison.Ordinal);
+        Assert.Equal("Repair-EtcdQuorum", Next(back));
+        Assert.Equal("Repair-EtcdQuorum", Next(back with { Uptime = s_soon }));
     }
 
     [Theory]
-    [InlineData("A", "A", "Invoke-DrFailover -To B -Fenced A")]
-    [InlineData("B", "B", "Invoke-DrFailover -To A -Fenced B")]
-    public void With_the_quorum_lost_nothing_happens_by_itself(string third, string lost, string next)
+    [InlineData("etcd-1", "B", A, B, "etcd-2")]
+    [InlineData("etcd-2", "A", B, A, "etcd-1")]
+    public void Of_two_clusters_the_one_that_a_repair_has_replaced_is_stopped(
+        string kept, string third, string leader, string wrong, string member)
     {
-        var scenario = JudgeScenario.Of(SampleStatus.Healthy(third).WithoutSite(lost, s_late));
+        var split = s_healthy with { Third = third, RepairedOn = kept, Leader = leader, IsSplit = true };
 
-        Assert.Equal($"5: {next}", Short(scenario));
-        Assert.StartsWith("nothing", scenario.Alone, StringComparison.Ordinal);
-        Assert.StartsWith("nothing if", scenario.Loses, StringComparison.Ordinal);
-        Assert.Contains($"site {lost} stays off", scenario.Note, StringComparison.Ordinal);
-    }
-
-    // As on the lab: the lost site had served alone before, and its timeline is in the archive.
-    [Fact]
-    public void A_server_that_cannot_follow_the_lost_sites_timeline_is_recovered_from_the_archive()
-    {
-        var lost = SampleStatus.Healthy("A").WithoutSite("B", s_late);
-        DrScenario After(TimeSpan uptime) => JudgeScenario.Of(lost with
-        {
-            Primary = null,
-            Nodes = [.. lost.Nodes.Select(node => node with { Uptime = uptime })],
-            Patroni = lost.Patroni! with
-            {
-                Members =
-                [
-                    .. lost.Patroni.Members.Select(
-                        member => member with { IsPrimary = false, State = PatroniState.Starting }),
-                ],
-            },
-        });
-
-        Assert.Equal("4: Restore-PgPointInTime -Latest -Node pg-siteA -Fenced B", Short(After(s_late)));
-        Assert.Equal("4: Get-DrStatus -Watch", Short(After(s_soon)));
-    }
-
-    [Fact]
-    public void Only_etcd_is_repaired_where_servers_of_several_sites_are_left()
-    {
-        var lost = SampleStatus.Healthy("C").Without(s_late, "etcd-1", "etcd-3");
-
-        Assert.Equal("Repair-EtcdQuorum -Fenced etcd-1,etcd-3", JudgeScenario.Of(lost).Next);
-    }
-
-    [Fact]
-    public void A_site_that_never_had_the_last_commits_loses_them()
-    {
-        var lost = SampleStatus.Healthy("A").WithoutSite("A", s_late);
-
-        Assert.StartsWith(
-            "nothing: pg-siteB had every commit",
-            JudgeScenario.Of(lost with { SyncStandbys = ["pg-siteB"] }).Loses,
-            StringComparison.Ordinal);
-        Assert.StartsWith(
-            "the last commits", JudgeScenario.Of(lost with { SyncStandbys = [] }).Loses, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_host_that_has_just_started_is_given_time()
-    {
-        var healthy = SampleStatus.Healthy();
-        var joining = healthy with
-        {
-            Nodes = [.. healthy.Nodes.Select(node => node with { Uptime = TimeSpan.FromSeconds(20) })],
-            Patroni = healthy.Patroni! with
-            {
-                Members =
-                [
-                    healthy.Patroni.Members[0],
-                    healthy.Patroni.Members[1] with { IsAnswering = false, State = PatroniState.Unknown },
-                ],
-            },
-        };
-
-        Assert.Equal("Get-DrStatus -Watch", JudgeScenario.Of(joining).Next);
-        Assert.Equal(
-            "ssh pg-siteB.example sudo systemctl start patroni",
-            JudgeScenario.Of(joining with { Nodes = healthy.Nodes }).Next);
+        Assert.Equal($"ssh {wrong}.example sudo systemctl stop patroni", Next(split));
+        Assert.Equal($"ssh {member}.example sudo systemctl stop etcd", Next(split with { Stopped = [wrong] }));
+        Assert.Equal("Repair-EtcdQuorum", Next(split with { Stopped = [wrong, member] }));
     }
 
     [Fact]
     public void Of_two_primaries_the_one_without_the_lock_is_stopped()
     {
-        var healthy = SampleStatus.Healthy();
-        var scenario = JudgeScenario.Of(healthy with
-        {
-            Primary = null,
-            Nodes = [.. healthy.Nodes.Select(
-                node => node.Name == "pg-siteB" ? node with { AcceptsWrites = true } : node)],
-        });
+        var split = s_healthy with { IsSplit = true };
 
-        Assert.Equal("ssh pg-siteB.example sudo systemctl stop patroni", scenario.Next);
+        Assert.Equal("ssh pg-siteB.example sudo systemctl stop patroni", Next(split));
+        Assert.Equal("ssh pg-siteA.example sudo systemctl stop patroni", Next(split with { Leader = B }));
+        Assert.Equal(
+            "2 servers accept writes: pg-siteA, pg-siteB",
+            JudgeScenario.Of(split.Where(B, one => one with { Facts = new(null, SampleAnswers.Silence) })).Title);
+    }
+
+    [Theory]
+    [InlineData("A", "Invoke-DrFailover -To B -Fenced A")]
+    [InlineData("B", "Invoke-DrFailover -To A -Fenced B")]
+    public void With_the_quorum_lost_nothing_happens_by_itself(string lost, string next)
+    {
+        var scenario = JudgeScenario.Of((s_healthy with { Third = lost }).WithoutSite(lost));
+
+        Assert.Equal($"5: {next}", Short(scenario));
+        Assert.StartsWith("nothing", scenario.Alone, StringComparison.Ordinal);
+        Assert.StartsWith("not known", scenario.Loses, StringComparison.Ordinal);
+        Assert.Contains("make sure that it stays off", scenario.Decision, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_server_that_cannot_follow_the_lost_sites_timeline_is_recovered_from_the_archive()
+    {
+        var lost = (s_healthy with { Third = "A", Leader = B, StandbyState = "starting" }).WithoutSite("B");
+
+        Assert.Equal("4: Restore-PgPointInTime -Latest -Node pg-siteA -Fenced B", Short(JudgeScenario.Of(lost)));
+        Assert.Equal("Get-DrStatus -Watch", Next(lost with { Uptime = s_soon }));
+    }
+
+    [Fact]
+    public void Only_etcd_is_repaired_where_servers_of_several_sites_are_left() => Assert.Equal(
+        "Repair-EtcdQuorum -Fenced etcd-1,etcd-3", Next((s_healthy with { Third = "C" }).Without("etcd-1", "etcd-3")));
+
+    [Fact]
+    public void A_site_that_never_had_the_last_commits_loses_them()
+    {
+        var lost = s_healthy.WithoutSite("A");
+        var behind = JudgeScenario.Of(lost with { IsStandbySynchronous = false });
+
+        Assert.Equal("nothing: pg-siteB was synchronous", JudgeScenario.Of(lost).Loses);
+        Assert.StartsWith("the last commits", behind.Loses, StringComparison.Ordinal);
+        Assert.Equal("Invoke-DrFailover -To B -Force", behind.Next);
+        Assert.NotNull(behind.Decision);
+    }
+
+    [Fact]
+    public void A_host_that_has_just_started_is_given_time()
+    {
+        var idle = s_healthy with { StandbyState = "running" };
+
+        Assert.Equal("Get-DrStatus -Watch", Next(idle with { Uptime = s_soon }));
+        Assert.Equal("Reset-PatroniMember pg-siteB", Next(idle));
+        Assert.Equal("ssh pg-siteB.example sudo systemctl start patroni", Next(s_healthy with { Stopped = [B] }));
     }
 
     [Fact]
     public void An_unfinished_run_is_resumed_before_anything_else_is_tried()
     {
         var held = new DrLock { Node = "etcd-2", Run = "20260314T024512Z-1f3a", Owner = "eve@ops", FencingNumber = 7 };
-        var scenario = JudgeScenario.Of(SampleStatus.Healthy().WithoutSite("A", s_late) with { Lock = held });
+        var scenario = JudgeScenario.Of(
+            s_healthy.WithoutSite("A").WhereNode("etcd-2", node => node with { Lock = new(held) }));
 
         Assert.Equal("Resume-DrRun 20260314T024512Z-1f3a", scenario.Next);
         Assert.Contains("eve@ops", scenario.Note, StringComparison.Ordinal);
@@ -203,94 +148,130 @@ public sealed class JudgeScenarioTests
     }
 
     [Fact]
-    public void Members_of_etcd_that_are_all_silent_are_asked_again_before_any_is_given_up()
-    {
-        var silent = SampleStatus.Healthy().Without(s_late, "etcd-1", "etcd-2", "etcd-3");
-
-        Assert.Equal("Get-DrScenario -Timeout 30s", JudgeScenario.Of(silent).Next);
-    }
-
-    [Fact]
     public void Stopped_members_of_etcd_are_started_and_dead_ones_replaced()
     {
-        var dead = SampleStatus.Healthy().Without(s_late, "etcd-1", "etcd-2");
-        var stopped = dead with { Nodes = SampleStatus.Healthy().Nodes };
-
-        Assert.Equal("Repair-EtcdQuorum -Fenced etcd-1,etcd-2", JudgeScenario.Of(dead).Next);
-        Assert.Equal("ssh etcd-1.example sudo systemctl start etcd", JudgeScenario.Of(stopped).Next);
+        Assert.Equal("Repair-EtcdQuorum -Fenced etcd-1,etcd-2", Next(s_healthy.Without("etcd-1", "etcd-2")));
+        Assert.Equal(
+            "ssh etcd-1.example sudo systemctl start etcd", Next(s_healthy with { Stopped = ["etcd-1", "etcd-2"] }));
+        Assert.NotNull(JudgeScenario.Of(s_healthy.Without("etcd-1", "etcd-2", "etcd-3")).Decision);
     }
 
     [Fact]
     public void A_missing_primary_has_its_own_reasons()
     {
-        var lost = SampleStatus.Healthy().Without(s_late, "pg-siteA");
-        var patroni = lost.Patroni!;
-        PatroniMember With(PatroniMember member, PatroniState state) =>
-            member with { IsAnswering = true, State = state };
+        var lost = s_healthy.Without(A);
+        var forgotten = lost.Where(B, one => one with { Patroni = one.Patroni with { Cluster = new([], "", false) } });
 
-        Assert.Equal("Invoke-DrFailover -To B", JudgeScenario.Of(lost).Next);
+        Assert.Equal("Invoke-DrFailover -To B", Next(lost));
+        Assert.Equal("Restore-EtcdSnapshot -Fresh", Next(forgotten));
         Assert.Equal(
-            "Resume-PatroniCluster", JudgeScenario.Of(lost with { Patroni = patroni with { Paused = true } }).Next);
-        Assert.Equal(
-            "Restore-EtcdSnapshot -Fresh",
-            JudgeScenario.Of(lost with
-            {
-                Patroni = patroni with { Members = [.. patroni.Members.Select(member => member with { Host = null })] },
-            }).Next);
-        var damaged = JudgeScenario.Of(lost with
+            "6: Restore-PgPointInTime -Latest -Node pg-siteB -Fenced pg-siteA",
+            Short(JudgeScenario.Of(lost with { StandbyState = "start failed" })));
+    }
+
+    [Fact]
+    public void A_paused_primary_that_is_silent_is_fenced_before_another_is_promoted()
+    {
+        var paused = s_healthy with { Config = """ "pause": true """ };
+
+        Assert.Equal("Invoke-DrFailover -To B -Fenced A", Next(paused.WithoutSite("A")));
+        Assert.Equal("Invoke-DrFailover -To B -Fenced pg-siteA", Next(paused.Without(A)));
+        Assert.Equal("Resume-PatroniCluster", Next(paused with { Stopped = [A] }));
+    }
+
+    [Fact]
+    public void A_repair_of_etcd_without_the_primary_can_lose_commits()
+    {
+        var scenario = JudgeScenario.Of(s_healthy.Without(A, "etcd-1", "etcd-2"));
+
+        Assert.StartsWith("not known", scenario.Loses, StringComparison.Ordinal);
+        Assert.Contains(A, scenario.Decision, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_Patroni_that_waits_for_the_quorum_does_not_hold_up_its_repair() => Assert.Equal(
+        "Invoke-DrFailover -To A -Fenced B",
+        Next(s_healthy.WithoutSite("B").Where(A, one => one with { Patroni = one.Patroni with { Status = null } })));
+
+    [Fact]
+    public void A_voter_outside_of_the_topology_is_fenced_too() => Assert.Equal(
+        "Invoke-DrFailover -To B -Fenced A,'4e'", Next(s_healthy.WithoutSite("A") with { HasUnstartedVoter = true }));
+
+    [Fact]
+    public void An_empty_etcd_on_a_server_does_not_make_its_database_a_lost_one()
+    {
+        var empty = new ServiceReading(NodeRole.Etcd, "etcd", "inactive", default) { HasData = false };
+        var state = (s_healthy with { Stopped = ["etcd-1", "etcd-2", "etcd-3"] }).Where(all => all with
         {
-            Patroni = patroni with
-            {
-                Members = [.. patroni.Members.Select(member => With(member, PatroniState.StartFailed))],
-            },
+            Nodes = [.. all.Nodes.Select(node => node with { Services = [.. node.Services, empty] })],
         });
-        Assert.Equal("6: Restore-PgPointInTime -Latest", Short(damaged));
+
+        Assert.Equal("etcd has no quorum", JudgeScenario.Of(state).Title);
+    }
+
+    [Fact]
+    public void A_primary_that_cannot_be_asked_is_not_lost()
+    {
+        var scenario = JudgeScenario.Of(s_healthy.Without(A).WhereNode(A, node => node with { IsOn = true }));
+
+        Assert.Equal("The state of PostgreSQL on pg-siteA is not known", scenario.Title);
+        Assert.Equal(("Test-DrNode pg-siteA", "not known"), (scenario.Next, scenario.Loses));
+    }
+
+    [Fact]
+    public void New_hosts_are_rebuilt_and_not_started()
+    {
+        Assert.Equal("Restore-DrCluster", Next(s_healthy with { Bare = [.. s_healthy.Nodes.Select(one => one.Name)] }));
+        Assert.Equal("Restore-DrSite A", Next(s_healthy with { Leader = B, Bare = ["etcd-1", A, "zbx-siteA"] }));
+        Assert.Equal("Restore-DrSite -Node pg-siteB", Next(s_healthy with { Bare = [B] }));
     }
 
     [Fact]
     public void A_part_that_is_down_is_named_while_the_service_runs()
     {
-        var healthy = SampleStatus.Healthy();
-        var withoutServer = healthy.Without(s_late, "zbx-siteB");
-        var (primary, standby) = (healthy.Patroni!.Members[0], healthy.Patroni.Members[1]);
-        var behind = healthy with
+        Assert.Equal("1: Test-DrNode zbx-siteB", Short(JudgeScenario.Of(s_healthy.Without("zbx-siteB"))));
+        Assert.Equal(
+            "Test-DrNode etcd-3", Next(s_healthy.WhereNode("etcd-3", one => one with { State = NodeState.Refused })));
+        Assert.Equal("Resume-PatroniCluster", Next(s_healthy with { Config = """ "pause": true """ }));
+        Assert.Equal("Remove-EtcdMember '4e'", Next(s_healthy with { HasUnstartedVoter = true }));
+    }
+
+    [Fact]
+    public void Not_everything_runs_without_backups()
+    {
+        var failing = s_healthy.Where(A, one => one with
         {
-            Patroni = healthy.Patroni with { Members = [primary, standby with { State = PatroniState.Running }] },
-        };
+            Facts = new(one.Facts.Value! with { Archiver = one.Facts.Value.Archiver with { LastFailedTime = Now } }),
+        });
+        var upgraded = new StanzaContent([], []) { Databases = [new(1, 1, "6", null)] };
 
-        Assert.Equal("1: Test-DrNode zbx-siteB", Short(JudgeScenario.Of(withoutServer)));
-        Assert.Equal("Reset-PatroniMember pg-siteB", JudgeScenario.Of(behind).Next);
+        Assert.Equal("pg-siteA fails to archive its WAL", JudgeScenario.Of(failing).Title);
+        Assert.Equal("Debug-DrDeployment", Next(WithBackups(new(null, SampleAnswers.Silence))));
+        Assert.Equal("Invoke-PgBackRestBackup -Type Full", Next(WithBackups(new(new([], [])))));
+        Assert.Equal("Initialize-PgBackRestStanza -Upgrade", Next(WithBackups(new(upgraded))));
 
-        var refusing = healthy with { Nodes = [.. healthy.Nodes.Select(Refuse)] };
-        Assert.Equal("Test-DrNode etcd-3", JudgeScenario.Of(refusing).Next);
-        static DrNodeStatus Refuse(DrNodeStatus node) =>
-            node.Name == "etcd-3" ? node with { State = NodeState.Refused, Reason = "The host key is new." } : node;
+        static DeploymentState WithBackups(Fact<StanzaContent> read) =>
+            s_healthy.Where(all => all with { Backups = read });
     }
 
     [Fact]
     public void A_site_that_only_this_machine_reaches_is_cut_off()
     {
-        var healthy = SampleStatus.Healthy();
-        var cut = healthy with
+        var cut = (s_healthy with { Leader = B }).Where(all => all with
         {
-            Etcd = [healthy.Etcd[0] with { HasLeader = false, Latency = null }, healthy.Etcd[1], healthy.Etcd[2]],
-            Primary = null,
-        };
+            Etcd = [s_healthy.Without("etcd-2", "etcd-3").Readings.Etcd[0], .. all.Etcd.Skip(1)],
+        });
 
-        Assert.Equal("Patroni promotes pg-siteB by 02:45:38 UTC", JudgeScenario.Of(cut).Alone);
-        Assert.Equal(
-            "Site A is cut off from the others; pg-siteB serves",
-            JudgeScenario.Of(cut with { Primary = "pg-siteB" }).Title);
+        Assert.Equal("Site A is cut off from the others; pg-siteB serves", JudgeScenario.Of(cut).Title);
     }
 
     [Fact]
-    public void Where_nothing_answers_this_machine_is_suspected_first()
-    {
-        var healthy = SampleStatus.Healthy();
-        var scenario = JudgeScenario.Of(healthy.Without(s_late, [.. healthy.Nodes.Select(node => node.Name)]));
+    public void Where_nothing_answers_this_machine_is_suspected_first() => Assert.Contains(
+        "may have lost its network",
+        JudgeScenario.Of(s_healthy.WithoutSite("A").WithoutSite("B")).Note,
+        StringComparison.Ordinal);
 
-        Assert.Contains("may have lost its network", scenario.Note, StringComparison.Ordinal);
-    }
+    private static string? Next(DeploymentState state) => JudgeScenario.Of(state).Next;
 
     private static string Short(DrScenario scenario) => $"{scenario.Number}: {scenario.Next}";
 }

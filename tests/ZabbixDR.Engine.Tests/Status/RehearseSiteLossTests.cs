@@ -30,8 +30,7 @@ public sealed class RehearseSiteLossTests
         var measured = PlanSamples.Step("one", "etcd-1") with { Expected = TimeSpan.FromSeconds(2) };
         var plan = PlanSamples.Whole with { Steps = [measured, measured with { Id = "two" }] };
 
-        Assert.Equal(TimeSpan.FromSeconds(4), RehearseSiteLoss.MeasuredTime(plan));
-        Assert.Null(RehearseSiteLoss.MeasuredTime(
-            plan with { Steps = [measured, measured with { Id = "two", Expected = null }] }));
+        Assert.Equal(TimeSpan.FromSeconds(4), plan.Expected);
+        Assert.Null((plan with { Steps = [measured, measured with { Id = "two", Expected = null }] }).Expected);
     }
 }

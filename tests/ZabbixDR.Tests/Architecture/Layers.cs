@@ -18,6 +18,7 @@ internal static class Layers
         ["Cluster"],
         ["Snapshots"],
         ["Backups"],
+        ["Observation"],
         ["Recovery", "Schedules"],
         ["Checks"],
         ["Setup", "Evidence", "Status"],

@@ -12,7 +12,9 @@ internal sealed class BackupAge : ICheck
     public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
     {
         var content = await context.BackupsAsync(cancellation).ConfigureAwait(false);
+        var sets = await Repositories.OwnSetsAsync(context, content, cancellation).ConfigureAwait(false);
         var age = context.Thresholds.BackupAge;
-        return [Repositories.JudgeNewest(content, _ => true, "backup", context.Now, age, "Diff")];
+        var own = content with { Backups = sets };
+        return [Repositories.JudgeNewest(own, _ => true, "backup", context.Now, age, "Diff")];
     }
 }

@@ -14,10 +14,11 @@ internal sealed class BackupExists : ICheck
     public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
     {
         var content = await context.BackupsAsync(cancellation).ConfigureAwait(false);
+        var sets = await Repositories.OwnSetsAsync(context, content, cancellation).ConfigureAwait(false);
         return
         [
-            content.Backups.Count > 0
-                ? Verdict.Pass(null, Expected, $"{content.Backups.Count}")
+            sets.Count > 0
+                ? Verdict.Pass(null, Expected, $"{sets.Count}")
                 : Repositories.IfUnknown(content, Expected) ?? Repositories.NoBackup(Expected),
         ];
     }

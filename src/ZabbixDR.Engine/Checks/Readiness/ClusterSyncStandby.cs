@@ -1,52 +1,48 @@
+using ZabbixDR.Engine.Observation;
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>
-/// With synchronous replication, there is a synchronous standby. Without one, the loss of the primary loses data, or no
-/// transaction can commit.
+/// With synchronous replication, Zabbix's commits wait for a standby. Otherwise the loss of the primary loses data.
 /// </summary>
-internal sealed class ClusterSyncStandby : ICheck
+internal sealed class ClusterSyncStandby : StateCheck
 {
     private const string Expected = "at least 1 that runs";
     private const string Remedy = "See Get-PatroniCluster, and start Patroni on the standby. "
         + "Until then, a failover must be forced.";
 
-    public string Id => "cluster.sync-standby";
+    public override string Id => "cluster.sync-standby";
 
-    public string Title => "A synchronous standby follows the primary";
+    public override string Title => "A synchronous standby follows the primary";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
-
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation) =>
-        [Judge(await context.ClusterAsync(cancellation).ConfigureAwait(false))];
-
-    internal static DrCheck Judge(PatroniCluster cluster)
+    public override DrCheck Judge(DeploymentState state)
     {
-        switch (cluster.SynchronousMode)
+        if (state.Patroni is { SynchronousMode: PatroniSynchronousMode.Off })
         {
-            case null:
-                return PatroniFailsafe.ConfigurationUnknown(cluster);
-            case PatroniSynchronousMode.Off:
-                return Verdict.Skipped(null, "synchronous_mode is off: replication is asynchronous");
+            return Verdict.Skipped(null, "synchronous_mode is off: replication is asynchronous");
         }
 
-        // The DCS names a standby until the ttl after its death.
-        var standbys = cluster.Members.Where(member => cluster.SyncStandbys.Contains(member.Name)).ToList();
-        var running = standbys.Where(IsRunning).ToList();
-        if (running.Count > 0)
+        if (state.Primary is not { } primary)
         {
-            return Verdict.Pass(running[0].Name, Expected, string.Join(", ", running));
+            return WithoutPrimary(state, Expected);
         }
 
-        if (standbys.Count == 0)
+        if (CommitLoss.OfSettings(state, primary) is { IsPossible: true, Why: var setting })
         {
-            return Verdict.Fail(null, Expected, "none", "no member is a synchronous standby", Remedy);
+            const string TurnOn = "Set synchronous_commit to on there. Zabbix's connections use it once they are new.";
+            return Verdict.Fail(primary.Name, Expected, "commits do not wait", setting, TurnOn);
         }
 
-        var actual = string.Join(", ", standbys.Select(member => $"{member.Name}: {member.State}"));
-        var reasons = standbys.Select(member => member.Reason ?? $"{member.Name} is in state {member.State}");
-        return Verdict.Fail(standbys[0].Name, Expected, actual, string.Join("; ", reasons), Remedy);
+        // A host that has just lost its power is still a standby for the primary.
+        var standbys = Standbys(state).FindAll(state.IsFollowing);
+        var losses = standbys.Select(server => (server.Name, Loss: CommitLoss.Of(state, server, standbys))).ToList();
+        if (losses.FindAll(one => one.Loss.IsPossible is false) is [var (first, _), ..] safe)
+        {
+            return Verdict.Pass(first, Expected, string.Join(", ", safe.Select(one => one.Name)));
+        }
+
+        return losses.Find(one => one.Loss.IsPossible is null) is { Loss: { } unknown }
+            ? Verdict.Unknown(primary.Name, unknown.Why, "See Get-DrStatus.") with { Expected = Expected }
+            : Verdict.Fail(null, Expected, "none", "no member is a synchronous standby", Remedy);
     }
-
-    private static bool IsRunning(PatroniMember member) =>
-        member is { IsAnswering: true, State: PatroniState.Streaming or PatroniState.Running };
 }

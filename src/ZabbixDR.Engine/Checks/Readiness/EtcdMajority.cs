@@ -1,34 +1,44 @@
+using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Observation;
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>etcd keeps its quorum if one more member fails. Without a quorum, Patroni demotes the primary.</summary>
-internal sealed class EtcdMajority : ICheck
+internal sealed class EtcdMajority : StateCheck
 {
     private const string TooFew = "Add members with Add-EtcdMember: three members survive the loss of one.";
     private const string NotHealthy =
         "Test-EtcdEndpoint shows why members do not answer. Repair-EtcdQuorum replaces lost members.";
 
-    public string Id => "etcd.majority";
+    public override string Id => "etcd.majority";
 
-    public string Title => "etcd survives the loss of one more member";
+    public override string Title => "etcd survives the loss of one more member";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation) =>
-        [Judge(await context.EtcdAsync(cancellation).ConfigureAwait(false))];
-
-    internal static DrCheck Judge(IReadOnlyCollection<EtcdEndpoint> endpoints)
+    public override DrCheck Judge(DeploymentState state)
     {
-        var majority = (endpoints.Count / 2) + 1;
-        var healthy = endpoints.Count(endpoint => endpoint.State == EtcdEndpointState.Healthy);
-        var (expected, actual) = ($"at least {majority + 1} healthy", $"{healthy} of {endpoints.Count}");
-        if (healthy > majority)
+        var etcd = state.Etcd;
+        var (voters, healthy) = (etcd.Voters ?? state.Readings.Etcd.Count, etcd.Healthy.Count);
+        var (expected, actual) = ($"at least {(voters / 2) + 2} healthy", $"{healthy} of {voters}");
+        var strangers = etcd.Members?.Where(member => member is { Node: null, IsLearner: false }).ToList() ?? [];
+        const string OneMore = "if one more member fails, etcd loses its quorum, and Patroni the primary";
+        return etcd switch
         {
-            return Verdict.Pass(null, expected, actual);
-        }
+            { HasQuorum: false } => Fail("etcd has no quorum, so Patroni cannot keep a primary", NotHealthy),
+            { Rivals: [_, ..] rivals } =>
+                Fail($"{string.Join(", ", rivals)} are a second cluster", "Run Get-DrScenario."),
+            { Alarmed: { } member } => Fail("etcd has an alarm, and refuses writes", member.Reason!),
+            { HasQuorum: null } or { Voters: null } =>
+                Verdict.Unknown(null, "no member shows the list of members", NotHealthy) with { Expected = expected },
+            _ when etcd.Healthy.All(lost => etcd.KeepsQuorum(name => name != lost) is true) =>
+                Verdict.Pass(null, expected, actual),
+            _ when strangers.Count > 0 => Fail(
+                $"{OneMore}: it also counts {string.Join(", ", strangers.Select(QuorumRules.Show))}",
+                "Add a member that runs to the topology file, or remove it with Remove-EtcdMember."),
+            _ => Fail(OneMore, voters < 3 && etcd.LeftOut.Count == 0 ? TooFew : NotHealthy),
+        };
 
-        var finding = healthy < majority
-            ? "etcd has no quorum, so Patroni cannot keep a primary"
-            : "if one more member fails, etcd loses its quorum, and Patroni the primary";
-        return Verdict.Fail(null, expected, actual, finding, endpoints.Count < 3 ? TooFew : NotHealthy);
+        DrCheck Fail(string finding, string remedy) => Verdict.Fail(null, expected, actual, finding, remedy);
     }
 }

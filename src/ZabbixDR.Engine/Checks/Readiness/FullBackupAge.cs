@@ -12,8 +12,10 @@ internal sealed class FullBackupAge : ICheck
     public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
     {
         var content = await context.BackupsAsync(cancellation).ConfigureAwait(false);
+        var sets = await Repositories.OwnSetsAsync(context, content, cancellation).ConfigureAwait(false);
         var age = context.Thresholds.FullBackupAge;
-        return [Repositories.JudgeNewest(content, IsFull, "full backup", context.Now, age, "Full")];
+        var own = content with { Backups = sets };
+        return [Repositories.JudgeNewest(own, IsFull, "full backup", context.Now, age, "Full")];
     }
 
     private static bool IsFull(PgBackRestBackup backup) => backup.Type == PgBackRestBackupType.Full;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
@@ -16,6 +16,9 @@ internal sealed class RecoveryTimeline : ICheck
         + "or turn archiving off in the copy (archive_mode=off). "
         + "Then run Remove-PgForeignTimeline, before anything restarts.";
 
+    private const string Upgraded = "the stanza is of another database than the cluster, as after a major upgrade";
+    private const string Upgrade = "After an upgrade, run Initialize-PgBackRestStanza -Upgrade and take a full backup.";
+
     public string Id => "recovery.timeline";
 
     public string Title => "No second primary or copy of the database has archived a newer timeline";
@@ -26,6 +29,16 @@ internal sealed class RecoveryTimeline : ICheck
     {
         var primary = await context.PrimaryAsync(cancellation).ConfigureAwait(false);
         var windows = await context.WindowsAsync(cancellation).ConfigureAwait(false);
+        if (windows.Failures is [var failure, ..] && windows.Read.Repositories.Count == 0)
+        {
+            return [Verdict.Unknown(failure)];
+        }
+
+        if (windows.Read.Repositories.Any(content => content.IsOfAnotherDatabase(primary.SystemIdentifier)))
+        {
+            return [Verdict.Fail(null, "the cluster's own archive", "another database's", Upgraded, Upgrade)];
+        }
+
         var stanza = context.Deployment.Topology.PgBackRest!.Stanza;
         var newer = NewerTimeline.Above(windows.Read, stanza, primary.Timeline);
         return [Judge(primary.Timeline, newer, windows.WhyUnknown)];

@@ -14,6 +14,14 @@ internal static class Repositories
             ? Verdict.Unknown(failure, expected)
             : null;
 
+    /// <summary>The sets of the database that runs now. Those from before a major upgrade do not recover it.</summary>
+    public static async Task<IReadOnlyList<PgBackRestBackup>> OwnSetsAsync(
+        CheckContext context, StanzaContent content, CancellationToken cancellation)
+    {
+        var (primary, _) = await DrException.TryAsync(() => context.PrimaryAsync(cancellation)).ConfigureAwait(false);
+        return [.. content.BackupsOf(primary?.SystemIdentifier)];
+    }
+
     /// <summary>The result if there is no such backup.</summary>
     public static DrCheck NoBackup(string expected) =>
         Verdict.Fail(null, expected, "none", "there is no such backup", "Run Invoke-PgBackRestBackup -Type Full.");

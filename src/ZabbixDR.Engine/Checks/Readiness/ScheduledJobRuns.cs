@@ -39,7 +39,7 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : ICheck
         {
             faults.Add(Verdict.Unknown(unread, Expected));
         }
-        else if (faults.Count == 0 && isUndone)
+        else if (isUndone && faults.TrueForAll(fault => fault.Status == CheckStatus.Warn))
         {
             var reasons = string.Join("; ", ended.Select(one => $"{one.Node}: {one.Message}"));
             var finding = $"no host did it the last time ({reasons})";
@@ -63,15 +63,15 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : ICheck
 
     private static DrCheck? Fault(DrSchedule job, DateTimeOffset now)
     {
-        if (job.State != DrScheduleState.Installed)
+        // The readiness job fails because of the other checks. As a fault of its own, it would never succeed again.
+        var hasFailed = job.LastResult is DrScheduleResult.Failed && job.Job != DrScheduledJob.Readiness;
+        if (!hasFailed && job.State != DrScheduleState.Installed)
         {
             var state = $"{job.State}".ToLowerInvariant();
             return Verdict.Warn(
                 job.Node, Expected, state, $"the job is {state}: see Get-DrSchedule", "Run Install-DrSchedule.");
         }
 
-        // The readiness job fails because of the other checks. As a fault of its own, it would never succeed again.
-        var hasFailed = job.LastResult is DrScheduleResult.Failed && job.Job != DrScheduledJob.Readiness;
         if (!hasFailed && job.LastResult != DrScheduleResult.Missed)
         {
             return null;

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.Drill;
 using ZabbixDR.Engine.Runs;
@@ -12,13 +13,9 @@ namespace ZabbixDR.Engine.Evidence.Objectives;
 /// </summary>
 internal sealed record ObjectiveFacts
 {
-    public required (PatroniCluster? Value, DrException? Failure) Cluster { get; init; }
+    public required DeploymentState State { get; init; }
 
-    public required (IReadOnlyList<PgStandby>? Value, DrException? Failure) Standbys { get; init; }
-
-    public required (PgArchiver? Value, DrException? Failure) Archiver { get; init; }
-
-    public required (ZabbixHaReading? Value, DrException? Failure) Zabbix { get; init; }
+    public required Fact<IReadOnlyList<PgStandby>> Standbys { get; init; }
 
     /// <summary>The last restore drill that passed; null if none did.</summary>
     public ProvenRestore? Drill { get; init; }
@@ -29,28 +26,17 @@ internal sealed record ObjectiveFacts
     /// <summary>Reads all facts at the same time.</summary>
     public static async Task<ObjectiveFacts> ReadAsync(DeploymentSession deployment, CancellationToken cancellation)
     {
-        var cluster = DrException.TryAsync(() => deployment.Patroni.GetClusterAsync(cancellation));
+        var state = ReadDeployment.RunAsync(deployment, ReadDeployment.LongerTimeLimit, cancellation);
         var standbys = DrException.TryAsync(() => ReadReplication.RunAsync(deployment, cancellation));
-        var archiver = DrException.TryAsync(() => ReadArchiverAsync(deployment, cancellation));
-        var zabbix = DrException.TryAsync(() => ReadZabbixHaNodes.RunAsync(deployment, cancellation));
         var drill = ReadDrillAsync(deployment, cancellation);
         var (runs, _) = await RunControl.ReadAsync(deployment, cancellation).ConfigureAwait(false);
         return new ObjectiveFacts
         {
-            Cluster = await cluster.ConfigureAwait(false),
+            State = await state.ConfigureAwait(false),
             Standbys = await standbys.ConfigureAwait(false),
-            Archiver = await archiver.ConfigureAwait(false),
-            Zabbix = await zabbix.ConfigureAwait(false),
             Drill = await drill.ConfigureAwait(false),
             Runs = [.. runs.OrderByDescending(run => run.Describe().StartedAt)],
         };
-    }
-
-    private static async Task<PgArchiver> ReadArchiverAsync(
-        DeploymentSession deployment, CancellationToken cancellation)
-    {
-        var primary = await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
-        return await deployment.Postgres.GetArchiverAsync(primary.Node, cancellation).ConfigureAwait(false);
     }
 
     private static async Task<ProvenRestore?> ReadDrillAsync(

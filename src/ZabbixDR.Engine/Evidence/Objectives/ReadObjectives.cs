@@ -1,9 +1,10 @@
 using System.Globalization;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
+using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Recovery.PointInTime;
-using ZabbixDR.Engine.Recovery.Site;
 using ZabbixDR.Engine.Recovery.Switchback;
 using ZabbixDR.Engine.Runs;
 
@@ -16,7 +17,7 @@ namespace ZabbixDR.Engine.Evidence.Objectives;
 public static class ReadObjectives
 {
     private const string Unwritten = "Nobody measured what a dead Zabbix server had not written yet.";
-    private const string NoStandbyLeft = "No synchronous standby would be left now, so commits can be lost.";
+    private const string NoPrimary = "No primary answers now.";
     private const string FailoverCommands = "Invoke-DrFailover or Repair-EtcdQuorum";
     private const string NoRun = "A recovery does more, and no run was measured.";
     private const string NoSite = "No single site can be lost in this way: ";
@@ -27,15 +28,15 @@ public static class ReadObjectives
     {
         ArgumentNullException.ThrowIfNull(deployment);
         var facts = await ObjectiveFacts.ReadAsync(deployment, cancellation).ConfigureAwait(false);
-        return Judge(deployment.Topology, facts);
+        return Judge(facts);
     }
 
     /// <summary>The results, from facts that were read.</summary>
-    internal static IReadOnlyList<DrRecoveryObjective> Judge(DrTopology topology, ObjectiveFacts facts) =>
+    internal static IReadOnlyList<DrRecoveryObjective> Judge(ObjectiveFacts facts) =>
     [
         .. from scenario in Enum.GetValues<FailureScenario>()
-           let objective = topology.Objectives.FirstOrDefault(one => one.Scenario == scenario)
-           let expected = Expect(topology, facts, scenario)
+           let objective = facts.State.Topology.Objectives.FirstOrDefault(one => one.Scenario == scenario)
+           let expected = Expect(facts, scenario)
            select new DrRecoveryObjective
            {
                Scenario = scenario,
@@ -43,32 +44,32 @@ public static class ReadObjectives
                ExpectedRpo = expected.Rpo.Value,
                RpoStatus = expected.Rpo.Against(objective?.Rpo),
                Rto = objective?.Rto,
-               ExpectedRto = expected.Rto.Value,
+               ExpectedRto = expected.Rto.IsMeasured ? expected.Rto.Value : null,
                RtoStatus = expected.Rto.Against(objective?.Rto),
                Evidence = [.. new[] { expected.Rpo.Evidence, expected.Rto.Evidence }.Distinct()],
            },
     ];
 
-    private static (Estimate Rpo, Estimate Rto) Expect(
-        DrTopology topology, ObjectiveFacts facts, FailureScenario scenario)
+    private static (Estimate Rpo, Estimate Rto) Expect(ObjectiveFacts facts, FailureScenario scenario)
     {
-        var sites = topology.Sites.Select(site => site.Name).ToLookup(site => SiteLossPlan.TakesQuorum(topology, site));
+        var state = facts.State;
+        var sites = state.Topology.Sites.Select(site => site.Name).ToLookup(TakesQuorum);
         switch (scenario)
         {
             case FailureScenario.ServerFailure:
                 return (Estimate.Unknown(Unwritten), Zabbix(facts));
             case FailureScenario.DatabaseFailoverSync:
-                return (SyncLoss(facts, _ => true), Failover(facts));
+                return (SyncLoss(state, _ => true), Failover(facts));
             case FailureScenario.DatabaseFailoverAsync:
                 return (AsyncLoss(facts), Failover(facts));
             case FailureScenario.SiteLoss when !sites[false].Any():
                 return Same($"{NoSite}etcd loses its quorum with each site.");
             case FailureScenario.SiteLoss:
-                return (SyncLoss(facts, IsElsewhere), Later(Failover(facts), Zabbix(facts)));
+                return (SyncLoss(state, IsElsewhere), Later(Failover(facts), Zabbix(facts)));
             case FailureScenario.SiteLossWithoutQuorum when !sites[true].Any():
                 return Same($"{NoSite}etcd keeps its quorum without any of them.");
             case FailureScenario.SiteLossWithoutQuorum:
-                return (SyncLoss(facts, IsElsewhere), Run(facts, FailoverCommands, IsWithoutQuorum));
+                return (SyncLoss(state, IsElsewhere), Run(facts, FailoverCommands, IsWithoutQuorum));
             case FailureScenario.DatabaseCorruption:
                 return (
                     Estimate.Unknown("What was committed after the damage is lost, so it depends on when you notice."),
@@ -76,36 +77,39 @@ public static class ReadObjectives
                         ? run
                         : Drill(facts));
             default:
-                return (Unarchived(facts), Rebuild(facts));
+                return (
+                    Unarchived(facts),
+                    Run(facts, "Restore-DrCluster", Is<ClusterRestoreRequest>) is { Value: not null } rebuild
+                        ? rebuild
+                        : Drill(facts));
         }
 
-        bool IsElsewhere(PgStandby standby) => SiteOf(standby.Node) is { } site && site != SiteOf(standby.Primary);
+        bool IsElsewhere(ServerReading standby) => standby.Node.Site != state.Primary?.Node.Site;
 
-        string? SiteOf(string? node) => topology.Nodes.FirstOrDefault(one => one.Name == node)?.Site;
+        bool TakesQuorum(string site) => !state.Etcd.KeepsQuorum(node => state.Node(node).Site != site)
+            ?? SiteLossPlan.TakesQuorum(state.Topology, site);
     }
 
     private static (Estimate Rpo, Estimate Rto) Same(string evidence) =>
         (Estimate.Unknown(evidence), Estimate.Unknown(evidence));
 
-    private static Estimate SyncLoss(ObjectiveFacts facts, Func<PgStandby, bool> isLeft)
-    {
-        if (facts.Standbys.Value is not { } standbys)
+    private static Estimate SyncLoss(DeploymentState state, Func<ServerReading, bool> isLeft) =>
+        Successor(state, isLeft)?.Loss switch
         {
-            return Estimate.Unknown(facts.Standbys.Failure!.Message);
-        }
+            _ when state.Primary is null => Estimate.Unknown(NoPrimary),
+            null => Estimate.Unknown("No standby would be left now, so commits can be lost.") with { IsSome = true },
+            { IsPossible: false } loss => Estimate.Measured(TimeSpan.Zero, $"{loss.Why} now."),
+            var loss => Estimate.Unknown($"Commits can be lost: {loss.Why}.") with { IsSome = loss.IsPossible is true },
+        };
 
-        // In a quorum, only some of the group have the last commit.
-        var safe = standbys.FirstOrDefault(standby => standby.SyncState == PgSyncState.Sync && isLeft(standby));
-        return safe is null
-            ? Estimate.Unknown(NoStandbyLeft) with { IsSome = true }
-            : Estimate.Measured(TimeSpan.Zero, $"{safe.Name} is a synchronous standby now.");
-    }
+    private static Succession? Successor(DeploymentState state, Func<ServerReading, bool> isLeft) => Succession.Among(
+        state, [.. state.Servers.Except(state.Writers).Where(server => state.Answers(server.Name) && isLeft(server))]);
 
     private static Estimate AsyncLoss(ObjectiveFacts facts)
     {
         if (facts.Standbys.Value is not { } standbys)
         {
-            return Estimate.Unknown(facts.Standbys.Failure!.Message);
+            return Estimate.Unknown(facts.Standbys.Unknown!.Message);
         }
 
         var standby = standbys.FirstOrDefault(one => one.SyncState is PgSyncState.Async or PgSyncState.Potential);
@@ -119,9 +123,14 @@ public static class ReadObjectives
 
     private static Estimate Failover(ObjectiveFacts facts)
     {
-        if (facts.Cluster.Value is not { Ttl: { } ttl, LoopWait: { } loop })
+        if (facts.State.Patroni is not { Ttl: { } ttl, LoopWait: { } loop })
         {
-            return Estimate.Unknown(facts.Cluster.Failure?.Message ?? "No member returned Patroni's timeouts.");
+            return Estimate.Unknown("No member returned Patroni's timeouts.");
+        }
+
+        if (Successor(facts.State, _ => true) is { Obstacle: { } obstacle } succession)
+        {
+            return Estimate.Unknown($"Patroni would not promote {succession.Next} now: {obstacle.Reason}.");
         }
 
         var wait = $"Patroni may wait for ttl + loop_wait, {Ages.Text(ttl + loop)}.";
@@ -145,17 +154,17 @@ public static class ReadObjectives
 
     private static Estimate Zabbix(ObjectiveFacts facts)
     {
-        if (facts.Zabbix.Value is not { } reading)
+        if (facts.State.Zabbix is not { Source: not null, Reports: var servers })
         {
-            return Estimate.Unknown(facts.Zabbix.Failure!.Message);
+            return Estimate.Unknown("Zabbix's table of servers cannot be read.");
         }
 
-        if (!reading.Nodes.Any(node => node.Status == ZabbixHaStatus.Standby))
+        if (!servers.Any(node => node.Status == ZabbixHaStatus.Standby && !ZabbixRules.IsDown(node)))
         {
             return Estimate.Unknown("No Zabbix server is a standby now.");
         }
 
-        return reading.Nodes[0].FailoverDelay is { } delay
+        return servers[0].FailoverDelay is { } delay
             ? Estimate.AtLeast(
                 delay, $"Zabbix' failover delay is {Ages.Text(delay)}. The start of the server was not measured.")
             : Estimate.Unknown("The database role may not read Zabbix' failover delay.");
@@ -184,16 +193,6 @@ public static class ReadObjectives
     // Both commands make one member the whole cluster, but a failover needs that only without a quorum.
     private static bool IsWithoutQuorum(RunHistory run) => run.Plan.Steps.OfType<ForceNewCluster>().Any();
 
-    // A rebuild does all that a site needs, and restores the database first.
-    private static Estimate Rebuild(ObjectiveFacts facts)
-    {
-        var site = Run(facts, "Restore-DrSite", Is<SiteRestoreRequest>);
-        var drill = Drill(facts);
-        return site.Value is { } hosts && drill.Value is { } data
-            ? Estimate.AtLeast(hosts > data ? hosts : data, $"{site.Evidence} {drill.Evidence}")
-            : drill;
-    }
-
     private static Estimate Drill(ObjectiveFacts facts) => facts.Drill switch
     {
         null => Estimate.Unknown("No restore was measured yet. Run Invoke-PgRestoreDrill."),
@@ -204,12 +203,12 @@ public static class ReadObjectives
             elapsed, $"The last restore drill took {Ages.Text(elapsed)}. {NoRun}"),
     };
 
-    private static Estimate Unarchived(ObjectiveFacts facts) => facts.Archiver switch
+    private static Estimate Unarchived(ObjectiveFacts facts) => facts.State.Primary?.Facts.Value?.Archiver switch
     {
-        (null, var failure) => Estimate.Unknown(failure!.Message),
-        ({ IsFailing: true } or { ArchiveMode: PgArchiveMode.Off }, _) =>
+        null => Estimate.Unknown(NoPrimary),
+        { IsFailing: true } or { ArchiveMode: PgArchiveMode.Off } =>
             Estimate.Unknown("WAL is not archived now, so the loss grows."),
-        ({ ArchiveTimeout: { } timeout } archiver, _) when timeout > TimeSpan.Zero => Estimate.AtLeast(
+        { ArchiveTimeout: { } timeout } archiver when timeout > TimeSpan.Zero => Estimate.AtLeast(
             timeout,
             $"WAL is archived after archive_timeout, {Ages.Text(timeout)}, at the latest. {LastArchived(archiver)}"
                 + "The transfer was not measured."),

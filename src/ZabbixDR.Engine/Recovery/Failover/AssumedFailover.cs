@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Runs;
 
@@ -10,44 +11,48 @@ namespace ZabbixDR.Engine.Recovery.Failover;
 /// </summary>
 public static class AssumedFailover
 {
-    /// <summary>Reads the state of the other sites, and makes the plan. Changes nothing.</summary>
+    /// <summary>Makes the plan, and tries its prerequisites. Changes nothing.</summary>
     /// <param name="deployment">The deployment.</param>
+    /// <param name="state">Its state.</param>
     /// <param name="lost">The site that is assumed to be lost.</param>
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
-    /// <c>SiteHasNoServer</c>, and those of <see cref="SiteLossPlan"/>: the failover would not be possible.
+    /// <c>SiteHasNoServer</c>, <c>SurvivorUnfit</c>, and those of <see cref="SiteLossPlan"/>: the failover would not be
+    /// possible, not even with -Force.
     /// </exception>
     public static async Task<DrPlan> MakeAsync(
-        DeploymentSession deployment, string lost, CancellationToken cancellation)
+        DeploymentSession deployment, DeploymentState state, string lost, CancellationToken cancellation)
     {
         var run = RunIdentity.NewId(DateTimeOffset.UtcNow);
-        var (topology, nodes) = (deployment.Topology, deployment.Nodes.All);
-        var servers = await SurvivingServer.ReadAsync(deployment, cancellation).ConfigureAwait(false);
-        var others = servers.Where(server => server.Node.Definition.Site != lost).ToList();
-        var left = others.Where(server => server.Answers).OrderByDescending(server => server.Position).ToList();
-        if (left.Count == 0)
+        var left = state.Servers.Where(server => IsLeft(server.Name) && state.Answers(server.Name)).ToList();
+        if (Succession.Among(state, left) is not { } succession)
         {
-            var sites = string.Join(", ", topology.Sites.Select(site => site.Name).Where(site => site != lost));
-            throw FailoverErrors.SiteHasNoServer(
-                sites, others.Select(server => $"{server.Node.Name} {server.State.Evidence}"));
+            var sites = string.Join(", ", state.Topology.Sites.Select(site => site.Name).Where(site => site != lost));
+            var others = state.Servers.Where(server => IsLeft(server.Name)).Select(server => state.Node(server.Name));
+            throw FailoverErrors.SiteHasNoServer(sites, others.Select(node => node.Reason ?? node.Name));
         }
 
-        var repair = SiteLossPlan.TakesQuorum(topology, lost)
-            ? await SiteLossPlan.RepairAsync(deployment, lost, run, survivorOnly: true, cancellation)
-                .ConfigureAwait(false)
-            : null;
-        var voter = repair?.Step<ForceNewCluster>().Node
-            ?? topology.NodesWith(NodeRole.Etcd).First(node => node.Site != lost).Name;
-        var off = nodes.Where(node => node.Definition.Site == lost).ToList();
-        var to = left[0].Node.Definition.Site;
-        var found = new FailoverFound(to, left, voter, repair is null ? [] : [lost], off, AreOthersOff: true, repair);
-        var steps = FailoverPlan.Steps(deployment, run, found);
-        var request = new FailoverRequest(to, [lost], Force: false);
+        var to = succession.Next.Node.Site;
+        FailoverPlan.RequirePromotable(to, succession, force: true);
+        var repair = state.Etcd.KeepsQuorum(IsLeft) is true
+            ? null
+            : await SiteLossPlan.RepairAsync(deployment, lost, run, survivorOnly: true, cancellation)
+                .ConfigureAwait(false);
+        var voter = repair?.Step<ForceNewCluster>().Node ?? state.Etcd.Healthy.First(IsLeft);
+        var off = deployment.Nodes.All.Where(node => !IsLeft(node.Name)).ToList();
+        var servers = SurvivingServer.Of(deployment, state, left, succession.Next);
+        var found = new FailoverFound(to, servers, voter, repair is null ? [] : [lost], off, AreOthersOff: true, repair)
+            .With(state, succession, left);
+        var steps = FailoverPlan.Steps(deployment, run, found with { IsForced = succession.NeedsForce });
+        var request = new FailoverRequest(to, [lost], succession.NeedsForce);
         var plan = NewPlan.Of(deployment, run, request, $"Fail over to site {to}", [.. steps]) with
         {
+            Loses = succession.Loss.Text,
             Observed = [new("assumed", $"site {lost} is lost, and you keep its hosts off")],
         };
         await PlanPrerequisites.TryAsync(deployment, plan, null, cancellation).ConfigureAwait(false);
         return plan;
+
+        bool IsLeft(string node) => state.Node(node).Site != lost;
     }
 }

@@ -1,3 +1,6 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni;
+
 namespace ZabbixDR.Engine.Recovery.Failover;
 
 /// <summary>The errors of planning a failover. Nothing was changed then.</summary>
@@ -25,20 +28,20 @@ internal static class FailoverErrors
         $"no PostgreSQL node of this site answers ({string.Join("; ", servers)})",
         $"Get-DrNode shows which nodes answer. {NothingChanged}");
 
-    public static DrException SiteNotLost(string site, SurvivingServer other) => DrException.Of(
+    public static DrException SiteNotLost(string site, DrTopologyNode other) => DrException.Of(
         DrErrorKind.Precondition,
-        other.Node.Name,
+        other.Name,
         Tried(site),
-        $"site {other.Node.Definition.Site} is not lost: PostgreSQL there takes writes",
+        $"site {other.Site} is not lost: PostgreSQL there takes writes",
         $"To move the service while both sites are well, use Invoke-PatroniSwitchover. {NothingChanged}");
 
-    public static DrException SiteStillAnswers(string site, SurvivingServer other) => DrException.Of(
+    public static DrException SiteStillAnswers(string site, DrTopologyNode other) => DrException.Of(
         DrErrorKind.Precondition,
-        other.Node.Name,
+        other.Name,
         Tried(site),
         "etcd has no quorum, but this server of another site answers. It could become the primary instead",
         "If only etcd is lost, use Repair-EtcdQuorum: Patroni then chooses the right server. "
-            + $"Otherwise switch that host off, and confirm it with -Fenced {other.Node.Definition.Site}. "
+            + $"Otherwise switch that host off, and confirm it with -Fenced {other.Site}. "
             + NothingChanged);
 
     public static DrException SurvivorMayLackCommits(string site, string why, string loss) => DrException.Of(
@@ -49,12 +52,41 @@ internal static class FailoverErrors
         "If a server with all commits can be started again, start it. "
             + $"If not, accept the loss with -Force. {NothingChanged}");
 
+    public static DrException SurvivorBarred(string site, Succession to, PromotionObstacle bar) => DrException.Of(
+        DrErrorKind.Precondition,
+        to.Next.Name,
+        Tried(site),
+        $"Patroni does not promote it: {bar.Reason}. A promotion would lose {to.Loss.Text}",
+        $"{bar.Remedy} Or promote it despite the tag, with -Force. {NothingChanged}");
+
+    public static DrException SurvivorUnfit(string site, string server, PromotionObstacle fault) => DrException.Of(
+        DrErrorKind.Precondition,
+        server,
+        Tried(site),
+        $"Patroni cannot promote it: {fault.Reason}",
+        $"{fault.Remedy} {NothingChanged}");
+
+    public static DrException PausedServerNotFenced(string site, string server) => DrException.Of(
+        DrErrorKind.Precondition,
+        server,
+        Tried(site),
+        "it does not answer, and Patroni is paused. A paused primary that is only cut off goes on accepting writes",
+        $"Make sure that it stays off, and confirm this with -Fenced {server}. {NothingChanged}");
+
+    public static DrException EtcdSplit(string site, IEnumerable<EtcdReading> rivals) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        Tried(site),
+        $"there are two etcd clusters, and {string.Join(", ", rivals)} can elect a primary of their own",
+        $"Get-DrScenario says what to stop. {NothingChanged}");
+
     public static DrException SurvivorNotPromoted(string servers, TimeSpan waited) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         "Waiting for a new primary",
         $"there is no leader since {waited.TotalSeconds:0} s, and Patroni promotes none of {servers}",
-        $"{WhyNoLeader} To promote a server although it may lack commits, run Invoke-DrFailover again with -Force.");
+        "If they may lack commits, give this run up with Remove-DrLock: Get-DrScenario then says what would be lost, "
+            + $"and has the command with -Force. {WhyNoLeader}");
 
     private static string Tried(string site) => $"Planning the failover to site {site}";
 }

@@ -1,10 +1,12 @@
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni;
 
 namespace ZabbixDR.Engine.Recovery.Failover;
 
 /// <summary>The state of the deployment that a failover is planned from.</summary>
 /// <param name="Site">The site that is left.</param>
-/// <param name="Left">Its servers that answer, the one with the newest data first.</param>
+/// <param name="Left">Its servers that answer, the successor first.</param>
 /// <param name="Voter">An etcd member that works, or will work once the quorum is repaired.</param>
 /// <param name="Lost">The sites to fence with the hook.</param>
 /// <param name="Off">The nodes that the operator has fenced.</param>
@@ -19,6 +21,29 @@ internal sealed record FailoverFound(
     bool AreOthersOff,
     DrPlan? Repair)
 {
-    /// <summary>Whether the user accepts that a server is promoted that lacks commits.</summary>
-    public bool MayLackCommits { get; init; }
+    /// <summary>Whether the user accepts that a server is promoted that lacks commits, or that is barred.</summary>
+    public bool IsForced { get; init; }
+
+    /// <summary>Whether the successor is known to have every confirmed commit.</summary>
+    public bool HasEveryCommit { get; init; }
+
+    /// <summary>Whether the tags of the successor forbid its promotion.</summary>
+    public bool IsBarred { get; init; }
+
+    /// <summary>Whether Patroni is paused.</summary>
+    public bool IsPaused { get; init; }
+
+    /// <summary>Whether commits may wait for a standby that does not exist (synchronous_mode_strict).</summary>
+    public bool MayBlockCommits { get; init; }
+
+    /// <summary>Adds what the rules say of the successor.</summary>
+    public FailoverFound With(DeploymentState state, Succession next, IEnumerable<ServerReading> left) => this with
+    {
+        HasEveryCommit = next.Loss.IsPossible is false,
+        IsBarred = next.Has(ObstacleKind.Barred),
+        IsPaused = state.Patroni is { Paused: true },
+        MayBlockCommits = state.Patroni
+            is not ({ SynchronousModeStrict: false } or { SynchronousMode: PatroniSynchronousMode.Off })
+            && !left.Any(one => one != next.Next && state.MemberOf(one) is { IsAnswering: true, NoSync: false }),
+    };
 }

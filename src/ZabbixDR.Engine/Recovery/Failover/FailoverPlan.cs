@@ -1,6 +1,8 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.PointInTime;
@@ -23,7 +25,8 @@ public static class FailoverPlan
     /// <returns>The plan, and the warnings for the user.</returns>
     /// <exception cref="DrException">
     /// <c>SiteUnknown</c>, <c>SiteHasNoServer</c>, <c>SiteNotLost</c>, <c>SiteStillAnswers</c>,
-    /// <c>SurvivorMayLackCommits</c>, <c>FencedUnknown</c>, <c>FencedNodeAnswers</c>, and those of
+    /// <c>SurvivorMayLackCommits</c>, <c>SurvivorBarred</c>, <c>SurvivorUnfit</c>, <c>EtcdSplit</c>,
+    /// <c>PausedServerNotFenced</c>, <c>FencedUnknown</c>, <c>FencedNodeAnswers</c>, and those of
     /// <see cref="EtcdRepairPlan"/> if etcd has no quorum.
     /// </exception>
     public static Task<(DrPlan Plan, IReadOnlyList<string> Warnings)> MakeAsync(
@@ -37,21 +40,32 @@ public static class FailoverPlan
         var site = RequireSite(deployment.Topology, request.To);
 
         // All at the same time, since each waits for the nodes that are off.
-        var fencing = FencedNodes.RequireOffAsync(deployment, request.Fenced, cancellation);
-        var asking = SurvivingServer.ReadAsync(deployment, cancellation);
+        string[] known = [.. request.Fenced.Where(name => FencedNodes.IsKnown(deployment.Topology, name))];
+        var fencing = FencedNodes.RequireOffAsync(deployment, known, cancellation);
+        var reading = ReadDeployment.RunAsync(deployment, ReadDeployment.DefaultTimeLimit, cancellation);
         var looking = EtcdFound.ReadAsync(deployment, run, cancellation);
-        await Task.WhenAll(fencing, asking, looking).ConfigureAwait(false);
+        await Task.WhenAll(fencing, reading, looking).ConfigureAwait(false);
         var off = await fencing.ConfigureAwait(false);
-        var servers = await asking.ConfigureAwait(false);
+        var state = await reading.ConfigureAwait(false);
         var found = await looking.ConfigureAwait(false);
 
-        var healthy = Array.Find(found.Endpoints, QuorumRules.IsProvenBy);
-        var left = RequireLeft(site, servers, hasQuorum: healthy is not null);
-        string[] lost = healthy is null ? [.. LostSites(deployment, site, servers, found.Nodes)] : [];
+        var healthy = found.Endpoints.Where(QuorumRules.IsProvenBy).MinBy(one => one.Name, StringComparer.Ordinal);
+
+        // A repair also takes the names of members that are not in the topology.
+        FencedNodes.RequireKnown(deployment.Topology, healthy is null ? [] : request.Fenced);
+        var left = RequireLeft(site, state, hasQuorum: healthy is not null);
+        var succession = RequirePromotable(site, Succession.Among(state, left)!, request.Force);
+        string[] lost = healthy is null ? [.. LostSites(site, state, found.Nodes)] : [];
         if (deployment.Topology.Hooks?.Fence is not null)
         {
             // The run verifies them once the hook has fenced them.
             off = [.. off.Union(deployment.Nodes.All.Where(node => lost.Contains(node.Definition.Site)))];
+        }
+
+        var unfenced = state.Servers.Where(one => !state.Answers(one.Name) && off.All(node => node.Name != one.Name));
+        if (state.Patroni is { Paused: true } && unfenced.FirstOrDefault() is { } paused)
+        {
+            throw FailoverErrors.PausedServerNotFenced(site, paused.Name);
         }
 
         var (repair, warnings) = healthy is null
@@ -59,29 +73,22 @@ public static class FailoverPlan
                 .ConfigureAwait(false)
             : (null, []);
         var voter = healthy?.Name ?? repair!.Step<ForceNewCluster>().Node!;
-        var loss = await FailoverLoss.FindAsync(deployment, voter, healthy is not null, left, cancellation)
-            .ConfigureAwait(false);
-        if (loss.Refusal is { } why && !request.Force)
-        {
-            throw FailoverErrors.SurvivorMayLackCommits(site, why, loss.Text);
-        }
-
-        var areOthersOff = servers.Except(left).All(server => off.Contains(server.Node));
-        var steps = Steps(deployment, run, new FailoverFound(site, left, voter, lost, off, areOthersOff, repair)
-        {
-            MayLackCommits = request.Force,
-        });
+        var areOthersOff = state.Servers.Except(left).All(server => off.Any(node => node.Name == server.Name));
+        var servers = SurvivingServer.Of(deployment, state, left, succession.Next);
+        var facts = new FailoverFound(site, servers, voter, lost, off, areOthersOff, repair)
+            .With(state, succession, state.Servers.Where(server => state.Answers(server.Name)));
+        var steps = Steps(deployment, run, facts with { IsForced = request.Force });
         var plan = NewPlan.Of(deployment, run, request, $"Fail over to site {site}", [.. steps]) with
         {
-            Loses = loss.Text,
+            Loses = succession.Loss.Text,
             Observed =
             [
                 new("etcd", healthy is null ? "no quorum" : "has a quorum"),
-                new("servers left", string.Join(", ", left.Select(server => server.Node.Name))),
+                new("servers left", string.Join(", ", left)),
                 .. off.Select(node => new DrObservation(node.Name, "fenced; no node may reach it")),
             ],
         };
-        return (plan, warnings);
+        return (plan, [.. warnings, .. Warnings(state, succession, facts)]);
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
@@ -104,11 +111,10 @@ public static class FailoverPlan
             .. found.Repair?.Steps.Where(step => step is not (VerifyMembersFenced or WaitForPatroniLeader)) ?? [],
 
             // 3. Let Patroni promote a server that is left.
+            found.MayBlockCommits ? TurnPatroniModeOff.AcceptCommits(found.Left[0], found.Voter) : null,
+            found.IsPaused ? TurnPatroniModeOff.Resume(found.Left[0], found.Voter) : null,
             found.AreOthersOff ? FreeLeaderKey.Plan(found.Voter, leaderKey, found.Left) : null,
-            PromoteSurvivor.Plan(found.Left, found.Voter, leaderKey, found.MayLackCommits, postgres, run) with
-            {
-                PointOfNoReturn = true,
-            },
+            PromoteSurvivor.Plan(found, leaderKey, postgres, run) with { PointOfNoReturn = true },
 
             // 4. Redirect the users, and wait for Zabbix, which follows the database by itself.
             RunHook.DnsUpdate(hooks, found.Site, run),
@@ -132,34 +138,72 @@ public static class FailoverPlan
             ?? throw FailoverErrors.SiteUnknown(name, sites);
     }
 
-    // The server with the newest data first: a failover is requested to that one.
-    private static List<SurvivingServer> RequireLeft(string site, SurvivingServer[] servers, bool hasQuorum)
+    private static List<ServerReading> RequireLeft(string site, DeploymentState state, bool hasQuorum)
     {
-        var isHere = servers.ToLookup(server => server.Node.Definition.Site == site);
-        if (isHere[false].FirstOrDefault(server => server.IsWritable) is { } primary)
+        if (state.Etcd.Rivals.Count > 0)
         {
-            throw FailoverErrors.SiteNotLost(site, primary);
+            throw FailoverErrors.EtcdSplit(site, state.Etcd.Rivals);
         }
 
-        if (!hasQuorum && isHere[false].FirstOrDefault(server => server.Answers) is { } other)
+        if (state.Writers.FirstOrDefault(server => server.Node.Site != site) is { } primary)
         {
-            throw FailoverErrors.SiteStillAnswers(site, other);
+            throw FailoverErrors.SiteNotLost(site, primary.Node);
         }
 
-        var left = isHere[true].Where(server => server.Answers).OrderByDescending(server => server.Position).ToList();
-        return left.Count > 0
-            ? left
-            : throw FailoverErrors.SiteHasNoServer(
-                site, isHere[true].Select(server => $"{server.Node.Name} {server.State.Evidence}"));
+        var answering = state.Servers.Where(server => state.Answers(server.Name)).ToList();
+        if (!hasQuorum && answering.Find(server => server.Node.Site != site) is { } other)
+        {
+            throw FailoverErrors.SiteStillAnswers(site, other.Node);
+        }
+
+        var reasons = state.Servers.Where(server => server.Node.Site == site)
+            .Select(server => state.Node(server.Name).Reason ?? server.Name);
+        var left = answering.FindAll(server => server.Node.Site == site);
+        return left.Count > 0 ? left : throw FailoverErrors.SiteHasNoServer(site, reasons);
     }
 
-    private static IEnumerable<string> LostSites(
-        DeploymentSession deployment, string site, SurvivingServer[] servers, EtcdNodeFound[] found)
+    /// <summary>Refuses a successor that Patroni cannot promote, or only with -Force.</summary>
+    internal static Succession RequirePromotable(string site, Succession succession, bool force)
     {
-        var answering = servers.Where(server => server.Answers).Select(server => server.Node)
-            .Concat(found.Where(member => member.Answers).Select(member => member.Node));
-        return deployment.Topology.Sites.Select(one => one.Name)
-            .Except(answering.Select(node => node.Definition.Site).Append(site));
+        if (succession.Obstacle is { Kind: ObstacleKind.Faulty } fault)
+        {
+            throw FailoverErrors.SurvivorUnfit(site, succession.Next.Name, fault);
+        }
+
+        return succession.Forced switch
+        {
+            _ when force => succession,
+            null => succession,
+            { Kind: ObstacleKind.Barred } bar => throw FailoverErrors.SurvivorBarred(site, succession, bar),
+            var other => throw FailoverErrors.SurvivorMayLackCommits(site, other.Reason, succession.Loss.Text),
+        };
+    }
+
+    private static IEnumerable<string> Warnings(DeploymentState state, Succession succession, FailoverFound found)
+    {
+        var next = succession.Next;
+        string?[] warnings =
+        [
+            found.MayBlockCommits && state.Patroni?.SynchronousModeStrict is true
+                ? "synchronous_mode_strict is on, and no standby is left. The run turns it off."
+                : null,
+            found.IsPaused ? "Patroni is paused. The run resumes it." : null,
+            succession.Forced is { Kind: ObstacleKind.Barred } bar
+                ? $"{next} is promoted although {bar.Reason}. It would not be after its next restart. {bar.Remedy}"
+                : null,
+            succession.Obstacle is { Kind: ObstacleKind.NotRunning } down
+                ? $"{next} cannot be promoted yet: {down.Reason}. The run waits for it. {down.Remedy}"
+                : null,
+            succession.Unfit is { } unfit ? $"Zabbix cannot work on {next} as it is: {unfit}." : null,
+        ];
+        return warnings.OfType<string>();
+    }
+
+    private static IEnumerable<string> LostSites(string site, DeploymentState state, EtcdNodeFound[] found)
+    {
+        var answering = state.Servers.Where(server => state.Answers(server.Name)).Select(server => server.Node)
+            .Concat(found.Where(member => member.Answers).Select(member => member.Node.Definition));
+        return state.Topology.Sites.Select(one => one.Name).Except(answering.Select(node => node.Site).Append(site));
     }
 
     // The survivor alone, so that writes return soonest. The hook fences the lost sites, if there is one.
@@ -173,7 +217,9 @@ public static class FailoverPlan
         CancellationToken cancellation)
     {
         var hooked = deployment.Topology.Hooks?.Fence is null ? [] : lost;
-        var repair = new EtcdRepairRequest(null, [.. request.Fenced, .. hooked], SurvivorOnly: true);
+        var others = deployment.Topology.Nodes.Where(node => !node.Roles.Contains(NodeRole.Etcd));
+        var members = request.Fenced.Except(others.Select(node => node.Name), StringComparer.OrdinalIgnoreCase);
+        var repair = new EtcdRepairRequest(null, [.. members, .. hooked], SurvivorOnly: true);
         return await EtcdRepairPlan.PlanRepairAsync(deployment, repair, run, found, off, cancellation)
             .ConfigureAwait(false);
     }

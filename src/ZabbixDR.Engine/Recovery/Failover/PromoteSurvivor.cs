@@ -26,41 +26,48 @@ internal sealed record PromoteSurvivor : RunStep
     private string? _committed;
 
     public required IReadOnlyList<string> Servers { get; init; }
+    /// <summary>Their names in Patroni, which tells a member's own name only from 3.2 on.</summary>
+    public IReadOnlyList<string> Members { get; init; } = [];
+
     public required string Voter { get; init; }
     public required string LeaderKey { get; init; }
+
+    /// <summary>Whether it may request the promotion of a server that Patroni does not choose by itself.</summary>
     public required bool MayLackCommits { get; init; }
     public required string User { get; init; }
     public required IReadOnlyList<string> Write { get; init; }
 
-    /// <param name="servers">The servers that are left, the one with the newest data first.</param>
-    /// <param name="voter">An etcd member that works by then.</param>
+    /// <summary>Whether the first server gets the leader lock although its tags forbid its promotion.</summary>
+    public bool IsBarLifted { get; init; }
+
+    /// <param name="found">The state of the deployment.</param>
     /// <param name="leaderKey">Patroni's leader key.</param>
-    /// <param name="mayLackCommits">Whether the user accepts the loss of commits.</param>
     /// <param name="postgres">The connection settings.</param>
     /// <param name="run">The run's id, which is the test message.</param>
-    public static PromoteSurvivor Plan(
-        IReadOnlyList<SurvivingServer> servers,
-        string voter,
-        string leaderKey,
-        bool mayLackCommits,
-        PostgresSettings postgres,
-        string run)
+    public static PromoteSurvivor Plan(FailoverFound found, string leaderKey, PostgresSettings postgres, string run)
     {
+        var (servers, isBarLifted) = (found.Left, found.IsBarred && found.IsForced);
+
+        // Patroni may also refuse a server with every commit, as one that lags by WAL that nobody had confirmed.
+        var mayRequest = found.IsForced || (found.HasEveryCommit && servers.Count == 1);
         var write = CommitTestMessage.Arguments(postgres, run);
         var names = string.Join(" or ", servers.Select(server => server.Node.Name));
-        var failover = $"(Patroni, if there is no leader for {s_patience.TotalSeconds:0} s) POST /failover";
+        var condition = $"if there is no leader for {s_patience.TotalSeconds:0} s";
+        var failover = isBarLifted
+            ? $"(etcd, {condition}) create {leaderKey} with the name and the lease of {servers[0].Member}"
+            : $"(Patroni, {condition}) POST /failover";
         return new PromoteSurvivor
         {
             Id = "promote",
             What = $"Wait until {names} is the primary, and commit there",
-            Why = mayLackCommits
+            Why = found.IsForced
                 ? "Patroni does not promote a server that may lack commits. You accept the loss with -Force."
                 : "Patroni promotes a server that has all commits by itself.",
             Commands =
             [
                 "(Patroni) GET /patroni",
                 PatroniLogins.Command,
-                .. mayLackCommits ? [failover] : Array.Empty<string>(),
+                .. mayRequest ? [failover] : Array.Empty<string>(),
                 Psql.Command(postgres.User, write).ToString(),
             ],
             Idempotent = true,
@@ -68,9 +75,11 @@ internal sealed record PromoteSurvivor : RunStep
             Undo = "Cannot be undone: new writes are on the new timeline only.",
             TimeLimit = TimeSpan.FromMinutes(10),
             Servers = [.. servers.Select(server => server.Node.Name)],
-            Voter = voter,
+            Members = [.. servers.Select(server => server.Member)],
+            Voter = found.Voter,
             LeaderKey = leaderKey,
-            MayLackCommits = mayLackCommits,
+            MayLackCommits = mayRequest,
+            IsBarLifted = isBarLifted,
             User = postgres.User,
             Write = [.. write],
         };
@@ -120,8 +129,11 @@ internal sealed record PromoteSurvivor : RunStep
 
             if (MayLackCommits && !isRequested && leaderless.Elapsed > s_patience)
             {
-                var member = waiting.Status!.Name ?? waiting.Name;
-                await FailoverAsync(waiting.Name, member, messages, cancellation).ConfigureAwait(false);
+                var planned = Members.ElementAtOrDefault(Array.IndexOf(servers, waiting));
+                var member = waiting.Status!.Name ?? planned ?? waiting.Name;
+                await (IsBarLifted
+                    ? GiveLockAsync(member, cancellation)
+                    : FailoverAsync(waiting.Name, member, messages, cancellation)).ConfigureAwait(false);
                 isRequested = true;
             }
             else if (leaderless.Elapsed > s_longestWait)
@@ -179,6 +191,14 @@ internal sealed record PromoteSurvivor : RunStep
         messages?.Report(new OperationMessage(IsWarning: false, text));
         var patroni = await RunNodes.ChangePatroniAsync(node, cancellation).ConfigureAwait(false);
         await patroni.FailoverAsync(member, s_failoverLimit, cancellation).ConfigureAwait(false);
+    }
+
+    // Patroni promotes the holder of the lock without a look at its tags (patroni/ha.py, process_healthy_cluster).
+    private Task<bool> GiveLockAsync(string member, CancellationToken cancellation)
+    {
+        var own = $"{DcsKeys.Folder(Deployment.Patroni.Settings)}/members/{member}";
+        return Deployment.Etcd.WithAsync(
+            Voter, etcd => EtcdKeys.CreateWithLeaseOfAsync(etcd, LeaderKey, member, own, cancellation), cancellation);
     }
 
     private sealed record Key(string? Value);

@@ -2,6 +2,7 @@ using System.Globalization;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.ForeignTimeline;
 
@@ -17,9 +18,9 @@ internal sealed record ArchivedTimeline(int Number, int Repository, string Archi
     /// <summary>The name of its history file.</summary>
     public string History => $"{Digits}.history";
 
-    /// <summary>The timelines in the newest archive of a repository that have a history file.</summary>
-    public static IEnumerable<ArchivedTimeline> In(RepositoryContent content, string stanza) =>
-        content.Archives.MaxBy(archive => archive.DatabaseId) is { } archive
+    /// <summary>The timelines in the cluster's archive in a repository that have a history file.</summary>
+    public static IEnumerable<ArchivedTimeline> In(RepositoryContent content, string stanza, string? database) =>
+        content.ArchiveOf(database) is { } archive
             ? archive.Histories.Order().Select(
                 number => new ArchivedTimeline(number, content.Repository, $"archive/{stanza}/{archive.Id}"))
             : [];
@@ -46,7 +47,29 @@ internal sealed record ArchivedTimeline(int Number, int Repository, string Archi
 
         if (cluster.Primary is { } primary && primary.Timeline >= number)
         {
-            throw TimelineInUse(primary, number);
+            throw TimelineInUse(primary.Node.Name, number, $"the primary is on timeline {primary.Timeline}");
+        }
+
+        if (cluster.Servers is [var first, ..] && cluster.Servers.All(server => server.Timeline >= number))
+        {
+            throw TimelineInUse(first.Node, number, $"each server that answers has reached it ({cluster.Why})");
+        }
+    }
+
+    /// <summary>
+    /// Throws without evidence that the timeline is foreign. That is a primary on an older one, or else a server with
+    /// WAL of an older one that is not in its history. A server that is only behind can follow it.
+    /// </summary>
+    /// <exception cref="DrException">Those above, and <c>TimelineNotProvenForeign</c>.</exception>
+    public static void RequireForeign(ClusterTimeline cluster, WalArchive archive, int number)
+    {
+        RequireForeign(cluster, number);
+        var path = archive.Ways[number];
+        var diverged = cluster.Servers.Select(server => server.Control).OfType<ControlFile>()
+            .Where(control => control.End.Timeline < number && StandbyDivergence.Between(control, path) is not null);
+        if (cluster.Primary is null && !diverged.Any())
+        {
+            throw TimelineNotProvenForeign(cluster.Why, number);
         }
     }
 
@@ -57,10 +80,17 @@ internal sealed record ArchivedTimeline(int Number, int Repository, string Archi
         why,
         "Stop Patroni on all but the right one first. Nothing was changed.");
 
-    private static DrException TimelineInUse(PrimaryNode primary, int number) => DrException.Of(
+    private static DrException TimelineInUse(string node, int number, string found) => DrException.Of(
         DrErrorKind.Precondition,
-        primary.Node.Name,
+        node,
         $"Removing timeline {number}",
-        $"the primary is on timeline {primary.Timeline}: its recovery needs timeline {number}",
-        "Only a newer timeline than the primary's is foreign. Nothing was changed.");
+        $"{found}: its recovery needs timeline {number}",
+        "Only a newer timeline than the cluster's is foreign. Nothing was changed.");
+
+    private static DrException TimelineNotProvenForeign(string why, int number) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Removing timeline {number}",
+        $"no server has data that contradicts it, so it may be the cluster's own ({why})",
+        "Start the server that was the primary last, and see Get-DrScenario. Nothing was changed.");
 }

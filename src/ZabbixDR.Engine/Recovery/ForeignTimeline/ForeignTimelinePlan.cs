@@ -20,8 +20,8 @@ public static class ForeignTimelinePlan
     /// <param name="request">The user's request.</param>
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
-    /// <c>ForeignTimelineMissing</c>, <c>TimelineUnknown</c>, <c>TimelineInUse</c>, <c>PrimariesDisagree</c>, and those
-    /// of reading the repositories.
+    /// <c>ForeignTimelineMissing</c>, <c>TimelineUnknown</c>, <c>TimelineInUse</c>, <c>PrimariesDisagree</c>,
+    /// <c>TimelineNotProvenForeign</c>, <c>ArchiveOfAnotherDatabase</c>, and those of reading the repositories.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, ForeignTimelineRequest request, CancellationToken cancellation) =>
@@ -51,7 +51,7 @@ public static class ForeignTimelinePlan
         var steps = Steps(deployment, run, work, foreign, servers);
         return NewPlan.Of(deployment, run, request, title, [.. steps]) with
         {
-            Loses = "nothing: the WAL is copied aside. It holds what was written on the wrong server only",
+            Loses = $"what was written on that timeline only; its WAL is copied aside{SetsOn(read, numbers)}",
             Observed =
             [
                 new("timeline", read.Cluster.Primary?.Timeline.ToString(CultureInfo.InvariantCulture) ?? "no primary"),
@@ -89,7 +89,13 @@ public static class ForeignTimelinePlan
     private static List<ArchivedTimeline> FindForeign(
         RepositoriesRead read, IReadOnlyList<int> wanted, string stanza)
     {
-        var all = read.Repositories.SelectMany(content => ArchivedTimeline.In(content, stanza)).ToList();
+        var database = read.Cluster.SystemIdentifier;
+        if (read.Repositories.FirstOrDefault(content => content.IsOfAnotherDatabase(database)) is { } other)
+        {
+            throw ArchiveOfAnotherDatabase(other.Repository);
+        }
+
+        var all = read.Repositories.SelectMany(content => ArchivedTimeline.In(content, stanza, database)).ToList();
         if (wanted.Count == 0)
         {
             var newest = read.Cluster.Primary?.Timeline ?? throw TimelineUnknown(read.Cluster.Why);
@@ -106,9 +112,24 @@ public static class ForeignTimelinePlan
             {
                 throw ForeignTimelineMissing($"no repository has timeline {number}");
             }
+
+            var archives = read.Repositories.Select(content => content.ArchiveOf(database));
+            var archive = archives.First(one => one?.Histories.Contains(number) is true)!;
+            ArchivedTimeline.RequireForeign(read.Cluster, archive, number);
         }
 
         return all.FindAll(timeline => wanted.Contains(timeline.Number));
+    }
+
+    private static string SetsOn(RepositoriesRead read, List<int> timelines)
+    {
+        var labels =
+            from content in read.Repositories
+            from set in content.Backups
+            where set.DatabaseId == content.ArchiveOf(read.Cluster.SystemIdentifier)?.DatabaseId
+            where timelines.Contains(set.Timeline ?? 0)
+            select set.Label;
+        return labels.Any() ? $". These backup sets need it: {string.Join(", ", labels.Distinct())}" : "";
     }
 
     // A server that is off has its own copy of the history. Patroni rewinds it when it is back.
@@ -136,6 +157,13 @@ public static class ForeignTimelinePlan
 
     private static DrException ForeignTimelineMissing(string why) => DrException.Of(
         DrErrorKind.NotFound, null, Tried, why, "There is nothing to remove.");
+
+    private static DrException ArchiveOfAnotherDatabase(int repository) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        Tried,
+        $"repository {repository} has the archive of another database, whose timelines are not the cluster's",
+        "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade and take a full backup. Nothing was changed.");
 
     private static DrException TimelineUnknown(string why) => DrException.Of(
         DrErrorKind.Precondition,

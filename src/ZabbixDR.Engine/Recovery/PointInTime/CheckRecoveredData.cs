@@ -82,7 +82,7 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
         // pgBackRest also reports "no errors" if there was nothing to check.
         var setting = await Server.AskAsync(
             Changed, Psql.MaintenanceDatabase, s_limit, cancellation, "SHOW data_checksums").ConfigureAwait(false);
-        var checksums = setting == "off" ? "off in this cluster" : PageChecksums;
+        var checksums = setting == "off" ? "not checked: the database has no checksums" : PageChecksums;
         var facts = (content?.ByName ?? []).Append(new("page checksums", checksums)).ToList();
         _look = StepState.Done(string.Join(", ", facts.Select(fact => $"{fact.Key} {fact.Value}"))) with
         {

@@ -2,8 +2,8 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;

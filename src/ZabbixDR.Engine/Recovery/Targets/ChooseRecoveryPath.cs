@@ -17,6 +17,9 @@ namespace ZabbixDR.Engine.Recovery.Targets;
 internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch search, PrimaryNode? archiving)
 {
     private const string OtherTimeline = "To recover to another timeline anyway, specify it with -TargetTimeline.";
+    private const string BeforeUpgrade = "they are of another database, as from before a major upgrade of PostgreSQL";
+    private const string AfterUpgrade = "Only that version of PostgreSQL can recover them, with pgbackrest restore on "
+        + "another host. After an upgrade, run Initialize-PgBackRestStanza -Upgrade, and take a full backup.";
     private readonly IReadOnlyList<PgRecoveryWindow> _followed = Follow(windows, search);
 
     /// <summary>The windows that may be used, the best first.</summary>
@@ -107,6 +110,9 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         return window.Branch == PgTimelineBranch.Current || (window.Branch == PgTimelineBranch.Left && isEndOfSet);
     }
 
+    private bool IsOfEarlierDatabase(PgRecoveryWindow window) => windows.Read.Cluster.SystemIdentifier is { } own
+        && windows.SetsOf(window).Any(set => set.SystemIdentifier != own);
+
     private static PgRecoveryWindow From(PgRecoveryWindow window, PgBackRestBackup set) =>
         window with { Sets = [set.Label], From = RecoverySpan.SurelyStopped(set), FromLsn = StopOf(set) };
 
@@ -125,6 +131,11 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         if (others.Count == 0)
         {
             return NoSet();
+        }
+
+        if (others.TrueForAll(IsOfEarlierDatabase))
+        {
+            return Refused($"no backup set fits the cluster: {BeforeUpgrade}", AfterUpgrade);
         }
 
         if (others.Exists(window => window.Branch == PgTimelineBranch.Unknown))
@@ -180,6 +191,11 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         {
             var why = $"{path.Set.Label} had stopped by then, and the primary has yet to archive its newest WAL";
             return RecoveryVerdict.Reached(path with { Why = why, NeedsMoreWal = true });
+        }
+
+        if (windows.Windows.Where(IsOfEarlierDatabase).Any(Covers))
+        {
+            return Refused($"{WhyNot()}; older backup sets reach it, but {BeforeUpgrade}", AfterUpgrade);
         }
 
         var elsewhere = search.Timeline is null ? Others.Where(Covers).ToList() : [];

@@ -72,10 +72,10 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, int? retentionF
         && archive.Segments.All(one => one.Key.Timeline != timeline || one.Value.Time <= newest.StoppedAt);
 
     // A major upgrade of PostgreSQL starts a new archive, in which the timelines start at 1 again.
-    private static bool IsNewest(RepositoryContent content, WalArchive archive) =>
-        content.Archives.All(other => other.DatabaseId <= archive.DatabaseId);
+    private bool IsNewest(RepositoryContent content, WalArchive archive) =>
+        content.ArchiveOf(read.Cluster.SystemIdentifier)?.DatabaseId == archive.DatabaseId;
 
-    private static PgTimelineBranch BranchOf(
+    private PgTimelineBranch BranchOf(
         RecoverySpan span, RepositoryContent content, WalArchive archive, int? current)
     {
         if (!IsNewest(content, archive))

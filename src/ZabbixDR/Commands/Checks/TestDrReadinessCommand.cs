@@ -9,8 +9,8 @@ namespace ZabbixDR.Commands.Checks;
 /// <remarks>
 /// <para>Run it every day, for example from your monitoring. It runs all checks at the same time and changes nothing.
 /// Each check returns an object with a stable id, the expected and the actual value, and what to do. The recovery.*
-/// checks make the plans of Restore-PgPointInTime and Restore-EtcdSnapshot: what these commands would refuse is a Fail
-/// here.</para>
+/// checks make the plans of Restore-PgPointInTime, Restore-EtcdSnapshot and Invoke-DrFailover: what these commands
+/// would refuse is a Fail here.</para>
 /// <para>The deployment is recoverable if no result is Fail or Error. Finding gives the reason:</para>
 /// <list type="bullet">
 /// <item>Pass: nothing to do.</item>
@@ -41,10 +41,13 @@ namespace ZabbixDR.Commands.Checks;
 [OutputType(typeof(DrCheck))]
 public sealed class TestDrReadinessCommand : DeploymentCmdlet
 {
-    /// <summary>Ids of the checks. Wildcards are permitted. Default: all checks.</summary>
+    /// <summary>
+    /// Ids of the checks. Wildcards are permitted. One that matches no check is an error. Default: all checks.
+    /// </summary>
     [Parameter(Position = 0)]
     [ArgumentCompleter(typeof(ReadinessIdCompleter))]
     [SupportsWildcards]
+    [ValidateNotNullOrEmpty]
     public string[] Id { get; set; } = ["*"];
 
     /// <summary>
@@ -118,14 +121,9 @@ public sealed class TestDrReadinessCommand : DeploymentCmdlet
         }
     }
 
-    private List<string> Chosen()
-    {
-        foreach (var literal in Id.Where(id => !WildcardPattern.ContainsWildcardCharacters(id)))
-        {
-            ReadinessChecks.RequireKnown(literal);
-        }
-
-        var patterns = Id.Select(id => WildcardPattern.Get(id, WildcardOptions.IgnoreCase)).ToList();
-        return [.. ReadinessChecks.Ids.Where(id => patterns.Exists(pattern => pattern.IsMatch(id)))];
-    }
+    private List<string> Chosen() =>
+    [
+        .. Id.SelectMany(
+            id => ReadinessChecks.Matching(id, WildcardPattern.Get(id, WildcardOptions.IgnoreCase).IsMatch)),
+    ];
 }

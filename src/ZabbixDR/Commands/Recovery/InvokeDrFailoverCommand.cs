@@ -18,7 +18,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// topology (hooks.fence) can do this for you. The command refuses if a host that should be off still answers
 /// (FencedNodeAnswers).</para>
 /// <para>A standby that was not synchronous may lack the last commits. The command then says how much would be lost,
-/// and promotes it only with -Force (SurvivorMayLackCommits).</para>
+/// and promotes it only with -Force (SurvivorMayLackCommits). A standby with the tag nofailover or a
+/// failover_priority of 0 needs -Force too (SurvivorBarred).</para>
+/// <para>The plan resumes a paused cluster. If no synchronous standby is left, it turns synchronous_mode_strict off,
+/// because no commit would succeed. Turn it on again when a standby is back.</para>
 /// <para>At the end, the command calls hooks.dnsUpdate and hooks.notify, if the topology has them, and waits until a
 /// Zabbix server is active. If the run stops early, continue it with Resume-DrRun.</para>
 /// <para>When the lost site comes back, start its hosts with etcd off, and run Repair-EtcdQuorum.</para>

@@ -10,6 +10,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// Test-DrReadiness reports it (recovery.timeline). The right primary goes on, but its standby does not start again,
 /// and neither does the primary after its next restart: "requested timeline is not a child of this server's history".
 /// Run this command before any restart. If the primary does not start any more, it is the cure, too.</para>
+/// <para>The command removes a timeline only if something proves that it is foreign: a primary on an older timeline, or
+/// a server whose WAL contradicts it. It refuses the archive of another database, as after a major upgrade.</para>
 /// <para>First make sure that nothing archives this timeline any more: stop the wrong server, or turn archiving off in
 /// the copy (archive_mode=off).</para>
 /// <para>The WAL of the timeline is copied to the node first, as DATADIRECTORY.foreign-RUN. Get-PgKeptData lists it,

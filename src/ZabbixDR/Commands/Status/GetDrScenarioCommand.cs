@@ -9,6 +9,9 @@ namespace ZabbixDR.Commands.Status;
 /// <para>Run it first in every emergency. It looks at the whole deployment, as Get-DrStatus does, and names the
 /// evidence, what happens by itself and until when, what is lost, and the next command with its parameters. It changes
 /// nothing.</para>
+/// <para>Run the command that it names, and then ask again, until everything runs. Decision names what a person must
+/// decide or do before that command: for example, make sure that a site stays off. What could not be read is called
+/// not known, and never lost.</para>
 /// <para>It cannot see that data was deleted or changed by mistake: everything runs then. Find-PgRecoveryTarget finds
 /// the moment to go back to, and Restore-PgPointInTime goes back.</para>
 /// </remarks>

@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using ZabbixDR.Engine.Status;
 using ZabbixDR.Pipeline;
 
 namespace ZabbixDR.Commands.Status;
@@ -40,13 +41,13 @@ public sealed class GetDrStatusCommand : StatusCmdlet
     {
         if (!Watch)
         {
-            WriteObject(await ReadAsync(cancellation));
+            WriteObject(await ReadStatus.RunAsync(Deployment, Timeout, cancellation));
             return;
         }
 
         for (var screen = new RefreshedScreen(Host, InvokeCommand); ; await Task.Delay(s_pause, cancellation))
         {
-            screen.Show(await ReadAsync(cancellation));
+            screen.Show(await ReadStatus.RunAsync(Deployment, Timeout, cancellation));
         }
     }
 }

@@ -1,43 +1,69 @@
 using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Tests.Observation;
+using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
 
 namespace ZabbixDR.Engine.Tests.Checks.Readiness;
 
 public sealed class ClusterChecksTests
 {
-    [Theory]
-    [InlineData(3, 3, CheckStatus.Pass)]
-    [InlineData(3, 2, CheckStatus.Fail)]
-    [InlineData(3, 1, CheckStatus.Fail)]
-    [InlineData(5, 4, CheckStatus.Pass)]
-    [InlineData(1, 1, CheckStatus.Fail)]
-    public void Etcd_must_survive_the_loss_of_one_more_member(int members, int healthy, CheckStatus expected)
-    {
-        var endpoints = Enumerable.Range(1, members).Select(number => new EtcdEndpoint
-        {
-            Name = $"etcd-{number}",
-            Site = "A",
-            Endpoint = new Uri($"https://etcd-{number}:2379"),
-            State = number <= healthy ? EtcdEndpointState.Healthy : EtcdEndpointState.Unreachable,
-            Elapsed = TimeSpan.Zero,
-        });
+    private static readonly SampleDeployment s_healthy = new();
 
-        Assert.Equal(expected, EtcdMajority.Judge([.. endpoints]).Status);
+    [Fact]
+    public void Etcd_must_survive_the_loss_of_one_more_member()
+    {
+        SampleDeployment[] weak =
+        [
+            s_healthy.Without("etcd-1"),
+            s_healthy.Without("etcd-1", "etcd-2"),
+            s_healthy with { HasUnstartedVoter = true },
+            s_healthy with { RepairedOn = "etcd-1" },
+            s_healthy with { RepairedOn = "etcd-1", Off = ["etcd-2", "etcd-3"] },
+        ];
+
+        Assert.Equal(CheckStatus.Pass, new EtcdMajority().Judge(s_healthy).Status);
+        Assert.All(weak, sample => Assert.Equal(CheckStatus.Fail, new EtcdMajority().Judge(sample).Status));
     }
 
     [Fact]
     public void A_standby_that_may_not_lead_is_none()
     {
-        var standby = Member("b", PatroniRole.Replica, PatroniState.Streaming);
+        Assert.Equal(CheckStatus.Pass, new ClusterCandidate().Judge(s_healthy).Status);
+        Fails(s_healthy with { StandbyStatus = """ "tags": { "nofailover": true } """ }, "nofailover");
+        Fails(s_healthy with { StandbyState = "running" }, "does not stream");
+        Fails(s_healthy with { Lag = 2 << 20 }, "behind");
+        Fails(s_healthy.Without(B), "no standby");
 
-        Assert.Equal(CheckStatus.Pass, Judge(standby).Status);
-        Assert.Contains(
-            "nofailover",
-            Judge(standby with { Tags = new Dictionary<string, string> { ["nofailover"] = "True" } }).Finding,
-            StringComparison.Ordinal);
-        Assert.Contains(
-            "does not stream", Judge(standby with { State = PatroniState.Running }).Finding, StringComparison.Ordinal);
-        Assert.Contains("behind", Judge(standby with { LagBytes = 2 << 20 }).Finding, StringComparison.Ordinal);
-        Assert.Contains("no standby", Judge().Finding, StringComparison.Ordinal);
+        static void Fails(SampleDeployment sample, string finding)
+        {
+            var check = new ClusterCandidate().Judge(sample);
+            Assert.Equal(CheckStatus.Fail, check.Status);
+            Assert.Contains(finding, check.Finding, StringComparison.Ordinal);
+        }
+    }
+
+    [Theory]
+    [InlineData("on", CheckStatus.Pass)]
+    [InlineData("remote_write", CheckStatus.Pass)]
+    [InlineData("local", CheckStatus.Fail)]
+    [InlineData(null, CheckStatus.Error)]
+    public void A_standby_is_synchronous_only_if_commits_wait_for_it(string? setting, CheckStatus expected)
+    {
+        var commits = setting is null ? null : new CommitSettings(setting, [], []);
+        var state = s_healthy.Where(
+            A, one => one with { Facts = new(one.Facts.Value! with { Commits = new(commits) }) });
+
+        Assert.Equal(expected, new ClusterSyncStandby().Judge(state).Status);
+    }
+
+    [Theory]
+    [InlineData(true, CheckStatus.Pass)]
+    [InlineData(false, CheckStatus.Warn)]
+    public void A_database_without_checksums_is_told(bool has, CheckStatus expected)
+    {
+        var state = s_healthy.Where(A, one => one with { Facts = new(one.Facts.Value! with { HasChecksums = has }) });
+
+        Assert.Equal(expected, new PageChecksums().Judge(state).Status);
     }
 
     [Theory]
@@ -50,24 +76,9 @@ public sealed class ClusterChecksTests
     [Fact]
     public void Where_Patroni_reports_no_streaming_PostgreSQL_decides()
     {
-        var standby = Member("b", PatroniRole.Replica, PatroniState.Running) with { PatroniVersion = "3.0.2" };
+        var old = s_healthy with { PatroniVersion = "3.0.2", StandbyStatus = """ "replication_state": null """ };
 
-        Assert.Equal(CheckStatus.Pass, Judge(standby).Status);
-        Assert.Equal(CheckStatus.Fail, ClusterCandidate.Judge(With(standby), idle: ["b"]).Status);
-        Assert.Equal(CheckStatus.Fail, Judge(standby with { PatroniVersion = "3.0.4" }).Status);
+        Assert.Equal(CheckStatus.Pass, new ClusterCandidate().Judge(old).Status);
+        Assert.Equal(CheckStatus.Fail, new ClusterCandidate().Judge(old with { StandbyState = "running" }).Status);
     }
-
-    private static DrCheck Judge(params PatroniMember[] standbys) => ClusterCandidate.Judge(With(standbys));
-
-    private static PatroniCluster With(params PatroniMember[] standbys) => new()
-    {
-        Scope = "zabbix",
-        Members = [Member("a", PatroniRole.Leader, PatroniState.Running) with { IsPrimary = true }, .. standbys],
-        Paused = false,
-        MaximumLagOnFailover = 1 << 20,
-        ObservedAt = DateTimeOffset.UnixEpoch,
-    };
-
-    private static PatroniMember Member(string name, PatroniRole role, PatroniState state) =>
-        new() { Name = name, Role = role, State = state, IsAnswering = true };
 }

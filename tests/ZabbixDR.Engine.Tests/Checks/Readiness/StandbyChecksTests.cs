@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Checks.Readiness;
-using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Tests.Checks.Readiness;
 

@@ -133,7 +133,7 @@ internal static class SimulatedPlans
             new MemberToRejoin(node, SimulatedEtcd.Unit, Config(node), run),
             null)).ToList();
         var server = session.Nodes.With(NodeRole.Postgres)[0];
-        var left = new SurvivingServer(server, server.Name, ServerState.Of(new PostgresStatus(true, 1, null, "7")));
+        var left = new SurvivingServer(server, server.Name);
         var request = new FailoverRequest("A", [], Force: false);
         var steps = EtcdRepairPlan.Steps(session, run, members[^1].Member!, 1, 100, members[..^1], [], []);
         var repair = Plan(session, run, request, "", steps);

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Sockets;
 using ZabbixDR.Engine.Nodes;
 
-namespace ZabbixDR.Engine.Status;
+namespace ZabbixDR.Engine.Observation;
 
 /// <summary>One time limit for many questions. Whoever has not answered by then counts as silent.</summary>
 internal sealed class Deadline : IDisposable
@@ -21,27 +21,42 @@ internal sealed class Deadline : IDisposable
         _late.CancelAfter(limit);
     }
 
+    /// <summary>The time for all answers.</summary>
+    public TimeSpan Limit => _limit;
+
+    /// <summary>The nodes that did not answer a question in time.</summary>
+    public IEnumerable<string> LateNodes => _lateNodes;
+
+    /// <summary>Notes a node whose answer was late for a question with a limit of its own.</summary>
+    public void NoteLate(string? node)
+    {
+        if (node is not null)
+        {
+            _lateNodes.Add(node);
+        }
+    }
+
     /// <summary>Asks a question.</summary>
-    /// <returns>The answer, or the failure; a late answer is a failure too.</returns>
-    public async Task<(T? Answer, DrException? Failure)> AskAsync<T>(
-        string? node, string tried, Func<CancellationToken, Task<T>> question)
+    /// <returns>The answer; unknown if the question fails, or if the answer is late.</returns>
+    public async Task<Fact<T>> AskAsync<T>(string? node, string tried, Func<CancellationToken, Task<T>> question)
+        where T : class
     {
         try
         {
-            return (await question(_late.Token).ConfigureAwait(false), null);
+            return new(await question(_late.Token).ConfigureAwait(false));
         }
         catch (DrException failure)
         {
-            return (default, failure);
+            return new(null, failure);
+        }
+        catch (Exception odd) when (NodeErrors.IsUnreadable(odd))
+        {
+            return new(null, NodeErrors.AnswerUnreadable(node, odd));
         }
         catch (OperationCanceledException cause) when (!_cancellation.IsCancellationRequested)
         {
-            if (node is not null)
-            {
-                _lateNodes.Add(node);
-            }
-
-            return (default, AnswerLate(node, tried, cause));
+            NoteLate(node);
+            return new(null, AnswerLate(node, tried, cause));
         }
     }
 
@@ -49,8 +64,8 @@ internal sealed class Deadline : IDisposable
     /// Asks a question that may hang if it is asked at the moment of a loss. It is asked again in time for an answer.
     /// </summary>
     /// <returns>As <see cref="AskAsync"/>.</returns>
-    public Task<(T? Answer, DrException? Failure)> AskTwiceAsync<T>(
-        string? node, string tried, Func<CancellationToken, Task<T>> question) => AskAsync(node, tried, async late =>
+    public Task<Fact<T>> AskTwiceAsync<T>(string? node, string tried, Func<CancellationToken, Task<T>> question)
+        where T : class => AskAsync(node, tried, async late =>
         {
             using var first = CancellationTokenSource.CreateLinkedTokenSource(late);
             first.CancelAfter(_limit * 2 / 3);
@@ -65,18 +80,17 @@ internal sealed class Deadline : IDisposable
         });
 
     /// <summary>
-    /// Whether a node's answer was late although its host is on: it accepts connections, or refuses them at once.
+    /// Whether a host accepts connections at its SSH port. It is asked only if a login takes nearly all the time.
     /// </summary>
-    public async Task<bool> WasTooShortAsync(NodeSet nodes)
+    public async Task<bool> IsOnAsync(DrTopologyNode node, Task<bool> login)
     {
-        var late = _lateNodes.Distinct().Select(name => nodes.Get(name).Definition);
-        return (await Task.WhenAll(late.Select(IsOnAsync)).ConfigureAwait(false)).Contains(true);
-    }
+        await Task.WhenAny(login, Task.Delay(_limit > s_greeting ? _limit - s_greeting : default, _cancellation))
+            .ConfigureAwait(false);
+        if (login.IsCompletedSuccessfully && await login.ConfigureAwait(false))
+        {
+            return true;
+        }
 
-    public void Dispose() => _late.Dispose();
-
-    private async Task<bool> IsOnAsync(DrTopologyNode node)
-    {
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(_cancellation);
         stop.CancelAfter(s_greeting);
@@ -85,15 +99,14 @@ internal sealed class Deadline : IDisposable
             await socket.ConnectAsync(node.Address, node.SshPort ?? SshPort, stop.Token).ConfigureAwait(false);
             return true;
         }
-        catch (SocketException failure)
+        catch (Exception error) when (error is SocketException or OperationCanceledException)
         {
-            return failure.SocketErrorCode == SocketError.ConnectionRefused;
-        }
-        catch (OperationCanceledException) when (!_cancellation.IsCancellationRequested)
-        {
-            return false;
+            _cancellation.ThrowIfCancellationRequested();
+            return await login.ConfigureAwait(false);
         }
     }
+
+    public void Dispose() => _late.Dispose();
 
     private DrException AnswerLate(string? node, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Timeout,

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.PgBackRest;
 
-namespace ZabbixDR.Engine.Recovery.Targets;
+namespace ZabbixDR.Engine.Observation;
 
 /// <summary>
 /// An archived timeline that is newer than the cluster's current one. A copy of the database has archived it. A standby
@@ -19,9 +20,20 @@ internal sealed record NewerTimeline(int Timeline, string File, int Repository)
     /// <param name="stanza">The stanza.</param>
     /// <param name="timeline">The timeline of the cluster, or of the data that a server starts on.</param>
     public static IReadOnlyList<NewerTimeline> Above(RepositoriesRead read, string stanza, int timeline) =>
+        Above(read.Repositories, stanza, read.Cluster.SystemIdentifier, timeline);
+
+    /// <summary>Finds those that are newer than the primary's; none if the archive was not listed.</summary>
+    public static IReadOnlyList<NewerTimeline> In(DeploymentState state) =>
+        state is { Readings.Archives.Value: { } repositories, Primary.Facts.Value.Status: { } primary }
+            ? Above(repositories, state.Topology.PgBackRest!.Stanza, primary.SystemIdentifier, primary.Timeline)
+            : [];
+
+    /// <summary>Finds the newer timelines of one database.</summary>
+    public static IReadOnlyList<NewerTimeline> Above(
+        IEnumerable<RepositoryContent> repositories, string stanza, string? database, int timeline) =>
     [
-        .. from content in read.Repositories
-           let archive = content.Archives.MaxBy(archive => archive.DatabaseId)
+        .. from content in repositories
+           let archive = content.ArchiveOf(database)
            where archive is not null
            from history in archive.Histories
            where history > timeline

@@ -1,0 +1,28 @@
+using ZabbixDR.Engine.Observation;
+
+namespace ZabbixDR.Engine.Checks.Readiness;
+
+/// <summary>The database has page checksums. Without them, a backup copies damaged pages unnoticed.</summary>
+internal sealed class PageChecksums : StateCheck
+{
+    private const string Expected = "data_checksums on";
+
+    public override string Id => "backup.checksums";
+
+    public override string Title => "Backups can notice damaged pages";
+
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+
+    public override DrCheck Judge(DeploymentState state) => state.Primary switch
+    {
+        null => WithoutPrimary(state, Expected),
+        { Facts.Value: null } primary => Verdict.Unknown(primary.Facts.Unknown!, Expected),
+        { Facts.Value.HasChecksums: true } primary => Verdict.Pass(primary.Name, Expected, "on"),
+        var primary => Verdict.Warn(
+            primary.Name,
+            Expected,
+            "off",
+            "the database has no checksums, so backups and drills cannot notice damaged pages",
+            "Stop the standby, run pg_checksums --enable there, switch over, and do the same on the other server."),
+    };
+}

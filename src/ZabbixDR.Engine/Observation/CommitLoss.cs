@@ -1,0 +1,174 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Postgres;
+
+namespace ZabbixDR.Engine.Observation;
+
+/// <summary>
+/// Which confirmed commits are lost if a server takes over. None is lost only if it is a synchronous standby, and if
+/// Zabbix's connections wait for such standbys.
+/// </summary>
+/// <param name="IsPossible">Whether commits can be lost; null if that is not known.</param>
+/// <param name="Why">The reason, as a clause.</param>
+internal sealed partial record CommitLoss(bool? IsPossible, string Why)
+{
+    /// <summary>The bytes of WAL that the server is known to lack: 0 if nothing is lost; null if unknown.</summary>
+    public long? Bytes { get; private init; }
+
+    /// <summary>The loss with its reason, as a plan or a scenario shows it.</summary>
+    public string Text { get; private init; } = "";
+
+    /// <summary>Finds the loss.</summary>
+    /// <param name="state">The deployment, before or after the loss of its primary.</param>
+    /// <param name="next">The server that takes over.</param>
+    /// <param name="left">All servers that are left. Patroni promotes the one with the most WAL.</param>
+    public static CommitLoss Of(DeploymentState state, ServerReading next, IReadOnlyCollection<ServerReading> left)
+    {
+        if (state.Writers.Contains(next))
+        {
+            return new CommitLoss(false, $"{next} takes writes") { Bytes = 0, Text = $"nothing: {next} takes writes" };
+        }
+
+        // The commits of a server that Patroni does not compare with the others are lost with the primary.
+        left = [.. left.Where(one => one == next || (state.MemberOf(one) is { } its && PromotionRules.IsInRace(its)))];
+        var loss = state.Primary is { } primary ? Before(state, primary, next, left) : After(state, next, left);
+        var bytes = loss.IsPossible is false ? 0 : Lag(state, next);
+        return loss with { Bytes = bytes, Text = loss.Describe(state, next, bytes) };
+    }
+
+    /// <summary>Whether Zabbix's commits would go on without a server's synchronous standbys.</summary>
+    public static CommitLoss OfSettings(DeploymentState state, ServerReading server)
+    {
+        var units = state.Readings.Zabbix.Select(zabbix => (
+            Value: state.Node(zabbix.Name).Service(NodeRole.ZabbixServer)?.SynchronousCommit,
+            Place: $"in PGOPTIONS on {zabbix.Name}"));
+        var pooled = state.Zabbix.UsesPooler ? server.PoolerCommits : default;
+        var settings = server.Facts.Value?.Commits.Value;
+        (string? Value, string Place)[] all =
+        [
+            .. units,
+            .. (pooled.Value ?? []).Select(value => (value, $"in the pooler's connect_query on {server}")),
+            .. settings is null ? [] : RolesOfZabbix(state, server, settings).Select(settings.For),
+        ];
+        var off = Array.Find(all, one => one.Value is not null && !CommitSettings.Waits(one.Value));
+        if (off.Value is not null)
+        {
+            return new(true, $"Zabbix's commits wait for no standby: synchronous_commit is {off.Value} {off.Place}");
+        }
+
+        var unread = state.Readings.Zabbix.FirstOrDefault(
+            one => state.Answers(one.Name) && state.Node(one.Name).Service(NodeRole.ZabbixServer) is null);
+        return settings is null || pooled.Unknown is not null || unread is not null
+            ? new(null, $"synchronous_commit cannot be read on {unread?.Name ?? server.Name}")
+            : new(false, "Zabbix's commits wait for the synchronous standbys");
+    }
+
+    /// <summary>The state that the primary gives a standby; null if it does not stream from there.</summary>
+    public static PgSyncState? SyncStateOf(DeploymentState state, ServerFacts primary, ServerReading standby) =>
+        (primary.Senders.FirstOrDefault(sender => sender.Name == state.MemberName(standby))
+            ?? primary.Senders.FirstOrDefault(sender => sender.Address == standby.Node.Address))?.State;
+
+    /// <summary>How many of a quorum of standbys a commit waits for: the number after ANY.</summary>
+    public static int QuorumOf(ServerFacts primary) =>
+        Any().Match(primary.SynchronousStandbyNames) is { Success: true } any
+            ? int.Parse(any.Groups[1].Value, CultureInfo.InvariantCulture)
+            : 1;
+
+    // The primary itself knows best for whom it waits.
+    private static CommitLoss Before(
+        DeploymentState state, ServerReading primary, ServerReading next, IReadOnlyCollection<ServerReading> left)
+    {
+        if (primary.Facts.Value is not { } facts)
+        {
+            return new(null, $"PostgreSQL on {primary} does not say which standby is synchronous");
+        }
+
+        var voters = facts.Senders.Count(sender => sender.State == PgSyncState.Quorum);
+        var votersLeft = left.Count(server => SyncStateOf(state, facts, server) == PgSyncState.Quorum);
+        var own = SyncStateOf(state, facts, next);
+        if (own == PgSyncState.Sync || (own == PgSyncState.Quorum && votersLeft > voters - QuorumOf(facts)))
+        {
+            return IfCommitsWait(state, primary, $"{next} is synchronous");
+        }
+
+        return new(true, own switch
+        {
+            PgSyncState.Quorum => $"a commit needs only {QuorumOf(facts)} of {voters} standbys",
+            _ when facts.SynchronousStandbyNames.Length == 0 => "replication is asynchronous",
+            _ => $"{next} is not a synchronous standby",
+        });
+    }
+
+    // The settings of roles and databases are replicated, and Patroni gives each server the same parameters.
+    private static CommitLoss After(DeploymentState state, ServerReading next, IReadOnlyCollection<ServerReading> left)
+    {
+        var member = state.MemberName(next);
+        if (state.Keys is not { } keys)
+        {
+            var doubt = $"without a quorum, etcd does not say whether {next} was the primary or synchronous";
+            return OfSettings(state, next) is { IsPossible: true } off
+                ? off with { Why = $"{off.Why}, so a standby may lack them" }
+                : new(null, doubt);
+        }
+
+        if (string.Equals(keys.LastLeader, member, StringComparison.OrdinalIgnoreCase))
+        {
+            return new(false, $"{next} was the primary");
+        }
+
+        if (keys.Sync is not { } sync)
+        {
+            return new(true, "replication was asynchronous");
+        }
+
+        string[] names = sync.Quorum == 0 ? [member] : [.. left.Select(state.MemberName)];
+        return sync.AgainstPromotion(names) is { } reason
+            ? new(true, reason)
+            : IfCommitsWait(state, next, $"{next} was synchronous");
+    }
+
+    private static CommitLoss IfCommitsWait(DeploymentState state, ServerReading server, string why) =>
+        OfSettings(state, server) is { IsPossible: not false } doubt ? doubt : new(false, why);
+
+    // A pooler may log in under another role than DBUser. A standby does not show which one is Zabbix's.
+    private static IEnumerable<string> RolesOfZabbix(
+        DeploymentState state, ServerReading server, CommitSettings settings)
+    {
+        var connected = server.AcceptsWrites is true ? settings.Connected : [];
+        var users = state.Readings.Zabbix.Select(one => one.Settings.Value?.User).OfType<string>().ToList();
+        var roles = users.Intersect(connected).Any() ? users : [.. users, .. connected];
+        return roles.Count > 0 ? roles : settings.Overrides.Select(one => one.Role).Append("");
+    }
+
+    private static long? Lag(DeploymentState state, ServerReading next)
+    {
+        var own = state.MemberOf(next) is { } member ? PromotionRules.PositionOf(member) : 0;
+        var lead = state.Primary?.Facts.Value?.Status.Lsn?.Position ?? state.Keys?.LeaderPosition;
+        return own > 0 && lead > own ? lead - own : null;
+    }
+
+    // A site that was cut off before it was lost may have gone on alone. Its part of etcd knew that.
+    private string Describe(DeploymentState state, ServerReading next, long? bytes)
+    {
+        var culture = CultureInfo.InvariantCulture;
+        if (IsPossible is false)
+        {
+            var until = state.MemberOf(next)?.DcsLastSeen is { UtcDateTime: var time }
+                ? time.ToString("u", culture)
+                : "the loss of the quorum";
+            return state.Etcd.HasQuorum is false
+                ? $"nothing up to {until}: {Why}. If the lost site went on alone, that is lost"
+                : $"nothing: {Why}";
+        }
+
+        var what = state.Primary is null && next.Facts.Value?.LastReplayedCommit is { UtcDateTime: var last }
+            ? string.Create(culture, $"what was committed after {last:u}")
+            : "the last commits";
+        var size = bytes is { } known ? $", at least {ByteSize.ToText(known)} of WAL" : "";
+        return IsPossible is null ? $"not known, at most {what}: {Why}" : $"{what}{size}: {Why}";
+    }
+
+    [GeneratedRegex(@"^\s*ANY\s+(\d{1,4})", RegexOptions.IgnoreCase)]
+    private static partial Regex Any();
+}

@@ -1,0 +1,113 @@
+using ZabbixDR.Engine.Patroni;
+
+namespace ZabbixDR.Engine.Observation;
+
+/// <summary>
+/// The deployment at one moment. Every verdict, prediction and piece of advice is a function of this value. Nodes are
+/// ordered by name, so that the order of the topology file decides nothing.
+/// </summary>
+public sealed class DeploymentState
+{
+    internal DeploymentState(Readings readings)
+    {
+        Readings = readings = readings with
+        {
+            Nodes = [.. readings.Nodes.OrderBy(one => one.Name, StringComparer.Ordinal)],
+            Etcd = [.. readings.Etcd.OrderBy(one => one.Name, StringComparer.Ordinal)],
+            Servers = [.. readings.Servers.OrderBy(one => one.Name, StringComparer.Ordinal)],
+            Zabbix = [.. readings.Zabbix.OrderBy(one => one.Name, StringComparer.Ordinal)],
+        };
+        Etcd = new EtcdClusters(readings.Etcd, IsEtcdDown);
+        var keys = Etcd.Speakers.Select(member => member.Keys.Value).FirstOrDefault(found => found is not null);
+        Patroni = ReadPatroni(keys?.Leader);
+        Keys = keys ?? (Etcd.HasQuorum is false ? null : DcsKeys.ShownBy(Patroni));
+        Writers = [.. Servers.Where(server => AcceptsWrites(server) is true)];
+        Zabbix = new ZabbixRules(this);
+    }
+
+    internal Readings Readings { get; }
+
+    internal DrTopology Topology => Readings.Topology;
+
+    internal DateTimeOffset At => Readings.At;
+
+    internal IReadOnlyList<NodeReading> Nodes => Readings.Nodes;
+
+    internal IReadOnlyList<ServerReading> Servers => Readings.Servers;
+
+    internal Fact<PgBackRest.StanzaContent> Backups => Readings.Backups;
+
+    internal EtcdClusters Etcd { get; }
+
+    /// <summary>The Patroni cluster; null if no member answers.</summary>
+    internal PatroniCluster? Patroni { get; }
+
+    internal IReadOnlyList<PatroniMember> Members => Patroni?.Members ?? [];
+
+    /// <summary>Patroni's keys in the deployment's etcd; null if they cannot be read.</summary>
+    internal DcsKeys? Keys { get; }
+
+    internal ZabbixRules Zabbix { get; }
+
+    /// <summary>The servers that accept writes.</summary>
+    internal IReadOnlyList<ServerReading> Writers { get; }
+
+    /// <summary>The only server that accepts writes; null if there is none, or more than one.</summary>
+    internal ServerReading? Primary => Writers is [var only] ? only : null;
+
+    /// <summary>The servers whose hosts are on, and of which nobody knows whether they accept writes.</summary>
+    internal IEnumerable<ServerReading> UnknownServers =>
+        Servers.Where(server => AcceptsWrites(server) is null && Answers(server.Name));
+
+    internal NodeReading Node(string name) => Nodes.First(node => node.Name == name);
+
+    /// <summary>Whether a node answered in any way: over SSH, or one of its services did.</summary>
+    internal bool Answers(string node) => Node(node).IsOn
+        || Readings.Etcd.Any(one => one.Name == node && one.Endpoint.State != EtcdEndpointState.Unreachable)
+        || Servers.Any(one => one.Name == node && one.Patroni.Status is not null);
+
+    /// <summary>Whether a node answers, and is not known to lack the data or the configuration of a role.</summary>
+    internal bool Has(string node, NodeRole role) => Answers(node) && !Node(node).IsBareFor(role);
+
+    /// <summary>A server's member of Patroni; null if no member of the cluster answers.</summary>
+    internal PatroniMember? MemberOf(ServerReading server) =>
+        Members.FirstOrDefault(member => PatroniReading.IsOf(server.Patroni, member.Name, member.Host));
+
+    /// <summary>A server's name in Patroni.</summary>
+    internal string MemberName(ServerReading server) => MemberOf(server)?.Name ?? server.Name;
+
+    /// <summary>By the word of PostgreSQL, or of Patroni if PostgreSQL did not answer; null if neither did.</summary>
+    internal bool? AcceptsWrites(ServerReading server) => server.AcceptsWrites
+        ?? (MemberOf(server) is { IsAnswering: true } member
+            ? member is { IsPrimary: true, State: PatroniState.Running }
+            : null);
+
+    /// <summary>Whether a standby streams, or reads the archive as its tag nostream demands.</summary>
+    internal bool IsFollowing(ServerReading server) => MemberOf(server) switch
+    {
+        { State: PatroniState.InArchiveRecovery, Tags: var tags } =>
+            PatroniWords.IsTrue(tags.GetValueOrDefault("nostream")),
+
+        // Before 3.0.4, Patroni calls a standby running whether it streams or not.
+        var member => server.Facts.Value?.IsStreaming ?? member is { IsAnswering: true, State: PatroniState.Streaming },
+    };
+
+    /// <summary>Whether Patroni tries to start a server, and it does not come up.</summary>
+    internal bool DoesNotStart(ServerReading server) =>
+        MemberOf(server) is { IsAnswering: true, State: PatroniState.Starting or PatroniState.StartFailed };
+
+    private bool IsEtcdDown(string node) => !Answers(node) || Node(node).Service(NodeRole.Etcd) is { } service
+        && (service.IsStopped || service.IsConfigured is false);
+
+    // With two etcd clusters, the members of Patroni disagree. The view of the deployment's own cluster counts.
+    private PatroniCluster? ReadPatroni(string? leader)
+    {
+        var views = Servers.Select(one => one.Patroni).OrderByDescending(view => LeaderIn(view) == leader).ToList();
+        return views.Exists(view => view.Status is not null || view.Cluster is not null)
+            ? PatroniReading.Cluster(Topology.Patroni!.Scope, views, At)
+            : null;
+
+        static string? LeaderIn(PatroniView view) =>
+            view.Cluster?.Members?.FirstOrDefault(one => PatroniWords.Role(one.Role) == PatroniRole.Leader)?.Name;
+    }
+}

@@ -1,0 +1,86 @@
+using ZabbixDR.Engine.Etcd;
+
+namespace ZabbixDR.Engine.Observation;
+
+/// <summary>
+/// Which etcd clusters there are, and which has a quorum: by each member's own list, alarms and state. After a repair
+/// of the quorum, the members that it left out can meet again as a second cluster with the same id.
+/// </summary>
+internal sealed class EtcdClusters
+{
+    private readonly IReadOnlyList<EtcdReading> _all;
+    private readonly List<EtcdReading> _own;
+
+    /// <param name="members">The members of the topology, by name.</param>
+    /// <param name="isDown">Whether the host of a member is off, or its unit is stopped.</param>
+    public EtcdClusters(IReadOnlyList<EtcdReading> members, Predicate<string> isDown)
+    {
+        _all = members;
+        var serving = members.Where(member => QuorumRules.IsProvenBy(member.Endpoint)).ToList();
+
+        // A cluster that Patroni has never used does not count beside one that it has.
+        var used = serving.FindAll(member => member.Keys.Value is not { SystemIdentifier: null });
+        serving = used.Count > 0 ? used : serving;
+        var newest = serving.FindAll(member => !serving.Exists(other => HasReplaced(other, member)));
+        _own = newest.FindAll(member => AreTogether(member, newest[0]));
+        IsDisputed = _own.Count < newest.Count;
+        Rivals = [.. serving.Where(member => _own.TrueForAll(one => !AreTogether(one, member)))];
+
+        var unknown = members.Count(member => member.Endpoint.HasLeader is not false && !isDown(member.Name));
+        var mayHaveQuorum = members.Count == 0 || unknown * 2 > members.Count;
+        HasQuorum = _own.Count == 0 && mayHaveQuorum ? null : _own.Count > 0;
+    }
+
+    /// <summary>Whether the deployment's cluster has a quorum; null if too many members could not be asked.</summary>
+    public bool? HasQuorum { get; }
+
+    /// <summary>The members of a second cluster that has a quorum too.</summary>
+    public IReadOnlyList<EtcdReading> Rivals { get; }
+
+    /// <summary>Whether the members' lists do not tell which of two clusters is the deployment's.</summary>
+    public bool IsDisputed { get; }
+
+    /// <summary>The members of the deployment's cluster, as it lists them; null if no member shows its list.</summary>
+    public IReadOnlyList<EtcdMember>? Members =>
+        Speakers.Select(member => member.Members.Value).FirstOrDefault(list => list is not null);
+
+    /// <summary>The members whose word counts: those with the quorum, or else those with the newest log.</summary>
+    public IEnumerable<EtcdReading> Speakers =>
+        (_own.Count > 0 ? _own : _all).OrderByDescending(member => member.Endpoint.RaftIndex);
+
+    /// <summary>The nodes of the voters that have the quorum.</summary>
+    public IReadOnlyList<string> Healthy =>
+        [.. _own.Where(member => member.Endpoint.IsLearner is not true).Select(member => member.Name)];
+
+    /// <summary>The number of voters, including those that never started or are not in the topology.</summary>
+    public int? Voters => Members?.Count(member => !member.IsLearner);
+
+    /// <summary>The names of the members that are not in the topology. A repair needs them fenced.</summary>
+    public IEnumerable<string> Strangers => (Members ?? []).Where(one => one.Node is null).Select(QuorumRules.Show);
+
+    /// <summary>The topology's members that the cluster does not list.</summary>
+    public IReadOnlyList<EtcdReading> LeftOut => _own.Count > 0 && Members is { } listed
+        ? [.. _all.Except(_own).Where(member => !listed.Any(one => one.Node == member.Name))]
+        : [];
+
+    /// <summary>Whether those that were left out could have a quorum of their own.</summary>
+    public bool IsOldMajorityAway => LeftOut.Count * 2 > _all.Count;
+
+    /// <summary>A member with an alarm. The whole cluster then refuses writes, and Patroni cannot act.</summary>
+    public EtcdEndpoint? Alarmed => _own.Select(member => member.Endpoint).FirstOrDefault(one => one.Alarms.Count > 0);
+
+    /// <summary>Whether the quorum is kept if only some nodes are left; null if the voters are not known.</summary>
+    public bool? KeepsQuorum(Func<string, bool> isLeft) => Voters is { } all ? Healthy.Count(isLeft) * 2 > all : null;
+
+    // force-new-cluster drops the others from the survivor's list. They still list the survivor.
+    private static bool HasReplaced(EtcdReading survivor, EtcdReading other) =>
+        survivor.Endpoint.ClusterId == other.Endpoint.ClusterId
+        && Lists(survivor, other) is false && Lists(other, survivor) is not false;
+
+    private static bool AreTogether(EtcdReading one, EtcdReading other) =>
+        one.Endpoint.ClusterId == other.Endpoint.ClusterId
+        && Lists(one, other) is not false && Lists(other, one) is not false;
+
+    private static bool? Lists(EtcdReading one, EtcdReading other) =>
+        one.Members.Value?.Any(member => member.Id == other.Endpoint.MemberId);
+}

@@ -1,0 +1,72 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Observation;
+
+/// <summary>What a node answered over SSH.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="State">Whether the login works.</param>
+/// <param name="Reason">Why it does not.</param>
+internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string? Reason)
+{
+    public string Name => Node.Name;
+
+    public string Site => Node.Site;
+
+    /// <summary>Whether the host accepts connections. It may be too slow to let us in.</summary>
+    public bool IsOn { get; init; }
+
+    /// <summary>The time since it started.</summary>
+    public TimeSpan? Uptime { get; init; }
+
+    /// <summary>The name that it gives itself.</summary>
+    public string? HostName { get; init; }
+
+    public Fact<DrLock> Lock { get; init; }
+
+    /// <summary>The units of its roles, as far as they could be read.</summary>
+    public IReadOnlyList<ServiceReading> Services { get; init; } = [];
+
+    /// <summary>Whether the host is new: a service that does not answer has no data or no configuration.</summary>
+    public bool IsBare => Services.Any(service => IsBareFor(service.Role));
+
+    public static async Task<NodeReading> ReadAsync(DrTopology topology, INode node, Deadline deadline)
+    {
+        var login = deadline.AskAsync(node.Name, "Logging in", stop => NodeProbe.LookAsync(node, stop));
+        var isOn = await deadline.IsOnAsync(node.Definition, AnswersAsync()).ConfigureAwait(false);
+        var (seen, failure) = await login.ConfigureAwait(false);
+        if (seen is not { State: NodeState.Reachable })
+        {
+            var reason = seen?.Reason ?? failure!.Message;
+            return new NodeReading(node.Definition, seen?.State ?? NodeState.Unreachable, reason) { IsOn = isOn };
+        }
+
+        var held = deadline.AskAsync(node.Name, "Reading the lock", stop => NodeLock.ReadAsync(node, stop));
+        var services = await deadline
+            .AskAsync(node.Name, "Asking systemd", stop => ServiceReading.ReadAsync(topology, node, stop))
+            .ConfigureAwait(false);
+        return new NodeReading(node.Definition, NodeState.Reachable, null)
+        {
+            IsOn = true,
+            Uptime = seen.Uptime,
+            HostName = seen.HostName,
+            Lock = await held.ConfigureAwait(false),
+            Services = services.Value ?? [],
+        };
+
+        async Task<bool> AnswersAsync() =>
+            (await login.ConfigureAwait(false)).Value is { State: not NodeState.Unreachable };
+    }
+
+    /// <summary>Whether one of its services has no data or no configuration. Another one may have both.</summary>
+    public bool IsBareFor(NodeRole role) => Service(role) is { HasData: false } or { IsConfigured: false };
+
+    /// <summary>The unit of one role; null if it is not known.</summary>
+    public ServiceReading? Service(NodeRole role) => Services.FirstOrDefault(service => service.Role == role);
+
+    /// <summary>Whether an address or a host name means this node.</summary>
+    public bool IsCalled(string host) => new[] { Node.Address, Name, HostName, HostName?.Split('.')[0] }
+        .Contains(host, StringComparer.OrdinalIgnoreCase);
+
+    public override string ToString() => Name;
+}

@@ -1,0 +1,127 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest;
+
+namespace ZabbixDR.Engine.Observation;
+
+/// <summary>
+/// Reads why a part does not work: whether its host is new, whether it is cut off, and whether the archive has a
+/// foreign timeline. It asks only hosts that have answered, and nothing if all is well.
+/// </summary>
+internal static class ReadCauses
+{
+    public static async Task<DeploymentState> RunAsync(
+        DeploymentSession deployment, DeploymentState state, TimeSpan timeLimit, CancellationToken cancellation)
+    {
+        using var deadline = new Deadline(timeLimit, cancellation);
+
+        // A route that is cut always takes the whole time.
+        using var shorter = new Deadline(ReadDeployment.DefaultTimeLimit / 2, cancellation);
+        var routes = Routes(state).Where(route => state.Node(route.From).State == NodeState.Reachable);
+        var nodes = Task.WhenAll(state.Nodes.Select(node => WithDisksAsync(deployment, state, node, deadline)));
+        var cutOff = Task.WhenAll(routes.Select(route => FindCutOffAsync(deployment, route, shorter)));
+        var archives = SuspectsTimeline(state)
+            ? deadline.AskAsync(null, "Listing the WAL archive", stop => ListAsync(deployment, state, stop))
+            : Task.FromResult<Fact<IReadOnlyList<RepositoryContent>>>(default);
+        await Task.WhenAll(nodes, cutOff, archives).ConfigureAwait(false);
+        return new DeploymentState(state.Readings with
+        {
+            Nodes = await nodes.ConfigureAwait(false),
+            CutOff = [.. (await cutOff.ConfigureAwait(false)).OfType<string>()],
+            Archives = await archives.ConfigureAwait(false),
+        });
+    }
+
+    private static async Task<NodeReading> WithDisksAsync(
+        DeploymentSession deployment, DeploymentState state, NodeReading node, Deadline deadline)
+    {
+        return node with { Services = await Task.WhenAll(node.Services.Select(ReadAsync)).ConfigureAwait(false) };
+
+        async Task<ServiceReading> ReadAsync(ServiceReading service)
+        {
+            if (!IsSilent(state, node.Name, service.Role) || state.Topology.Postgres?.MonitorUser is not null)
+            {
+                return service;
+            }
+
+            var host = deployment.Nodes.Get(node.Name);
+            var read = await deadline
+                .AskAsync(node.Name, "Looking for data", stop => service.WithDiskAsync(state.Topology, host, stop))
+                .ConfigureAwait(false);
+            return read.Value ?? service;
+        }
+    }
+
+    // A package may have started etcd on a new host, as a cluster of its own.
+    private static bool IsSilent(DeploymentState state, string node, NodeRole role) => role switch
+    {
+        NodeRole.Postgres => state.Servers.Any(one => one.Name == node && one.Patroni.Status is null),
+        NodeRole.Etcd => state.Readings.Etcd.Any(one => one.Name == node && one.Keys.Value?.SystemIdentifier is null),
+        _ => false,
+    };
+
+    private static IEnumerable<(string From, string Host, int Port)> Routes(DeploymentState state)
+    {
+        if (state.Primary is { } primary)
+        {
+            foreach (var standby in state.Servers.Where(one => one != primary && !state.IsFollowing(one)))
+            {
+                yield return (standby.Name, primary.Node.Address, state.Topology.Postgres!.Port);
+            }
+        }
+
+        var voters = state.Etcd.Members?.Where(member => state.Etcd.Healthy.Contains(member.Node)) ?? [];
+        if (voters.SelectMany(member => member.PeerUrls).FirstOrDefault(url => url.IsAbsoluteUri) is { } peer)
+        {
+            foreach (var member in state.Etcd.LeftOut)
+            {
+                yield return (member.Name, peer.IdnHost, peer.Port);
+            }
+        }
+    }
+
+    private static async Task<string?> FindCutOffAsync(
+        DeploymentSession deployment, (string From, string Host, int Port) route, Deadline deadline)
+    {
+        var (from, host, port) = route;
+        var node = deployment.Nodes.Get(from);
+        var (stream, failure) = await deadline
+            .AskAsync(from, $"Connecting to {host}", stop => SocketRelay.ConnectTcpAsync(node, host, port, stop))
+            .ConfigureAwait(false);
+        if (stream is not null)
+        {
+            await stream.DisposeAsync().ConfigureAwait(false);
+        }
+
+        return failure is { Kind: DrErrorKind.Timeout or DrErrorKind.Unreachable } ? from : null;
+    }
+
+    // The listing grows with the archive, so it is not part of every look.
+    private static bool SuspectsTimeline(DeploymentState state)
+    {
+        if (state.Backups.Value is not { } content)
+        {
+            return false;
+        }
+
+        if (state.Primary is not { Facts.Value.Status: { } primary })
+        {
+            return state.Servers.Any(state.DoesNotStart);
+        }
+
+        return state.Servers.Any(one => one != state.Primary && state.Node(one.Name).IsOn && !state.IsFollowing(one))
+            || content.Databases.Any(one => one.SystemIdentifier == primary.SystemIdentifier
+                && InfoReader.TimelineOf(one.LastSegment) > primary.Timeline);
+    }
+
+    private static async Task<IReadOnlyList<RepositoryContent>> ListAsync(
+        DeploymentSession deployment, DeploymentState state, CancellationToken cancellation)
+    {
+        var server = state.Primary ?? state.Servers.First(state.DoesNotStart);
+        var (node, content) = (deployment.Nodes.Get(server.Name), state.Backups.Value!);
+        var limit = PgBackRestClient.DefaultTimeLimit;
+        var listing = content.Repositories
+            .Select(key => deployment.PgBackRest.ListAsync(node, key, content, limit, cancellation));
+        return await Task.WhenAll(listing).ConfigureAwait(false);
+    }
+}

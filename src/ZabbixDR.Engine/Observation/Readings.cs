@@ -1,0 +1,25 @@
+using ZabbixDR.Engine.PgBackRest;
+
+namespace ZabbixDR.Engine.Observation;
+
+/// <summary>All answers of one look at the deployment, before any rule has judged them.</summary>
+/// <param name="Topology">The topology.</param>
+/// <param name="At">The time of the answers, by the clock of this machine.</param>
+internal sealed record Readings(DrTopology Topology, DateTimeOffset At)
+{
+    public IReadOnlyList<NodeReading> Nodes { get; init; } = [];
+
+    public IReadOnlyList<EtcdReading> Etcd { get; init; } = [];
+
+    public IReadOnlyList<ServerReading> Servers { get; init; } = [];
+
+    public IReadOnlyList<ZabbixReading> Zabbix { get; init; } = [];
+
+    public Fact<StanzaContent> Backups { get; init; }
+
+    /// <summary>The listings of the repositories. They are read only if a foreign timeline is suspected.</summary>
+    public Fact<IReadOnlyList<RepositoryContent>> Archives { get; init; }
+
+    /// <summary>The nodes that do not follow, and that cannot connect to the primary or to etcd.</summary>
+    public IReadOnlyList<string> CutOff { get; init; } = [];
+}

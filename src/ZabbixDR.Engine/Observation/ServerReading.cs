@@ -1,0 +1,124 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Observation;
+
+/// <summary>The answers of Patroni and PostgreSQL on one node. Its database also has Zabbix's own state.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="Patroni">The answers of its Patroni.</param>
+/// <param name="Facts">The answers of its PostgreSQL.</param>
+internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, Fact<ServerFacts> Facts)
+{
+    // Prints the value alone: the line may have a password.
+    private const string ConnectQuery =
+        @"s/^[^;#]*connect_query.*synchronous_commit *\(=\|to\) *'*\([a-z_0-9]*\).*/\2/Ip";
+
+    public string Name => Node.Name;
+
+    /// <summary>Whether PostgreSQL says that it accepts writes; null if that is not known.</summary>
+    public bool? AcceptsWrites => Facts.Unknown?.Id is PostgresErrors.NotRunningId or PostgresErrors.NotAcceptingId
+        ? false
+        : !Facts.Value?.Status.IsInRecovery;
+
+    public Fact<DatabaseSoftware> Software { get; init; }
+
+    /// <summary>Zabbix's servers, as this copy of the database has them.</summary>
+    public Fact<IReadOnlyList<ZabbixHaNode>> HaNodes { get; init; }
+
+    public Fact<IReadOnlyList<ZabbixProxy>> Proxies { get; init; }
+
+    /// <summary>The TCP ports on which the node listens.</summary>
+    public Fact<IReadOnlyList<(int Port, bool IsPublic)>> Listeners { get; init; }
+
+    /// <summary>The values that the pooler's connect_query gives synchronous_commit.</summary>
+    public Fact<IReadOnlyList<string>> PoolerCommits { get; init; }
+
+    public static async Task<ServerReading> ReadAsync(DeploymentSession deployment, INode node, Deadline deadline)
+    {
+        var (topology, name) = (deployment.Topology, node.Name);
+        var patroni = ReadPatroniAsync(deployment, node, deadline);
+        var facts = deadline.AskAsync(
+            name,
+            "Asking PostgreSQL",
+            stop => ServerFacts.ReadAsync(deployment.Postgres, node, topology.Postgres!.Database, stop));
+        var listeners = deadline.AskAsync(name, "Listing ports", stop => DatabaseProbe.ListenersAsync(node, stop));
+        var pooler = topology is { Pooler: { } settings, Postgres.MonitorUser: null }
+            ? deadline.AskAsync(name, "Reading the pooler's settings", stop => ReadPoolerAsync(node, settings, stop))
+            : Task.FromResult<Fact<IReadOnlyList<string>>>(default);
+        var zabbix = await ReadZabbixAsync(deployment.Postgres, node, deadline).ConfigureAwait(false);
+        var view = await patroni.ConfigureAwait(false);
+        return new ServerReading(node.Definition, view, await facts.ConfigureAwait(false))
+        {
+            Software = zabbix.Software,
+            HaNodes = zabbix.HaNodes,
+            Proxies = zabbix.Proxies,
+            Listeners = await listeners.ConfigureAwait(false),
+            PoolerCommits = await pooler.ConfigureAwait(false),
+        };
+    }
+
+    public override string ToString() => Name;
+
+    private static async Task<PatroniView> ReadPatroniAsync(DeploymentSession deployment, INode node, Deadline deadline)
+    {
+        if (deployment.Topology.Patroni is null)
+        {
+            return PatroniView.Failed(node.Definition, null);
+        }
+
+        // Without etcd, the questions about the cluster hang. They end early, so that the member's own status counts.
+        var each = deadline.Limit * 0.8;
+        var (view, failure) = await deadline
+            .AskAsync(node.Name, "Asking Patroni", stop => deployment.Patroni.ReadViewAsync(node, each, stop))
+            .ConfigureAwait(false);
+        deadline.NoteLate(view?.Failure?.Kind == DrErrorKind.Timeout ? node.Name : null);
+        return view ?? PatroniView.Failed(node.Definition, failure);
+    }
+
+    private static async Task<IReadOnlyList<string>> ReadPoolerAsync(
+        INode node, PoolerSettings pooler, CancellationToken cancellation)
+    {
+        // sed ends with 2 if there is no such file.
+        var command = new ObservingCommand("sed", "-n", ConnectQuery, "--", pooler.ConfigFile)
+        {
+            User = RunAs.Root,
+            AcceptedExitCodes = [0, 2],
+        };
+        var printed = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+        return [.. printed.Lines.Where(line => line.Length > 0)];
+    }
+
+    // What was read stays known if a later question fails.
+    private static async Task<ZabbixFacts> ReadZabbixAsync(PostgresClient postgres, INode node, Deadline deadline)
+    {
+        var (session, failure) = await deadline
+            .AskAsync(node.Name, "Opening Zabbix's database", stop => postgres.OpenAsync(node, null, stop))
+            .ConfigureAwait(false);
+        if (session is null)
+        {
+            return new ZabbixFacts(new(null, failure), new(null, failure), new(null, failure));
+        }
+
+        await using (session.ConfigureAwait(false))
+        {
+            var software = await deadline
+                .AskAsync(node.Name, "Reading the extensions", stop => DatabaseSoftware.ReadAsync(session, stop))
+                .ConfigureAwait(false);
+            var servers = await deadline.AskAsync(
+                node.Name, "Reading ha_node", stop => ZabbixDatabase.ReadHaNodesAsync(session, node.Name, stop))
+                .ConfigureAwait(false);
+            var proxies = servers.Value is null ? new(null, servers.Unknown) : await deadline
+                .AskAsync(node.Name, "Reading Zabbix's proxies", stop => ZabbixDatabase.ReadProxiesAsync(session, stop))
+                .ConfigureAwait(false);
+            return new ZabbixFacts(software, servers, proxies);
+        }
+    }
+
+    private sealed record ZabbixFacts(
+        Fact<DatabaseSoftware> Software,
+        Fact<IReadOnlyList<ZabbixHaNode>> HaNodes,
+        Fact<IReadOnlyList<ZabbixProxy>> Proxies);
+}

@@ -1,0 +1,88 @@
+using System.Globalization;
+using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Observation;
+
+/// <summary>The unit of one role on a node.</summary>
+/// <param name="Role">The role.</param>
+/// <param name="Unit">The unit's name.</param>
+/// <param name="ActiveState">systemd's ActiveState.</param>
+/// <param name="Age">The time since it was last started.</param>
+internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveState, TimeSpan Age)
+{
+    private static readonly string s_script = EmbeddedText.Read("service-state.sh");
+
+    /// <summary>How often systemd has restarted it since it was started by hand.</summary>
+    public int Restarts { get; init; }
+
+    /// <summary>The value that PGOPTIONS gives synchronous_commit in the unit; null if it gives none.</summary>
+    public string? SynchronousCommit { get; init; }
+
+    /// <summary>Whether it has this deployment's configuration; null if that was not read.</summary>
+    public bool? IsConfigured { get; init; }
+
+    /// <summary>Whether its data directory has data; null if that was not read.</summary>
+    public bool? HasData { get; init; }
+
+    /// <summary>The node's paths; null if they were not read.</summary>
+    public NodePaths? Paths { get; init; }
+
+    public bool IsStopped => ActiveState is "inactive" or "failed";
+
+    /// <summary>Reads the units of all roles of a node.</summary>
+    public static async Task<IReadOnlyList<ServiceReading>> ReadAsync(
+        DrTopology topology, INode node, CancellationToken cancellation)
+    {
+        // The units have the same names on each platform.
+        var paths = new NodePaths(topology, PlatformLayout.Debian);
+        var units = node.Definition.Roles.Select(role => (Role: role, Name: paths.UnitOf(role)!))
+            .Where(unit => unit.Name is not null).ToList();
+        var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. units.Select(unit => unit.Name)])
+        {
+            Title = "a script that prints the state of the services",
+        };
+        var lines = units.Count == 0 ? [] : (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines;
+        return [.. units.Zip(lines, (unit, line) => Parse(unit.Role, unit.Name, line.Split(' ')))];
+    }
+
+    /// <summary>Adds what the disk has of a service that does not answer.</summary>
+    /// <exception cref="DrException">Those of <see cref="NodeFiles"/>.</exception>
+    public async Task<ServiceReading> WithDiskAsync(DrTopology topology, INode node, CancellationToken cancellation)
+    {
+        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
+        if (Role == NodeRole.Postgres)
+        {
+            return this with
+            {
+                IsConfigured = ActiveState == "active"
+                    || await ExistsAsync(paths.PatroniConfigFile).ConfigureAwait(false),
+                HasData = await ExistsAsync($"{paths.PostgresDataDirectory}/global/pg_control").ConfigureAwait(false),
+                Paths = paths,
+            };
+        }
+
+        var (config, failure) = await DrException.TryAsync(() => EtcdMemberConfig.ReadAsync(node, Unit, cancellation))
+            .ConfigureAwait(false);
+        return config is null
+            ? this with { IsConfigured = failure!.Id == "EtcdConfigIncomplete" ? false : null }
+            : this with
+            {
+                IsConfigured = true,
+                HasData = await ExistsAsync($"{config.DataDirectory}/member").ConfigureAwait(false),
+            };
+
+        async Task<bool> ExistsAsync(string path) =>
+            await NodeFiles.StatAsync(node, path, cancellation).ConfigureAwait(false) is not null;
+    }
+
+    private static ServiceReading Parse(NodeRole role, string unit, string[] fields) =>
+        new(role, unit, fields[0], TimeSpan.FromSeconds(long.Parse(fields[1], CultureInfo.InvariantCulture)))
+        {
+            Restarts = int.Parse(fields[2], CultureInfo.InvariantCulture),
+            SynchronousCommit = fields[3] == "-" ? null : fields[3],
+        };
+}

@@ -1,0 +1,35 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Topology;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Observation;
+
+/// <summary>The configuration of the Zabbix server on one node.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="Settings">Its settings. The file has a password, so a user who only observes cannot read it.</param>
+internal sealed record ZabbixReading(DrTopologyNode Node, Fact<ZabbixServerSettings> Settings)
+{
+    public string Name => Node.Name;
+
+    public static async Task<ZabbixReading> ReadAsync(DrTopology topology, INode node, Deadline deadline)
+    {
+        var path = new NodePaths(topology, PlatformLayout.Debian).ZabbixServerConfigFile;
+        return new ZabbixReading(
+            node.Definition,
+            topology.Postgres?.MonitorUser is not null
+                ? default
+                : await deadline.AskAsync(node.Name, $"Reading {path}", ReadFileAsync).ConfigureAwait(false));
+
+        async Task<ZabbixServerSettings> ReadFileAsync(CancellationToken cancellation)
+        {
+            var file = await ZabbixServerFile.ReadAsync(node, path, cancellation).ConfigureAwait(false);
+            return new ZabbixServerSettings(file?.HaName, file?.Setting("DBUser"), file?.Databases ?? []);
+        }
+    }
+}
+
+/// <summary>What the rules need of a Zabbix server's configuration.</summary>
+/// <param name="HaName">HANodeName; empty without high availability, and null if the file does not exist.</param>
+/// <param name="User">DBUser.</param>
+/// <param name="Databases">The TCP addresses in DBHost.</param>
+internal sealed record ZabbixServerSettings(string? HaName, string? User, IReadOnlyList<DatabaseAddress> Databases);

@@ -1,0 +1,89 @@
+using System.Data.Common;
+using ZabbixDR.Engine.Nodes;
+
+namespace ZabbixDR.Engine.Postgres;
+
+/// <summary>What a running server says of its role, its replication and its archiving, in one session.</summary>
+/// <param name="Status">Its role, timeline and position.</param>
+/// <param name="Archiver">The state of its archiver.</param>
+internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
+{
+    private const string Tried = "Reading PostgreSQL's replication";
+
+    private const string Query =
+        """
+        SELECT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'), pg_last_xact_replay_timestamp(),
+               (SELECT setting::int FROM pg_settings WHERE name = 'wal_sender_timeout'),
+               current_setting('synchronous_standby_names'), current_setting('data_checksums')::bool
+        """;
+
+    private const string SendersQuery =
+        """
+        SELECT application_name, coalesce(host(client_addr), ''), sync_state
+        FROM pg_stat_replication WHERE state = 'streaming'
+        """;
+
+    /// <summary>Whether it receives a WAL stream.</summary>
+    public bool IsStreaming { get; init; }
+
+    /// <summary>The time of the last commit that a standby has replayed since its start.</summary>
+    public DateTimeOffset? LastReplayedCommit { get; init; }
+
+    /// <summary>wal_sender_timeout; zero for no limit.</summary>
+    public TimeSpan StandbyTimeout { get; init; }
+
+    /// <summary>synchronous_standby_names.</summary>
+    public string SynchronousStandbyNames { get; init; } = "";
+
+    /// <summary>Whether its pages have checksums.</summary>
+    public bool HasChecksums { get; init; }
+
+    /// <summary>The standbys that stream from it.</summary>
+    public IReadOnlyList<WalSender> Senders { get; init; } = [];
+
+    /// <summary>Where synchronous_commit is set for Zabbix's database.</summary>
+    public Fact<CommitSettings> Commits { get; init; }
+
+    /// <summary>Reads the facts.</summary>
+    /// <param name="postgres">The client.</param>
+    /// <param name="node">The server's node.</param>
+    /// <param name="database">Zabbix's database.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    /// <exception cref="DrException">Those of <see cref="PostgresClient"/>.</exception>
+    public static async Task<ServerFacts> ReadAsync(
+        PostgresClient postgres, INode node, string database, CancellationToken cancellation)
+    {
+        var session = await postgres.OpenAsync(node, PostgresClient.MaintenanceDatabase, cancellation)
+            .ConfigureAwait(false);
+        await using (session.ConfigureAwait(false))
+        {
+            var facts = new ServerFacts(
+                await PostgresClient.GetStatusAsync(session, cancellation).ConfigureAwait(false),
+                await PostgresClient.GetArchiverAsync(session, cancellation).ConfigureAwait(false));
+            return (await session.QueryAsync(Tried, Query, facts.With, cancellation).ConfigureAwait(false))[0] with
+            {
+                Senders = await session.QueryAsync(Tried, SendersQuery, Sender, cancellation).ConfigureAwait(false),
+                Commits = await DrException.TryAsync(() => CommitSettings.ReadAsync(session, database, cancellation))
+                    .ConfigureAwait(false),
+            };
+        }
+    }
+
+    private static WalSender Sender(DbDataReader row) =>
+        new(row.SafeString(0), row.SafeString(1), Enum.Parse<PgSyncState>(row.SafeString(2), ignoreCase: true));
+
+    private ServerFacts With(DbDataReader row) => this with
+    {
+        IsStreaming = row.GetBoolean(0),
+        LastReplayedCommit = row.IsDBNull(1) ? null : new DateTimeOffset(row.GetDateTime(1), TimeSpan.Zero),
+        StandbyTimeout = TimeSpan.FromMilliseconds(row.GetInt32(2)),
+        SynchronousStandbyNames = row.SafeString(3),
+        HasChecksums = row.GetBoolean(4),
+    };
+}
+
+/// <summary>A standby's stream, as the primary has it.</summary>
+/// <param name="Name">Its application_name, which Patroni sets to the member's name.</param>
+/// <param name="Address">The address that it connects from.</param>
+/// <param name="State">Whether commits wait for it.</param>
+internal sealed record WalSender(string Name, string Address, PgSyncState State);

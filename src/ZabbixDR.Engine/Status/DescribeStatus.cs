@@ -1,0 +1,106 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni;
+
+namespace ZabbixDR.Engine.Status;
+
+/// <summary>The state of the deployment as the user gets it.</summary>
+internal static class DescribeStatus
+{
+    public static DrStatus Of(DeploymentState state)
+    {
+        var losses = Losses(state);
+        var archiver = state.Primary?.Facts.Value?.Archiver;
+        var backup = state.Backups.Value?.BackupsOf(state.Primary?.Facts.Value?.Status.SystemIdentifier)
+            .MaxBy(set => set.StoppedAt);
+        var order = state.Topology.Nodes.Select(node => node.Name).ToList();
+        var isKnown = state.Primary is not null || state.Keys is not null;
+
+        // Arrays: PowerShell cannot index the lists that the compiler makes for an interface.
+        return new DrStatus
+        {
+            Deployment = state.Topology.Name,
+            ObservedAt = state.At,
+            Elapsed = default,
+            Nodes = order.Select(name => Describe(state, state.Node(name))).ToArray(),
+            HasQuorum = state.Etcd.HasQuorum,
+            EtcdVoters = state.Etcd.Voters,
+            SecondEtcdCluster = state.Etcd.Rivals.Select(member => member.Name).ToArray(),
+            Etcd = state.Readings.Etcd.Select(one => one.Endpoint).OrderBy(one => order.IndexOf(one.Name)).ToArray(),
+            Patroni = state.Patroni,
+            Primary = state.Primary?.Name,
+            IsPrimaryUnknown = state.Writers.Count == 0 && state.UnknownServers.Any(),
+            SyncStandbys = isKnown && losses.TrueForAll(one => one.Loss.IsPossible is not null)
+                ? losses.Where(one => one.Loss.IsPossible is false).Select(one => one.Name).ToArray()
+                : null,
+            ZabbixNodes = state.Zabbix.Reports.ToArray(),
+            IsZabbixUnknown = state.Zabbix.Source is null,
+            Proxies = (state.Zabbix.Source?.Proxies.Value ?? []).ToArray(),
+            LossBytes = losses.Min(one => one.Loss.Bytes),
+            ArchiveAge = archiver?.ObservedAt - archiver?.LastArchivedTime,
+            Backup = backup,
+            IsBackupUnknown = backup is null && BackupFailure(state) is { Kind: not DrErrorKind.NotFound },
+            Lock = state.Nodes.Select(node => node.Lock.Value).FirstOrDefault(held => held?.Run is not null),
+            Unread = Unread(state).ToArray(),
+        };
+    }
+
+    /// <summary>What the services of a node do; null if nothing is known.</summary>
+    public static string? ServicesOf(DeploymentState state, string node)
+    {
+        var server = state.Servers.FirstOrDefault(one => one.Name == node);
+        var member = server is null ? null : state.MemberOf(server);
+        var isSafe = Losses(state).Exists(one => one.Name == node && one.Loss.IsPossible is false);
+        var etcd = state.Readings.Etcd.FirstOrDefault(one => one.Name == node);
+        string?[] services =
+        [
+            etcd is null ? null : ServiceText.Of(state, etcd),
+            member is null ? null : ServiceText.Of(member, isSafe, state.IsFollowing(server!)),
+            state.Zabbix.ReportOf(node) is { } report ? ServiceText.Of(report) : null,
+            state.Node(node).IsBare || state.Zabbix.IsUnconfigured(node) ? "a new host, or an emptied one" : null,
+        ];
+        return string.Join("; ", services.OfType<string>()) is { Length: > 0 } text ? text : null;
+    }
+
+    /// <summary>Why a repository could not be read; null if all could.</summary>
+    public static DrException? BackupFailure(DeploymentState state) =>
+        state.Backups.Unknown ?? (state.Backups.Value?.Failures is [var first, ..] ? first : null);
+
+    // Without a quorum, Patroni stops the servers: they still have the data.
+    private static List<(string Name, CommitLoss Loss)> Losses(DeploymentState state)
+    {
+        var standbys = state.Servers.Except(state.Writers)
+            .Where(server => state.MemberOf(server) is { IsAnswering: true } member
+                && (state.Etcd.HasQuorum is false || PromotionRules.IsRunning(member)))
+            .ToList();
+        return [.. standbys.Select(server => (server.Name, CommitLoss.Of(state, server, standbys)))];
+    }
+
+    private static DrNodeStatus Describe(DeploymentState state, NodeReading reading) => new()
+    {
+        Name = reading.Name,
+        Site = reading.Site,
+        Address = reading.Node.Address,
+        Roles = reading.Node.Roles,
+        State = reading.State,
+        Reason = reading.Reason,
+        Uptime = reading.Uptime,
+        IsAnswering = state.Answers(reading.Name),
+        AcceptsWrites = state.Servers.FirstOrDefault(one => one.Name == reading.Name)?.AcceptsWrites,
+        Service = ServicesOf(state, reading.Name),
+    };
+
+    // The failures of a node that does not answer are in the list of nodes.
+    private static IEnumerable<string> Unread(DeploymentState state)
+    {
+        var servers = state.Servers.Where(server => state.Node(server.Name).State == NodeState.Reachable).ToList();
+        IEnumerable<DrException?> failures =
+        [
+            .. servers.Where(_ => state.Patroni is null).Select(server => server.Patroni.Failure),
+            BackupFailure(state),
+            .. servers.Where(server => server.AcceptsWrites is null).Select(server => server.Facts.Unknown),
+            .. servers.Where(server => server.Facts.Value is not null)
+                .Select(server => server.HaNodes.Unknown ?? server.Proxies.Unknown),
+        ];
+        return failures.OfType<DrException>().Select(failure => failure.Message);
+    }
+}

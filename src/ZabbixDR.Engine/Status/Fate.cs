@@ -1,0 +1,25 @@
+using ZabbixDR.Engine.Observation;
+
+namespace ZabbixDR.Engine.Status;
+
+/// <summary>What becomes of a service after a loss.</summary>
+/// <param name="Status">The verdict.</param>
+/// <param name="Text">In words.</param>
+/// <param name="Outage">How long it is away; null if it needs an operator, or if that is not known.</param>
+internal sealed record Fate(CheckStatus Status, string Text, TimeSpan? Outage)
+{
+    public static Fate Untouched { get; } = new(CheckStatus.Pass, "", TimeSpan.Zero);
+
+    /// <summary>The primary afterwards.</summary>
+    public ServerReading? Primary { get; init; }
+
+    /// <summary>The data that can be lost, in bytes; null if it is not known.</summary>
+    public long? LossBytes { get; init; }
+
+    /// <summary>What the operator does.</summary>
+    public string? Command { get; init; }
+
+    public static Fate Down(string text, string command) => new(CheckStatus.Fail, text, null) { Command = command };
+
+    public static Fate Unknown(string text, string remedy) => new(CheckStatus.Error, text, null) { Command = remedy };
+}

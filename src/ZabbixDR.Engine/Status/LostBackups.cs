@@ -1,0 +1,51 @@
+namespace ZabbixDR.Engine.Status;
+
+/// <summary>Every service runs, but the database could not be recovered from its backups.</summary>
+internal static class LostBackups
+{
+    private const string Diagnose = "Debug-DrDeployment";
+
+    public static DrScenario? Judge(Situation now)
+    {
+        var state = now.State;
+        if (state.Primary is not { } primary)
+        {
+            return null;
+        }
+
+        if (primary.Facts.Value is not { } facts)
+        {
+            return Of($"PostgreSQL on {primary} cannot be asked", primary.Facts.Unknown?.Message, "Test-DrTopology");
+        }
+
+        var failure = DescribeStatus.BackupFailure(state);
+        var content = state.Backups.Value;
+        var isUpgraded = content?.Databases.Count > 0
+            && content.Databases.All(one => one.SystemIdentifier != facts.Status.SystemIdentifier);
+        return facts.Archiver switch
+        {
+            _ when state.Topology.PgBackRest is null => null,
+            _ when isUpgraded => Of(
+                "The repository belongs to another database",
+                "Make sure that PostgreSQL was upgraded, and that this is its repository.",
+                "Initialize-PgBackRestStanza -Upgrade"),
+            { ArchiveMode: PgArchiveMode.Off } => Of(
+                "WAL is not archived: archive_mode is off",
+                "Choose a time for a restart of PostgreSQL.",
+                "Enable-PgWalArchiving -Restart -Switchover"),
+            { IsFailing: true } => Of($"{primary} fails to archive its WAL", "Find and correct the cause.", Diagnose),
+            _ when content is null || failure is not null =>
+                Of("The backups cannot be read", failure?.Message, Diagnose),
+            _ when !content.BackupsOf(facts.Status.SystemIdentifier).Any() =>
+                Of("There is no backup of the database", null, "Invoke-PgBackRestBackup -Type Full"),
+            _ => null,
+        };
+
+        DrScenario Of(string title, string? decision, string next) =>
+            now.Scenario(title, "nothing", "with every server, all that the repository does not have") with
+            {
+                Decision = decision,
+                Next = next,
+            };
+    }
+}

@@ -1,0 +1,87 @@
+using ZabbixDR.Engine.Observation;
+
+namespace ZabbixDR.Engine.Status;
+
+/// <summary>There are two primaries or two etcd clusters, or the archive has what a second primary wrote.</summary>
+internal static class SplitBrain
+{
+    public static DrScenario? Judge(Situation now)
+    {
+        var (state, rivals) = (now.State, now.State.Etcd.Rivals);
+        if (state.Writers.Count < 2 && rivals.Count == 0)
+        {
+            return null;
+        }
+
+        var title = state.Writers.Count > 1
+            ? $"{state.Writers.Count} servers accept writes: {string.Join(", ", state.Writers)}"
+            : "There are two etcd clusters";
+        var scenario = now.Scenario(title, "each side has or gets a primary, and their data diverges", "");
+        var leader = state.Servers.FirstOrDefault(server => state.MemberName(server) == state.Keys?.Leader);
+        if (state.Etcd.IsDisputed || (rivals.Count == 0 && !state.Writers.Contains(leader)))
+        {
+            return scenario with
+            {
+                Loses = "what was written only on the side that you stop",
+                Decision = "Choose the side that goes on: etcd does not tell. Stop Patroni and Zabbix on the other one"
+                    + (rivals.Count == 0 ? "." : ", and etcd too."),
+                Next = "Get-DrStatus",
+            };
+        }
+
+        var why = rivals.Count == 0
+            ? $"etcd names {leader} as the leader."
+            : $"A repair has left {string.Join(", ", rivals)} out. They have formed the old cluster again.";
+        return state.Servers.FirstOrDefault(server => IsWrong(state, server, leader)) is { } wrong
+            ? scenario with
+            {
+                Loses = $"what was written on {wrong} only",
+                Next = Stop(state, wrong),
+                Note = $"{why} Stop Zabbix at site {wrong.Node.Site} too, and do not restart its hosts.",
+            }
+            : scenario with
+            {
+                Loses = "nothing more",
+                Next = NextCommand.Systemctl(state, rivals[0].Name, "stop", NodeRole.Etcd),
+                Note = $"{why} Do not start Patroni at their site until they are back in the new cluster.",
+            };
+    }
+
+    public static DrScenario? ForeignTimeline(Situation now)
+    {
+        var numbers = NewerTimeline.In(now.State).Select(one => one.Timeline).Distinct().ToList();
+        return numbers.Count == 0 ? null : now.Scenario(
+            $"The archive has timeline {string.Join(", ", numbers)} of a second primary, or of a copy",
+            $"no server can start, and the next restart of {now.State.Primary} ends the service",
+            "what was written on that timeline only; its WAL is copied aside") with
+        {
+            Next = "Remove-PgForeignTimeline",
+            Note = "If a copy of the database archives into this stanza, turn archiving off there first.",
+        };
+    }
+
+    // A Patroni that talks to the second cluster leads there, or can win its next race.
+    private static bool IsWrong(DeploymentState state, ServerReading server, ServerReading? leader)
+    {
+        var rivals = state.Etcd.Rivals;
+        var name = state.MemberName(server);
+        var isTheirs = rivals.Any(rival => rival.Keys.Value?.Leader == name)
+            || (rivals.Any(rival => rival.Endpoint.Site == server.Node.Site)
+                && !state.Etcd.Healthy.Any(node => state.Node(node).Site == server.Node.Site));
+        var isSecond = state.Writers.Count > 1 && state.Writers.Contains(leader) && state.Writers.Contains(server);
+        var runs = state.Writers.Contains(server) || server.Patroni.Status is not null;
+        return server != leader && runs && (isTheirs || isSecond);
+    }
+
+    // PostgreSQL outlives a Patroni that is paused or killed.
+    private static string Stop(DeploymentState state, ServerReading server)
+    {
+        if (state.Node(server.Name).Service(NodeRole.Postgres) is not { IsStopped: true, Paths: { } paths })
+        {
+            return NextCommand.Systemctl(state, server.Name, "stop", NodeRole.Postgres);
+        }
+
+        string[] stop = [$"{paths.PostgresBinDirectory}/pg_ctl", "stop", "-D", paths.PostgresDataDirectory!];
+        return NextCommand.Sudo(state, server.Name, ["-u", state.Topology.Postgres!.User, .. stop]);
+    }
+}
