@@ -27,9 +27,10 @@ public static class EtcdRestorePlan
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>SnapshotNotRestorable</c>, <c>SnapshotOfAnotherCluster</c>, <c>SnapshotWithoutAuth</c>,
-    /// <c>SnapshotWithoutUser</c>, <c>EtcdRefusesUs</c>, <c>EtcdPermissionDenied</c>, <c>EtcdMembersDiffer</c>,
-    /// <c>EtcdToolMissing</c>, <c>EtcdRoomMissing</c>, <c>EtcdDataIsMountPoint</c>, <c>WatchdogArmed</c>,
-    /// <c>SeveralServersWrite</c>, <c>PostgresUnknown</c>, and the errors of nodes and servers that do not answer.
+    /// <c>SnapshotOfNewerEtcd</c>, <c>SnapshotWithoutUser</c>, <c>EtcdRefusesUs</c>, <c>EtcdPermissionDenied</c>,
+    /// <c>EtcdMembersDiffer</c>, <c>EtcdToolMissing</c>, <c>EtcdRoomMissing</c>, <c>EtcdDataIsMountPoint</c>,
+    /// <c>WatchdogArmed</c>, <c>SeveralServersWrite</c>, <c>PostgresUnknown</c>, and the errors of nodes and servers
+    /// that do not answer.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, string snapshot, bool force, CancellationToken cancellation)
@@ -51,6 +52,7 @@ public static class EtcdRestorePlan
         var members = await MembersToRestore.LookAsync(deployment, size, run, cancellation).ConfigureAwait(false);
         var patronis = await PatroniToReplace.LookAsync(deployment, cancellation).ConfigureAwait(false);
         SnapshotFit.Require(deployment, content, patronis, force);
+        Array.ForEach(members, member => SnapshotFit.RequireReadable(content, member.Node.Name, member.ToolVersion));
         if (!force)
         {
             var key = patronis.Length == 0 ? null : LeaderKey(deployment);
@@ -58,10 +60,13 @@ public static class EtcdRestorePlan
         }
 
         var first = First(patronis);
+        var others = await OtherClusters.LossAsync(deployment, content, cancellation).ConfigureAwait(false);
         DrPlanStep[] steps = [.. Steps(deployment, run, file, content, members, patronis, first)];
         return NewPlan.Of(deployment, run, request, $"Restore etcd from {Path.GetFileName(file.Path)}", steps) with
         {
-            Loses = Loss(patronis, first),
+            Loses = string.Join("; ", new[] { Loss(patronis, first), others }.OfType<string>()) is [_, ..] all
+                ? all
+                : null,
             Observed = [.. ObserveSnapshot(deployment, file, content), .. ObserveNodes(members, patronis, first)],
         };
     }

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Patroni;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 
@@ -45,8 +46,25 @@ internal static class SnapshotFit
         }
     }
 
+    /// <summary>
+    /// Throws if etcd would not start on the restored data. From 3.6 on, it refuses that of a newer minor version
+    /// (server/storage/schema/schema.go, Validate), which etcdutl restores without a word.
+    /// </summary>
+    /// <exception cref="DrException"><c>SnapshotOfNewerEtcd</c>.</exception>
+    public static void RequireReadable(EtcdSnapshotCheck snapshot, string node, string installed)
+    {
+        if (Minor(installed) is { } own && own >= new Version(3, 6)
+            && Minor(snapshot.StorageVersion ?? snapshot.ClusterVersion) is { } taken && taken > own)
+        {
+            throw SnapshotOfNewerEtcd(snapshot, node, taken, own);
+        }
+
+        static Version? Minor(string? text) =>
+            Version.TryParse(string.Join('.', (text ?? "").Split('.').Take(2)), out var version) ? version : null;
+    }
+
     /// <summary>The folder of Patroni's keys.</summary>
-    public static string Folder(PatroniSettings settings) => $"{settings.Namespace.TrimEnd('/')}/{settings.Scope}";
+    public static string Folder(PatroniSettings settings) => DcsKeys.Folder(settings);
 
     private static string? FindDifference(
         PatroniSettings settings, EtcdSnapshotCheck snapshot, IEnumerable<PatroniToReplace> patronis)
@@ -76,6 +94,14 @@ internal static class SnapshotFit
         reason,
         "Choose a snapshot of this deployment (Get-EtcdSnapshot; Test-EtcdSnapshot shows Patroni's keys in each). "
             + "With -Force this one is restored anyway, and Patroni will not start on it.");
+
+    private static DrException SnapshotOfNewerEtcd(
+        EtcdSnapshotCheck snapshot, string node, Version taken, Version installed) => DrException.Of(
+        DrErrorKind.Precondition,
+        node,
+        $"Checking the version of {snapshot.Path}",
+        $"it is of etcd {taken}, and etcd {installed} does not start on it",
+        $"Choose a snapshot from before the upgrade, or install etcd {taken}. Nothing was changed.");
 
     private static DrException SnapshotWithoutAuth(EtcdSnapshotCheck snapshot, string user) => DrException.Of(
         DrErrorKind.InvalidData,
