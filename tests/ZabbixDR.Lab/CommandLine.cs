@@ -38,7 +38,7 @@ internal static class CommandLine
         {
             Up(), Down(), Status(), Reset(),
             Kill(), Start(), Replace(), Cut(), Heal(), Delay(), Hang(), Resume(), S3(), StartEdge(),
-            Exec(), Logs(), Shell(), DemoRun(), Test(),
+            Exec(), Logs(), Shell(), DemoRun(), Test(), Chaos(),
             DelayProcess(), Session(),
         };
         root.Options.Add(Name);
@@ -319,6 +319,25 @@ internal static class CommandLine
             parsed.GetValue(all),
             parsed.GetValue(filter),
             cancellation).RunAsync());
+        return command;
+    }
+
+    private static Command Chaos()
+    {
+        var seed = new Option<int>("--seed") { Description = "Draws the settings and the failures.", Required = true };
+        var failures = new Option<int>("--failures") { Description = "How many.", DefaultValueFactory = _ => 2 };
+        var module = new Option<string?>("--module") { Description = "The manifest of another build of the module." };
+        var command = new Command(
+            "chaos", "Breaks a fresh lab named test (or --name), follows the module's advice, and checks its promises.")
+        {
+            seed, failures, module, GenerationName,
+        };
+        command.SetAction((parsed, cancellation) => ChaosRun.RunAsync(
+            TestLab(parsed),
+            Generation.Find(parsed.GetValue(GenerationName)!),
+            ChaosPlan.Draw(parsed.GetValue(seed), parsed.GetValue(failures)),
+            parsed.GetValue(module),
+            cancellation));
         return command;
     }
 

@@ -1,0 +1,43 @@
+namespace ZabbixDR.Lab;
+
+/// <summary>A deployment and a chain of failures, drawn from a seed.</summary>
+/// <param name="Etcd3Site">The site of the third etcd member.</param>
+/// <param name="Order">The nodes, in the order of the topology file.</param>
+/// <param name="Settings">What differs from the lab's usual settings.</param>
+/// <param name="Failures">The failures, in their order.</param>
+internal sealed record ChaosPlan(
+    string Etcd3Site, string[] Order, ChaosSetting[] Settings, ChaosFailure[] Failures)
+{
+    private static readonly string[] s_nodes =
+        ["etcd-1", "etcd-2", "etcd-3", "pg-siteA", "pg-siteB", "zbx-siteA", "zbx-siteB"];
+
+    private static readonly string[] s_losses =
+        ["site A", "site A", "site B", "site B", "link A-B", "pg-siteA", "pg-siteB", "etcd-1", "zbx-siteA"];
+
+    public static ChaosPlan Draw(int seed, int failures)
+    {
+        var random = new Random(seed);
+        return new ChaosPlan(
+            OneOf(["A", "B", "C"]),
+            [.. s_nodes.OrderBy(_ => random.Next())],
+            [.. ChaosSetting.All.OrderBy(_ => random.Next()).Take(2)],
+            [.. Enumerable.Range(0, failures).Select(_ => new ChaosFailure(OneOf(s_losses), random.Next(3) == 0))]);
+
+        string OneOf(string[] values) => values[random.Next(values.Length)];
+    }
+
+    public override string ToString() => $"etcd-3 at site {Etcd3Site}; "
+        + $"{string.Join(", ", Settings.Select(one => one.Name))}; {string.Join(", ", Failures.AsEnumerable())}";
+}
+
+/// <summary>A loss, as Test-DrSurvival names it.</summary>
+/// <param name="Lost">A site, a link or a node.</param>
+/// <param name="IsForGood">Whether new hosts take the place of the lost ones.</param>
+internal sealed record ChaosFailure(string Lost, bool IsForGood)
+{
+    public bool IsLink => Lost.StartsWith("link ", StringComparison.Ordinal);
+
+    public string HostOrSite => Lost.Split(' ')[^1];
+
+    public override string ToString() => IsForGood && !IsLink ? $"{Lost} for good" : Lost;
+}

@@ -1,0 +1,175 @@
+using System.Diagnostics;
+using System.Globalization;
+
+namespace ZabbixDR.Lab;
+
+/// <summary>
+/// Causes each failure of a plan, follows the module's advice, and compares what the module said with what came. The
+/// only thing that it does by itself is what no command can do: it brings lost hosts and links back.
+/// </summary>
+internal sealed class ChaosRun(TwoSiteLab lab, string module, Action<string> say, CancellationToken cancellation)
+{
+    // A server that the machine's load holds up is not the module's fault.
+    private static readonly TimeSpan s_slack = TimeSpan.FromSeconds(75);
+    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(3);
+    private readonly ChaosOperator _operator = new(lab, module);
+    private readonly List<string> _findings = [];
+    private int[] _lost = [];
+
+    /// <summary>Runs a seed on a new lab, which stays up only if something was found.</summary>
+    public static async Task<int> RunAsync(
+        string name, Generation generation, ChaosPlan plan, string? module, CancellationToken cancellation)
+    {
+        var phases = Phases.OnConsole();
+        if (Prerequisites.FindOnPath("pwsh") is null) throw new LabException("chaos needs pwsh on PATH");
+        if (module is null) await phases.RunAsync("module staged", () => Repository.StageModuleAsync(cancellation));
+        if (LabFolder.Read(name) is not null) await Lifecycle.DownAsync(name, cancellation);
+        var lab = await Lifecycle.UpAsync(new LabPlan(name, generation, plan.Etcd3Site), phases, cancellation);
+        var manifest = module is null ? Repository.StagedModule : Path.GetFullPath(module);
+        var findings = await new ChaosRun(lab, manifest, Say, cancellation).RunAsync(plan);
+        Console.WriteLine(findings.Count == 0 ? "No finding." : $"Findings:\n  {string.Join("\n  ", findings)}");
+        if (findings.Count == 0) await Lifecycle.DownAsync(name, cancellation);
+        return findings.Count == 0 ? 0 : 1;
+
+        void Say(string line) =>
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{phases.Total.TotalSeconds,5:0} s {line}"));
+    }
+
+    /// <summary>Runs a plan on a healthy lab.</summary>
+    /// <returns>Each promise that was broken, and each piece of advice that did harm or led nowhere.</returns>
+    public async Task<IReadOnlyList<string>> RunAsync(ChaosPlan plan)
+    {
+        say($"{plan}");
+        await _operator.OrderNodesAsync(plan.Order);
+        await using var rows = await ConfirmedRows.BeginAsync(lab, TimeSpan.FromSeconds(0.3));
+        foreach (var setting in plan.Settings.OrderBy(one => one.Name == "paused")) await setting.ApplyAsync(lab);
+        const string BackUp = "Invoke-PgBackRestBackup Full; Save-EtcdSnapshot; Backup-DrConfiguration";
+        var backingUp = _operator.TypeAsync(BackUp, cancellation);
+
+        // Patroni takes two of its loops for a change.
+        await Task.Delay(TimeSpan.FromSeconds(12), cancellation);
+        if (await backingUp is { Succeeded: false } failed) say($"the backup failed: {failed.Error.Trim()}");
+        var witness = new ChaosWitness(lab, rows, cancellation);
+        foreach (var failure in plan.Failures)
+        {
+            var mayLose = await CauseAsync(failure, rows, witness);
+            if (!await FollowAdviceAsync(failure, rows, witness, mayLose)) break;
+        }
+
+        return _findings;
+    }
+
+    /// <returns>Whether the prediction allows lost rows.</returns>
+    private async Task<bool> CauseAsync(ChaosFailure failure, ConfirmedRows rows, ChaosWitness witness)
+    {
+        var predicted = await _operator.AskAsync(
+            $"Test-DrSurvival | Where-Object Lost -eq '{failure.Lost}' "
+                + "| Select-Object Status, Finding, Primary, @{ n = 'Outage'; e = { $_.Outage.TotalSeconds } }",
+            cancellation);
+        var status = $"{predicted["Status"]}";
+        say($"{failure}: {status}. {predicted["Finding"]}");
+
+        // For a moment nothing reaches the other site: what does not wait for it is confirmed all the same.
+        await lab.CutAsync(cancellation: cancellation);
+        if (!failure.IsLink)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1.5), cancellation);
+            await lab.KillAsync(failure.HostOrSite, cancellation);
+            await lab.HealAsync(cancellation);
+        }
+
+        if (status is not ("Pass" or "Warn")) return false;
+        var outage = TimeSpan.FromSeconds(predicted["Outage"]?.GetValue<double>() ?? 0);
+        await Task.Delay(outage, cancellation);
+        var primary = await witness.ServingAsync(s_slack);
+        if (primary != $"{predicted["Primary"]}")
+            Find($"{status} for {failure.Lost} promised {predicted["Primary"]}, and {primary ?? "nobody"} serves");
+        if (primary is not null) await CountRowsAsync(rows, status == "Warn", $"Pass for {failure.Lost}");
+        return status == "Warn";
+    }
+
+    /// <returns>Whether the deployment is whole again.</returns>
+    private async Task<bool> FollowAdviceAsync(
+        ChaosFailure failure, ConfirmedRows rows, ChaosWitness witness, bool mayLose)
+    {
+        var (typed, isBack, last) = (new List<string>(), false, "");
+        for (var idle = Stopwatch.StartNew(); ;)
+        {
+            var scenario = await _operator.AskAsync("Get-DrScenario", cancellation);
+            var (next, loses) = ($"{scenario["Next"]}", $"{scenario["Loses"]}");
+            var advice = $"{scenario["Title"]}: {next}";
+            if (advice != last) say($"  {advice} [loses {loses}] {scenario["Decision"]}");
+            last = advice;
+            var isLooking = next.Split('-')[0] is "" or "Get" or "Test" or "Debug"
+                || next.Contains("journalctl", StringComparison.Ordinal);
+            var isLate = idle.Elapsed > s_patience;
+            if (!isBack && (isLate || await witness.ServingAsync(TimeSpan.FromSeconds(8)) is not null))
+            {
+                await BringBackAsync(failure);
+                isBack = true;
+                idle.Restart();
+            }
+            else if (scenario["IsHealthy"]!.GetValue<bool>() && isBack)
+            {
+                if (await witness.MissingAsync() is { } missing) return Find($"'{advice}' although {missing}");
+                await CountRowsAsync(rows, mayLose, $"the advice after {failure}");
+                return true;
+            }
+            else if (isLate || typed.Count(one => one == next) > 2)
+            {
+                // A decision that is named is an end too.
+                if (scenario["Decision"] is null) return Find($"the advice leads nowhere: {advice}");
+                say("  It ends in this decision.");
+                return false;
+            }
+            else if (isLooking)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(5), cancellation);
+            }
+            else
+            {
+                mayLose |= !loses.StartsWith("nothing", StringComparison.Ordinal) && !isBack;
+                typed.Add(next);
+                await TypeAsync(next, witness);
+                idle.Restart();
+            }
+        }
+    }
+
+    private async Task TypeAsync(string command, ChaosWitness witness)
+    {
+        var (before, clock) = (await witness.PrimariesAsync(), Stopwatch.StartNew());
+        var outcome = await _operator.TypeAsync(command, cancellation);
+        say($"  PS> {command} ({(int)clock.Elapsed.TotalSeconds} s) {(outcome.Succeeded ? "" : outcome.Error.Trim())}");
+        if (outcome.Error.Contains("ParameterBindingException", StringComparison.Ordinal))
+            Find($"{command} does not bind");
+        if (before.Length < 2 && (await witness.PrimariesAsync()).Length > 1) Find($"{command} made a second primary");
+    }
+
+    private Task BringBackAsync(ChaosFailure failure)
+    {
+        say($"  {failure.Lost} is {(failure is { IsForGood: true, IsLink: false } ? "replaced" : "back")}");
+        return failure switch
+        {
+            { IsLink: true } => lab.HealAsync(cancellation),
+            { IsForGood: true } => lab.ReplaceAsync(failure.HostOrSite, cancellation),
+            _ => lab.StartAsync(failure.HostOrSite, cancellation),
+        };
+    }
+
+    private async Task CountRowsAsync(ConfirmedRows rows, bool mayLose, string promise)
+    {
+        var missing = await rows.MissingAsync();
+        var count = missing.Except(_lost).Count();
+        _lost = missing;
+        say($"  {rows.Count} rows are confirmed, {count} more are lost");
+        if (count > 0 && !mayLose) Find($"{promise} named no loss, and {count} confirmed rows are gone");
+    }
+
+    private bool Find(string finding)
+    {
+        say($"  FINDING: {finding}");
+        _findings.Add(finding);
+        return false;
+    }
+}

@@ -1,0 +1,44 @@
+namespace ZabbixDR.Lab;
+
+/// <summary>A documented option of one of the deployment's programs.</summary>
+/// <param name="Name">Its name in the report.</param>
+/// <param name="ApplyAsync">Sets it on a lab whose primary is pg-siteA.</param>
+internal sealed record ChaosSetting(string Name, Func<TwoSiteLab, Task> ApplyAsync)
+{
+    public static IReadOnlyList<ChaosSetting> All { get; } =
+    [
+        Dynamic("synchronous_mode=false"),
+        Dynamic("synchronous_mode_strict=true"),
+        Dynamic("failsafe_mode=true"),
+        Dynamic("check_timeline=true"),
+        Dynamic("maximum_lag_on_failover=33554432"),
+        Dynamic("postgresql.parameters.synchronous_commit=local"),
+        Dynamic("postgresql.parameters.synchronous_commit=remote_write"),
+        Dynamic("postgresql.parameters.wal_sender_timeout=10s"),
+        Tag("nofailover: true"),
+        Tag("failover_priority: 0"),
+        Tag("nosync: true"),
+        new("paused", lab => lab.ExecCheckedAsync("pg-siteA", "patronictl", "pause", "--wait")),
+        new("ALTER ROLE ALL SET synchronous_commit=off", lab =>
+            lab.QueryAsync("pg-siteA", "postgres", "ALTER ROLE ALL SET synchronous_commit = off")),
+        new("pgBackRest process-max=1", lab => Task.WhenAll(lab.Plan.WithRole(LabPlan.PostgresRole).Select(host =>
+            lab.ExecCheckedAsync(
+                host.Name, "sed", "-i", "s/^process-max=.*/process-max=1/", "/etc/pgbackrest/pgbackrest.conf")))),
+        new("Zabbix ha_set_failover_delay=20s", lab =>
+            lab.QueryAsync("pg-siteA", "zabbix", $"UPDATE {lab.Plan.Generation.ZabbixSchema}.config "
+                + "SET ha_failover_delay = '20s'")),
+        new("etcd's leader at site A", lab => lab.ExecCheckedAsync("etcd-1", "sh", "-ec", """
+            id=$(etcdctl member list | sed -n 's/^\([0-9a-f]*\), started, etcd-1[,.].*/\1/p')
+            etcdctl move-leader "$id"
+            """)),
+    ];
+
+    private static ChaosSetting Dynamic(string setting) =>
+        new(setting, lab => lab.ExecCheckedAsync("pg-siteA", "patronictl", "edit-config", "--force", "--set", setting));
+
+    private static ChaosSetting Tag(string tag) => new($"{tag} on pg-siteB", lab => lab.ExecCheckedAsync(
+        "pg-siteB",
+        "sh",
+        "-ec",
+        $"sed -i 's/^tags:.*/tags: {{{tag}}}/' {lab.HostPaths.PatroniFile}; systemctl reload patroni"));
+}
