@@ -52,7 +52,7 @@ public sealed class RepositoryMountTests(LabFixture fixture)
                 Assert.Equal(
                     "tmpfs tmpfs",
                     (await fixture.Lab.ExecCheckedAsync(
-                        host, "findmnt", "-n", "-o", "SOURCE,FSTYPE", "/backup/second")).Output.Trim());
+                        host, "findmnt", "-nr", "-o", "SOURCE,FSTYPE", "/backup/second")).Output.Trim());
                 Assert.Equal(
                     "postgres:postgres",
                     (await fixture.Lab.ExecCheckedAsync(
