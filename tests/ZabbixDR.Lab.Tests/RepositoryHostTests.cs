@@ -178,6 +178,7 @@ public sealed class RepositoryHostTests(LabFixture fixture) : IAsyncLifetime
         finally
         {
             Directory.Delete(folder, recursive: true);
+            await Task.WhenAll(fixture.Lab.Hosts.Select(host => RunAsync(host.Name, "rm -rf /var/lib/zabbixdr/runs")));
         }
     }
 
