@@ -63,7 +63,7 @@ internal sealed class ChaosRun(TwoSiteLab lab, string module, Action<string> say
     private async Task<bool> CauseAsync(ChaosFailure failure, ConfirmedRows rows, ChaosWitness witness)
     {
         var predicted = await _operator.AskAsync(
-            $"Test-DrSurvival | Where-Object Lost -eq '{failure.Lost}' "
+            $"Test-DrSurvival | Where-Object Lost -like '{(failure.IsLink ? "link [AB]-[AB]" : failure.Lost)}' "
                 + "| Select-Object Status, Finding, Primary, @{ n = 'Outage'; e = { $_.Outage.TotalSeconds } }",
             cancellation);
         var status = $"{predicted["Status"]}";
