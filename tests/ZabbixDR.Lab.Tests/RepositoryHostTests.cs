@@ -60,6 +60,7 @@ public sealed class RepositoryHostTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Its_pgBackRest_makes_the_stanza_backs_up_verifies_and_expires_and_the_servers_archive_through_it()
     {
         var leader = await fixture.Lab.LeaderAsync();

@@ -87,6 +87,7 @@ public sealed class TableRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Where_the_name_is_taken_it_is_refused_and_comes_back_under_another_one()
     {
         var target = await TargetAsync();
@@ -105,6 +106,7 @@ public sealed class TableRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_dropped_partition_goes_back_to_its_place_from_a_restore_point_of_any_name()
     {
         const string Point = "before Tom's \\n \"change\", 5%p $HOME # größe\\";
