@@ -155,7 +155,9 @@ public sealed class CanaryCampaignTests(LabFixture fixture) : IAsyncLifetime, ID
 
         Assert.Empty(await _canaries.InFoldersAsync(Out()));
         Assert.Equal(
-            ["etcd-root-password", "pgbackrest-cipher-pass"],
+            fixture.Lab.Plan.Generation.IsReference
+                ? ["etcd-root-password", "patroni-rest-password", "pgbackrest-cipher-pass"]
+                : (string[])["etcd-root-password", "pgbackrest-cipher-pass"],
             await _canaries.InFoldersAsync(fixture.Lab.OperatorFolder));
     }
 

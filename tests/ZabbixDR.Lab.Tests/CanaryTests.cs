@@ -73,7 +73,9 @@ public sealed class CanaryTests(LabFixture fixture) : IAsyncLifetime, IDisposabl
         }
 
         Assert.Equal(
-            ["etcd-root-password", "pgbackrest-cipher-pass"],
+            fixture.Lab.Plan.Generation.IsReference
+                ? ["etcd-root-password", "patroni-rest-password", "pgbackrest-cipher-pass"]
+                : (string[])["etcd-root-password", "pgbackrest-cipher-pass"],
             await _canaries.InFoldersAsync(fixture.Lab.OperatorFolder));
     }
 

@@ -10,7 +10,7 @@ namespace ZabbixDR.Lab.Tests;
 /// the real one; beneath the module a recorder notes and refuses every change.
 /// </summary>
 [Collection(LabTestGroup.Name)]
-public sealed class PipedInputTests : IDisposable
+public sealed class PipedInputTests : IAsyncLifetime, IDisposable
 {
     // What is piped, and what it names: nodes, or a member of etcd by its id.
     private const string Inputs =
@@ -55,16 +55,23 @@ public sealed class PipedInputTests : IDisposable
     ];
 
     private readonly ModuleSession _session = TestCmdlets.Open();
+    private readonly TwoSiteLab _lab;
     private readonly string _topology;
     private readonly string _snapshots;
     private readonly ArrayList _changes = [];
 
     public PipedInputTests(LabFixture fixture)
     {
+        _lab = fixture.Lab;
         _snapshots = Directory.CreateTempSubdirectory("zabbixdr-piped-").FullName;
         _topology = fixture.TopologyWith("directory: etcd-snapshots", $"directory: {_snapshots}");
         _session.Run("param($t, $c) Connect-TestRecorder $t $c", _topology, _changes).Require();
     }
+
+    // The recorder reaches Patroni directly.
+    public Task InitializeAsync() => _lab.SetFirewallAsync(isOpen: true);
+
+    public Task DisposeAsync() => _lab.SetFirewallAsync(isOpen: false);
 
     [Fact]
     public void A_changing_command_changes_what_the_pipeline_names_and_nothing_else()

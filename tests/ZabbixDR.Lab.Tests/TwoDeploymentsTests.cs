@@ -14,7 +14,10 @@ public sealed class TwoDeploymentsTests(LabFixture fixture)
         var both = await Task.WhenAll(Task.Run(() => Look(first)), Task.Run(() => Look(second)));
 
         Assert.All(both[0], seen => Assert.Equal(("first", NodeState.Reachable, 3), seen));
-        Assert.All(both[1], seen => Assert.Equal(("lab", NodeState.Refused, 3), seen));
+
+        // The reference deployment's etcd is reached through SSH.
+        var healthy = fixture.Lab.Plan.Generation.IsReference ? 0 : 3;
+        Assert.All(both[1], seen => Assert.Equal(("lab", NodeState.Refused, healthy), seen));
     }
 
     private static List<(string Name, NodeState State, int Healthy)> Look(ModuleSession session) =>
