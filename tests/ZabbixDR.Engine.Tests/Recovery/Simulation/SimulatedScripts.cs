@@ -74,7 +74,7 @@ internal static class SimulatedScripts
         ["6960E3667B2D1759"] = Restore,
         ["6C1FA95092DEAE04"] = Swap,
         ["DB79EB164E681D93"] = PutBack,
-        ["244B56AA56BAE3D5"] = MakeSeed,
+        ["BD9D713D1A58674B"] = MakeSeed,
         ["F3DD71504FA5440D"] = Copy,
         ["BAF7DE8B6DC30A8B"] = StandAlone,
         ["B394F7A1EE638B7F"] = MoveAside,
