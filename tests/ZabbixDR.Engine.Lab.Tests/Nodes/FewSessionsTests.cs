@@ -12,7 +12,7 @@ public sealed class FewSessionsTests(EngineLabFixture fixture)
     [Fact]
     public async Task Commands_wait_until_a_session_is_free()
     {
-        await fixture.ShellAsync(Host, $"echo MaxSessions 2 > {Setting}; systemctl reload ssh");
+        await fixture.ShellAsync(Host, $"echo MaxSessions 2 > {Setting}; systemctl restart ssh");
         try
         {
             await using var nodes = fixture.NewNodes();
@@ -26,7 +26,7 @@ public sealed class FewSessionsTests(EngineLabFixture fixture)
         }
         finally
         {
-            await fixture.ShellAsync(Host, $"rm {Setting}; systemctl reload ssh");
+            await fixture.ShellAsync(Host, $"rm {Setting}; systemctl restart ssh");
         }
     }
 }
