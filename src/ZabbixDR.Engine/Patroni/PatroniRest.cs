@@ -211,6 +211,9 @@ internal sealed class PatroniRest : IDisposable
             AllowAutoRedirect = false,
             UseProxy = false,
             UseCookies = false,
+
+            // The connection of a cancelled request is still made, and would keep its relay and a thread of Patroni.
+            PooledConnectionIdleTimeout = TimeSpan.FromSeconds(1),
         };
         if (_tls.Value is { } tls)
         {
