@@ -189,7 +189,7 @@ public static class FailoverPlan
                 : null,
             found.IsPaused ? "Patroni is paused. The run resumes it." : null,
             succession.Forced is { Kind: ObstacleKind.Barred } bar
-                ? $"{next} is promoted although {bar.Reason}. It would not be after its next restart. {bar.Remedy}"
+                ? $"{next} is promoted although {bar.Reason}. The next failover skips it again. {bar.Remedy}"
                 : null,
             succession.Obstacle is { Kind: ObstacleKind.NotRunning } down
                 ? $"{next} cannot be promoted yet: {down.Reason}. The run waits for it. {down.Remedy}"
