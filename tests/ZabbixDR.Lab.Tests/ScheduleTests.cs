@@ -121,7 +121,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         Run("Install-DrSchedule pg-site*");
         await Lab.ExecCheckedAsync(leader, "systemctl", "disable", "--now", Path.GetFileName(Timer));
         Assert.Equal(DrScheduleState.Stopped, Job(leader).State);
-        Assert.Equal(CheckStatus.Warn, Check("schedule.diff-backup", leader).Status);
+        Assert.Equal(CheckStatus.Fail, Check("schedule.diff-backup", leader).Status); // its last run failed
         Run("Install-DrSchedule pg-site*");
         Assert.Equal(DrScheduleState.Installed, Job(leader).State);
         const string List = "ls -lic --full-time /etc/systemd/system/zabbixdr* /usr/local/libexec/zabbixdr-lab*";
@@ -232,6 +232,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         await CopyAsync(Management, PowerShellFolder, "/opt/powershell");
         await CopyAsync(Management, Path.GetDirectoryName(ModuleSession.Manifest)!, "/opt/ZabbixDR");
         await CopyAsync(Management, Lab.OperatorFolder, "/etc/zabbixdr");
+        await Lab.ExecCheckedAsync(Management, "rm", "-rf", "/etc/zabbixdr/etcd-snapshots"); // those of other tests
         try
         {
             await test();

@@ -39,6 +39,9 @@ internal sealed class SshConnection : IDisposable
             forward = new ForwardedPortLocal("127.0.0.1", 0, target.Address, (uint)target.Port);
             Exception? blocked = null;
             forward.Exception += (_, failure) => blocked = failure.Exception;
+
+            // SSH.NET closes the port without a reason when the jump host's own limit ends. The host's limit decides.
+            through.Client.ConnectionInfo.Timeout = jump.ConnectTimeout + target.ConnectTimeout;
             through.Client.AddForwardedPort(forward);
             forward.Start();
             var (address, port) = (forward.BoundHost, (int)forward.BoundPort);
