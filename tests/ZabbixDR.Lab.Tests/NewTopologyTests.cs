@@ -102,6 +102,37 @@ public sealed class NewTopologyTests : IDisposable
         }
     }
 
+    [Fact]
+    [Trait("Category", "Campaign")]
+    [Trait(TestRun.GenerationTrait, "plain")]
+    public async Task Where_etcd_advertises_a_port_for_HTTP_alone_both_ports_are_found_and_used()
+    {
+        var lab = _fixture.Lab;
+        await Task.WhenAll(lab.Plan.WithRole(LabPlan.EtcdRole).Select(host => lab.ExecCheckedAsync(
+            host.Name,
+            "sh",
+            "-ec",
+            "sed -i '/^ETCD_LISTEN_CLIENT_URLS/ { h; s/_URLS/_HTTP_URLS/p; g; s/:2379/:2381/g }' $0; systemctl restart etcd",
+            lab.HostPaths.EtcdFile)));
+        try
+        {
+            await Wait.UntilAsync("a leader", TimeSpan.FromMinutes(1), async stop =>
+                await lab.Health.LeaderAsync(stop) is null ? "none" : null, default);
+            var etcd = Found(FromNode("10.77.1.21").Require()).Etcd!;
+            File.Copy(Path.Combine(lab.OperatorFolder, "etcd-root-password"), etcd.Password!.Name);
+            var direct = _fixture.TopologyWith("\netcd:\n", "\netcd:\n  clientPort: 2381\n  httpPort: 2379\n");
+
+            Assert.Equal((2381, 2379), (etcd.ClientPort, etcd.HttpPort));
+            Assert.All([_path, direct], topology => Assert.Equal(3, _fixture.Session
+                .Run("param($t) Test-EtcdEndpoint -Topology $t", topology).Require().As<EtcdEndpoint>()
+                .Count(member => member is { State: EtcdEndpointState.Healthy, Quota: > 0 })));
+        }
+        finally
+        {
+            await lab.ResetAsync();
+        }
+    }
+
     // As Patroni reads it: TLS merged in from another place, the paths from a second file, the name from
     // the unit's environment.
     [Fact]

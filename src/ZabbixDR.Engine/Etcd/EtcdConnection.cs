@@ -217,7 +217,7 @@ internal sealed class EtcdConnection : IDisposable
     private async Task<EtcdMetrics?> ReadMetricsAsync(CancellationToken cancellation)
     {
         // With TLS the member tells gRPC from HTTP by the content; without TLS, by the version.
-        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(Target.Endpoint, "/metrics"))
+        using var request = new HttpRequestMessage(HttpMethod.Get, Target.Metrics)
         {
             Version = _wire.Tls is null ? HttpVersion.Version11 : HttpVersion.Version20,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,

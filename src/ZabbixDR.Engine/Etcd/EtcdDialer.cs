@@ -10,15 +10,16 @@ internal static class EtcdDialer
 {
     /// <summary>Connects.</summary>
     /// <exception cref="TimeoutException">There was no connection within the limit.</exception>
-    public static async ValueTask<Stream> ConnectAsync(EtcdTarget target, EtcdTls? tls, CancellationToken cancellation)
+    public static async ValueTask<Stream> ConnectAsync(
+        EtcdTarget target, int port, EtcdTls? tls, CancellationToken cancellation)
     {
         using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limited.CancelAfter(target.ConnectTimeout);
         try
         {
             var stream = target.Tunnel is { } tunnel
-                ? await tunnel.ConnectAsync(target.Listener?.Host, limited.Token).ConfigureAwait(false)
-                : await OpenAsync(target, limited.Token).ConfigureAwait(false);
+                ? await tunnel.ConnectAsync(target.Listener?.Host, port, limited.Token).ConfigureAwait(false)
+                : await OpenAsync(target, port, limited.Token).ConfigureAwait(false);
             return tls is null ? stream : await SecureAsync(stream, tls, limited.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
@@ -30,13 +31,13 @@ internal static class EtcdDialer
     private static TimeoutException NoConnection(TimeSpan limit) =>
         new(string.Create(CultureInfo.InvariantCulture, $"no connection within {limit.TotalSeconds:0.#} s"));
 
-    private static async ValueTask<Stream> OpenAsync(EtcdTarget target, CancellationToken cancellation)
+    private static async ValueTask<Stream> OpenAsync(EtcdTarget target, int port, CancellationToken cancellation)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
             // IdnHost has an IPv6 address without its brackets.
-            var (host, port) = (target.Endpoint.IdnHost, target.Endpoint.Port);
+            var host = target.Endpoint.IdnHost;
             var connecting = socket.ConnectAsync(host, port, cancellation).AsTask();
             if (target.ConnectTimeout == AccessSettings.DefaultConnectTimeout
                 && await SilentHost.IsSilentAsync(host, port, connecting).ConfigureAwait(false))

@@ -36,9 +36,8 @@ internal sealed record EtcdListener
         var startup = await EtcdStartup.ReadAsync(node, unit, cancellation).ConfigureAwait(false);
 
         // Where the loopback address has no TLS, the other addresses still have certificates to check.
-        var url = (startup["listen-client-urls"] ?? "").Split(',')
-            .Select(text => Uri.TryCreate(text.Trim(), UriKind.Absolute, out var parsed) ? parsed : null)
-            .Where(one => one?.Port == settings.ClientPort).MaxBy(one => one!.Scheme == Uri.UriSchemeHttps);
+        var url = startup.Urls("listen-client-urls")
+            .Where(one => one.Port == settings.ClientPort).MaxBy(one => one.Scheme == Uri.UriSchemeHttps);
         var listener = new EtcdListener { Host = url?.IdnHost is "0.0.0.0" or "::" ? "127.0.0.1" : url?.IdnHost };
         if (url?.Scheme != Uri.UriSchemeHttps)
         {

@@ -79,6 +79,10 @@ internal sealed class EtcdStartup
     /// <summary>A setting that is a path, as an absolute one; null if it is not set.</summary>
     public string? PathOf(string flag) => this[flag] is { } path ? Absolute(path) : null;
 
+    /// <summary>A setting that is a list of URLs.</summary>
+    public IEnumerable<Uri> Urls(string flag) => (this[flag] ?? "").Split(',')
+        .Select(text => Uri.TryCreate(text.Trim(), UriKind.Absolute, out var url) ? url : null).OfType<Uri>();
+
     /// <summary>Whether a switch is on, in the words of Go's strconv.ParseBool or of YAML 1.1.</summary>
     public bool IsOn(string flag) => this[flag]?.ToUpperInvariant() is "TRUE" or "T" or "1" or "YES" or "Y" or "ON";
 

@@ -25,6 +25,10 @@ internal sealed record EtcdTarget(
         Node.IsLocal ? "localhost" : Node.Address,
         Settings.ClientPort).Uri;
 
+    /// <summary>The address of the member's metrics.</summary>
+    public Uri Metrics =>
+        new UriBuilder(Endpoint) { Port = Settings.HttpPort ?? Settings.ClientPort, Path = "/metrics" }.Uri;
+
     /// <summary>Makes the transport for one operation.</summary>
     public Func<EtcdTarget, EtcdWire> Wire { get; init; } = EtcdWire.To;
 

@@ -30,19 +30,19 @@ internal sealed class EtcdTunnel(INode node, EtcdSettings settings)
 
     /// <summary>Connects to the member's port.</summary>
     /// <param name="host">The member's address; null to try the node's address, then the loopback address.</param>
+    /// <param name="port">The port.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="SocketRelay"/>.</exception>
-    public async Task<Stream> ConnectAsync(string? host, CancellationToken cancellation)
+    public async Task<Stream> ConnectAsync(string? host, int port, CancellationToken cancellation)
     {
         try
         {
             var address = node.Definition.IsLocal ? "localhost" : node.Definition.Address;
-            return await SocketRelay.ConnectTcpAsync(node, host ?? address, settings.ClientPort, cancellation)
-                .ConfigureAwait(false);
+            return await SocketRelay.ConnectTcpAsync(node, host ?? address, port, cancellation).ConfigureAwait(false);
         }
         catch (DrException failure) when (host is null && failure.Id is SocketRelay.RefusedId or SocketRelay.FailedId)
         {
-            return await ConnectAsync("127.0.0.1", cancellation).ConfigureAwait(false);
+            return await ConnectAsync("127.0.0.1", port, cancellation).ConfigureAwait(false);
         }
     }
 }

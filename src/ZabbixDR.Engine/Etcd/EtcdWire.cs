@@ -45,7 +45,7 @@ internal sealed class EtcdWire : IDisposable
             KeepAlivePingDelay = s_pingAfterSilence,
             KeepAlivePingTimeout = s_pingTimeout,
             InitialHttp2StreamWindowSize = SnapshotPipe.WindowSize,
-            ConnectCallback = (_, cancellation) => EtcdDialer.ConnectAsync(target, tls, cancellation),
+            ConnectCallback = (to, stop) => EtcdDialer.ConnectAsync(target, to.DnsEndPoint.Port, tls, stop),
         };
         var channel = GrpcChannel.ForAddress(target.Endpoint, new GrpcChannelOptions
         {

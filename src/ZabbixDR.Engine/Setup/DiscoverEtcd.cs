@@ -35,16 +35,26 @@ internal sealed class DiscoverEtcd(DiscoveredDeployment found, PatroniOnNode pat
         var hosts = members.Select(member => new DiscoveredHost(
             member.Name, AddressOf(member).Host ?? member.Name, NodeRole.Etcd)).ToList();
         var settings = WithLogin(new EtcdSettings());
-        var port = AddressOf(members[0]).Port ?? settings.ClientPort;
-        var isDirect = (UsesTls ? settings.CaFile is not null : settings.User is null)
-            && await AreOpenAsync(hosts.Select(host => host.Address), port, cancellation).ConfigureAwait(false);
-        settings = settings with { ClientPort = port, Via = isDirect ? AccessRoute.Direct : AccessRoute.Ssh };
+        settings = settings with { ClientPort = AddressOf(members[0]).Port ?? settings.ClientPort };
         var nodes = await found.AddAsync(hosts, cancellation).ConfigureAwait(false);
-        return await found.OrWarnAsync(
+        settings = await found.OrWarnAsync(
             "etcd",
             "etcd's unit and data directory could not be read.",
             () => WithPathsAsync(settings, nodes, cancellation)).ConfigureAwait(false) ?? settings;
+        var addresses = hosts.Select(host => host.Address);
+        var isDirect = (UsesTls ? settings.CaFile is not null : settings.User is null)
+            && await AreOpenAsync(addresses, settings.ClientPort, cancellation).ConfigureAwait(false)
+            && (settings.HttpPort is not { } http
+                || await AreOpenAsync(addresses, http, cancellation).ConfigureAwait(false));
+        return settings with { Via = isDirect ? AccessRoute.Direct : AccessRoute.Ssh };
     }
+
+    /// <summary>Adds both ports of a member that serves gRPC and HTTP apart. It may advertise either one.</summary>
+    internal static EtcdSettings WithPorts(EtcdSettings settings, EtcdStartup startup) =>
+        (PortOf(startup.Urls("listen-client-urls")), PortOf(startup.Urls("listen-client-http-urls")))
+            is ({ } grpc, { } http)
+            ? settings with { ClientPort = grpc, HttpPort = http }
+            : settings;
 
     /// <summary>Whether all hosts accept a connection from this machine. A firewall may refuse or drop it.</summary>
     internal static async Task<bool> AreOpenAsync(IEnumerable<string> hosts, int port, CancellationToken cancellation)
@@ -67,6 +77,9 @@ internal sealed class DiscoverEtcd(DiscoveredDeployment found, PatroniOnNode pat
             return false;
         }
     }
+
+    private static int? PortOf(IEnumerable<Uri> urls) =>
+        urls.Where(url => url.Scheme.StartsWith("http", StringComparison.Ordinal)).MinBy(url => url.IsLoopback)?.Port;
 
     // A member may advertise its loopback address too.
     private static (string? Host, int? Port) AddressOf(EtcdMemberEntry member) => member.ClientUrls
@@ -100,6 +113,7 @@ internal sealed class DiscoverEtcd(DiscoveredDeployment found, PatroniOnNode pat
             unit = (await RunningService.FindAsync(node, "etcd", cancellation).ConfigureAwait(false))?.Unit ?? unit;
             var member = await EtcdMemberConfig.ReadAsync(node, unit, cancellation).ConfigureAwait(false);
             directories.Add(member.DataDirectory);
+            settings = WithPorts(settings, await EtcdStartup.ReadAsync(node, unit, cancellation).ConfigureAwait(false));
         }
 
         return settings with

@@ -227,6 +227,7 @@ internal sealed class TopologyBuilder
         var settings = new EtcdSettings
         {
             ClientPort = section.Integer("clientPort", 1, 65535) ?? defaults.ClientPort,
+            HttpPort = section.Integer("httpPort", 1, 65535),
             Unit = section.Name("unit", UnitCharacters),
             DataDirectory = section.NodePath("dataDirectory"),
             Via = section.Choice<AccessRoute>("via") ?? defaults.Via,

@@ -169,6 +169,7 @@ public static class TopologyText
             text.Section("etcd", Comment, () =>
             {
                 text.Value("clientPort", etcd.ClientPort);
+                text.Value("httpPort", etcd.HttpPort);
                 text.Value("unit", etcd.Unit);
                 text.Value("dataDirectory", etcd.DataDirectory);
                 text.Value("via", YamlSection.Dashed(etcd.Via.ToString()));

@@ -6,6 +6,9 @@ public sealed record EtcdSettings
     /// <summary>The port for clients.</summary>
     public int ClientPort { get; init; } = 2379;
 
+    /// <summary>The port of listen-client-http-urls; null if the port for clients serves HTTP too.</summary>
+    public int? HttpPort { get; init; }
+
     /// <summary>The systemd unit of etcd; null for the default of the operating system.</summary>
     public string? Unit { get; init; }
 

@@ -58,7 +58,8 @@ internal sealed class PatroniLogins(
     private async Task RestartAsync(INode node, CancellationToken cancellation)
     {
         // A new process without a route to etcd would not start PostgreSQL, which failsafe mode may have kept running.
-        var (member, port) = (deployment.Nodes.Get(voter).Definition, deployment.Topology.Etcd!.ClientPort);
+        var member = deployment.Nodes.Get(voter).Definition;
+        var port = deployment.Topology.Etcd!.HttpPort ?? deployment.Topology.Etcd.ClientPort;
         var address = member.IsLocal ? Environment.MachineName : member.Address;
         var (route, failure) = await DrException
             .TryAsync(() => SocketRelay.ConnectTcpAsync(node, address, port, cancellation)).ConfigureAwait(false);
