@@ -310,13 +310,18 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_node_for_drills_that_does_not_see_the_set_is_passed_over_and_one_that_is_none_is_refused()
     {
         var topology = fixture.TopologyWith("roles: [zabbix-server]", "roles: [zabbix-server, scratch]");
+        var library = $"{Lab.HostPaths.PostgresPrograms}/../lib/plpgsql.so";
+        await Lab.ExecCheckedAsync("zbx-siteA", "mv", library, "/var/tmp/plpgsql.so");
 
         var run = fixture.Session.Run(
             "param($t) Invoke-PgRestoreDrill -Immediate -Skip Amcheck, Checksums -Confirm:$false -Topology $t",
-            topology).Require();
+            topology);
+        await Lab.ExecCheckedAsync("zbx-siteA", "mv", "/var/tmp/plpgsql.so", library);
+        Assert.Contains(run.Require().Warnings, text => text.Contains("the library plpgsql", StringComparison.Ordinal));
         var none = fixture.Session.Run("Invoke-PgRestoreDrill -Node etcd-1 -Confirm:$false").SingleError;
         var early = fixture.Session.Run(
             "Invoke-PgRestoreDrill -TargetTime '2020-01-01 00:00+00' -Confirm:$false").SingleError;

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Recovery.Site;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Topology;
@@ -130,7 +131,28 @@ internal sealed record DrillPlace(
                 + $"{ByteSize.ToText(needed)}, and {ByteSize.ToText(reserve)} must stay free");
         }
 
-        return (place, await WhyUnseenAsync(deployment, node, set, cancellation).ConfigureAwait(false));
+        return (place, await MissingLibraryAsync(deployment, node, bin, cancellation).ConfigureAwait(false)
+            ?? await WhyUnseenAsync(deployment, node, set, cancellation).ConfigureAwait(false));
+    }
+
+    // A node for drills runs no server that would have shown it. Without a primary, the drill itself must show it.
+    private static async Task<string?> MissingLibraryAsync(
+        DeploymentSession deployment, INode node, string bin, CancellationToken cancellation)
+    {
+        if (node.Definition.Roles.Contains(NodeRole.Postgres))
+        {
+            return null;
+        }
+
+        var (used, _) = await DrException.TryAsync(async () =>
+        {
+            var primary = await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
+            return await UsedLibraries.ReadAsync(deployment.Postgres, primary.Node, cancellation).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        var missing = await HostSoftware
+            .MissingAsync(node, bin, (used ?? []).Select(name => $"library {name}"), cancellation)
+            .ConfigureAwait(false);
+        return missing.Count == 0 ? null : $"it lacks the {string.Join(" and the ", missing)}, which the primary uses";
     }
 
     // The node's own pgBackRest must see the set: its configuration may differ from that of the other nodes.

@@ -51,13 +51,8 @@ internal static partial class HostSoftware
 
         var useful = units.Services.Where(unit => !OldUnits.IsWritten(old, unit)).Select(unit => $"service {unit}")
             .Concat((old?.References?.Programs ?? []).Select(path => $"program {path}"));
-        var look = new ObservingCommand(
-            "sh", ["-c", s_script, "zabbixdr", host.Paths.PostgresBinDirectory ?? "", .. needed.Union(useful)])
-        {
-            User = "root",
-            Title = "a script that looks for missing packages",
-        };
-        var missing = (await host.Node.RunAsync(look, cancellation).ConfigureAwait(false)).Lines;
+        var missing = await MissingAsync(host.Node, host.Paths.PostgresBinDirectory, needed.Union(useful), cancellation)
+            .ConfigureAwait(false);
         var now = await NodeFacts.ReadAsync(host.Node, cancellation).ConfigureAwait(false);
         return host with
         {
@@ -73,6 +68,19 @@ internal static partial class HostSoftware
                 .. units.Others.Except(now.EnabledUnits).Select(unit => $"{unit} enabled"),
             ],
         };
+    }
+
+    /// <summary>Those of the wanted things that a node lacks. Each is a kind and a name: "library amcheck".</summary>
+    /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
+    public static async Task<IReadOnlyList<string>> MissingAsync(
+        INode node, string? postgresPrograms, IEnumerable<string> wanted, CancellationToken cancellation)
+    {
+        var look = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", postgresPrograms ?? "", .. wanted])
+        {
+            User = "root",
+            Title = "a script that looks for missing packages",
+        };
+        return (await node.RunAsync(look, cancellation).ConfigureAwait(false)).Lines;
     }
 
     /// <summary>The packages and programs of a host that a deployment needs, each with its version.</summary>
