@@ -120,7 +120,7 @@ public sealed class InitializeStanza
     {
         var client = _deployment.PgBackRest.AtMost(_timeLimit);
         var changing = await _deployment.Nodes.ChangingAsync(Leader, permit, cancellation).ConfigureAwait(false);
-        var leader = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
+        var leader = await SharedNode.OfAsync(changing, cancellation, permit.Command).ConfigureAwait(false);
         if (!IsComplete)
         {
             var work = client.WorkOn(leader);

@@ -106,7 +106,7 @@ public sealed class InstallPgBackRestConfiguration
         ChangePermit permit, bool force, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var changing = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
-        var node = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
+        var node = await SharedNode.OfAsync(changing, cancellation, permit.Command).ConfigureAwait(false);
         var folder = AsOwner.FolderOf(Path);
         await node.RunAsync(AsOwner.MakeFolder(folder, Owner, "0750"), cancellation).ConfigureAwait(false);
         var tried = await TryAsync(node, force, timeLimit, cancellation).ConfigureAwait(false);

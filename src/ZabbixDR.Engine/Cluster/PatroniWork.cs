@@ -41,8 +41,7 @@ internal sealed class PatroniWork : IAsyncDisposable
             foreach (var node in nodes)
             {
                 var changing = await deployment.Nodes.ChangingAsync(node, permit, cancellation).ConfigureAwait(false);
-                var hold = await SharedHold.TakeAsync(changing, permit.Reason, limit, cancellation)
-                    .ConfigureAwait(false);
+                var hold = await SharedHold.TakeAsync(changing, permit, limit, cancellation).ConfigureAwait(false);
                 work._holds.Add(hold);
             }
 

@@ -8,18 +8,24 @@ public sealed class ChangePermit
 {
     private readonly Func<UserQuestion, Task<UserAnswer>>? _ask;
 
-    private ChangePermit(string reason, Func<UserQuestion, Task<UserAnswer>>? ask) => (Reason, _ask) = (reason, ask);
+    private ChangePermit(string reason, Func<UserQuestion, Task<UserAnswer>>? ask, string? command) =>
+        (Reason, _ask, Command) = (reason, ask, command);
 
     /// <summary>What the user agreed to, in the words of the question.</summary>
     public string Reason { get; }
+
+    /// <summary>The cmdlet that the user has typed; null for a plan.</summary>
+    public string? Command { get; }
 
     /// <summary>Creates the permit after the user's consent.</summary>
     /// <param name="reason">What the user agreed to.</param>
     /// <param name="ask">
     /// Asks the user again while the work goes on. Null: the consent covers everything.
     /// </param>
-    public static ChangePermit AfterConsent(string reason, Func<UserQuestion, Task<UserAnswer>>? ask = null) =>
-        new(reason, ask);
+    /// <param name="command">The cmdlet.</param>
+    public static ChangePermit AfterConsent(
+        string reason, Func<UserQuestion, Task<UserAnswer>>? ask = null, string? command = null) =>
+        new(reason, ask, command);
 
     /// <summary>Asks the user whether to go on, with what was found since the consent.</summary>
     public Task<UserAnswer> AskAgainAsync(UserQuestion question) =>

@@ -13,6 +13,9 @@ internal interface IRunLock
     /// <exception cref="DrException"><c>LockHeld</c> by another run; <c>NodeChangesNow</c>.</exception>
     Task<long> TakeAsync(string run, string? instead, CancellationToken cancellation);
 
+    /// <summary>Lets these cmdlets work under the lock, until it is taken again.</summary>
+    Task AdmitAsync(IReadOnlyList<string> cmdlets, CancellationToken cancellation);
+
     /// <summary>Releases the lock.</summary>
     Task ReleaseAsync(CancellationToken cancellation);
 }

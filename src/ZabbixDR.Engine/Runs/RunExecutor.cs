@@ -253,12 +253,17 @@ internal sealed class RunExecutor
         var unwritten = await TryAsync(() => CloseAsync(outcome)).ConfigureAwait(false);
         var at = _history.Describe().At is { } next ? Plan.Steps.First(step => step.Id == next.Step) : null;
         failure ??= _errors.StepStopped(at, null);
+        using var limit = new CancellationTokenSource(s_release);
         if (!isUntouched)
         {
+            if (LockAdvice.In(failure.Remedy) is [_, ..] advised)
+            {
+                await TryAsync(() => _lock.AdmitAsync(advised, limit.Token)).ConfigureAwait(false);
+            }
+
             return _errors.StepFailed(at, failure);
         }
 
-        using var limit = new CancellationTokenSource(s_release);
         var unreleased = await TryAsync(() => _lock.ReleaseAsync(limit.Token)).ConfigureAwait(false);
         return _errors.NothingBegun(at, failure, unreleased ?? unwritten);
     }

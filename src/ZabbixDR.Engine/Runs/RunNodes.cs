@@ -135,6 +135,9 @@ internal sealed class RunNodes : IRunLock
         }
     }
 
+    public Task AdmitAsync(IReadOnlyList<string> cmdlets, CancellationToken cancellation) =>
+        Task.WhenAll(Reached.Select(name => Change(name).RunAsync(LockAdvice.Write(_fence, cmdlets), cancellation)));
+
     private async Task<long> TakeOnceAsync(string run, string? instead, CancellationToken cancellation)
     {
         var found = await Task.WhenAll(_nodes.Values.Select(node => NodeLock.ReadAsync(node, cancellation)))

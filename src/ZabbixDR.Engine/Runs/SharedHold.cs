@@ -29,16 +29,16 @@ internal sealed class SharedHold : IAsyncDisposable
 
     /// <summary>Takes the lock.</summary>
     /// <param name="node">The node.</param>
-    /// <param name="purpose">The work that needs the lock.</param>
+    /// <param name="permit">The work that needs the lock.</param>
     /// <param name="limit">The maximum time that the lock is held.</param>
     /// <param name="cancellation">Cancels the attempt.</param>
     /// <exception cref="DrException"><c>RunHoldsNode</c>, and those of <see cref="INode"/>.</exception>
     public static async Task<SharedHold> TakeAsync(
-        IChangingNode node, string purpose, TimeSpan limit, CancellationToken cancellation)
+        IChangingNode node, ChangePermit permit, TimeSpan limit, CancellationToken cancellation)
     {
         var held = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var shared = await SharedNode.OfAsync(node, cancellation).ConfigureAwait(false);
-        var hold = new SharedHold(shared, purpose, limit, held);
+        var shared = await SharedNode.OfAsync(node, cancellation, permit.Command).ConfigureAwait(false);
+        var hold = new SharedHold(shared, permit.Reason, limit, held);
         try
         {
             // If the command ends before it holds the lock, awaiting it throws the reason.

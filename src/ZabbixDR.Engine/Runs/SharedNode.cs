@@ -7,8 +7,8 @@ namespace ZabbixDR.Engine.Runs;
 
 /// <summary>
 /// A node for work that may run beside other work, but not beside a recovery run, for example a backup. Each changing
-/// command holds the node's lock shared while it runs, and does not start if a run holds the lock. A run that wants to
-/// take the lock meanwhile is refused.
+/// command holds the node's lock shared while it runs, and does not start if a run holds the lock, unless the run has
+/// stopped and advises it. A run that wants to take the lock meanwhile is refused.
 /// </summary>
 /// <remarks>
 /// The lock is flock(2) on a file of the node. It ends with the command, even if the management host dies.
@@ -19,21 +19,27 @@ internal sealed class SharedNode : GuardedNode
     private const string RefusedWord = "zabbixdr-held-by ";
 
     private const string Check =
-        """
-        if [ -s "$0/lock" ]; then printf 'zabbixdr-held-by ' >&2; cat "$0/lock" >&2; exit 75; fi
+        $$"""
+        if [ -s "$0/lock" ] && ! {{LockAdvice.IsAdvised}}; then
+            printf 'zabbixdr-held-by ' >&2; cat "$0/lock" >&2; exit 75
+        fi
         """;
 
     // Only root can open the file: anyone who can open it could lock it, and block everybody else.
     private const string MakeLock = "umask 022; mkdir -p \"$0\"; umask 077; : >>\"$0/flock\"";
 
-    private SharedNode(IChangingNode node)
-        : base(node, Check, "")
+    private SharedNode(IChangingNode node, string? cmdlet)
+        : base(node, Check, cmdlet ?? "")
     {
     }
 
     /// <summary>Wraps a node, and creates the lock file if no run has created it before.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    /// <param name="cmdlet">The cmdlet that does the work, if it is a repair that a run may advise.</param>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
-    public static async Task<SharedNode> OfAsync(IChangingNode node, CancellationToken cancellation)
+    public static async Task<SharedNode> OfAsync(
+        IChangingNode node, CancellationToken cancellation, string? cmdlet = null)
     {
         var command = new ChangingCommand("sh", "-c", MakeLock, Folder)
         {
@@ -41,7 +47,7 @@ internal sealed class SharedNode : GuardedNode
             Title = "the creation of the lock file",
         };
         await node.RunAsync(command, cancellation).ConfigureAwait(false);
-        return new SharedNode(node);
+        return new SharedNode(node, cmdlet);
     }
 
     /// <summary>

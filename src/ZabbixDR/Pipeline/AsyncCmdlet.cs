@@ -93,7 +93,9 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     /// <param name="target">What would be changed.</param>
     /// <param name="action">What would be done to it.</param>
     protected ChangePermit? AskToChange(string target, string action) =>
-        Ask(() => ShouldProcess(target, action)) ? ChangePermit.AfterConsent($"{action}: {target}") : null;
+        Ask(() => ShouldProcess(target, action))
+            ? ChangePermit.AfterConsent($"{action}: {target}", command: MyInvocation.MyCommand?.Name)
+            : null;
 
     /// <summary>
     /// Shows a whole plan and asks whether to run it. The permit is null after a no, and with <c>-WhatIf</c>. Within

@@ -134,6 +134,30 @@ public sealed class LockTests(EngineLabFixture fixture) : IAsyncLifetime
         Assert.All(locks, held => Assert.Equal(First, held.Run));
     }
 
+    [Fact]
+    public async Task The_lock_lets_in_what_a_stopped_run_advises_until_the_run_is_resumed()
+    {
+        const string Mount = "Mount-PgBackRestRepository";
+        await using var session = Open(_ => true);
+        var run = await ReachAsync(session, new Told());
+        await run.TakeAsync(First, null, CancellationToken.None);
+        Assert.Equal("RunHoldsNode", await RefusalAsync(Mount));
+
+        await run.AdmitAsync(LockAdvice.In($"See Get-PgStandby. Mount it with {Mount}."), CancellationToken.None);
+
+        Assert.Null(await RefusalAsync(Mount));
+        Assert.Equal("RunHoldsNode", await RefusalAsync("Dismount-PgBackRestRepository"));
+        Assert.Equal("RunHoldsNode", await RefusalAsync(null));
+        await run.TakeAsync(First, null, CancellationToken.None);
+        Assert.Equal("RunHoldsNode", await RefusalAsync(Mount));
+
+        async Task<string?> RefusalAsync(string? cmdlet)
+        {
+            var node = await SharedNode.OfAsync(fixture.Changing("pg-siteB"), CancellationToken.None, cmdlet);
+            return (await DrException.TryAsync(() => node.RunAsync(Touch("advised"), default))).Failure?.Id;
+        }
+    }
+
     private static ChangingCommand Touch(string mark) => new("touch", $"/var/tmp/zdr-fenced-{mark}");
 
     private static Task<RunNodes> ReachAsync(DeploymentSession session, Told told) =>

@@ -53,6 +53,7 @@ public sealed class RunExecutorTests
         Assert.DoesNotContain("node-3", error.Message, StringComparison.Ordinal);
         Assert.Contains("Resume-DrRun one", error.Message, StringComparison.Ordinal);
         Assert.Equal("one", world.Holder);
+        Assert.Equal(["Mount-PgBackRestRepository"], world.Admitted);
         Assert.False(world.IsDone("step-3"));
         var run = world.Journal(fromElsewhere: false)!.Describe();
         Assert.Equal((DrRunStatus.Failed, 1, "step-2"), (run.Status, run.Done, run.At!.Step));
@@ -327,6 +328,6 @@ public sealed class RunExecutorTests
             Task.FromResult(StepState.NotDone("it is not done"));
 
         public Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
-            throw DrException.Of(kind, "node-2", "Doing it", "it cannot be", "Mend it.");
+            throw DrException.Of(kind, "node-2", "Doing it", "it cannot be", "Run Mount-PgBackRestRepository.");
     }
 }

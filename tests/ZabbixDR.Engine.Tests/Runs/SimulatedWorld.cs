@@ -76,6 +76,14 @@ internal sealed class SimulatedWorld(int seed) : IRunLock, IJournalCopies
         return Task.FromResult(_fence);
     }
 
+    public IReadOnlyList<string> Admitted { get; private set; } = [];
+
+    public Task AdmitAsync(IReadOnlyList<string> cmdlets, CancellationToken cancellation)
+    {
+        Admitted = cmdlets;
+        return Task.CompletedTask;
+    }
+
     public Task ReleaseAsync(CancellationToken cancellation)
     {
         Point();

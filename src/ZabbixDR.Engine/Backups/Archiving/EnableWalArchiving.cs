@@ -280,7 +280,7 @@ public sealed class EnableWalArchiving
     private async Task CheckAsync(INode leader, ChangePermit permit, CancellationToken cancellation)
     {
         var changing = await _deployment.Nodes.ChangingAsync(leader, permit, cancellation).ConfigureAwait(false);
-        var node = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
+        var node = await SharedNode.OfAsync(changing, cancellation, permit.Command).ConfigureAwait(false);
         await _deployment.PgBackRest.WorkOn(node).CheckAsync(s_arrival, cancellation).ConfigureAwait(false);
     }
 

@@ -70,7 +70,7 @@ public sealed class DismountRepository
     public async Task<PgBackRestMount> RunAsync(ChangePermit permit, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var changing = await _deployment.Nodes.ChangingAsync(_place.Node, permit, cancellation).ConfigureAwait(false);
-        var node = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
+        var node = await SharedNode.OfAsync(changing, cancellation, permit.Command).ConfigureAwait(false);
         var directory = _place.Entry.Directory;
         var changes = new List<string>();
         if (_place.Mounted is not null)

@@ -127,7 +127,7 @@ public sealed class MountRepository
     public async Task<PgBackRestMount> RunAsync(ChangePermit permit, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var changing = await _deployment.Nodes.ChangingAsync(_place.Node, permit, cancellation).ConfigureAwait(false);
-        var node = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
+        var node = await SharedNode.OfAsync(changing, cancellation, permit.Command).ConfigureAwait(false);
         var directory = _place.Entry.Directory;
         var changes = new List<string>();
         await node.RunAsync(AsOwner.Run(directory, "mkdir", "-p", "--", directory), cancellation).ConfigureAwait(false);
