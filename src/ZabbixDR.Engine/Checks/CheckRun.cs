@@ -24,7 +24,9 @@ public static class CheckRun
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var context = new CheckContext(deployment, thresholds, stop.Token);
-        var running = ReadinessChecks.With(ids).Select(check => RunAsync(check, context, stop.Token)).ToList();
+        var shared = new SharedReads();
+        var running = shared.Start(
+            () => ReadinessChecks.With(ids).Select(check => RunAsync(check, context, stop.Token)).ToList());
         try
         {
             foreach (var check in running)
@@ -39,6 +41,7 @@ public static class CheckRun
         {
             await stop.CancelAsync().ConfigureAwait(false);
             await ((Task)Task.WhenAll(running)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await shared.DisposeAsync().ConfigureAwait(false);
         }
     }
 

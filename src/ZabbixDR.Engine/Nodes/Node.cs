@@ -37,8 +37,19 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
 
     private string Name => Definition.Name;
 
-    public Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation) =>
-        CaptureAsync(command, cancellation);
+    public async Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation)
+    {
+        if (!command.IsSteady || SharedReads.Current is not { } shared)
+        {
+            return await CaptureAsync(command, cancellation).ConfigureAwait(false);
+        }
+
+        // Each caller gets a copy: a result whose text was read has lost its bytes.
+        var key = (this, command.User, $"{command}");
+        var result = await shared.OnceAsync(key, stop => CaptureAsync(command, stop), cancellation)
+            .ConfigureAwait(false);
+        return result with { };
+    }
 
     public Task<CommandResult> RunAsync(
         ObservingCommand command, Action<string> onLine, CancellationToken cancellation) =>

@@ -11,7 +11,8 @@ public static class NodePlatform
     /// <exception cref="DrException"><c>PlatformUnknown</c>, and those of <see cref="INode"/>.</exception>
     public static async Task<PlatformLayout> ReadAsync(INode node, CancellationToken cancellation)
     {
-        var result = await node.RunAsync(new ObservingCommand("cat", File), cancellation).ConfigureAwait(false);
+        var command = new ObservingCommand("cat", File) { IsSteady = true };
+        var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
         var system = OsRelease.Parse(result.Lines);
         return PlatformLayout.Of(system) ?? throw PlatformUnknown(node, system);
     }

@@ -16,4 +16,7 @@ public sealed record ObservingCommand : NodeCommand
     /// observe: a word and fields, separated by slashes. Null if such a user may not run the command as another user.
     /// </summary>
     internal string? Question { get; init; }
+
+    /// <summary>Whether one answer serves a whole look (<see cref="SharedReads"/>), as that of a file does.</summary>
+    internal bool IsSteady { get; init; }
 }

@@ -21,7 +21,10 @@ public sealed record PatroniUnit(string User, string? ConfigFile)
     public static async Task<PatroniUnit> ReadAsync(INode node, string unit, CancellationToken cancellation)
     {
         var command = new ObservingCommand(
-            "systemctl", "show", "--property=User,ExecStart,Environment,EnvironmentFiles", unit);
+            "systemctl", "show", "--property=User,ExecStart,Environment,EnvironmentFiles", unit)
+        {
+            IsSteady = true,
+        };
         return Parse((await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines);
     }
 

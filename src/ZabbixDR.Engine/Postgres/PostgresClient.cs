@@ -243,6 +243,15 @@ public class PostgresClient(PostgresSettings settings)
         return databases.ToDictionary(database => database.Oid, database => database.Name);
     }
 
+    /// <summary>Lists the logical replication slots of the server on the node.</summary>
+    internal Task<IReadOnlyList<string>> GetLogicalSlotsAsync(INode node, CancellationToken cancellation) =>
+        ReadAllAsync(
+            node,
+            "Listing PostgreSQL's logical replication slots",
+            "SELECT slot_name::text FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary ORDER BY 1",
+            row => row.SafeString(0),
+            cancellation);
+
     /// <summary>Lists the relations of a database that have a file.</summary>
     internal Task<IReadOnlyList<PgRelation>> GetRelationsAsync(
         INode node, string database, CancellationToken cancellation) =>
@@ -342,6 +351,14 @@ public class PostgresClient(PostgresSettings settings)
         CancellationToken cancellation,
         string database = MaintenanceDatabase)
     {
+        if (SharedReads.Current is { } shared && database == MaintenanceDatabase)
+        {
+            var open = await shared.OnceAsync((this, node), stop => OpenAsync(node, database, stop), cancellation)
+                .ConfigureAwait(false);
+            return await shared.InTurnAsync(open, stop => open.QueryAsync(tried, query, read, stop), cancellation)
+                .ConfigureAwait(false);
+        }
+
         var session = await OpenAsync(node, database, cancellation).ConfigureAwait(false);
         await using (session.ConfigureAwait(false))
         {

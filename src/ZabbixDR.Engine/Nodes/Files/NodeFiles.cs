@@ -209,7 +209,7 @@ public static class NodeFiles
 
     // All these programs exit with 1 after a failure, and give the reason on standard error.
     private static ObservingCommand Command(string? user, string program, params string[] arguments) =>
-        new(program, arguments) { User = user, AcceptedExitCodes = [0, 1] };
+        new(program, arguments) { User = user, AcceptedExitCodes = [0, 1], IsSteady = true };
 
     private static void ThrowIfFailed(INode node, CommandResult result, string tried)
     {

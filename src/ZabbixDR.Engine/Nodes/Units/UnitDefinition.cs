@@ -47,6 +47,7 @@ internal sealed partial record UnitDefinition(
         var command = new ObservingCommand("sh", "-c", s_script, "zabbixdr", unit)
         {
             User = "root",
+            IsSteady = true,
             Title = $"a script that prints the files of {unit}",
         };
         var printed = await node.RunAsync(command, cancellation).ConfigureAwait(false);

@@ -43,18 +43,27 @@ public sealed class HostCron
     public static async Task<HostCron> ReadAsync(
         DeploymentSession deployment, INode node, bool asRoot, CancellationToken cancellation)
     {
-        var (jobs, scripts) = (new List<OldCronJob>(), new Dictionary<(string, string?), string?>());
+        var scripts = new Dictionary<(string Name, string? User), string?>();
+        var (jobs, unread) = (new List<OldCronJob>(), new HashSet<(string Name, string? User)>());
         try
         {
             var files = await ReadFilesAsync(node, asRoot ? RunAs.Root : null, [], cancellation).ConfigureAwait(false);
             var shares = (await node.RunAsync(s_shares, cancellation).ConfigureAwait(false)).Lines;
-            foreach (var file in files)
+
+            // Each round reads the scripts that the last one came upon, all at once.
+            do
             {
-                // Root does not open the paths that a user has written into a table of their own.
-                var user = asRoot ? file.User ?? RunAs.Root : null;
-                var host = new CronHost(deployment.Topology, node.Definition, shares, name => ScriptAsync(name, user));
-                jobs.AddRange(await file.FindAsync(host).ConfigureAwait(false));
+                await ReadScriptsAsync().ConfigureAwait(false);
+                jobs.Clear();
+                foreach (var file in files)
+                {
+                    // Root does not open the paths that a user has written into a table of their own.
+                    var user = asRoot ? file.User ?? RunAs.Root : null;
+                    var host = new CronHost(deployment.Topology, node.Definition, shares, name => Script(name, user));
+                    jobs.AddRange(await file.FindAsync(host).ConfigureAwait(false));
+                }
             }
+            while (unread.Count > 0);
 
             return new HostCron(deployment, node, files) { Jobs = jobs, IsComplete = asRoot };
         }
@@ -63,19 +72,34 @@ public sealed class HostCron
             return await ReadAsync(deployment, node, asRoot: false, cancellation).ConfigureAwait(false);
         }
 
-        async Task<string?> ScriptAsync(string name, string? user)
+        Task<string?> Script(string name, string? user)
         {
             if (!scripts.TryGetValue((name, user), out var text))
             {
-                // A table may outlive its user.
-                var (found, failure) = await DrException
-                    .TryAsync(() => ReadFilesAsync(node, user, [name], cancellation)).ConfigureAwait(false);
-                found ??= failure!.Kind == DrErrorKind.Permission ? [] : throw failure;
-                text = found.Select(file => Encoding.UTF8.GetString(file.Content)).FirstOrDefault();
-                scripts[(name, user)] = text;
+                unread.Add((name, user));
             }
 
-            return text;
+            return Task.FromResult(text);
+        }
+
+        async Task ReadScriptsAsync()
+        {
+            const int AtOnce = 50;
+            foreach (var some in unread.GroupBy(one => one.User).SelectMany(ofUser => ofUser.Chunk(AtOnce)))
+            {
+                // A table may outlive its user.
+                var (found, failure) = await DrException
+                    .TryAsync(() => ReadFilesAsync(node, some[0].User, [.. some.Select(one => one.Name)], cancellation))
+                    .ConfigureAwait(false);
+                found ??= failure!.Kind == DrErrorKind.Permission ? [] : throw failure;
+                foreach (var one in some)
+                {
+                    scripts[one] = found.Where(file => file.Path == one.Name)
+                        .Select(file => Encoding.UTF8.GetString(file.Content)).FirstOrDefault();
+                }
+            }
+
+            unread.Clear();
         }
     }
 

@@ -1,20 +1,20 @@
 # shellcheck shell=dash
 # Prints the path and the text of each file that cron runs and this user can read, each followed by NUL.
-# With an argument, it prints that program instead, if it is text.
+# With arguments, it prints these programs instead, as they were named, if they are text.
 show() {
     [ -f "$1" ] && [ -r "$1" ] && [ "$(wc -c <"$1")" -lt 262144 ] && grep -Iq . "$1" || return 0
-    printf '%s\0' "$1"
+    printf '%s\0' "${2:-$1}"
     tr -d '\0' <"$1"
     printf '\0'
 }
 
-if [ $# = 1 ]; then
-    case $1 in
-    /*) show "$1" ;;
-    *) for folder in /usr/local/sbin /usr/local/bin /usr/sbin /usr/bin; do show "$folder/$1"; done ;;
+for name; do
+    case $name in
+    /*) show "$name" ;;
+    *) for folder in /usr/local/sbin /usr/local/bin /usr/sbin /usr/bin; do show "$folder/$name" "$name"; done ;;
     esac
-    exit
-fi
+done
+[ $# = 0 ] || exit 0
 
 for file in /etc/crontab /var/spool/cron/* /var/spool/cron/crontabs/*; do
     show "$file"
