@@ -216,13 +216,32 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
+    public async Task A_rebuild_that_would_refuse_the_archived_settings_fails_although_the_archive_is_complete()
+    {
+        var topology = fixture.TopologyWith("directory: zabbix-config", $"directory: {_folder.FullName}");
+        var file = fixture.Lab.HostPaths.EtcdFile;
+        var line = fixture.Lab.Plan.Generation.IsReference ? "force-new-cluster: true" : "ETCD_FORCE_NEW_CLUSTER=true";
+        await fixture.Lab.ExecCheckedAsync("etcd-3", "sed", "-i", $"$a {line}", file);
+        var backup = fixture.Session.Run("param($t) Backup-DrConfiguration -Topology $t", topology);
+        await fixture.Lab.ExecCheckedAsync("etcd-3", "sed", "-i", "$d", file);
+        backup.Require();
+
+        var check = One("recovery.rebuild", topology);
+
+        Assert.Equal((CheckStatus.Fail, "etcd-3"), (check.Status, check.Node));
+        Assert.Equal(CheckStatus.Pass, One("configuration.age", topology).Status);
+    }
+
+    [Fact]
     public async Task A_configuration_archive_must_exist_be_young_and_be_complete()
     {
         var topology = fixture.TopologyWith("directory: zabbix-config", $"directory: {_folder.FullName}");
 
         Assert.Equal("none", One("configuration.age", topology).Actual);
+        Assert.Equal(CheckStatus.Fail, One("recovery.rebuild", topology).Status);
         fixture.Session.Run("param($t) Backup-DrConfiguration -Topology $t", topology).Require();
         Assert.Equal(CheckStatus.Pass, One("configuration.age", topology).Status);
+        Assert.Equal(CheckStatus.Pass, One("recovery.rebuild", topology).Status);
         Assert.Equal(CheckStatus.Fail, One("configuration.age", topology, "-MaxConfigurationAge 00:00:00").Status);
 
         await fixture.Lab.ExecCheckedAsync(

@@ -14,6 +14,7 @@ public static class ReadinessChecks
         new EtcdRestorePossible(),
         new EtcdRepairPossible(),
         new FailoverPossible(),
+        new RebuildPossible(),
         new RestoreProven(),
         new LockFree(),
         new BackupExists(),

@@ -95,7 +95,9 @@ internal sealed partial record CommitLoss(bool? IsPossible, string Why)
         return new(true, own switch
         {
             PgSyncState.Quorum => $"a commit needs only {QuorumOf(facts)} of {voters} standbys",
-            _ when facts.SynchronousStandbyNames.Length == 0 => "replication is asynchronous",
+            _ when facts.SynchronousStandbyNames.Length == 0
+                && state.Patroni?.SynchronousMode is null or PatroniSynchronousMode.Off =>
+                "replication is asynchronous",
             _ => $"{next} is not a synchronous standby",
         });
     }

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Recovery.Failover;
 
 namespace ZabbixDR.Engine.Status;
@@ -15,8 +16,8 @@ public static class PredictSurvival
         [CheckStatus.Fail, CheckStatus.Error, CheckStatus.Warn, CheckStatus.Pass];
 
     /// <summary>
-    /// Predicts each loss: first the sites, then the links, then the nodes. Where it names a failover or a repair of
-    /// the quorum, it also tries whether that command would be refused.
+    /// Predicts each loss: first the sites, then the links, then the nodes. Where it names a failover, a repair of
+    /// the quorum or a rebuild, it also tries whether that command would be refused.
     /// </summary>
     public static async Task<IReadOnlyList<DrSurvival>> RunAsync(
         DeploymentSession deployment, DeploymentState state, CancellationToken cancellation)
@@ -26,21 +27,30 @@ public static class PredictSurvival
         async Task<DrSurvival> TryAsync((DrSurvival Survival, Remainder Left) loss)
         {
             var (survival, left) = loss;
-            if (left.LostSite is not { } site || state.Topology.Postgres?.MonitorUser is not null
-                || survival.Remediation?.Split(' ')[0] is not ("Invoke-DrFailover" or "Repair-EtcdQuorum"))
+            if (state.Topology.Postgres?.MonitorUser is not null)
             {
                 return survival;
             }
 
-            var (_, refusal) = await DrException
-                .TryAsync(() => AssumedFailover.MakeAsync(deployment, state, site, cancellation))
-                .ConfigureAwait(false);
+            var (_, refusal) = await DrException.TryAsync(() => PlanAsync(survival, left)).ConfigureAwait(false);
             return refusal is null ? survival : survival with
             {
                 Finding = $"{survival.Finding} {survival.Remediation} would be refused: {refusal.Finding}.",
                 Remediation = refusal.Remedy,
             };
         }
+
+        async Task<object> PlanAsync(DrSurvival survival, Remainder left) => survival.Remediation?.Split(' ')[0] switch
+        {
+            "Invoke-DrFailover" or "Repair-EtcdQuorum" when left.LostSite is { } site =>
+                await AssumedFailover.MakeAsync(deployment, state, site, cancellation).ConfigureAwait(false),
+            "Restore-DrSite" => await AssumedRebuild
+                .TryAsync(deployment, [.. deployment.Nodes.All.Where(node => !left.Has(node.Name))], cancellation)
+                .ConfigureAwait(false),
+            "Restore-DrCluster" =>
+                await AssumedRebuild.TryAsync(deployment, deployment.Nodes.All, cancellation).ConfigureAwait(false),
+            _ => survival,
+        };
     }
 
     /// <summary>Predicts each loss from what was read.</summary>

@@ -53,6 +53,9 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
         _ => null,
     };
 
+    /// <summary>Whether a node is left.</summary>
+    public bool Has(string node) => isLeft(node);
+
     /// <summary>What becomes of the database.</summary>
     public Fate Database() => isLeft(Primary.Name) ? PrimaryLeft() : PrimaryLost();
 

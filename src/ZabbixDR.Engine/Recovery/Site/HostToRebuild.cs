@@ -135,6 +135,16 @@ internal sealed record HostToRebuild(INode Node)
         return [.. host.Differences, .. different.Select(entry => $"{entry.Path} (in the archive)")];
     }
 
+    /// <summary>Reads a member whose unit and settings are not in place yet: those of the archive count.</summary>
+    public static async Task<MemberToRejoin> FindMemberAsync(
+        RestoredFiles source, NewHost host, string run, CancellationToken cancellation)
+    {
+        var (node, unit) = (host.Node, host.Paths.EtcdUnit);
+        var config = await EtcdMemberConfig.ReadAsync(
+            node, unit, source.Paths, path => source.ReadAsync(path, cancellation), cancellation).ConfigureAwait(false);
+        return new MemberToRejoin(node, unit, config, run);
+    }
+
     private static Func<string, bool> Restores(DeploymentSession deployment, ArchivedNode archived, NewHost host)
     {
         var isCovered = ConfigurationRestorePlan.Covers(deployment.Topology, host.Node, archived.Files.References);
@@ -183,15 +193,5 @@ internal sealed record HostToRebuild(INode Node)
         var name = file?.HaName ?? "";
         var before = services.Zabbix.FirstOrDefault(server => server.Name == name);
         return new StartedZabbix(host.Node.Name, name, before?.LastAccess ?? default);
-    }
-
-    // Its unit and its settings are not in place yet: those of the archive count.
-    private static async Task<MemberToRejoin> FindMemberAsync(
-        RestoredFiles source, NewHost host, string run, CancellationToken cancellation)
-    {
-        var (node, unit) = (host.Node, host.Paths.EtcdUnit);
-        var config = await EtcdMemberConfig.ReadAsync(
-            node, unit, source.Paths, path => source.ReadAsync(path, cancellation), cancellation).ConfigureAwait(false);
-        return new MemberToRejoin(node, unit, config, run);
     }
 }

@@ -1,0 +1,49 @@
+using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Configuration;
+using ZabbixDR.Engine.Recovery.Site;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Recovery.Everything;
+
+/// <summary>
+/// Tries what a rebuild asks of the backups, while the old hosts are still there. What it asks of the new hosts cannot
+/// be known yet.
+/// </summary>
+internal static class AssumedRebuild
+{
+    /// <summary>Chooses and reads the archives as Restore-DrSite and Restore-DrCluster do. Changes nothing.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="lost">The nodes that are assumed to be lost. With all of them, etcd is founded again.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    /// <returns>The paths of the archives.</returns>
+    /// <exception cref="DrException">
+    /// Those of <see cref="ArchivesToRestore"/>, <see cref="EtcdMemberConfig"/> and <see cref="ClusterRestorePlan"/>.
+    /// </exception>
+    public static async Task<IReadOnlyList<string>> TryAsync(
+        DeploymentSession deployment, IReadOnlyList<INode> lost, CancellationToken cancellation)
+    {
+        var chosen = await deployment.Configuration.FindNewestAsync(lost, cancellation).ConfigureAwait(false);
+        var archives = await ArchivesToRestore.CheckAsync(deployment, ArchiveOfNodes.ByNode(chosen), cancellation)
+            .ConfigureAwait(false);
+        await Task.WhenAll(lost.Intersect(deployment.Nodes.With(NodeRole.Etcd)).Select(ReadMemberAsync))
+            .ConfigureAwait(false);
+        if (lost.Count == deployment.Nodes.All.Count && deployment.Topology.Etcd is { } etcd)
+        {
+            EtcdUsersToCreate.RequireRoot(etcd);
+        }
+
+        return [.. chosen.Select(archive => archive.Path)];
+
+        async Task ReadMemberAsync(INode node)
+        {
+            var layout = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+            var files = new RestoredFiles(deployment.Configuration, archives.Nodes[node.Name], node);
+            await HostToRebuild.FindMemberAsync(
+                files, new NewHost(node, new NodePaths(deployment.Topology, layout), []), run: "", cancellation)
+                .ConfigureAwait(false);
+        }
+    }
+}
