@@ -6,8 +6,8 @@ namespace ZabbixDR.Engine.Backups;
 
 /// <summary>
 /// Whether the next set fits into the repository, estimated from the last sets of its type. Only a directory on the
-/// node has a size that can be read. There is no estimate for an object store, for a repository host, or for the first
-/// set of a type.
+/// node has a size that can be read. There is no estimate for an object store or for a repository host. For the first
+/// set of a type there is one only if the directory is full.
 /// </summary>
 /// <param name="Sets">The sets that the estimate is based on, oldest first.</param>
 /// <param name="Directory">The repository's directory.</param>
@@ -18,14 +18,18 @@ internal sealed record BackupSpaceEstimate(IReadOnlyList<PgBackRestBackup> Sets,
     private const int History = 3;
     private const double Reserve = 1.2;
 
+    // Less than the manifest and the WAL of any set.
+    private const long Least = 256 << 10;
+
     /// <summary>The space that the next set may need, in bytes.</summary>
-    public long Estimate => (long)(Largest * Reserve);
+    public long Estimate => Sets.Count == 0 ? Least : (long)(Largest * Reserve);
 
     private long Largest => Sets.Max(set => set.RepositoryBackupSize);
 
     /// <inheritdoc/>
-    public override string ToString() =>
-        $"the last {(Sets.Count == 1 ? "set" : $"{Sets.Count} sets")} of this type took up to "
+    public override string ToString() => Sets.Count == 0
+        ? $"{Directory} has {ByteSize.ToText(Free)} free, too little for any set"
+        : $"the last {(Sets.Count == 1 ? "set" : $"{Sets.Count} sets")} of this type took up to "
         + $"{ByteSize.ToText(Largest)} ({string.Join(", ", Sets)}); "
         + $"with 20% more, the next one needs {ByteSize.ToText(Estimate)}, "
         + $"and {Directory} has {ByteSize.ToText(Free)} free";
@@ -57,10 +61,12 @@ internal sealed record BackupSpaceEstimate(IReadOnlyList<PgBackRestBackup> Sets,
 
         var (content, _) = await DrException.TryAsync(
             () => client.AtMost(request.TimeLimit).ReadAsync(node, number, cancellation)).ConfigureAwait(false);
-        return Latest(request.Type, content?.Backups ?? []) is { Count: > 0 } sets
-            ? new BackupSpaceEstimate(sets, directory, free)
-            : null;
+        return Of(Latest(request.Type, content?.Backups ?? []), directory, free);
     }
+
+    /// <summary>The estimate from earlier sets; null if they are needed for it, and there are none.</summary>
+    internal static BackupSpaceEstimate? Of(IReadOnlyList<PgBackRestBackup> sets, string directory, long free) =>
+        sets.Count > 0 || free < Least ? new BackupSpaceEstimate(sets, directory, free) : null;
 
     /// <summary>The latest sets of the type that the next backup will really have.</summary>
     internal static IReadOnlyList<PgBackRestBackup> Latest(

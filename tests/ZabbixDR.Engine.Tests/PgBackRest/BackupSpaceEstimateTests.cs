@@ -34,6 +34,16 @@ public sealed class BackupSpaceEstimateTests
             $"{room}");
     }
 
+    [Fact]
+    public void The_first_set_of_a_type_does_not_fit_into_a_full_directory()
+    {
+        var full = BackupSpaceEstimate.Of([], "/backup", 0);
+
+        Assert.True(full?.Estimate > full?.Free);
+        Assert.Equal("/backup has 0 B free, too little for any set", $"{full}");
+        Assert.Null(BackupSpaceEstimate.Of([], "/backup", 1 << 30));
+    }
+
     private static PgBackRestBackup Set(char type, int number) => s_recorded[0] with
     {
         Label = $"{number}",

@@ -54,6 +54,8 @@ public static class ReadRecoveryWindows
         var set = span.Backups[0];
         var first = archive.NeededBy(set)!.Value.Last.Number;
         var least = Math.Max(first, span.Last.Number - MostSegmentsRead + 1);
+        var stopped = RecoverySpan.SurelyStopped(set);
+        var quiet = new WindowEdge(stopped, null, $"the WAL has no commit since {set.Label} stopped");
         for (var number = span.Last.Number; number >= least; number--)
         {
             var segment = span.Way.At(number, archive.SegmentSize);
@@ -65,7 +67,7 @@ public static class ReadRecoveryWindows
                     .ConfigureAwait(false);
                 if (answer.Commits is [var last])
                 {
-                    return new WindowEdge(last.Time, last.Lsn, null);
+                    return last.Time < stopped ? quiet : new WindowEdge(last.Time, last.Lsn, null);
                 }
             }
             catch (DrException failure)
@@ -76,8 +78,7 @@ public static class ReadRecoveryWindows
 
         if (least == first)
         {
-            var stopped = RecoverySpan.SurelyStopped(set);
-            return new WindowEdge(stopped, null, $"the WAL has no commit since {set.Label} stopped");
+            return quiet;
         }
 
         var time = TimeOf(span.Way.At(least, archive.SegmentSize));
@@ -87,6 +88,6 @@ public static class ReadRecoveryWindows
         // The segment can be missing: a copy that was promoted right after the backup archives its history file before
         // the segment with both positions.
         DateTimeOffset TimeOf(WalSegment segment) =>
-            archive.Segments.TryGetValue(segment, out var file) ? file.Time : RecoverySpan.SurelyStopped(set);
+            archive.Segments.TryGetValue(segment, out var file) ? file.Time : stopped;
     }
 }

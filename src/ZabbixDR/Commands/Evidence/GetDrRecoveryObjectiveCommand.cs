@@ -11,6 +11,9 @@ namespace ZabbixDR.Commands.Evidence;
 /// Patroni and Zabbix, WAL archiving, the last restore drill, and the journals of earlier recoveries.</para>
 /// <para>It does not estimate. What nobody has measured is Unknown, and Evidence says what is missing. Settings alone
 /// can prove only that an objective is missed: the outage is longer than the timeouts.</para>
+/// <para>Values to start from: for a failover rpo 0, or 5s with asynchronous replication. As rto, 65s for
+/// server-failure, 30s for database-failover-sync and database-failover-async, 3m for site-loss, 15m for
+/// site-loss-without-quorum, 1h for database-corruption, and 4h for full-rebuild.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-DrRecoveryObjective</code>
@@ -25,6 +28,12 @@ namespace ZabbixDR.Commands.Evidence;
 public sealed class GetDrRecoveryObjectiveCommand : DeploymentCmdlet
 {
     /// <inheritdoc/>
-    protected override async Task EndAsync(CancellationToken cancellation) =>
+    protected override async Task EndAsync(CancellationToken cancellation)
+    {
         WriteObject(await ReadObjectives.RunAsync(Deployment, cancellation), enumerateCollection: true);
+        if (Deployment.Topology.Objectives.Count == 0)
+        {
+            Say("The topology file has no objectives. Get-Help Get-DrRecoveryObjective has values to start from.");
+        }
+    }
 }

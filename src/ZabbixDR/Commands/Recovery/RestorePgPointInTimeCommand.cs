@@ -129,6 +129,7 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
             InPlace = InPlace,
         };
         var plan = await PointInTimePlan.MakeAsync(Deployment, request, cancellation);
+        await LostSlots.WarnAsync(Deployment, plan, Messages(), cancellation);
         if (await TryAndAskAsync(plan, details: null, cancellation) is not { } permit)
         {
             return;
