@@ -29,7 +29,7 @@ if (args is ["--help"] or ["-h"])
 {
     Console.WriteLine("""
         Measures what the project promises. Run as root; P1, P2 and P8 need the lab's root tree (ZabbixDR.Lab up,
-        once), P4, P6 and P9 a lab that is up: default, or the one that ZABBIXDR_LAB names.
+        once), P3, P4, P6, P7 and P9 a lab that is up: default, or the one that ZABBIXDR_LAB names. P7 resets it.
 
           --only P1[,P5]   those only; all by default
           --rounds N       how many pairs of runs; 5 by default, and one before that is thrown away
@@ -47,9 +47,11 @@ foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
 {
     ("P1", SnapshotBenchmark.RunAsync),
     ("P2", StatusBenchmark.RunAsync),
+    ("P3", ReadinessBenchmark.RunAsync),
     ("P4", ConfigurationBenchmark.RunAsync),
     ("P5", ImportBenchmark.RunAsync),
     ("P6", rounds => RecoveryBenchmark.RunAsync(rounds, gibibytes, Option("--rival"))),
+    ("P7", FailoverBenchmark.RunAsync),
     ("P8", InfoBenchmark.RunAsync),
     ("P9", NodeBenchmark.RunAsync),
 })

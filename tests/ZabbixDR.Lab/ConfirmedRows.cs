@@ -118,9 +118,8 @@ internal sealed class ConfirmedRows : IAsyncDisposable
     {
         try
         {
-            string[] psql =
-                ["runuser", "-u", "postgres", "--", "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-1", "-c", sql];
-            return (await _lab.ExecAsync(host, psql, s_patience, null, _stop.Token)).Succeeded;
+            return (await _lab.ExecAsync(host, [.. _lab.Psql, "-1", "-c", sql], s_patience, null, _stop.Token))
+                .Succeeded;
         }
         catch (LabException)
         {

@@ -60,6 +60,13 @@ public sealed class TwoSiteLab
 
     internal ClusterHealth Health { get; }
 
+    /// <summary>psql as postgres. runuser and Debian's wrapper would take longer than most queries.</summary>
+    internal string[] Psql =>
+    [
+        "setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", $"{HostPaths.PostgresPrograms}/psql",
+        "-XAtq", "-v", "ON_ERROR_STOP=1",
+    ];
+
     internal DelayLine DelayLine { get; }
 
     internal ObjectStore ObjectStore { get; }
@@ -222,10 +229,5 @@ public sealed class TwoSiteLab
 
     internal Task<CommandOutcome> TryQueryAsync(
         string host, string database, string sql, CancellationToken cancellation) =>
-        ExecAsync(
-            host,
-            ["runuser", "-u", "postgres", "--", "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-d", database],
-            null,
-            sql,
-            cancellation);
+        ExecAsync(host, [.. Psql, "-d", database], null, sql, cancellation);
 }

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace ZabbixDR.Lab;
 
 /// <summary>A deployment and a chain of failures, drawn from a seed.</summary>
@@ -5,7 +7,7 @@ namespace ZabbixDR.Lab;
 /// <param name="Order">The nodes, in the order of the topology file.</param>
 /// <param name="Settings">What differs from the lab's usual settings.</param>
 /// <param name="Failures">The failures, in their order.</param>
-internal sealed record ChaosPlan(
+internal sealed partial record ChaosPlan(
     string Etcd3Site, string[] Order, ChaosSetting[] Settings, ChaosFailure[] Failures)
 {
     private static readonly string[] s_nodes =
@@ -20,14 +22,25 @@ internal sealed record ChaosPlan(
         return new ChaosPlan(
             OneOf(["A", "B", "C"]),
             [.. s_nodes.OrderBy(_ => random.Next())],
-            [.. ChaosSetting.All.OrderBy(_ => random.Next()).Take(2)],
+            [.. ChaosSetting.All.OrderBy(_ => random.Next()).Take(3)],
             [.. Enumerable.Range(0, failures).Select(_ => new ChaosFailure(OneOf(s_losses), random.Next(3) == 0))]);
 
         string OneOf(string[] values) => values[random.Next(values.Length)];
     }
 
+    /// <summary>A topology with its nodes in the order of this plan.</summary>
+    public string Reorder(string topology)
+    {
+        var nodes = NodeEntry().Matches(topology).ToDictionary(node => node.Groups[1].Value, node => node.Value);
+        var next = new Queue<string>(Order);
+        return NodeEntry().Replace(topology, _ => nodes[next.Dequeue()]);
+    }
+
     public override string ToString() => $"etcd-3 at site {Etcd3Site}; "
         + $"{string.Join(", ", Settings.Select(one => one.Name))}; {string.Join(", ", Failures.AsEnumerable())}";
+
+    [GeneratedRegex(@"^  ([\w-]+):\n    site: .*\n(?:    .*\n)*", RegexOptions.Multiline)]
+    private static partial Regex NodeEntry();
 }
 
 /// <summary>A loss, as Test-DrSurvival names it.</summary>

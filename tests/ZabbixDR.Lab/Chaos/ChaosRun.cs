@@ -7,12 +7,11 @@ namespace ZabbixDR.Lab;
 /// Causes each failure of a plan, follows the module's advice, and compares what the module said with what came. The
 /// only thing that it does by itself is what no command can do: it brings lost hosts and links back.
 /// </summary>
-internal sealed class ChaosRun(TwoSiteLab lab, string module, Action<string> say, CancellationToken cancellation)
+internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<string> say, CancellationToken cancellation)
 {
     // A server that the machine's load holds up is not the module's fault.
     private static readonly TimeSpan s_slack = TimeSpan.FromSeconds(75);
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(3);
-    private readonly ChaosOperator _operator = new(lab, module);
     private readonly List<string> _findings = [];
     private int[] _lost = [];
 
@@ -26,7 +25,7 @@ internal sealed class ChaosRun(TwoSiteLab lab, string module, Action<string> say
         if (LabFolder.Read(name) is not null) await Lifecycle.DownAsync(name, cancellation);
         var lab = await Lifecycle.UpAsync(new LabPlan(name, generation, plan.Etcd3Site), phases, cancellation);
         var manifest = module is null ? Repository.StagedModule : Path.GetFullPath(module);
-        var findings = await new ChaosRun(lab, manifest, Say, cancellation).RunAsync(plan);
+        var findings = await RunAsync(lab, plan, manifest, Say, cancellation);
         Console.WriteLine(findings.Count == 0 ? "No finding." : $"Findings:\n  {string.Join("\n  ", findings)}");
         if (findings.Count == 0) await Lifecycle.DownAsync(name, cancellation);
         return findings.Count == 0 ? 0 : 1;
@@ -37,14 +36,23 @@ internal sealed class ChaosRun(TwoSiteLab lab, string module, Action<string> say
 
     /// <summary>Runs a plan on a healthy lab.</summary>
     /// <returns>Each promise that was broken, and each piece of advice that did harm or led nowhere.</returns>
-    public async Task<IReadOnlyList<string>> RunAsync(ChaosPlan plan)
+    public static async Task<IReadOnlyList<string>> RunAsync(
+        TwoSiteLab lab, ChaosPlan plan, string module, Action<string> say, CancellationToken cancellation)
     {
         say($"{plan}");
-        await _operator.OrderNodesAsync(plan.Order);
+        var topology = Path.Combine(lab.OperatorFolder, "chaos.yaml");
+        var text = await File.ReadAllTextAsync(lab.TopologyFile, cancellation);
+        await File.WriteAllTextAsync(topology, plan.Reorder(text), cancellation);
+        await using var shell = await OperatorShell.OpenAsync(lab, module, topology, cancellation);
+        return await new ChaosRun(lab, shell, say, cancellation).RunAsync(plan);
+    }
+
+    private async Task<IReadOnlyList<string>> RunAsync(ChaosPlan plan)
+    {
         await using var rows = await ConfirmedRows.BeginAsync(lab, TimeSpan.FromSeconds(0.3));
         foreach (var setting in plan.Settings.OrderBy(one => one.Name == "paused")) await setting.ApplyAsync(lab);
         const string BackUp = "Invoke-PgBackRestBackup Full; Save-EtcdSnapshot; Backup-DrConfiguration";
-        var backingUp = _operator.TypeAsync(BackUp, cancellation);
+        var backingUp = shell.TypeAsync(BackUp);
 
         // Patroni takes two of its loops for a change.
         await Task.Delay(TimeSpan.FromSeconds(12), cancellation);
@@ -62,10 +70,9 @@ internal sealed class ChaosRun(TwoSiteLab lab, string module, Action<string> say
     /// <returns>Whether the prediction allows lost rows.</returns>
     private async Task<bool> CauseAsync(ChaosFailure failure, ConfirmedRows rows, ChaosWitness witness)
     {
-        var predicted = await _operator.AskAsync(
+        var predicted = await shell.AskAsync(
             $"Test-DrSurvival | Where-Object Lost -like '{(failure.IsLink ? "link [AB]-[AB]" : failure.Lost)}' "
-                + "| Select-Object Status, Finding, Primary, @{ n = 'Outage'; e = { $_.Outage.TotalSeconds } }",
-            cancellation);
+                + "| Select-Object Status, Finding, Primary, @{ n = 'Outage'; e = { $_.Outage.TotalSeconds } }");
         var status = $"{predicted["Status"]}";
         say($"{failure}: {status}. {predicted["Finding"]}");
 
@@ -95,7 +102,7 @@ internal sealed class ChaosRun(TwoSiteLab lab, string module, Action<string> say
         var (typed, isBack, last) = (new List<string>(), false, "");
         for (var idle = Stopwatch.StartNew(); ;)
         {
-            var scenario = await _operator.AskAsync("Get-DrScenario", cancellation);
+            var scenario = await shell.AskAsync("Get-DrScenario");
             var (next, loses) = ($"{scenario["Next"]}", $"{scenario["Loses"]}");
             var advice = $"{scenario["Title"]}: {next}";
             if (advice != last) say($"  {advice} [loses {loses}] {scenario["Decision"]}");
@@ -139,7 +146,7 @@ internal sealed class ChaosRun(TwoSiteLab lab, string module, Action<string> say
     private async Task TypeAsync(string command, ChaosWitness witness)
     {
         var (before, clock) = (await witness.PrimariesAsync(), Stopwatch.StartNew());
-        var outcome = await _operator.TypeAsync(command, cancellation);
+        var outcome = await shell.TypeAsync(command);
         say($"  PS> {command} ({(int)clock.Elapsed.TotalSeconds} s) {(outcome.Succeeded ? "" : outcome.Error.Trim())}");
         if (outcome.Error.Contains("ParameterBindingException", StringComparison.Ordinal))
             Find($"{command} does not bind");

@@ -8,6 +8,7 @@ internal sealed record ChaosSetting(string Name, Func<TwoSiteLab, Task> ApplyAsy
     public static IReadOnlyList<ChaosSetting> All { get; } =
     [
         Dynamic("synchronous_mode=false"),
+        Dynamic("synchronous_mode=quorum"),
         Dynamic("synchronous_mode_strict=true"),
         Dynamic("failsafe_mode=true"),
         Dynamic("check_timeline=true"),
@@ -15,6 +16,8 @@ internal sealed record ChaosSetting(string Name, Func<TwoSiteLab, Task> ApplyAsy
         Dynamic("postgresql.parameters.synchronous_commit=local"),
         Dynamic("postgresql.parameters.synchronous_commit=remote_write"),
         Dynamic("postgresql.parameters.wal_sender_timeout=10s"),
+        Dynamic("postgresql.use_pg_rewind=false"),
+        Dynamic("postgresql.use_slots=false"),
         Tag("nofailover: true"),
         Tag("failover_priority: 0"),
         Tag("nosync: true"),
@@ -27,6 +30,10 @@ internal sealed record ChaosSetting(string Name, Func<TwoSiteLab, Task> ApplyAsy
         new("Zabbix ha_set_failover_delay=20s", lab =>
             lab.QueryAsync("pg-siteA", "zabbix", $"UPDATE {lab.Plan.Generation.ZabbixSchema}.config "
                 + "SET ha_failover_delay = '20s'")),
+        new("etcd pre-vote=false on etcd-1", lab => lab.ExecCheckedAsync("etcd-1", "sh", "-ec", """
+            case $0 in *.yml) echo 'pre-vote: false' ;; *) echo ETCD_PRE_VOTE=false ;; esac >>"$0"
+            systemctl restart etcd
+            """, lab.HostPaths.EtcdFile)),
         new("etcd's leader at site A", lab => lab.ExecCheckedAsync("etcd-1", "sh", "-ec", """
             id=$(etcdctl member list | sed -n 's/^\([0-9a-f]*\), started, etcd-1[,.].*/\1/p')
             etcdctl move-leader "$id"

@@ -79,6 +79,9 @@ internal sealed record ExternalCommand(params IReadOnlyList<string> Argv)
         }
     }
 
+    /// <summary>Starts it for a conversation over its standard streams. The caller keeps the limit.</summary>
+    public Process Converse() => Start(redirect: true);
+
     public override string ToString() => string.Join(' ', Argv);
 
     private Process Start(bool redirect)

@@ -17,7 +17,7 @@ internal sealed class TestRun(
     string? filter,
     CancellationToken cancellation)
 {
-    /// <summary>With the value reference, the trait of tests that only the reference deployment runs.</summary>
+    /// <summary>The trait of tests for only the reference deployment (reference), or the others (plain).</summary>
     public const string GenerationTrait = "Generation";
 
     private const string CampaignTag = "Campaign";
@@ -93,7 +93,9 @@ internal sealed class TestRun(
         var folder = Path.Combine(ResultsFolder, title);
         string[] ofUser = chosen is null ? [] : [$"({chosen})"];
         string[] ofSample = campaign ? [] : [$"(Category!={CampaignTag})"];
-        string[] ofLab = lab is { Plan.Generation.IsReference: false } ? [$"({GenerationTrait}!=reference)"] : [];
+        string[] ofLab = lab is null
+            ? []
+            : [$"({GenerationTrait}!={(lab.Plan.Generation.IsReference ? "plain" : "reference")})"];
         string[] test =
         [
             "dotnet", "test", Repository.In("tests/" + suite), "--no-build", "--nologo", "--results-directory", folder,

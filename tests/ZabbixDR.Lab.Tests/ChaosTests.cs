@@ -1,0 +1,52 @@
+using Xunit.Abstractions;
+
+namespace ZabbixDR.Lab.Tests;
+
+/// <summary>Failures after which only the module's advice is typed. An outside writer decides what is true.</summary>
+[Collection(LabTestGroup.Name)]
+[Trait(TestRun.GenerationTrait, "plain")]
+public sealed class ChaosTests(LabFixture fixture, ITestOutputHelper output) : IAsyncLifetime
+{
+    private const int Seed = 118;
+    private readonly List<string> _said = [];
+
+    // A plan expects the primary at site A, and no setting of another test.
+    public Task InitializeAsync() => fixture.Lab.ResetAsync();
+
+    public Task DisposeAsync() => fixture.Lab.ResetAsync();
+
+    [PowerShellFact]
+    public async Task The_predictions_of_a_seed_come_true_and_its_advice_leads_home()
+    {
+        var plan = ChaosPlan.Draw(Seed, failures: 1);
+        Assert.Equal(fixture.Lab.Plan.Etcd3Site, plan.Etcd3Site);
+
+        await RunAsync(plan, "Restore-DrSite");
+    }
+
+    [PowerShellFact]
+    [Trait("Category", "Campaign")]
+    public Task A_paused_strict_cluster_fails_over_to_a_standby_that_its_tag_bars()
+    {
+        string[] names = ["synchronous_mode_strict=true", "nofailover: true on pg-siteB", "paused"];
+        var plan = ChaosPlan.Draw(Seed, failures: 0) with
+        {
+            Settings = [.. names.Select(name => ChaosSetting.All.Single(setting => setting.Name == name))],
+            Failures = [new ChaosFailure("site A", IsForGood: true)],
+        };
+        return RunAsync(plan, "Invoke-DrFailover -To B -Fenced A -Force");
+    }
+
+    private async Task RunAsync(ChaosPlan plan, string typed)
+    {
+        Assert.Empty(await ChaosRun.RunAsync(fixture.Lab, plan, ModuleSession.Manifest, Say, CancellationToken.None));
+        Assert.Contains(_said, line => line.Contains($"PS> {typed}", StringComparison.Ordinal));
+        Assert.Contains(_said, line => line.Contains("Everything runs", StringComparison.Ordinal));
+    }
+
+    private void Say(string line)
+    {
+        _said.Add(line);
+        output.WriteLine(line);
+    }
+}

@@ -1,0 +1,78 @@
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+
+namespace ZabbixDR.Lab;
+
+/// <summary>
+/// A pwsh on the lab's network that stays open, as an operator's does. Commands are typed as they are printed, and each
+/// question is answered with yes.
+/// </summary>
+internal sealed class OperatorShell : IAsyncDisposable
+{
+    private const string Mark = "answer ";
+
+    private const string Loop = $$"""
+        $ErrorActionPreference = 'Stop'; $ConfirmPreference = 'None'; $WarningPreference = 'SilentlyContinue'
+        function ssh {
+            /usr/bin/ssh -n -F none -i id_ed25519 -o UserKnownHostsFile=known_hosts -o BatchMode=yes @args
+            if ($LASTEXITCODE) { throw "ssh ended with $LASTEXITCODE" }
+        }
+        while ($line = [Console]::In.ReadLine()) {
+            $answer = try { @{ Output = Invoke-Expression $line | Out-String } }
+                catch { @{ Error = "$($_.Exception.GetType().Name): $_" } }
+            [Console]::Out.WriteLine("`n{{Mark}}" + (ConvertTo-Json $answer -Compress))
+        }
+        """;
+
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
+    private readonly Process _process;
+    private readonly CancellationToken _cancellation;
+
+    private OperatorShell(Process process, CancellationToken cancellation) =>
+        (_process, _cancellation) = (process, cancellation);
+
+    /// <summary>Opens it, with a module imported and connected to a topology. Its journals are kept apart.</summary>
+    public static async Task<OperatorShell> OpenAsync(
+        TwoSiteLab lab, string module, string topology, CancellationToken cancellation)
+    {
+        var process = (lab.Network.Inside("pwsh", "-NoProfile", "-NonInteractive", "-Command", Loop) with
+        {
+            WorkingDirectory = lab.OperatorFolder,
+            Variables = new Dictionary<string, string>
+            {
+                ["XDG_STATE_HOME"] = Path.Combine(lab.OperatorFolder, "shell-state"),
+                ["NO_COLOR"] = "1",
+            },
+        }).Converse();
+        process.BeginErrorReadLine();
+        var shell = new OperatorShell(process, cancellation);
+        (await shell.TypeAsync($"Import-Module '{module}'; Connect-DrDeployment '{topology}'")).OrThrow();
+        return shell;
+    }
+
+    /// <summary>The one object that a command returns.</summary>
+    public async Task<JsonNode> AskAsync(string command) => JsonNode.Parse(
+        (await TypeAsync($"{command} | ConvertTo-Json -Depth 2 -EnumsAsStrings")).OrThrow().Output)!;
+
+    /// <summary>Types one line, and waits for its end.</summary>
+    public async Task<CommandOutcome> TypeAsync(string command)
+    {
+        await _process.StandardInput.WriteLineAsync(command.AsMemory(), _cancellation);
+        for (; ; )
+        {
+            var line = await _process.StandardOutput.ReadLineAsync(_cancellation).AsTask()
+                .WaitAsync(s_limit, _cancellation) ?? throw new LabException($"pwsh ended during '{command}'");
+            if (!line.StartsWith(Mark, StringComparison.Ordinal)) continue;
+            var answer = JsonNode.Parse(line[Mark.Length..])!;
+            var code = answer["Error"] is null ? 0 : 1;
+            return new CommandOutcome(command, code, $"{answer["Output"]}", $"{answer["Error"]}");
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _process.Kill(entireProcessTree: true);
+        await _process.WaitForExitAsync(CancellationToken.None);
+        _process.Dispose();
+    }
+}
