@@ -49,6 +49,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task The_whole_cluster_comes_back_after_every_members_data_is_gone()
     {
         var identifier = await Lab.QueryAsync(

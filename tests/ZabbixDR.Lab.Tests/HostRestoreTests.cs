@@ -93,6 +93,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
+    [Trait("Category", "Campaign")]
     public async Task A_host_comes_back_into_the_Zabbix_of_today()
     {
         var racks = await _frontend.CreateAsync("hostgroup", """{"name":"Racks"}""");

@@ -74,6 +74,7 @@ public sealed class PipedInputTests : IAsyncLifetime, IDisposable
     public Task DisposeAsync() => _lab.SetFirewallAsync(isOpen: false);
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public void A_changing_command_changes_what_the_pipeline_names_and_nothing_else()
     {
         var inputs = _session.Run(Inputs).Require().Output;

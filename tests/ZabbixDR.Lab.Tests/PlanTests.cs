@@ -70,6 +70,7 @@ public sealed class PlanTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_plan_is_saved_and_run_once()
     {
         var planned = Assert.Single(

@@ -159,6 +159,7 @@ public sealed class RepositoryHostTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Its_configuration_is_wiped_and_comes_back_and_the_servers_archive_through_it()
     {
         Run("Install-PgBackRestConfiguration -Merge");

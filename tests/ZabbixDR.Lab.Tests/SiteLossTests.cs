@@ -43,6 +43,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Without_a_quorum_the_service_continues_at_the_site_that_is_left_and_no_row_is_lost()
     {
         Assert.Equal("FencedNodeAnswers", Id(Failover("-To A -Fenced B").SingleError));
@@ -111,6 +112,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     [Trait("Category", "Campaign")]
     public async Task A_survivor_that_was_not_synchronous_is_promoted_only_by_force_and_loses_what_was_said()
     {
