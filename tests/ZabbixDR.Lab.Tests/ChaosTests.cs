@@ -37,6 +37,18 @@ public sealed class ChaosTests(LabFixture fixture, ITestOutputHelper output) : I
         return RunAsync(plan, "Invoke-DrFailover -To B -Fenced A -Force");
     }
 
+    [PowerShellFact]
+    [Trait("Category", "Campaign")]
+    public Task A_failover_does_not_wait_for_a_lost_standby_that_was_named_by_hand()
+    {
+        var plan = ChaosPlan.Draw(Seed, failures: 0) with
+        {
+            Settings = ChaosSetting.ByHand,
+            Failures = [new ChaosFailure("site B", IsForGood: true)],
+        };
+        return RunAsync(plan, "Invoke-DrFailover -To A -Fenced B");
+    }
+
     private async Task RunAsync(ChaosPlan plan, string typed)
     {
         Assert.Empty(await ChaosRun.RunAsync(fixture.Lab, plan, ModuleSession.Manifest, Say, CancellationToken.None));

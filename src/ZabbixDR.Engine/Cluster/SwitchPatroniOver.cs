@@ -75,7 +75,8 @@ public sealed class SwitchPatroniOver
         }
 
         var software = await Task.WhenAll(ReadAsync(next.Node), ReadAsync(primary.Node)).ConfigureAwait(false);
-        return software[1].Value is { } serving && DatabaseSoftware.Against(software[0], serving) is { } unfit
+        return software[1].Value is { } serving
+            && (DatabaseSoftware.Against(software[0], serving) ?? software[0].Unknown?.Finding) is { } unfit
             ? throw CandidateCannotServe(next, unfit)
             : new SwitchPatroniOver(deployment, cluster, primary, leader, next);
 

@@ -14,7 +14,7 @@ public sealed class ChangePermit
     /// <summary>What the user agreed to, in the words of the question.</summary>
     public string Reason { get; }
 
-    /// <summary>The cmdlet that the user has typed; null for a plan.</summary>
+    /// <summary>The cmdlet that the user has typed; null if it is not known.</summary>
     public string? Command { get; }
 
     /// <summary>Creates the permit after the user's consent.</summary>

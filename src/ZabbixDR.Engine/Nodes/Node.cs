@@ -35,6 +35,8 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
 
     public string LoginOutput => _transport.LoginOutput;
 
+    public (string Address, int Port)? Door => _transport is Ssh.SshTransport ssh ? ssh.Door : (Definition.Address, 22);
+
     private string Name => Definition.Name;
 
     public async Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation)

@@ -7,7 +7,6 @@ namespace ZabbixDR.Engine.Observation;
 /// <summary>One time limit for many questions. Whoever has not answered by then counts as silent.</summary>
 internal sealed class Deadline : IDisposable
 {
-    private const int SshPort = 22;
     private static readonly TimeSpan s_greeting = TimeSpan.FromSeconds(0.7);
     private readonly ConcurrentBag<string> _lateNodes = [];
     private readonly TimeSpan _limit;
@@ -82,7 +81,7 @@ internal sealed class Deadline : IDisposable
     /// <summary>
     /// Whether a host accepts connections at its SSH port. It is asked only if a login takes nearly all the time.
     /// </summary>
-    public async Task<bool> IsOnAsync(DrTopologyNode node, Task<bool> login)
+    public async Task<bool> IsOnAsync(INode node, Task<bool> login)
     {
         await Task.WhenAny(login, Task.Delay(_limit > s_greeting ? _limit - s_greeting : default, _cancellation))
             .ConfigureAwait(false);
@@ -91,12 +90,17 @@ internal sealed class Deadline : IDisposable
             return true;
         }
 
+        if (node.Door is not var (address, port))
+        {
+            return await login.ConfigureAwait(false);
+        }
+
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(_cancellation);
         stop.CancelAfter(s_greeting);
         try
         {
-            await socket.ConnectAsync(node.Address, node.SshPort ?? SshPort, stop.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(address, port, stop.Token).ConfigureAwait(false);
             return true;
         }
         catch (Exception error) when (error is SocketException or OperationCanceledException)

@@ -28,6 +28,16 @@ internal sealed record NewerTimeline(int Timeline, string File, int Repository)
             ? Above(repositories, state.Topology.PgBackRest!.Stanza, primary.SystemIdentifier, primary.Timeline)
             : [];
 
+    /// <summary>Whether the newest archived WAL is of a newer timeline. That is known without a listing.</summary>
+    public static bool IsLastArchived(DeploymentState state) =>
+        state is { Backups.Value: { } content, Primary.Facts.Value.Status: { } primary }
+        && content.Databases.Any(one => one.SystemIdentifier == primary.SystemIdentifier
+            && InfoReader.TimelineOf(one.LastSegment) > primary.Timeline);
+
+    /// <summary>Whether there may be one, and the archive could not be listed.</summary>
+    public static bool IsSuspected(DeploymentState state) =>
+        state.Readings.Archives.Unknown is not null && IsLastArchived(state);
+
     /// <summary>Finds the newer timelines of one database.</summary>
     public static IReadOnlyList<NewerTimeline> Above(
         IEnumerable<RepositoryContent> repositories, string stanza, string? database, int timeline) =>

@@ -33,7 +33,7 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
     public static async Task<NodeReading> ReadAsync(DrTopology topology, INode node, Deadline deadline)
     {
         var login = deadline.AskAsync(node.Name, "Logging in", stop => NodeProbe.LookAsync(node, stop));
-        var isOn = await deadline.IsOnAsync(node.Definition, AnswersAsync()).ConfigureAwait(false);
+        var isOn = await deadline.IsOnAsync(node, AnswersAsync()).ConfigureAwait(false);
         var (seen, failure) = await login.ConfigureAwait(false);
         if (seen is not { State: NodeState.Reachable })
         {

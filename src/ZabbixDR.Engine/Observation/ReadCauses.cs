@@ -99,19 +99,18 @@ internal static class ReadCauses
     // The listing grows with the archive, so it is not part of every look.
     private static bool SuspectsTimeline(DeploymentState state)
     {
-        if (state.Backups.Value is not { } content)
+        if (state.Backups.Value is null)
         {
             return false;
         }
 
-        if (state.Primary is not { Facts.Value.Status: { } primary })
+        if (state.Primary is not { Facts.Value: not null })
         {
             return state.Servers.Any(state.DoesNotStart);
         }
 
         return state.Servers.Any(one => one != state.Primary && state.Node(one.Name).IsOn && !state.IsFollowing(one))
-            || content.Databases.Any(one => one.SystemIdentifier == primary.SystemIdentifier
-                && InfoReader.TimelineOf(one.LastSegment) > primary.Timeline);
+            || NewerTimeline.IsLastArchived(state);
     }
 
     private static async Task<IReadOnlyList<RepositoryContent>> ListAsync(

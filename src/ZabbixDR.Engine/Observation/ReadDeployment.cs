@@ -27,7 +27,10 @@ public static class ReadDeployment
     {
         using var deadline = new Deadline(timeLimit, cancellation);
         var state = await AskAsync(deployment, deadline).ConfigureAwait(false);
-        if (timeLimit < LongerTimeLimit && deadline.LateNodes.Any(name => state.Node(name).IsOn))
+
+        // Behind a jump host, a slow host cannot be told from one that is off.
+        if (timeLimit < LongerTimeLimit
+            && deadline.LateNodes.Any(name => state.Node(name).IsOn || deployment.Nodes.Get(name).Door is null))
         {
             return await RunAsync(deployment, LongerTimeLimit, cancellation).ConfigureAwait(false);
         }

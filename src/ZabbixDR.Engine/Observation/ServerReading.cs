@@ -36,6 +36,9 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
     /// <summary>The values that the pooler's connect_query gives synchronous_commit.</summary>
     public Fact<IReadOnlyList<string>> PoolerCommits { get; init; }
 
+    /// <summary>The settings of its Patroni. A login that only observes does not read them.</summary>
+    public Fact<MemberSettings> Settings { get; init; }
+
     public static async Task<ServerReading> ReadAsync(DeploymentSession deployment, INode node, Deadline deadline)
     {
         var (topology, name) = (deployment.Topology, node.Name);
@@ -48,6 +51,9 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
         var pooler = topology is { Pooler: { } settings, Postgres.MonitorUser: null }
             ? deadline.AskAsync(name, "Reading the pooler's settings", stop => ReadPoolerAsync(node, settings, stop))
             : Task.FromResult<Fact<IReadOnlyList<string>>>(default);
+        var own = topology is { Patroni: not null, Postgres.MonitorUser: null }
+            ? deadline.AskAsync(name, "Reading patroni.yml", stop => MemberSettings.ReadAsync(topology, node, stop))
+            : Task.FromResult<Fact<MemberSettings>>(default);
         var zabbix = await ReadZabbixAsync(deployment.Postgres, node, deadline).ConfigureAwait(false);
         var view = await patroni.ConfigureAwait(false);
         return new ServerReading(node.Definition, view, await facts.ConfigureAwait(false))
@@ -57,6 +63,7 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
             Proxies = zabbix.Proxies,
             Listeners = await listeners.ConfigureAwait(false),
             PoolerCommits = await pooler.ConfigureAwait(false),
+            Settings = await own.ConfigureAwait(false),
         };
     }
 

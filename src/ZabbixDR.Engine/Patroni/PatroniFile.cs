@@ -85,7 +85,7 @@ public sealed record PatroniFile
     }
 
     // A list, or one text with commas (patroni.readthedocs.io, YAML settings, Etcd). A variable may have a YAML list.
-    private static string[] Hosts(YamlNode? node) => node switch
+    internal static string[] Hosts(YamlNode? node) => node switch
     {
         YamlSequenceNode list => [.. list.Children.OfType<YamlScalarNode>().Select(host => host.Value ?? "")],
         YamlScalarNode text =>

@@ -27,6 +27,9 @@ internal sealed class PatroniOnNode
     /// <summary>The scalar under these keys; null where there is none.</summary>
     public string? Text(params string[] keys) => _layers.Text(keys);
 
+    /// <summary>The list under these keys, or the parts of a text with commas.</summary>
+    public IReadOnlyList<string> List(params string[] keys) => PatroniFile.Hosts(_layers.Find(keys)?.Node);
+
     /// <summary>Whether there is anything under these keys.</summary>
     public bool Has(params string[] keys) => _layers.Find(keys) is not null;
 

@@ -2,7 +2,7 @@ namespace ZabbixDR.Engine.Patroni;
 
 /// <summary>
 /// Whether Patroni would promote a member once the leader lock is free. Each rule names its function in patroni/ha.py,
-/// 3.0 to 4.1. A pre_promote script can refuse too: nobody knows its answer before it runs.
+/// 3.0 to 4.1. A pre_promote script can refuse too: a prediction says so, since nobody knows its answer.
 /// </summary>
 /// <param name="cluster">The cluster.</param>
 /// <param name="keys">Its keys in the DCS; null if they cannot be read.</param>
@@ -20,6 +20,10 @@ internal sealed class PromotionRules(PatroniCluster cluster, DcsKeys? keys, IRea
 
     /// <summary>Whether a member takes part in the race for the leader lock, and votes there.</summary>
     public static bool IsInRace(PatroniMember member) => IsRunning(member) && Limitation(member) is null;
+
+    /// <summary>Whether a member may become a synchronous standby (postgresql/sync.py, _ReplicaList).</summary>
+    public static bool CanBeSynchronous(PatroniMember member) =>
+        !member.NoSync && !PatroniWords.IsTrue(member.Tags.GetValueOrDefault("nostream"));
 
     /// <summary>The end of the WAL that a member has, in bytes (Postgresql.last_operation); 0 if not known.</summary>
     public static long PositionOf(PatroniMember member) =>

@@ -13,6 +13,9 @@ internal sealed record Fate(CheckStatus Status, string Text, TimeSpan? Outage)
     /// <summary>The primary afterwards.</summary>
     public ServerReading? Primary { get; init; }
 
+    /// <summary>The other servers that may win the race: the WAL that each has at that moment decides.</summary>
+    public IReadOnlyList<ServerReading> Rivals { get; init; } = [];
+
     /// <summary>The data that can be lost, in bytes; null if it is not known.</summary>
     public long? LossBytes { get; init; }
 

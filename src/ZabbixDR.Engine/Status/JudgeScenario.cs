@@ -8,12 +8,15 @@ namespace ZabbixDR.Engine.Status;
 /// </summary>
 public static class JudgeScenario
 {
+    private static readonly TimeSpan s_writing = TimeSpan.FromSeconds(8);
+
     private static readonly Func<Situation, DrScenario?>[] s_rules =
     [
         NothingAnswers,
         SplitBrain.Judge,
         UnfinishedRun,
         NotKnown,
+        OutOfSight,
         LostData.Judge,
         BlockedCommits,
         SplitBrain.ForeignTimeline,
@@ -87,12 +90,27 @@ public static class JudgeScenario
         };
     }
 
+    // A server of Zabbix writes every 5 s, and a standby shows that.
+    private static DrScenario? OutOfSight(Situation now)
+    {
+        var state = now.State;
+        var isStreamed = state.Zabbix.Source?.Facts.Value is { IsStreaming: true };
+        return state.Primary is null && now.IsLeaderSilent && isStreamed && state.At - now.LastWrite < s_writing
+            ? now.Scenario($"{state.Keys!.Leader} does not answer, but has just written", "not known", "not known") with
+            {
+                Decision = "If this stays so, it still serves: repair this machine's route to it. Do not fail over.",
+                Next = NextCommand.Watch,
+            }
+            : null;
+    }
+
     private static DrScenario? BlockedCommits(Situation now)
     {
         var state = now.State;
         if (state is not { Primary.Facts.Value: { SynchronousStandbyNames.Length: > 0 } facts, Etcd.HasQuorum: true }
             || facts.Senders.Count(one => one.State is PgSyncState.Sync or PgSyncState.Quorum)
                 >= CommitLoss.QuorumOf(facts)
+            || CommitLoss.OfSettings(state, state.Primary).IsPossible is true
             || Remainder.WhyCommitsStayBlocked(state) is not { } remedy)
         {
             return null;

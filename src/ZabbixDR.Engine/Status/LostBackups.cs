@@ -1,9 +1,12 @@
+using ZabbixDR.Engine.Checks;
+
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>Every service runs, but the database could not be recovered from its backups.</summary>
 internal static class LostBackups
 {
     private const string Diagnose = "Debug-DrDeployment";
+    private static readonly TimeSpan s_overdue = TimeSpan.FromMinutes(10);
 
     public static DrScenario? Judge(Situation now)
     {
@@ -34,6 +37,12 @@ internal static class LostBackups
                 "Choose a time for a restart of PostgreSQL.",
                 "Enable-PgWalArchiving -Restart -Switchover"),
             { IsFailing: true } => Of($"{primary} fails to archive its WAL", "Find and correct the cause.", Diagnose),
+            { ArchiveLibrary: null, ArchiveCommand: null or "true" or "/bin/true" or "/usr/bin/true" or ":" } => Of(
+                "WAL is not archived: archive_command does nothing",
+                "Make sure that the work for which it was turned off is over.",
+                "Enable-PgWalArchiving"),
+            { OldestWaiting: var age } when age > s_overdue =>
+                Of($"{primary} has not archived its WAL for {Ages.Text(age.Value)}", "Find the cause.", Diagnose),
             _ when content is null || failure is not null =>
                 Of("The backups cannot be read", failure?.Message, Diagnose),
             _ when !content.BackupsOf(facts.Status.SystemIdentifier).Any() =>

@@ -14,7 +14,7 @@ internal static class LostPart
 
     private static DrScenario? NewHosts(Situation now) => now.Bare is not [_, ..] bare
         ? null
-        : Of(now, $"No data or no configuration on {string.Join(", ", bare)}") with
+        : Paused(now) ?? Of(now, $"No data or no configuration on {string.Join(", ", bare)}") with
         {
             Next = NextCommand.Rebuild(now.State, bare),
         };
@@ -84,16 +84,19 @@ internal static class LostPart
         var stopped = First(state.Servers, server => state.MemberOf(server) is { IsAnswering: true }
             ? null
             : LostService.Of(now, server.Name, NodeRole.Postgres, Of(now, $"Patroni on {server} does not answer")));
-        var paused = state.Patroni is not { Paused: true } ? null : Of(now, "Patroni is paused") with
+        return state.Topology.Patroni is null
+            ? null
+            : stopped ?? Paused(now) ?? First(state.Servers.Except(state.Writers), server => Standby(now, server));
+    }
+
+    private static DrScenario? Paused(Situation now) => now.State.Patroni is not { Paused: true }
+        ? null
+        : Of(now, "Patroni is paused") with
         {
             Alone = "nothing: no standby takes over if the primary is lost",
             Decision = "Make sure that the maintenance is over.",
             Next = "Resume-PatroniCluster",
         };
-        return state.Topology.Patroni is null
-            ? null
-            : stopped ?? paused ?? First(state.Servers.Except(state.Writers), server => Standby(now, server));
-    }
 
     private static DrScenario? Standby(Situation now, ServerReading server)
     {
@@ -118,6 +121,26 @@ internal static class LostPart
         if (LostService.IsNew(state, server.Name, NodeRole.Postgres) || member.State == PatroniState.CreatingReplica)
         {
             return scenario with { Alone = $"{server} is starting, and joins by itself" };
+        }
+
+        if (state.Primary is { } primary && state.MemberOf(primary) is { NoFailover: true })
+        {
+            return scenario with
+            {
+                Decision = $"Remove the tag nofailover on {primary}, and reload Patroni. With it, Patroni 4 makes no "
+                    + "replication slots there, unless member_slots_ttl is 0.",
+                Note = $"If it still does not follow, run Reset-PatroniMember {NextCommand.Names(member.Name)}.",
+            };
+        }
+
+        if (state.Readings.Archives.Unknown is not null)
+        {
+            return scenario with
+            {
+                Decision = $"Read PostgreSQL's log on {server}. No rebuild helps against a foreign timeline.",
+                Next = NextCommand.CheckTimeline,
+                Note = $"If the archive has none, run Reset-PatroniMember {NextCommand.Names(member.Name)}.",
+            };
         }
 
         var isIdle = member.State == PatroniState.Running;

@@ -28,7 +28,7 @@ internal static class LostPrimary
         {
             return scenario with
             {
-                Loses = "nothing",
+                Loses = Succession.Among(now.State, now.Servers)?.Loss.Text ?? "not known",
                 Decision = $"Repair the network link to site {now.CutOffSite}: only that site has a server.",
                 Next = NextCommand.Watch,
             };
@@ -87,7 +87,7 @@ internal static class LostPrimary
             };
         }
 
-        if (obstacle is { Kind: ObstacleKind.Paused })
+        if (succession.Has(ObstacleKind.Paused))
         {
             return scenario with
             {
@@ -96,9 +96,11 @@ internal static class LostPrimary
             };
         }
 
-        if (obstacle is null or { Kind: ObstacleKind.NotRunning } && now.FailoverDue > now.State.At)
+        var isToCome = now.FailoverDue is { } due ? due > now.State.At : now.IsLeaderSilent;
+        if (obstacle is null or { Kind: ObstacleKind.NotRunning } && isToCome)
         {
-            var alone = $"Patroni promotes {next} by {now.FailoverDue:HH:mm:ss} UTC";
+            var when = now.FailoverDue is null ? "when the leader lock expires" : $"by {now.FailoverDue:HH:mm:ss} UTC";
+            var alone = $"Patroni promotes {next} {when}";
             return scenario with { Alone = alone, Next = NextCommand.Watch, Note = NoteOn(succession) };
         }
 
@@ -108,7 +110,7 @@ internal static class LostPrimary
             {
                 Alone = $"nothing yet: Patroni cannot promote {next}, since {obstacle.Reason}",
                 Decision = $"Wait if it has just started. Otherwise read the logs of Patroni and PostgreSQL on {next}.",
-                Next = now.State.Patroni is { Paused: true } ? "Resume-PatroniCluster" : NextCommand.Watch,
+                Next = NextCommand.Watch,
             };
         }
 

@@ -10,6 +10,9 @@ internal static class NextCommand
 {
     public const string Watch = "Get-DrStatus -Watch";
 
+    /// <summary>Lists the archive with more time than a look has.</summary>
+    public const string CheckTimeline = "Test-DrReadiness recovery.timeline";
+
     /// <summary>Lets the primary accept commits without a synchronous standby.</summary>
     public const string AcceptCommits = "Set-PatroniConfiguration -SynchronousModeStrict:$false";
 

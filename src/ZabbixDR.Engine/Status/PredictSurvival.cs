@@ -47,8 +47,7 @@ public static class PredictSurvival
             "Restore-DrSite" => await AssumedRebuild
                 .TryAsync(deployment, [.. deployment.Nodes.All.Where(node => !left.Has(node.Name))], cancellation)
                 .ConfigureAwait(false),
-            "Restore-DrCluster" =>
-                await AssumedRebuild.TryAsync(deployment, deployment.Nodes.All, cancellation).ConfigureAwait(false),
+            "Restore-DrCluster" => await AssumedRebuild.TryAllAsync(deployment, cancellation).ConfigureAwait(false),
             _ => survival,
         };
     }
@@ -142,7 +141,8 @@ public static class PredictSurvival
         { Patroni: null or { Ttl: null } or { LoopWait: null } } => "Patroni's configuration cannot be read",
         _ when state.MemberOf(state.Primary) is not { IsAnswering: true } =>
             $"Patroni on {state.Primary} does not answer",
-        _ when NewerTimeline.In(state).Count > 0 => "the archive has a foreign timeline",
+        _ when NewerTimeline.In(state).Count > 0 || NewerTimeline.IsSuspected(state) =>
+            "the archive has a foreign timeline",
         _ => null,
     };
 }

@@ -66,14 +66,15 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
         var (zabbix, servers) = (state.Zabbix, state.Readings.Zabbix);
         var left = servers.Where(one => isLeft(one.Name)).ToList();
         var primary = database.Primary;
-        if (servers.Count == 0 || (left.Count == servers.Count && primary == Primary && LostSite is null))
+        var isUntouched = left.Count == servers.Count && primary == Primary && LostSite is null;
+        if (servers.Count == 0 || (isUntouched && zabbix.Active is not null))
         {
             return Fate.Untouched;
         }
 
         var active = zabbix.Active is { } report ? zabbix.NodeOf(report) : null;
         var ways = left.Where(one => zabbix.ReportOf(one.Name) is { } own && !ZabbixRules.IsDown(own))
-            .Select(one => (one.Name, Path: PathOf(one, primary)))
+            .Select(one => (one.Name, Path: PathOf(one, database)))
             .OrderBy(one => one.Path.Leads switch { true => 0, null => 1, false => 2 })
             .ThenByDescending(one => one.Name == active).ToList();
         var isUnmatched = zabbix.Reports.Any(one => !ZabbixRules.IsDown(one) && zabbix.NodeOf(one) is null);
@@ -84,11 +85,12 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
         }
 
         const string Correct = "Correct the way to the database: see Test-DrReadiness zabbix.database-path.";
+        var winners = string.Join(" or ", database.Rivals.Prepend(primary));
         return ways switch
         {
             [] => Fate.Down("No Zabbix server is left.", StartOrRebuild(left)),
             [(_, (null, var why)), ..] => Fate.Unknown($"It is not known whether Zabbix can go on: {why}.", Correct),
-            [(_, (false, var why)), ..] => Fate.Down($"Zabbix does not reach {primary}: {why}.", Correct),
+            [(_, (false, var why)), ..] => Fate.Down($"Zabbix does not reach {winners}: {why}.", Correct),
             [var (name, _), ..] when name == active || database.Outage is null => Fate.Untouched,
             [var (name, _), ..] => TakenOver(name, database.Outage.Value),
         };
@@ -102,10 +104,11 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
     }
 
     // A server that reports has a way to this primary.
-    private (bool? Leads, string Why) PathOf(ZabbixReading server, ServerReading? primary) =>
-        primary is null || (primary == Primary && LostSite is null)
+    private (bool? Leads, string Why) PathOf(ZabbixReading server, Fate database) =>
+        database.Primary is not { } primary || (primary == Primary && LostSite is null)
             ? (true, "")
-            : state.Zabbix.PathOf(server, primary, isLeft);
+            : database.Rivals.Prepend(primary).Select(one => state.Zabbix.PathOf(server, one, isLeft))
+                .MaxBy(path => path.Leads switch { true => 0, null => 1, false => 2 });
 
     private string StartOrRebuild(List<ZabbixReading> left) => left is [var stopped, ..]
         ? NextCommand.Systemctl(state, stopped.Name, "start", NodeRole.ZabbixServer)
@@ -126,6 +129,19 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
             return Fate.Down($"{what}, and nothing comes back by itself.", failover) with { LossBytes = 0 };
         }
 
+        if (!isFailsafe && !Patroni.Paused && WithoutEtcd(Primary) is { } demoted)
+        {
+            return demoted;
+        }
+
+        var closed = Standbys.Find(one => one.Settings.Value?.Admits(state.Node(Primary.Name)) is false);
+        if (isFailsafe && !HasQuorum && closed is not null)
+        {
+            return Fate.Unknown(
+                $"Failsafe mode keeps {Primary} only if the Patroni of {closed} lets it in.",
+                $"Add {Primary.Node.Address} to restapi.allowlist on {closed}.");
+        }
+
         var stays = isFailsafe && !HasQuorum
             ? $"Failsafe mode keeps {Primary} the primary."
             : $"{Primary} stays the primary.";
@@ -133,6 +149,23 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
         var text = $"{stays} Commits wait about {Ages.Text(CommitWait())} for the lost standby.";
         return waits ? Blocked(fate) ?? fate with { Text = text, Outage = CommitWait() } : fate;
     }
+
+    // With use_proxies, Patroni never learns the other members (dcs/etcd.py, _refresh_machines_cache).
+    private Fate? WithoutEtcd(ServerReading server) => server.Settings.Value?.EtcdHosts is [_, ..] hosts
+        && hosts.All(host => state.Nodes.Any(node => node.IsCalled(host) && !isLeft(node.Name)))
+            ? Fate.Down(
+                $"Patroni on {server} reaches etcd only through {string.Join(", ", hosts)}.",
+                $"Name every member of etcd in patroni.yml on {server}, or turn use_proxies off.")
+            : null;
+
+    // Any standby that only another one precedes may be ahead by then. In a quorum, each one votes for the newest.
+    private List<Succession> RivalsOf(ServerReading next) =>
+    [
+        .. Standbys.Where(one => one != next && state.MemberOf(one) is { } its && PromotionRules.IsInRace(its))
+            .Select(one => Succession.Of(state, one, Standbys))
+            .Where(one => Patroni.SynchronousMode == PatroniSynchronousMode.Quorum
+                || one.Obstacles.All(obstacle => obstacle.Kind == ObstacleKind.Rival)),
+    ];
 
     private bool CommitsWait()
     {
@@ -158,9 +191,11 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
             return Fate.Down("No PostgreSQL server is left.", "Restore-DrCluster");
         }
 
-        if (succession.Unfit is { } unfit)
+        var rivals = RivalsOf(next);
+        if (rivals.Prepend(succession).FirstOrDefault(one => one.Unfit is not null) is { Next: var bad } unfit)
         {
-            return Fate.Down($"Zabbix cannot work on {next}: {unfit}.", $"Install the primary's packages on {next}.");
+            var remedy = $"Install the primary's packages on {bad}.";
+            return Fate.Down($"Zabbix cannot work on {bad}: {unfit.Unfit}.", remedy);
         }
 
         if (succession.Obstacle is { Kind: ObstacleKind.NotRunning or ObstacleKind.Faulty } fault)
@@ -177,13 +212,25 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
             return Fate.Down($"{why} {lost}", Failover(succession)) with { LossBytes = loss.Bytes };
         }
 
-        var status = loss.IsPossible is false ? CheckStatus.Pass : CheckStatus.Warn;
-        var text = $"{next} becomes the primary after about {Ages.Text(FailoverTime)}. {lost}";
-        var fate = new Fate(status, text, FailoverTime) { Primary = next, LossBytes = loss.Bytes };
+        if (WithoutEtcd(next) is { } stuck)
+        {
+            return stuck;
+        }
+
+        var proviso = next.Settings.Value is { HasPrePromote: true } ? ", if its pre_promote script agrees" : "";
+        var status = loss.IsPossible is false && proviso.Length == 0 ? CheckStatus.Pass : CheckStatus.Warn;
+        var text = $"{next} becomes the primary after about {Ages.Text(FailoverTime)}{proviso}. {lost}";
+        var fate = new Fate(status, text, FailoverTime)
+        {
+            Primary = next,
+            Rivals = [.. rivals.Select(one => one.Next)],
+            LossBytes = loss.Bytes,
+        };
         var waits = Patroni.SynchronousMode != PatroniSynchronousMode.Off
             || next.Facts.Value?.SynchronousStandbyNames is [_, ..];
         var unknown = succession.Obstacles.Select(one => one.Reason).FirstOrDefault()
-            ?? succession.Unproven?.Finding ?? (loss.IsPossible is null ? loss.Why : null);
+            ?? rivals.Prepend(succession).Select(one => one.Unproven?.Finding).OfType<string>().FirstOrDefault()
+            ?? next.Settings.Unknown?.Finding ?? (loss.IsPossible is null ? loss.Why : null);
         return (waits ? Blocked(fate) : null) ?? (unknown is null
             ? fate
             : Fate.Unknown($"It is not known whether {next} can take over: {unknown}.", "See Get-DrStatus."));
@@ -195,8 +242,8 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
         var hasStandby = Patroni.SynchronousMode == PatroniSynchronousMode.Off
             ? Standbys.Exists(
                 one => one != fate.Primary && CommitLoss.SyncStateOf(state, Facts, one) == PgSyncState.Potential)
-            : Standbys.Exists(
-                one => one != fate.Primary && state.IsFollowing(one) && state.MemberOf(one) is { NoSync: false });
+            : Standbys.Exists(one => one != fate.Primary && state.IsFollowing(one)
+                && state.MemberOf(one) is { } member && PromotionRules.CanBeSynchronous(member));
         return hasStandby || WhyCommitsStayBlocked(state) is not { } command ? null : fate with
         {
             Status = CheckStatus.Fail,

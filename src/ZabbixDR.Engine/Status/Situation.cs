@@ -62,10 +62,14 @@ internal sealed class Situation
     /// <summary>About when the lost nodes were last alive.</summary>
     public DateTimeOffset? LastLifeOfSilent => LastReport(IsSilent);
 
-    /// <summary>When Patroni should have promoted a standby by itself.</summary>
+    /// <summary>When Patroni should have promoted a standby by itself; null if no write is known.</summary>
     public DateTimeOffset? FailoverDue =>
-        LastWrite + (State.Patroni?.Ttl ?? TimeSpan.FromSeconds(30))
+        LastReport(_ => true) + (State.Patroni?.Ttl ?? TimeSpan.FromSeconds(30))
         + (State.Patroni?.LoopWait ?? TimeSpan.FromSeconds(10)) + s_grace;
+
+    /// <summary>Whether a server that does not answer still has the leader lock.</summary>
+    public bool IsLeaderSilent =>
+        State.Servers.Any(server => !State.Answers(server.Name) && State.MemberName(server) == State.Keys?.Leader);
 
     /// <summary>The PostgreSQL nodes that do not answer. They may have newer data, or accept writes.</summary>
     public IReadOnlyList<NodeReading> SilentServers =>
@@ -76,9 +80,10 @@ internal sealed class Situation
         Silent.Select(node => LostSites.Contains(node.Site) ? node.Site : node.Name).Distinct();
 
     /// <summary>What a repair of etcd loses: Patroni then chooses among the servers that answer.</summary>
-    public string LossOfRepair => State.Primary is null && SilentServers.Count > 0 && Succession is { } next
-        ? next.Loss.Text
-        : "nothing: the data is in PostgreSQL";
+    public string LossOfRepair => State.Primary is null && Succession is { } next
+        && State.Servers.Any(server => State.MemberOf(server) is not { } member || !PromotionRules.IsInRace(member))
+            ? next.Loss.Text
+            : "nothing: the data is in PostgreSQL";
 
     /// <summary>A scenario with the evidence of this state.</summary>
     public DrScenario Scenario(string title, string alone, string loses) =>

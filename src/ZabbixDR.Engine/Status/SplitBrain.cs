@@ -49,6 +49,15 @@ internal static class SplitBrain
 
     public static DrScenario? ForeignTimeline(Situation now)
     {
+        if (NewerTimeline.IsSuspected(now.State))
+        {
+            return now.Scenario("The archive has a newer timeline than the primary", "nothing", "not known") with
+            {
+                Decision = "Find out who archives into this stanza. The archive could not be listed in time.",
+                Next = NextCommand.CheckTimeline,
+            };
+        }
+
         var numbers = NewerTimeline.In(now.State).Select(one => one.Timeline).Distinct().ToList();
         return numbers.Count == 0 ? null : now.Scenario(
             $"The archive has timeline {string.Join(", ", numbers)} of a second primary, or of a copy",

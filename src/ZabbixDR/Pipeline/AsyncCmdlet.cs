@@ -171,7 +171,7 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     /// <param name="title">The title of the question.</param>
     protected ChangePermit? AskToChange(string text, string question, string title) =>
         Ask(() => ShouldProcess(text, $"{text}\n{question}", title))
-            ? ChangePermit.AfterConsent(title, new QuestionsOfRun(this).AskAsync)
+            ? ChangePermit.AfterConsent(title, new QuestionsOfRun(this).AskAsync, MyInvocation.MyCommand?.Name)
             : null;
 
     /// <summary>Creates a progress bar for one piece of work. Disposing it removes the bar.</summary>

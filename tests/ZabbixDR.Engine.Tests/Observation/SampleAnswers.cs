@@ -130,6 +130,7 @@ internal sealed class SampleAnswers(SampleDeployment sample)
             Node = node.Name,
             IsInRecovery = !writes,
             ArchiveMode = PgArchiveMode.On,
+            ArchiveCommand = "pgbackrest --stanza=sample archive-push %p",
             ArchivedCount = 1,
             FailedCount = 0,
             LastArchivedTime = Now.AddSeconds(-40),

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 namespace ZabbixDR.Engine.Tests.Observation;
@@ -92,6 +93,9 @@ internal sealed record SampleDeployment
 
     public DeploymentState Where(string server, Func<ServerReading, ServerReading> change) =>
         Where(all => all with { Servers = [.. all.Servers.Select(one => one.Name == server ? change(one) : one)] });
+
+    public DeploymentState WhereFacts(string server, Func<ServerFacts, ServerFacts> change) =>
+        Where(server, one => one with { Facts = new(change(one.Facts.Value!)) });
 
     public DeploymentState WhereNode(string node, Func<NodeReading, NodeReading> change) =>
         Where(all => all with { Nodes = [.. all.Nodes.Select(one => one.Name == node ? change(one) : one)] });

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Observation;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
@@ -270,6 +271,76 @@ public sealed class JudgeScenarioTests
         "may have lost its network",
         JudgeScenario.Of(s_healthy.WithoutSite("A").WithoutSite("B")).Note,
         StringComparison.Ordinal);
+
+    [Fact]
+    public void A_primary_that_only_this_machine_does_not_reach_is_not_failed_over()
+    {
+        var unseen = s_healthy.WithoutSite("A").Where(lost => lost with
+        {
+            Etcd = [lost.Etcd[0], .. s_healthy.Readings.Etcd.Skip(1)],
+            Servers = [lost.Servers[0], s_healthy.Readings.Servers[1]],
+        });
+
+        Assert.Equal("pg-siteA does not answer, but has just written", JudgeScenario.Of(unseen).Title);
+    }
+
+    [Fact]
+    public void A_paused_cluster_whose_server_is_stopped_is_resumed_and_not_waited_for()
+    {
+        var paused = s_healthy with { Config = """ "pause": true """, Bare = [A], StandbyState = "stopped" };
+
+        Assert.Equal("Resume-PatroniCluster", Next(paused with { Since = s_soon }));
+        Assert.Equal("Resume-PatroniCluster", Next(s_healthy with { Config = paused.Config, Bare = [B] }));
+    }
+
+    [Fact]
+    public void A_repair_of_etcd_can_lose_commits_if_the_last_primary_is_not_in_the_race()
+    {
+        var state = s_healthy with { Bare = [A, "etcd-2", "etcd-3"] };
+
+        Assert.StartsWith("not known", JudgeScenario.Of(state).Loses, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Commits_that_wait_for_no_standby_are_neither_blocked_nor_safe()
+    {
+        var strict = s_healthy.Without(B) with { Config = """ "synchronous_mode_strict": true """ };
+
+        Assert.Contains("accepts no commit", JudgeScenario.Of(strict).Title, StringComparison.Ordinal);
+        Assert.Equal("pg-siteB does not answer", JudgeScenario.Of(strict.WhereFacts(A, Unwaited)).Title);
+        Assert.Contains(
+            "synchronous_commit is local",
+            JudgeScenario.Of(s_healthy.WithoutSite("A").WhereFacts(B, Unwaited)).Loses,
+            StringComparison.Ordinal);
+
+        static ServerFacts Unwaited(ServerFacts facts) => facts with { Commits = new(new("local", [], ["zabbix"])) };
+    }
+
+    [Theory]
+    [InlineData("/bin/true", 0, "Enable-PgWalArchiving")]
+    [InlineData(null, 0, "Enable-PgWalArchiving")]
+    [InlineData("/opt/push %p", 11, "Debug-DrDeployment")]
+    [InlineData("/opt/push %p", 1, null)]
+    public void Healthy_needs_an_archive_command_that_works(string? command, int minutes, string? next)
+    {
+        var state = s_healthy.WhereFacts(A, facts => facts with
+        {
+            Archiver = facts.Archiver with { ArchiveCommand = command, OldestWaiting = TimeSpan.FromMinutes(minutes) },
+        });
+
+        Assert.Equal(next, Next(state));
+    }
+
+    [Fact]
+    public void A_standby_is_not_rebuilt_while_the_archive_may_have_a_foreign_timeline()
+    {
+        var stuck = s_healthy with { StandbyState = "starting" };
+
+        Assert.Equal("Reset-PatroniMember pg-siteB -Force", Next(stuck));
+        Assert.Equal(
+            "Test-DrReadiness recovery.timeline",
+            Next(stuck.Where(all => all with { Archives = new(null, SampleAnswers.Silence) })));
+    }
 
     private static string? Next(DeploymentState state) => JudgeScenario.Of(state).Next;
 

@@ -193,6 +193,52 @@ public sealed class PredictSurvivalTests
     public void Without_a_primary_nothing_is_predicted() => Assert.All(
         PredictSurvival.Of(s_healthy.WithoutSite("A")), one => Assert.Equal(CheckStatus.Error, one.Status));
 
+    [Fact]
+    public void A_script_that_may_forbid_the_promotion_is_no_pass()
+    {
+        var survival = Of(With(s_healthy, B, new() { HasPrePromote = true }), "site A");
+
+        Assert.Equal((CheckStatus.Warn, B), (survival.Status, survival.Primary));
+        Assert.Contains("pre_promote", survival.Finding, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(B, "etcd-1.example", "site A", CheckStatus.Fail)]
+    [InlineData(B, "etcd-2.example", "site A", CheckStatus.Pass)]
+    [InlineData(B, "balancer.example", "site A", CheckStatus.Pass)]
+    [InlineData(A, "etcd-1.example", "etcd-1", CheckStatus.Fail)]
+    public void With_use_proxies_Patroni_needs_the_hosts_that_it_names(
+        string server, string host, string lost, CheckStatus status) =>
+        Assert.Equal(status, Of(With(s_healthy, server, new() { EtcdHosts = [host] }), lost).Status);
+
+    [Theory]
+    [InlineData("10.0.0.0/8", CheckStatus.Error)]
+    [InlineData("pg-siteA.example", CheckStatus.Pass)]
+    public void Failsafe_mode_needs_a_standby_that_lets_the_primary_in(string allowed, CheckStatus status)
+    {
+        var fragile = s_healthy.Without("etcd-3") with { Config = """ "failsafe_mode": true """ };
+
+        Assert.Equal(status, Of(With(fragile, B, new() { Allowlist = [allowed] }), "etcd-2").Status);
+    }
+
+    [Fact]
+    public void No_loss_is_survived_while_no_Zabbix_server_runs() => Assert.Equal(
+        CheckStatus.Fail, Of(s_healthy with { Stopped = ["zbx-siteA", "zbx-siteB"] }, "etcd-1").Status);
+
+    [Fact]
+    public void A_standby_on_which_a_query_fails_cannot_serve()
+    {
+        var failure = DrException.Of(DrErrorKind.Remote, B, "A query", "no library", "", id: "PostgresQueryFailed");
+
+        var survival = Of(s_healthy.Where(B, one => one with { Software = new(null, failure) }), "site A");
+
+        Assert.Equal(CheckStatus.Fail, survival.Status);
+        Assert.Contains("no library", survival.Finding, StringComparison.Ordinal);
+    }
+
+    private static DeploymentState With(SampleDeployment sample, string server, MemberSettings settings) =>
+        sample.Where(server, one => one with { Settings = new(settings) });
+
     private static DrSurvival Of(DeploymentState state, string lost) =>
         Assert.Single(PredictSurvival.Of(state), one => one.Lost == lost);
 }

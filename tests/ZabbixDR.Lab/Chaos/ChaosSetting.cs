@@ -40,6 +40,10 @@ internal sealed record ChaosSetting(string Name, Func<TwoSiteLab, Task> ApplyAsy
             """)),
     ];
 
+    /// <summary>Synchronous replication without Patroni's mode for it. No seed draws it.</summary>
+    public static ChaosSetting[] ByHand { get; } =
+        [Dynamic("synchronous_mode=false"), Dynamic("postgresql.parameters.synchronous_standby_names='*'")];
+
     private static ChaosSetting Dynamic(string setting) =>
         new(setting, lab => lab.ExecCheckedAsync("pg-siteA", "patronictl", "edit-config", "--force", "--set", setting));
 

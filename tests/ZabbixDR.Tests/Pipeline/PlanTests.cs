@@ -66,6 +66,20 @@ public sealed class PlanTests
         Assert.Contains(why, run.SingleError.Exception.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Invoke-TestQuestion -WhatIf:$false -Confirm:$false")]
+    [InlineData("& (New-Module { function Ask { Invoke-TestQuestion -Confirm:$false } }) { Ask }")]
+    public void Neither_a_switch_nor_the_function_of_a_module_lets_a_command_in_braces_change_anything(string command)
+    {
+        using var session = TestCmdlets.Open();
+        var plan = Sample.Of(session.Run("[ZabbixDR.DrPlan]").As<Type>().Single());
+
+        session.Run($"param($plan) $null = New-DrPlan {{ $script:answer = {command}; Invoke-TestPlan $plan }}", plan);
+
+        Assert.DoesNotContain(true, session.Run("[bool]$script:answer").Require().As<bool>());
+        Assert.True(session.Run(command).Require().As<bool>().Single());
+    }
+
     [Fact]
     public void Nothing_else_in_braces_changes_anything()
     {

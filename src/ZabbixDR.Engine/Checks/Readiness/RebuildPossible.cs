@@ -5,11 +5,11 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// <summary>Restore-DrSite and Restore-DrCluster would accept the configuration archives for every node.</summary>
 internal sealed class RebuildPossible : ICheck
 {
-    private const string Expected = "Restore-DrSite and Restore-DrCluster can start on new hosts";
+    private const string Expected = "Restore-DrSite and Restore-DrCluster accept the configuration archives";
 
     public string Id => "recovery.rebuild";
 
-    public string Title => "Every node can be rebuilt on a new host";
+    public string Title => "The configuration of every node can be rebuilt on a new host";
 
     public string? NotApplicable(DrTopology topology) =>
         topology.Configuration is null ? Sections.Missing("configuration") : Sections.OnlyObserves(topology);

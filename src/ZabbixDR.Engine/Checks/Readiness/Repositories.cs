@@ -23,8 +23,12 @@ internal static class Repositories
     }
 
     /// <summary>The result if there is no such backup.</summary>
-    public static DrCheck NoBackup(string expected) =>
-        Verdict.Fail(null, expected, "none", "there is no such backup", "Run Invoke-PgBackRestBackup -Type Full.");
+    public static DrCheck NoBackup(string expected) => Verdict.Fail(
+        null,
+        expected,
+        "none",
+        "there is no such backup",
+        "Run Invoke-PgBackRestBackup -Type Full. After a major upgrade, Initialize-PgBackRestStanza -Upgrade first.");
 
     /// <summary>
     /// Checks the age of the newest of some backup sets. It counts from the end of the backup: later changes are only

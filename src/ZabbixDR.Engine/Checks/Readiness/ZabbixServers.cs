@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
@@ -6,12 +7,6 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 internal sealed class ZabbixServers : ICheck
 {
     private const string Remedy = "Start zabbix-server on the node, and see its log. Get-ZabbixHaNode shows each node.";
-
-    // The default of ha_failover_delay in Zabbix.
-    private static readonly TimeSpan s_failoverDelay = TimeSpan.FromMinutes(1);
-
-    // A server reports every 5 s.
-    private static readonly TimeSpan s_report = TimeSpan.FromSeconds(5);
 
     public string Id => "zabbix.servers";
 
@@ -35,7 +30,7 @@ internal sealed class ZabbixServers : ICheck
     {
         var expected = servers > 1 ? "1 active, at least 1 standby" : "1 active";
         var actual = nodes.Count == 0 ? "none" : string.Join(", ", nodes.Select(Describe));
-        var fresh = nodes.Where(node => node.Age <= (node.FailoverDelay ?? s_failoverDelay) + s_report).ToList();
+        var fresh = nodes.Where(node => !ZabbixRules.IsDown(node)).ToList();
         if (!fresh.Exists(node => node.Status == ZabbixHaStatus.Active))
         {
             return Verdict.Fail(null, expected, actual, "no Zabbix server is active", Remedy);

@@ -33,6 +33,22 @@ internal sealed class SshTransport : INodeTransport
 
     public string LoginOutput => LoginText.FirstLines(_last?.Preamble ?? "");
 
+    /// <summary>The address and port that ssh_config leads to; null behind a jump host, or if it is invalid.</summary>
+    public (string Address, int Port)? Door
+    {
+        get
+        {
+            try
+            {
+                return _target.Value is { Through: null } direct ? (direct.Address, direct.Port) : null;
+            }
+            catch (DrException)
+            {
+                return null;
+            }
+        }
+    }
+
     public async Task<INodeProcess> StartAsync(
         IReadOnlyList<string> arguments, ChannelUse use, CancellationToken cancellation)
     {

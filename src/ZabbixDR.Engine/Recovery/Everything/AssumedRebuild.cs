@@ -3,7 +3,9 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Configuration;
+using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Recovery.Site;
+using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
@@ -14,6 +16,16 @@ namespace ZabbixDR.Engine.Recovery.Everything;
 /// </summary>
 internal static class AssumedRebuild
 {
+    /// <summary>Tries the archives of all nodes, and finds the backup that Restore-DrCluster would restore.</summary>
+    /// <exception cref="DrException">Those of <see cref="TryAsync"/> and of the search for a backup.</exception>
+    public static async Task<RecoveryPath> TryAllAsync(DeploymentSession deployment, CancellationToken cancellation)
+    {
+        await TryAsync(deployment, deployment.Nodes.All, cancellation).ConfigureAwait(false);
+        var search = new RecoverySearch(RecoveryTarget.Latest, null, null, null);
+        return (await PointInTimeFound.FindPathAsync(deployment, search, isArchiving: true, cancellation)
+            .ConfigureAwait(false)).Path;
+    }
+
     /// <summary>Chooses and reads the archives as Restore-DrSite and Restore-DrCluster do. Changes nothing.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="lost">The nodes that are assumed to be lost. With all of them, etcd is founded again.</param>

@@ -36,14 +36,25 @@ internal sealed record FailoverFound(
     /// <summary>Whether commits may wait for a standby that does not exist (synchronous_mode_strict).</summary>
     public bool MayBlockCommits { get; init; }
 
+    /// <summary>Whether commits would wait for the standbys of a synchronous_standby_names set by hand.</summary>
+    public bool NamesLostStandbys { get; init; }
+
     /// <summary>Adds what the rules say of the successor.</summary>
-    public FailoverFound With(DeploymentState state, Succession next, IEnumerable<ServerReading> left) => this with
+    public FailoverFound With(DeploymentState state, Succession next, IEnumerable<ServerReading> left)
     {
-        HasEveryCommit = next.Loss.IsPossible is false,
-        IsBarred = next.Has(ObstacleKind.Barred),
-        IsPaused = state.Patroni is { Paused: true },
-        MayBlockCommits = state.Patroni
-            is not ({ SynchronousModeStrict: false } or { SynchronousMode: PatroniSynchronousMode.Off })
-            && !left.Any(one => one != next.Next && state.MemberOf(one) is { IsAnswering: true, NoSync: false }),
-    };
+        // Without a quorum, no member has an entry in etcd.
+        var hasStandby = left.Where(one => one != next.Next).Select(state.MemberOf).OfType<PatroniMember>().Any(
+            one => PromotionRules.IsRunning(one) && PromotionRules.CanBeSynchronous(one)
+                && (one.Host is not null || state.Etcd.HasQuorum is false));
+        return this with
+        {
+            HasEveryCommit = next.Loss.IsPossible is false,
+            IsBarred = next.Has(ObstacleKind.Barred),
+            IsPaused = state.Patroni is { Paused: true },
+            MayBlockCommits = !hasStandby && state.Patroni
+                is not ({ SynchronousModeStrict: false } or { SynchronousMode: PatroniSynchronousMode.Off }),
+            NamesLostStandbys = !hasStandby && state.Patroni?.SynchronousMode is null or PatroniSynchronousMode.Off
+                && next.Next.Facts.Value is { SynchronousStandbyNames.Length: > 0 },
+        };
+    }
 }

@@ -112,6 +112,8 @@ public static class FailoverPlan
 
             // 3. Let Patroni promote a server that is left.
             found.MayBlockCommits ? TurnPatroniModeOff.AcceptCommits(found.Left[0], found.Voter) : null,
+            found.NamesLostStandbys ? TurnPatroniModeOff.ForgetStandbys(found.Left[0], found.Voter) : null,
+            found.IsBarred ? TurnPatroniModeOff.AllowStandbys(found.Left[0], found.Voter) : null,
             found.IsPaused ? TurnPatroniModeOff.Resume(found.Left[0], found.Voter) : null,
             found.AreOthersOff ? FreeLeaderKey.Plan(found.Voter, leaderKey, found.Left) : null,
             PromoteSurvivor.Plan(found, leaderKey, postgres, run) with { PointOfNoReturn = true },

@@ -10,8 +10,12 @@ namespace ZabbixDR.Engine.Recovery.Failover;
 internal sealed record TurnPatroniModeOff : NodeStep
 {
     private const string Strict = "synchronous_mode_strict";
+    private const string StandbyNames = "postgresql.parameters.synchronous_standby_names";
 
-    /// <summary>The key in the dynamic configuration.</summary>
+    // Without the key, it is 30 minutes.
+    private const string SlotsTtl = "member_slots_ttl";
+
+    /// <summary>The key in the dynamic configuration, with a dot after each key above it.</summary>
     public required string Setting { get; init; }
 
     public required string Voter { get; init; }
@@ -26,13 +30,38 @@ internal sealed record TurnPatroniModeOff : NodeStep
 
     public static TurnPatroniModeOff AcceptCommits(SurvivingServer server, string voter) => Plan(server, voter, Strict);
 
+    public static TurnPatroniModeOff ForgetStandbys(SurvivingServer server, string voter) =>
+        Plan(server, voter, StandbyNames) with
+        {
+            Id = "forget-standbys",
+            What = "Remove synchronous_standby_names if it is set",
+            Undo = "Set synchronous_standby_names again with Set-PatroniConfiguration once a standby is back.",
+        };
+
+    // dcs/__init__.py, _get_members_slots.
+    public static TurnPatroniModeOff AllowStandbys(SurvivingServer server, string voter) =>
+        Plan(server, voter, SlotsTtl) with
+        {
+            Id = "allow-standbys",
+            What = $"Set {SlotsTtl} to 0",
+            Why = "Otherwise Patroni 4 makes no replication slots on a primary that its tags bar: no standby streams.",
+            Undo = $"Remove {SlotsTtl} with patronictl edit-config once the primary has no such tag.",
+        };
+
     public override Task<StepState> LookAsync(CancellationToken cancellation) => Deployment.Etcd.WithAsync(
         Voter,
         async etcd =>
         {
             var key = ConfigurationToKeep.Key(Deployment);
             var json = await EtcdKeys.ReadAsync(etcd, key, linearizable: true, cancellation).ConfigureAwait(false);
-            var isOn = PatroniWords.IsTrue(PatroniJson.Object(json ?? "{}")?[Setting]?.ToString());
+            var value = Setting.Split('.')
+                .Aggregate<string, JsonNode?>(PatroniJson.Object(json ?? "{}"), (at, key) => (at as JsonObject)?[key]);
+            var isOn = Setting switch
+            {
+                SlotsTtl => value?.ToString() != "0",
+                StandbyNames => value?.ToString() is [_, ..],
+                _ => PatroniWords.IsTrue(value?.ToString()),
+            };
             return new StepState(!isOn, $"{Setting} is {(isOn ? "on" : "off")}");
         },
         cancellation);
@@ -42,9 +71,13 @@ internal sealed record TurnPatroniModeOff : NodeStep
         await new PatroniLogins(Deployment, RunNodes, Voter, messages).RenewAsync([Node!], cancellation)
             .ConfigureAwait(false);
         var patroni = await RunNodes.ChangePatroniAsync(Node!, cancellation).ConfigureAwait(false);
-        await patroni.PatchConfigurationAsync(new JsonObject { [Setting] = null }, cancellation).ConfigureAwait(false);
+        await patroni.PatchConfigurationAsync(PatchOf(Setting), cancellation).ConfigureAwait(false);
         messages?.Report(new OperationMessage(IsWarning: true, $"{Setting} is off now. To go back: {Undo}"));
     }
+
+    private static JsonObject PatchOf(string setting) => setting.Split('.', 2) is [var key, var rest]
+        ? new JsonObject { [key] = PatchOf(rest) }
+        : new JsonObject { [setting] = setting == SlotsTtl ? 0 : null };
 
     private static TurnPatroniModeOff Plan(SurvivingServer server, string voter, string setting) => new()
     {
@@ -52,7 +85,7 @@ internal sealed record TurnPatroniModeOff : NodeStep
         Node = server.Node.Name,
         What = $"Turn {Strict} off if it is on",
         Why = "No standby is left, so the primary would accept no commit. Until one is back, commits have one copy.",
-        Commands = [$"(Patroni) PATCH /config {{\"{setting}\": null}}"],
+        Commands = [$"(Patroni) PATCH /config {PatchOf(setting).ToJsonString()}"],
         Idempotent = true,
         Proof = $"Patroni's dynamic configuration in etcd has {setting} off.",
         Undo = "Run Set-PatroniConfiguration -SynchronousModeStrict once a standby is back.",

@@ -28,6 +28,13 @@ internal static class SiteErrors
         $"everything on {string.Join(", ", nodes.Select(node => node.Name))} works",
         "There is nothing to rebuild. To rebuild a node all the same, stop its services first.");
 
+    public static DrException ClusterPaused() => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        Tried,
+        "Patroni is paused, and would build no replica",
+        "Run Resume-PatroniCluster first. Nothing was changed.");
+
     public static DrException SiteUnknown(string site, DrTopology topology) => DrException.Of(
         DrErrorKind.NotFound,
         null,

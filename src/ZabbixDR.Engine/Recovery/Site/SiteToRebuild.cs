@@ -66,6 +66,11 @@ internal sealed record SiteToRebuild(IReadOnlyList<HostToRebuild> Hosts)
             throw SiteErrors.NothingToRebuild(nodes);
         }
 
+        if (services.IsPaused && hosts.Exists(host => host.Server is not null))
+        {
+            throw SiteErrors.ClusterPaused();
+        }
+
         var site = new SiteToRebuild(hosts)
         {
             Archives = archives.Observed,

@@ -17,6 +17,9 @@ internal sealed record SurvivingServices(
     bool IsSynchronous,
     IReadOnlyList<ZabbixHaNode> Zabbix)
 {
+    /// <summary>Whether Patroni is paused. It then builds no replica.</summary>
+    public bool IsPaused { get; init; }
+
     /// <summary>Finds them.</summary>
     /// <exception cref="DrException">
     /// <c>EtcdHasNoHealthyMember</c>, <c>NoPrimary</c>, <c>SeveralPrimaries</c>, and those of the services.
@@ -32,7 +35,7 @@ internal sealed record SurvivingServices(
         var reading = deployment.Patroni.GetClusterAsync(cancellation);
         var primary = await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
         var size = await deployment.Postgres.GetSizeAsync(primary.Node, cancellation).ConfigureAwait(false);
-        var mode = (await reading.ConfigureAwait(false)).SynchronousMode;
+        var cluster = await reading.ConfigureAwait(false);
         var servers = deployment.Nodes.With(NodeRole.ZabbixServer).Count == 0
             ? []
             : (await ReadZabbixHaNodes.RunAsync(deployment, cancellation).ConfigureAwait(false)).Nodes;
@@ -40,8 +43,11 @@ internal sealed record SurvivingServices(
             await finding.ConfigureAwait(false),
             primary,
             size,
-            mode is not (null or PatroniSynchronousMode.Off),
-            servers);
+            cluster.SynchronousMode is not (null or PatroniSynchronousMode.Off),
+            servers)
+        {
+            IsPaused = cluster.Paused,
+        };
     }
 
     // The package of etcd may have founded a cluster of its own on a new host.

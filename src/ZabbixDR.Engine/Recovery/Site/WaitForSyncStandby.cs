@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Site;
@@ -15,7 +16,7 @@ internal sealed record WaitForSyncStandby : RunStep
         Why = "Until then, the loss of the primary loses data.",
         Commands = ["(Patroni) GET /cluster"],
         Idempotent = true,
-        Proof = "Patroni names a synchronous standby that runs.",
+        Proof = "Patroni names a synchronous standby that runs, or their tags allow none.",
         Undo = "Nothing to undo: the step only reads.",
         // Patroni chooses it in its next loop after the replica has caught up.
         TimeLimit = TimeSpan.FromMinutes(30),
@@ -27,6 +28,12 @@ internal sealed record WaitForSyncStandby : RunStep
         _lag = cluster.Members.Where(member => !member.IsPrimary).Min(member => member.LagBytes);
         var standby = cluster.Members.FirstOrDefault(member => cluster.SyncStandbys.Contains(member.Name)
             && member is { IsAnswering: true, State: PatroniState.Streaming or PatroniState.Running });
+        var standbys = cluster.Members.Where(member => !member.IsPrimary).ToList();
+        if (standbys.Count > 0 && standbys.TrueForAll(one => one.IsAnswering && !PromotionRules.CanBeSynchronous(one)))
+        {
+            return StepState.Done("the tags of each standby keep it from being synchronous");
+        }
+
         return standby is null
             ? StepState.NotDone("there is none")
             : StepState.Done($"{standby.Name} is a synchronous standby");

@@ -9,7 +9,7 @@ public sealed class StandbyChecksTests
     [InlineData(2, 3, 4, 0, 4, CheckStatus.Pass)]
     [InlineData(2, 3, 4, 0, 90, CheckStatus.Fail)]
     [InlineData(2, 3, 4, 1, 4, CheckStatus.Fail)]
-    [InlineData(2, 3, 90, 0, 4, CheckStatus.Fail)]
+    [InlineData(2, 3, 30, 0, 4, CheckStatus.Fail)]
     [InlineData(1, 3, 4, 1, 4, CheckStatus.Pass)]
     public void Another_Zabbix_server_stands_by(
         int servers, int first, int firstAge, int second, int secondAge, CheckStatus expected) =>
