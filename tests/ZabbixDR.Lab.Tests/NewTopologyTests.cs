@@ -112,7 +112,8 @@ public sealed class NewTopologyTests : IDisposable
             host.Name,
             "sh",
             "-ec",
-            "sed -i '/^ETCD_LISTEN_CLIENT_URLS/ { h; s/_URLS/_HTTP_URLS/p; g; s/:2379/:2381/g }' $0; systemctl restart etcd",
+            "sed -i '/^ETCD_LISTEN_CLIENT_URLS/ { h; s/_URLS/_HTTP_URLS/p; g; s/:2379/:2381/g }' $0; "
+                + "systemctl restart etcd",
             lab.HostPaths.EtcdFile)));
         try
         {

@@ -44,10 +44,20 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
         var text = await File.ReadAllTextAsync(lab.TopologyFile, cancellation);
         await File.WriteAllTextAsync(topology, plan.Reorder(text), cancellation);
         await using var shell = await OperatorShell.OpenAsync(lab, module, topology, cancellation);
-        return await new ChaosRun(lab, shell, say, cancellation).RunAsync(plan);
+        var run = new ChaosRun(lab, shell, say, cancellation);
+        try
+        {
+            await run.RunAsync(plan);
+        }
+        catch (TimeoutException)
+        {
+            run.Find("the last command does not end");
+        }
+
+        return run._findings;
     }
 
-    private async Task<IReadOnlyList<string>> RunAsync(ChaosPlan plan)
+    private async Task RunAsync(ChaosPlan plan)
     {
         await using var rows = await ConfirmedRows.BeginAsync(lab, TimeSpan.FromSeconds(0.3));
         foreach (var setting in plan.Settings.OrderBy(one => one.Name == "paused")) await setting.ApplyAsync(lab);
@@ -63,8 +73,6 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
             var mayLose = await CauseAsync(failure, rows, witness);
             if (!await FollowAdviceAsync(failure, rows, witness, mayLose)) break;
         }
-
-        return _findings;
     }
 
     /// <returns>Whether the prediction allows lost rows.</returns>

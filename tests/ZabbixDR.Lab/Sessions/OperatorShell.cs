@@ -24,7 +24,7 @@ internal sealed class OperatorShell : IAsyncDisposable
         }
         """;
 
-    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
     private readonly Process _process;
     private readonly CancellationToken _cancellation;
 
@@ -55,6 +55,7 @@ internal sealed class OperatorShell : IAsyncDisposable
         (await TypeAsync($"{command} | ConvertTo-Json -Depth 2 -EnumsAsStrings")).OrThrow().Output)!;
 
     /// <summary>Types one line, and waits for its end.</summary>
+    /// <exception cref="TimeoutException">It took several times what any recovery of the lab takes.</exception>
     public async Task<CommandOutcome> TypeAsync(string command)
     {
         await _process.StandardInput.WriteLineAsync(command.AsMemory(), _cancellation);

@@ -22,6 +22,7 @@ internal sealed class EtcdMajority : StateCheck
         var (voters, healthy) = (etcd.Voters ?? state.Readings.Etcd.Count, etcd.Healthy.Count);
         var (expected, actual) = ($"at least {(voters / 2) + 2} healthy", $"{healthy} of {voters}");
         var strangers = etcd.Members?.Where(member => member is { Node: null, IsLearner: false }).ToList() ?? [];
+        var unread = state.Readings.Etcd.Select(one => one.Members.Unknown).FirstOrDefault(why => why is not null);
         const string OneMore = "if one more member fails, etcd loses its quorum, and Patroni the primary";
         return etcd switch
         {
@@ -29,8 +30,9 @@ internal sealed class EtcdMajority : StateCheck
             { Rivals: [_, ..] rivals } =>
                 Fail($"{string.Join(", ", rivals)} are a second cluster", "Run Get-DrScenario."),
             { Alarmed: { } member } => Fail("etcd has an alarm, and refuses writes", member.Reason!),
-            { HasQuorum: null } or { Voters: null } =>
-                Verdict.Unknown(null, "no member shows the list of members", NotHealthy) with { Expected = expected },
+            { HasQuorum: null } or { Voters: null } => unread is not null
+                ? Verdict.Unknown(unread, expected)
+                : Verdict.Unknown(null, "no member shows the list of members", NotHealthy) with { Expected = expected },
             _ when etcd.Healthy.All(lost => etcd.KeepsQuorum(name => name != lost) is true) =>
                 Verdict.Pass(null, expected, actual),
             _ when strangers.Count > 0 => Fail(

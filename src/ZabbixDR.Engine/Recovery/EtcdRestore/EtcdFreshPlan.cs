@@ -61,6 +61,7 @@ public static class EtcdFreshPlan
         if (content is not null)
         {
             SnapshotFit.Require(deployment, content, patronis, force);
+            SnapshotFit.RequireReadable(content, members[0].Node.Name, members[0].ToolVersion);
         }
 
         var first = EtcdRestorePlan.First(patronis)!;

@@ -43,7 +43,8 @@ internal sealed record RestoreBeside : UnitStep
     {
         var tool = Tool(member, snapshot, $"zabbixdr-{run}", bumps);
         var revisions = bumps
-            ? $"Revisions continue {RevisionsAhead} above that of the snapshot, so that none is used twice."
+            ? $"Revisions continue {RevisionsAhead} above that of the snapshot. "
+                + "If etcd was restored since the snapshot, restart other clients that watch it."
             : "One of the tools cannot raise the revision (--bump-revision). "
                 + "So the revisions since the snapshot are used again. Restart clients that watched etcd before.";
         return new RestoreBeside
