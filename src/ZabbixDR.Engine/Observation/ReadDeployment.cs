@@ -7,8 +7,8 @@ namespace ZabbixDR.Engine.Observation;
 
 /// <summary>
 /// Reads the whole deployment: all questions to all nodes at once, with one short time limit. A dead site therefore
-/// costs this limit once, and not the connect timeouts of its nodes. If a host is on but slow, everything is asked
-/// again with more time: a late answer must not look like a loss.
+/// costs this limit once, and not the connect timeouts of its nodes. If a host is on but slow, or silent behind a
+/// jump host, everything is asked again with more time: a late answer must not look like a loss.
 /// </summary>
 public static class ReadDeployment
 {

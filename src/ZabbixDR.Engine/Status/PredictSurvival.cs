@@ -33,7 +33,10 @@ public static class PredictSurvival
             }
 
             var (_, refusal) = await DrException.TryAsync(() => PlanAsync(survival, left)).ConfigureAwait(false);
-            return refusal is null ? survival : survival with
+
+            // A host that is off now says nothing about the command, which runs without it.
+            var isSilent = refusal?.Node is { } node && state.Nodes.Any(one => one.Name == node && !one.IsOn);
+            return refusal is null || isSilent ? survival : survival with
             {
                 Finding = $"{survival.Finding} {survival.Remediation} would be refused: {refusal.Finding}.",
                 Remediation = refusal.Remedy,

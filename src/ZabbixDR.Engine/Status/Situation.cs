@@ -67,9 +67,9 @@ internal sealed class Situation
         LastReport(_ => true) + (State.Patroni?.Ttl ?? TimeSpan.FromSeconds(30))
         + (State.Patroni?.LoopWait ?? TimeSpan.FromSeconds(10)) + s_grace;
 
-    /// <summary>Whether a server that does not answer still has the leader lock.</summary>
+    /// <summary>Whether a server whose Patroni does not answer still has the leader lock.</summary>
     public bool IsLeaderSilent =>
-        State.Servers.Any(server => !State.Answers(server.Name) && State.MemberName(server) == State.Keys?.Leader);
+        State.Servers.Any(server => server.Patroni.Status is null && State.MemberName(server) == State.Keys?.Leader);
 
     /// <summary>The PostgreSQL nodes that do not answer. They may have newer data, or accept writes.</summary>
     public IReadOnlyList<NodeReading> SilentServers =>

@@ -54,7 +54,7 @@ internal sealed record FailoverFound(
             MayBlockCommits = !hasStandby && state.Patroni
                 is not ({ SynchronousModeStrict: false } or { SynchronousMode: PatroniSynchronousMode.Off }),
             NamesLostStandbys = !hasStandby && state.Patroni?.SynchronousMode is null or PatroniSynchronousMode.Off
-                && next.Next.Facts.Value is { SynchronousStandbyNames.Length: > 0 },
+                && next.Next.Facts.Value is not { SynchronousStandbyNames.Length: 0 },
         };
     }
 }

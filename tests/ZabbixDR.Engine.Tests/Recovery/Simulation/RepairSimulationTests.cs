@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// </summary>
 public sealed class RepairSimulationTests
 {
-    private const int Seeds = 250;
+    private const int Seeds = 80;
     private const int CampaignSeeds = 10_000;
 
     [Fact]

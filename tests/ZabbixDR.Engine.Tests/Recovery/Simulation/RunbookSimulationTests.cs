@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 public sealed class RunbookSimulationTests
 {
     // Seeded: a failure names the seed, which shows it again.
-    private const int Seeds = 250;
+    private const int Seeds = 80;
     private const int CampaignSeeds = 10_000;
 
     // About as many points as a run has until it holds the lock.

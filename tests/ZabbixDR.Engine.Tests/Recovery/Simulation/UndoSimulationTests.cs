@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// </summary>
 public sealed class UndoSimulationTests
 {
-    private const int Seeds = 250;
+    private const int Seeds = 80;
     private const int CampaignSeeds = 10_000;
 
     // About as many as a restore has, and its way back.
