@@ -232,7 +232,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         await CopyAsync(Management, PowerShellFolder, "/opt/powershell");
         await CopyAsync(Management, Path.GetDirectoryName(ModuleSession.Manifest)!, "/opt/ZabbixDR");
         await CopyAsync(Management, Lab.OperatorFolder, "/etc/zabbixdr");
-        await Lab.ExecCheckedAsync(Management, "rm", "-rf", "/etc/zabbixdr/etcd-snapshots"); // those of other tests
+        await Lab.ExecCheckedAsync(Management, "sh", "-c", "rm -f /etc/zabbixdr/etcd-snapshots/*"); // of other tests
         try
         {
             await test();
