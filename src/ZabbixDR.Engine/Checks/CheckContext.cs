@@ -30,9 +30,8 @@ internal sealed class CheckContext
         Deployment = deployment;
         Thresholds = thresholds;
 
-        // A little shorter than a check's limit: then the answers that came are not lost with those that did not.
-        var limit = new[] { thresholds.TimeLimit * 0.8, ReadDeployment.LongerTimeLimit }.Min();
-        _state = new(() => ReadDeployment.RunAsync(deployment, limit, cancellation));
+        // Shorter than a check's limit: then the answers that came are not lost with those that did not.
+        _state = new(() => ReadDeployment.RunAsync(deployment, thresholds.TimeLimit / 2, cancellation));
         _backups = new(() => ReadBackups.FromAnyNodeAsync(
             deployment, null, PgBackRestClient.DefaultTimeLimit, cancellation));
         _windows = new(() => ReadRecoveryWindows.RunAsync(deployment, null, thresholds.TimeLimit, cancellation));

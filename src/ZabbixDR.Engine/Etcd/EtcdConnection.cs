@@ -1,14 +1,15 @@
 using System.Net;
 using Etcdserverpb;
 using Grpc.Core;
+using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Etcd;
 
 /// <summary>
-/// A connection to one member, made for one operation, so that the next one uses renewed certificates and passwords. It
-/// sends nothing before the first call. When the member refuses a call without a login, the connection logs in and
-/// repeats the call. Which calls need a login depends on the version (3.4.42, 3.5.28 and 3.6.9 added the status, the
-/// members, the alarms and the leases).
+/// A connection to one member, made for one operation or one look (<see cref="SharedReads"/>), so that the next one
+/// uses renewed certificates and passwords. It sends nothing before the first call. When the member refuses a call
+/// without a login, the connection logs in and repeats the call. Which calls need a login depends on the version
+/// (3.4.42, 3.5.28 and 3.6.9 added the status, the members, the alarms and the leases).
 /// </summary>
 internal sealed class EtcdConnection : IDisposable
 {
@@ -18,14 +19,12 @@ internal sealed class EtcdConnection : IDisposable
     public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
     private readonly EtcdWire _wire;
+    private readonly SharedReads? _look;
     private Metadata _headers = [];
     private EtcdMetrics? _metrics;
 
-    private EtcdConnection(EtcdTarget target)
-    {
-        Target = target;
-        _wire = target.Wire(target);
-    }
+    private EtcdConnection(EtcdTarget target, EtcdWire wire, SharedReads? look) =>
+        (Target, _wire, _look) = (target, wire, look);
 
     /// <summary>The member.</summary>
     public EtcdTarget Target { get; }
@@ -45,8 +44,13 @@ internal sealed class EtcdConnection : IDisposable
 
     /// <summary>Prepares the connection.</summary>
     /// <exception cref="DrException">Those of <see cref="EtcdTarget"/> and <see cref="EtcdTls.Load"/>.</exception>
-    public static async Task<EtcdConnection> ToAsync(EtcdTarget target, CancellationToken cancellation) =>
-        new(await target.CompleteAsync(cancellation).ConfigureAwait(false));
+    public static async Task<EtcdConnection> ToAsync(EtcdTarget target, CancellationToken cancellation)
+    {
+        var whole = await SharedReads.ReadAsync(target, target.CompleteAsync, cancellation).ConfigureAwait(false);
+        var wire = await SharedReads.ReadAsync((target, "wire"), _ => Task.FromResult(whole.Wire(whole)), cancellation)
+            .ConfigureAwait(false);
+        return new(whole, wire, SharedReads.Current);
+    }
 
     /// <summary>The member's own status. It needs no quorum, unless the member requires a login by password.</summary>
     public async Task<StatusResponse> StatusAsync(CancellationToken cancellation)
@@ -172,7 +176,13 @@ internal sealed class EtcdConnection : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _wire.Dispose();
+    public void Dispose()
+    {
+        if (_look is null)
+        {
+            _wire.Dispose();
+        }
+    }
 
     /// <summary>Whether etcd has refused a login because it needs none.</summary>
     public static bool IsAuthenticationOff(DrException failure) =>
@@ -196,9 +206,10 @@ internal sealed class EtcdConnection : IDisposable
         var request = new AuthenticateRequest { Name = user, Password = secret.Reveal() };
         try
         {
-            var answer = await SendAsync(
-                tried,
-                options => new Auth.AuthClient(_wire.Calls).AuthenticateAsync(request, options),
+            var calls = new Auth.AuthClient(_wire.Calls);
+            var answer = await SharedReads.ReadAsync(
+                (_wire, "token"),
+                stop => SendAsync(tried, options => calls.AuthenticateAsync(request, options), stop),
                 cancellation).ConfigureAwait(false);
             _headers = new Metadata { { "token", answer.Token } };
         }

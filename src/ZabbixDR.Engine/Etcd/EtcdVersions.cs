@@ -1,6 +1,6 @@
 namespace ZabbixDR.Engine.Etcd;
 
-/// <summary>Versions of etcd that put a repair of the quorum at risk.</summary>
+/// <summary>Versions of etcd that put a recovery at risk.</summary>
 internal static class EtcdVersions
 {
     /// <summary>What to do about <see cref="LeavesMembers"/>.</summary>
@@ -33,6 +33,10 @@ internal static class EtcdVersions
             ? null
             : $"with authentication, Patroni {old} may not log in to etcd {strict} again after etcd's restart";
     }
+
+    /// <summary>The first two numbers of a version; null if it is none.</summary>
+    public static Version? Minor(string? text) =>
+        Version.TryParse(string.Join('.', (text ?? "").Split('.').Take(2)), out var version) ? version : null;
 
     private static (int, int, int)? Parse(string? text) =>
         Version.TryParse(text?.Split('-', '+')[0], out var number) ? (number.Major, number.Minor, number.Build) : null;

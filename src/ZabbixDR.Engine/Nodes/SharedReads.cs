@@ -16,6 +16,11 @@ internal sealed class SharedReads : IAsyncDisposable
     /// <summary>The look that this work is a part of; null if there is none.</summary>
     public static SharedReads? Current => s_current.Value;
 
+    /// <summary>Reads once for the current look; anew if there is none.</summary>
+    public static Task<T> ReadAsync<T>(
+        object key, Func<CancellationToken, Task<T>> read, CancellationToken cancellation)
+        where T : notnull => Current?.OnceAsync(key, read, cancellation) ?? read(cancellation);
+
     /// <summary>Starts work as a part of this look.</summary>
     public T Start<T>(Func<T> start)
     {
@@ -66,9 +71,14 @@ internal sealed class SharedReads : IAsyncDisposable
         await ((Task)Task.WhenAll(reads)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var read in reads.Where(read => read.IsCompletedSuccessfully))
         {
-            if (await read.ConfigureAwait(false) is IAsyncDisposable opened)
+            var result = await read.ConfigureAwait(false);
+            if (result is IAsyncDisposable opened)
             {
                 await opened.DisposeAsync().ConfigureAwait(false);
+            }
+            else
+            {
+                (result as IDisposable)?.Dispose();
             }
         }
 

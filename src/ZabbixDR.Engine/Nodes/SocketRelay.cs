@@ -35,7 +35,7 @@ public static class SocketRelay
     /// </exception>
     public static Task<Stream> ConnectUnixAsync(
         INode node, string path, string? user, CancellationToken cancellation) =>
-        ConnectAsync(node, path, user, cancellation, "python3", "-c", s_script, path);
+        ConnectAsync(node, path, user, cancellation, "python3", "-ISc", s_script, path);
 
     /// <summary>Connects to a TCP port from the node.</summary>
     /// <param name="node">The node.</param>
@@ -50,7 +50,7 @@ public static class SocketRelay
     {
         try
         {
-            return await ByAsync("python3", "-c", s_script).ConfigureAwait(false);
+            return await ByAsync("python3", "-ISc", s_script).ConfigureAwait(false);
         }
         catch (DrException failure) when (failure.Id == "ProgramMissing")
         {

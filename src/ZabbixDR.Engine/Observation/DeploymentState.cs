@@ -85,8 +85,7 @@ public sealed class DeploymentState
     /// <summary>Whether a standby streams, or reads the archive as its tag nostream demands.</summary>
     internal bool IsFollowing(ServerReading server) => MemberOf(server) switch
     {
-        { State: PatroniState.InArchiveRecovery, Tags: var tags } =>
-            PatroniWords.IsTrue(tags.GetValueOrDefault("nostream")),
+        { State: PatroniState.InArchiveRecovery } member => PromotionRules.MustNotStream(member),
 
         // Before 3.0.4, Patroni calls a standby running whether it streams or not.
         var member => server.Facts.Value?.IsStreaming ?? member is { IsAnswering: true, State: PatroniState.Streaming },

@@ -28,11 +28,15 @@ internal sealed class EtcdClusters
 
         var unknown = members.Count(member => member.Endpoint.HasLeader is not false && !isDown(member.Name));
         var mayHaveQuorum = members.Count == 0 || unknown * 2 > members.Count;
+        Unheard = [.. members.Except(serving).Where(one => one.Endpoint.HasLeader is not false && !isDown(one.Name))];
         HasQuorum = _own.Count == 0 && mayHaveQuorum ? null : _own.Count > 0;
     }
 
     /// <summary>Whether the deployment's cluster has a quorum; null if too many members could not be asked.</summary>
     public bool? HasQuorum { get; }
+
+    /// <summary>The members that may be healthy: they are not known to be down, and did not prove a quorum.</summary>
+    public IReadOnlyList<EtcdReading> Unheard { get; }
 
     /// <summary>The members of a second cluster that has a quorum too.</summary>
     public IReadOnlyList<EtcdReading> Rivals { get; }

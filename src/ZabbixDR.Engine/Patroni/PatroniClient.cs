@@ -157,7 +157,10 @@ public sealed class PatroniClient : IDisposable
     }
 
     /// <summary>Asks one node for its status, the cluster and the configuration. Failures are in the result.</summary>
-    internal async Task<PatroniView> ReadViewAsync(INode node, TimeSpan timeLimit, CancellationToken cancellation)
+    internal Task<PatroniView> ReadViewAsync(INode node, TimeSpan timeLimit, CancellationToken cancellation) =>
+        SharedReads.ReadAsync((this, node, "view"), stop => AskForViewAsync(node, timeLimit, stop), cancellation);
+
+    private async Task<PatroniView> AskForViewAsync(INode node, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var rest = _members[node.Name];
         var statusAsked = DrException.TryAsync(() => GetStatusDocumentAsync(node, timeLimit, cancellation));
@@ -178,7 +181,11 @@ public sealed class PatroniClient : IDisposable
     private Task<PatroniStatusDocument> GetStatusDocumentAsync(INode node, CancellationToken cancellation) =>
         GetStatusDocumentAsync(node, PatroniRest.AnswerLimit, cancellation);
 
-    private async Task<PatroniStatusDocument> GetStatusDocumentAsync(
+    private Task<PatroniStatusDocument> GetStatusDocumentAsync(
+        INode node, TimeSpan timeLimit, CancellationToken cancellation) =>
+        SharedReads.ReadAsync((this, node, "status"), stop => AskForStatusAsync(node, timeLimit, stop), cancellation);
+
+    private async Task<PatroniStatusDocument> AskForStatusAsync(
         INode node, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var ask = () => _members[node.Name].GetAsync(

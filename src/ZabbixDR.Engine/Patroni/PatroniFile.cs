@@ -72,7 +72,7 @@ public sealed record PatroniFile
             Name = Text("name"),
             RestPort = restPort,
             RestUsesTls = Text("restapi", "certfile") is not null,
-            EtcdHosts = Hosts((root.Find(etcd, "hosts") ?? root.Find(etcd, "host"))?.Node),
+            EtcdHosts = Items((root.Find(etcd, "hosts") ?? root.Find(etcd, "host"))?.Node),
             EtcdUsesTls = Text(etcd, "protocol") == "https",
             EtcdCaFile = Text(etcd, "cacert"),
             EtcdCertFile = Text(etcd, "cert"),
@@ -85,7 +85,7 @@ public sealed record PatroniFile
     }
 
     // A list, or one text with commas (patroni.readthedocs.io, YAML settings, Etcd). A variable may have a YAML list.
-    internal static string[] Hosts(YamlNode? node) => node switch
+    internal static string[] Items(YamlNode? node) => node switch
     {
         YamlSequenceNode list => [.. list.Children.OfType<YamlScalarNode>().Select(host => host.Value ?? "")],
         YamlScalarNode text =>

@@ -28,7 +28,7 @@ internal sealed class PatroniOnNode
     public string? Text(params string[] keys) => _layers.Text(keys);
 
     /// <summary>The list under these keys, or the parts of a text with commas.</summary>
-    public IReadOnlyList<string> List(params string[] keys) => PatroniFile.Hosts(_layers.Find(keys)?.Node);
+    public IReadOnlyList<string> List(params string[] keys) => PatroniFile.Items(_layers.Find(keys)?.Node);
 
     /// <summary>Whether there is anything under these keys.</summary>
     public bool Has(params string[] keys) => _layers.Find(keys) is not null;

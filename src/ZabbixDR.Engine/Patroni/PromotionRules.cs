@@ -22,8 +22,11 @@ internal sealed class PromotionRules(PatroniCluster cluster, DcsKeys? keys, IRea
     public static bool IsInRace(PatroniMember member) => IsRunning(member) && Limitation(member) is null;
 
     /// <summary>Whether a member may become a synchronous standby (postgresql/sync.py, _ReplicaList).</summary>
-    public static bool CanBeSynchronous(PatroniMember member) =>
-        !member.NoSync && !PatroniWords.IsTrue(member.Tags.GetValueOrDefault("nostream"));
+    public static bool CanBeSynchronous(PatroniMember member) => !member.NoSync && !MustNotStream(member);
+
+    /// <summary>Whether a member's tag nostream makes it read the archive.</summary>
+    public static bool MustNotStream(PatroniMember member) =>
+        PatroniWords.IsTrue(member.Tags.GetValueOrDefault("nostream"));
 
     /// <summary>The end of the WAL that a member has, in bytes (Postgresql.last_operation); 0 if not known.</summary>
     public static long PositionOf(PatroniMember member) =>

@@ -340,14 +340,17 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     public ObservingCommand FindInSegment(int repository, string segment, WalQuestion wanted, TimeSpan timeLimit)
     {
         var fetch = CommandLine([.. Config, $"--stanza={Stanza}", .. Quiet, "--no-archive-async"]);
+
+        // awk ends where the records end. cat takes the rest, so that pgBackRest can write all of it.
         var script = $"{fetch} --repo=\"$1\" archive-get \"$2\" /dev/stdout"
-            + " | od -An -v -tx8 -w8 | awk -v wanted=\"$3\" \"$4\"";
+            + " | { od -An -v -tx8 -w8 | awk -v wanted=\"$3\" \"$4\"; found=$?; cat >/dev/null; exit $found; }";
         return new ObservingCommand("sh", "-c", script, "sh", $"{repository}", segment, wanted.Text, s_findInWal)
         {
             User = User,
             TimeLimit = timeLimit,
             Title = $"pgbackrest --stanza={Stanza} --repo={repository} archive-get {segment}",
             Question = Question("wal", Stanza, repository, segment, wanted.Text),
+            IsSteady = true,
         };
     }
 
@@ -447,6 +450,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
             User = User,
             TimeLimit = timeLimit ?? QueryLimit,
             AcceptedExitCodes = OwnCodes,
+            IsSteady = true,
         };
 
     // These programs exit with 1 or 2 on failure and print the reason to standard error.

@@ -23,8 +23,6 @@ function reversed(text,    i, result) {
     return result
 }
 
-function stop() { next_line = 1e18 }
-
 # Goes to the end of the record, or of the page where that comes first.
 function pass_over(    count) {
     count = page_start + page - NR
@@ -72,12 +70,12 @@ NR > page_start + page || NR == 1 {
     page_start = NR - 1
     flags = number(substr($1, 12, 1))
     header = int(flags / 2) % 2 ? 5 : 3
-    if (NR == 1 && header == 3) stop()
+    if (NR == 1 && header == 3) exit
     next
 }
 NR == page_start + 2 {
     # A segment is written over an old one. Where the addresses do not go on, the rest is old.
-    if ("a" $1 <= "a" address) { stop(); left = 0 }
+    if ("a" $1 <= "a" address) exit
     address = $1
     next
 }
@@ -87,13 +85,13 @@ NR == page_start + 3 {
     } else if (left > 0 && flags % 2 == 0) {
         # The record before is not whole. PostgreSQL goes on only where the page says so.
         left = 0
-        if (flags < 8) stop()
+        if (flags < 8) exit
     }
 }
 NR == 5 {
     page = number(substr($1, 1, 8)) / 8
     if (page >= 128 && page <= 8192) is_wal = 1
-    else stop()
+    else exit
 }
 NR <= page_start + header {
     if (NR == page_start + header && left > 0 && kind == "") pass_over()
@@ -102,7 +100,7 @@ NR <= page_start + header {
 
 left == 0 {
     size = number(substr($1, 9))
-    if (size < 24) { stop(); next }
+    if (size < 24) exit
     left = words(size)
     place = address " " (NR - 1 - page_start) * 8
     transaction = substr($1, 1, 8)

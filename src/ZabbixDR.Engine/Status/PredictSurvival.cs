@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery;
+using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Recovery.Failover;
 
@@ -45,8 +47,10 @@ public static class PredictSurvival
 
         async Task<object> PlanAsync(DrSurvival survival, Remainder left) => survival.Remediation?.Split(' ')[0] switch
         {
-            "Invoke-DrFailover" or "Repair-EtcdQuorum" when left.LostSite is { } site =>
-                await AssumedFailover.MakeAsync(deployment, state, site, cancellation).ConfigureAwait(false),
+            "Invoke-DrFailover" => await AssumedFailover
+                .MakeAsync(deployment, state, left.LostSite ?? survival.Lost, cancellation).ConfigureAwait(false),
+            "Repair-EtcdQuorum" => await TryRepairAsync(deployment, left.LostSite ?? survival.Lost, cancellation)
+                .ConfigureAwait(false),
             "Restore-DrSite" => await AssumedRebuild
                 .TryAsync(deployment, [.. deployment.Nodes.All.Where(node => !left.Has(node.Name))], cancellation)
                 .ConfigureAwait(false),
@@ -66,6 +70,14 @@ public static class PredictSurvival
         $"Predicting the loss of {name}",
         "the topology has no such site, link or node",
         $"It has: {string.Join(", ", known.Select(one => one.Lost))}.");
+
+    private static async Task<DrPlan> TryRepairAsync(
+        DeploymentSession deployment, string lost, CancellationToken cancellation)
+    {
+        var plan = await SiteLossPlan.RepairAsync(deployment, lost, cancellation).ConfigureAwait(false);
+        await PlanPrerequisites.TryAsync(deployment, plan, null, cancellation).ConfigureAwait(false);
+        return plan;
+    }
 
     private static IEnumerable<(DrSurvival Survival, Remainder Left)> Predict(DeploymentState state)
     {

@@ -239,11 +239,11 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
     private Fate? Blocked(Fate fate)
     {
         // Patroni does not change a synchronous_standby_names that was set by hand.
+        var others = Standbys.FindAll(one => one != fate.Primary && state.IsFollowing(one));
         var hasStandby = Patroni.SynchronousMode == PatroniSynchronousMode.Off
-            ? Standbys.Exists(
-                one => one != fate.Primary && CommitLoss.SyncStateOf(state, Facts, one) == PgSyncState.Potential)
-            : Standbys.Exists(one => one != fate.Primary && state.IsFollowing(one)
-                && state.MemberOf(one) is { } member && PromotionRules.CanBeSynchronous(member));
+            ? StandbyNames.Parse((fate.Primary!.Facts.Value ?? Facts).SynchronousStandbyNames)
+                .AreMetBy(others.Select(state.MemberName))
+            : others.Exists(one => state.MemberOf(one) is { } member && PromotionRules.CanBeSynchronous(member));
         return hasStandby || WhyCommitsStayBlocked(state) is not { } command ? null : fate with
         {
             Status = CheckStatus.Fail,

@@ -19,6 +19,7 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
     public static async Task<int> RunAsync(
         string name, Generation generation, ChaosPlan plan, string? module, CancellationToken cancellation)
     {
+        ShortLivedRuntime.SetForChildren();
         var phases = Phases.OnConsole();
         if (Prerequisites.FindOnPath("pwsh") is null) throw new LabException("chaos needs pwsh on PATH");
         if (module is null) await phases.RunAsync("module staged", () => Repository.StageModuleAsync(cancellation));

@@ -44,6 +44,7 @@ internal sealed class TestRun(
 
     public async Task<int> RunAsync()
     {
+        ShortLivedRuntime.SetForChildren();
         if (Directory.Exists(ResultsFolder)) Directory.Delete(ResultsFolder, recursive: true);
         Directory.CreateDirectory(TakenFolder);
         // Before the first suite: some compare with ssh itself, and would be skipped without it.

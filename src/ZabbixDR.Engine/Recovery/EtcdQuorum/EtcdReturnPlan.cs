@@ -43,6 +43,8 @@ internal static class EtcdReturnPlan
             throw EtcdRepairErrors.EtcdHasQuorum(healthy, missing);
         }
 
+        var voters = found.Endpoints.Where(QuorumRules.IsProvenBy);
+        await JoiningVersion.RequireAsync(returning, voters, cancellation).ConfigureAwait(false);
         var limit = Limit(found.Endpoints.Max(one => one.DbSize ?? 0));
         var steps = Steps(deployment, run, healthy, list.Members[0].InitialCluster!, returning, limit);
         var plan = NewPlan.Of(deployment, run, request, $"Bring {Names(returning)} back into etcd", steps) with

@@ -16,6 +16,13 @@ internal static class SiteLossPlan
         return members.Count(member => member.Site != site) <= members.Count / 2;
     }
 
+    /// <summary>Whether a node is lost with a site or node of that name.</summary>
+    public static bool IsLost(DrTopologyNode node, string lost) => node.Site == lost || node.Name == lost;
+
+    /// <summary>A lost site or node, as a message names it.</summary>
+    public static string Describe(DrTopology topology, string lost) =>
+        topology.Sites.Any(site => site.Name == lost) ? $"site {lost}" : lost;
+
     /// <summary>Plans the repair of the quorum by the members of the other sites.</summary>
     /// <exception cref="DrException">No member of another site can be the survivor now.</exception>
     public static Task<DrPlan> RepairAsync(
@@ -23,29 +30,30 @@ internal static class SiteLossPlan
         RepairAsync(
             deployment, site, RunIdentity.NewId(DateTimeOffset.UtcNow), survivorOnly: false, cancellation);
 
-    /// <summary>Plans it for a given run id, with or without the return of the other members.</summary>
+    /// <summary>Plans it for a lost site or node, with or without the return of the other members.</summary>
     public static async Task<DrPlan> RepairAsync(
-        DeploymentSession deployment, string site, string run, bool survivorOnly, CancellationToken cancellation)
+        DeploymentSession deployment, string lost, string run, bool survivorOnly, CancellationToken cancellation)
     {
-        var left = await FindAsync(deployment, node => node.Site != site, run, cancellation).ConfigureAwait(false);
-        var survivor = left.Find(one => one.Member is not null) ?? throw NoSurvivor(site, left);
+        var left = await FindAsync(deployment, node => !IsLost(node, lost), run, cancellation).ConfigureAwait(false);
+        var survivor = left.Find(one => one.Member is not null)
+            ?? throw NoSurvivor(Describe(deployment.Topology, lost), left);
         var size = await survivor.Member!.RequireRoomAsync(cancellation).ConfigureAwait(false);
         var topology = deployment.Topology;
         List<FencedMember> off =
         [
-            .. topology.NodesWith(NodeRole.Etcd).Where(node => node.Site == site)
+            .. topology.NodesWith(NodeRole.Etcd).Where(node => IsLost(node, lost))
                 .Select(node => FencedMember.Of(topology, node, member: null)),
         ];
         List<EtcdNodeFound> others = [.. left.Where(one => one != survivor)];
         List<MemberToRejoin> returning =
             survivorOnly ? [] : [.. others.Select(one => one.Member).OfType<MemberToRejoin>()];
         var steps = EtcdRepairPlan.Steps(deployment, run, survivor.Member, size, 0, others, off, returning);
-        var request = new EtcdRepairRequest(survivor.Name, [site], survivorOnly);
+        var request = new EtcdRepairRequest(survivor.Name, [lost], survivorOnly);
         return NewPlan.Of(deployment, run, request, $"Make {survivor.Name} etcd's only member", steps) with
         {
             Observed =
             [
-                new("assumed", $"site {site} is lost, and you keep its hosts off"),
+                new("assumed", $"{Describe(topology, lost)} is lost, and you keep its hosts off"),
                 new("survivor", $"{survivor.Name}, {survivor.Member.Config.DataDirectory}"),
             ],
         };
@@ -89,10 +97,10 @@ internal static class SiteLossPlan
         ];
     }
 
-    private static DrException NoSurvivor(string site, List<EtcdNodeFound> left) => DrException.Of(
+    private static DrException NoSurvivor(string lost, List<EtcdNodeFound> left) => DrException.Of(
         DrErrorKind.Precondition,
         null,
-        $"Planning for the loss of site {site}",
+        $"Planning for the loss of {lost}",
         left.Count == 0
             ? "no other site has a member of etcd"
             : string.Join("; ", left.Select(one => $"{one.Name}: {one.Obstacle}")),

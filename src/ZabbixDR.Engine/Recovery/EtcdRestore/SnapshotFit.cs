@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Patroni;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;
@@ -53,14 +54,11 @@ internal static class SnapshotFit
     /// <exception cref="DrException"><c>SnapshotOfNewerEtcd</c>.</exception>
     public static void RequireReadable(EtcdSnapshotCheck snapshot, string node, string installed)
     {
-        if (Minor(installed) is { } own && own >= new Version(3, 6)
-            && Minor(snapshot.StorageVersion ?? snapshot.ClusterVersion) is { } taken && taken > own)
+        if (EtcdVersions.Minor(installed) is { } own && own >= new Version(3, 6)
+            && EtcdVersions.Minor(snapshot.StorageVersion ?? snapshot.ClusterVersion) is { } taken && taken > own)
         {
             throw SnapshotOfNewerEtcd(snapshot, node, taken, own);
         }
-
-        static Version? Minor(string? text) =>
-            Version.TryParse(string.Join('.', (text ?? "").Split('.').Take(2)), out var version) ? version : null;
     }
 
     /// <summary>The folder of Patroni's keys.</summary>

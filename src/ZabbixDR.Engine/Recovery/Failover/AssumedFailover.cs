@@ -14,7 +14,7 @@ public static class AssumedFailover
     /// <summary>Makes the plan, and tries its prerequisites. Changes nothing.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="state">Its state.</param>
-    /// <param name="lost">The site that is assumed to be lost.</param>
+    /// <param name="lost">The site or node that is assumed to be lost.</param>
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>SiteHasNoServer</c>, <c>SurvivorUnfit</c>, and those of <see cref="SiteLossPlan"/>: the failover would not be
@@ -45,14 +45,15 @@ public static class AssumedFailover
             .With(state, succession, left);
         var steps = FailoverPlan.Steps(deployment, run, found with { IsForced = succession.NeedsForce });
         var request = new FailoverRequest(to, [lost], succession.NeedsForce);
+        var assumed = $"{SiteLossPlan.Describe(state.Topology, lost)} is lost, and you keep its hosts off";
         var plan = NewPlan.Of(deployment, run, request, $"Fail over to site {to}", [.. steps]) with
         {
             Loses = succession.Loss.Text,
-            Observed = [new("assumed", $"site {lost} is lost, and you keep its hosts off")],
+            Observed = [new("assumed", assumed)],
         };
         await PlanPrerequisites.TryAsync(deployment, plan, null, cancellation).ConfigureAwait(false);
         return plan;
 
-        bool IsLeft(string node) => state.Node(node).Site != lost;
+        bool IsLeft(string node) => !SiteLossPlan.IsLost(state.Node(node).Node, lost);
     }
 }

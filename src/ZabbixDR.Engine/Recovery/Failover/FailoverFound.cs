@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Failover;
 
@@ -43,18 +44,20 @@ internal sealed record FailoverFound(
     public FailoverFound With(DeploymentState state, Succession next, IEnumerable<ServerReading> left)
     {
         // Without a quorum, no member has an entry in etcd.
-        var hasStandby = left.Where(one => one != next.Next).Select(state.MemberOf).OfType<PatroniMember>().Any(
-            one => PromotionRules.IsRunning(one) && PromotionRules.CanBeSynchronous(one)
-                && (one.Host is not null || state.Etcd.HasQuorum is false));
+        var standbys = left.Where(one => one != next.Next).Select(state.MemberOf).OfType<PatroniMember>()
+            .Where(one => PromotionRules.IsRunning(one) && (one.Host is not null || state.Etcd.HasQuorum is false))
+            .ToList();
+        var areNamesMet = next.Next.Facts.Value is { } facts
+            ? StandbyNames.Parse(facts.SynchronousStandbyNames).AreMetBy(standbys.Select(one => one.Name))
+            : standbys.Count > 0;
         return this with
         {
             HasEveryCommit = next.Loss.IsPossible is false,
             IsBarred = next.Has(ObstacleKind.Barred),
             IsPaused = state.Patroni is { Paused: true },
-            MayBlockCommits = !hasStandby && state.Patroni
+            MayBlockCommits = !standbys.Exists(PromotionRules.CanBeSynchronous) && state.Patroni
                 is not ({ SynchronousModeStrict: false } or { SynchronousMode: PatroniSynchronousMode.Off }),
-            NamesLostStandbys = !hasStandby && state.Patroni?.SynchronousMode is null or PatroniSynchronousMode.Off
-                && next.Next.Facts.Value is not { SynchronousStandbyNames.Length: 0 },
+            NamesLostStandbys = !areNamesMet && state.Patroni?.SynchronousMode is null or PatroniSynchronousMode.Off,
         };
     }
 }

@@ -10,7 +10,7 @@ namespace ZabbixDR.Engine.Recovery.Failover;
 internal sealed record TurnPatroniModeOff : NodeStep
 {
     private const string Strict = "synchronous_mode_strict";
-    private const string StandbyNames = "postgresql.parameters.synchronous_standby_names";
+    private const string NamesByHand = "postgresql.parameters.synchronous_standby_names";
 
     // Without the key, it is 30 minutes.
     private const string SlotsTtl = "member_slots_ttl";
@@ -31,7 +31,7 @@ internal sealed record TurnPatroniModeOff : NodeStep
     public static TurnPatroniModeOff AcceptCommits(SurvivingServer server, string voter) => Plan(server, voter, Strict);
 
     public static TurnPatroniModeOff ForgetStandbys(SurvivingServer server, string voter) =>
-        Plan(server, voter, StandbyNames) with
+        Plan(server, voter, NamesByHand) with
         {
             Id = "forget-standbys",
             What = "Remove synchronous_standby_names if it is set",
@@ -59,7 +59,7 @@ internal sealed record TurnPatroniModeOff : NodeStep
             var isOn = Setting switch
             {
                 SlotsTtl => value?.ToString() != "0",
-                StandbyNames => value?.ToString() is [_, ..],
+                NamesByHand => value?.ToString() is [_, ..],
                 _ => PatroniWords.IsTrue(value?.ToString()),
             };
             return new StepState(!isOn, $"{Setting} is {(isOn ? "on" : "off")}");

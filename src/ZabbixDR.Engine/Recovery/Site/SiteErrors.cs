@@ -46,14 +46,6 @@ internal static class SiteErrors
     public static DrException HostsNotPrepared(NodeFailures hosts, DrErrorKind kind) => DrException.Of(
         kind, null, Tried, hosts.Findings, $"Nothing was changed. {hosts.Remedies}");
 
-    /// <summary>The error for a host that lacks one thing.</summary>
-    public static DrException HostsNotPrepared(string node, string lacking) => DrException.Of(
-        DrErrorKind.Precondition,
-        node,
-        Tried,
-        $"{node} lacks {lacking}",
-        "Nothing was changed. Install it, and run the command again.");
-
     private static DrException HostsNotPrepared(
         List<NewHost> hosts, IReadOnlyDictionary<string, ArchivedNode>? archived)
     {

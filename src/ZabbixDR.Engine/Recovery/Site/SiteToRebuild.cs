@@ -98,8 +98,8 @@ internal sealed record SiteToRebuild(IReadOnlyList<HostToRebuild> Hosts)
     {
         var joining = Hosts.Where(host => host.Member is not null).Select(host => host.Node.Name).ToList();
         var voters = services.Voters.Where(voter => !joining.Contains(voter.Name)).ToList();
-        await Task.WhenAll(Hosts.Select(host => host.Member).OfType<MemberToRejoin>()
-            .Select(member => JoiningVersion.RequireAsync(member, voters, cancellation))).ConfigureAwait(false);
+        var members = Hosts.Select(host => host.Member).OfType<MemberToRejoin>();
+        await JoiningVersion.RequireAsync(members, voters, cancellation).ConfigureAwait(false);
         var list = await deployment.Etcd.Membership.ListAsync(voters[0].Name, cancellation).ConfigureAwait(false);
         var lost = list.Members.Where(member => member.Node is { } node && joining.Contains(node)).ToList();
         await deployment.Etcd.Membership.RemovableAsync(lost.Select(member => member.Id), cancellation)

@@ -26,6 +26,17 @@ public sealed class ClusterChecksTests
     }
 
     [Fact]
+    public void A_member_of_etcd_that_runs_and_answers_late_is_not_called_lost()
+    {
+        var silent = s_healthy.Without("etcd-1").Readings.Etcd;
+
+        var check = new EtcdMajority().Judge(s_healthy.Where(readings => readings with { Etcd = silent }));
+
+        Assert.Equal(CheckStatus.Error, check.Status);
+        Assert.StartsWith("etcd-1", check.Finding, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_standby_that_may_not_lead_is_none()
     {
         Assert.Equal(CheckStatus.Pass, new ClusterCandidate().Judge(s_healthy).Status);
