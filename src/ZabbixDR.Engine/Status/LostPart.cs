@@ -150,7 +150,9 @@ internal static class LostPart
             Decision = isIdle
                 ? null
                 : $"Read PostgreSQL's log on {server}. A long recovery, a bad setting or a full disk needs no rebuild.",
-            Next = $"Reset-PatroniMember {NextCommand.Names(member.Name)}{(isIdle ? "" : " -Force")}",
+
+            // Without -Wait, the next look would find the new standby starting, and advise the same again.
+            Next = $"Reset-PatroniMember {NextCommand.Names(member.Name)}{(isIdle ? "" : " -Force")} -Wait",
             Note = "The command builds the standby anew. After a switchover, give it a minute first.",
         };
     }

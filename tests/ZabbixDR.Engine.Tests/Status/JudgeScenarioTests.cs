@@ -132,7 +132,7 @@ public sealed class JudgeScenarioTests
         var idle = s_healthy with { StandbyState = "running" };
 
         Assert.Equal("Get-DrStatus -Watch", Next(idle with { Uptime = s_soon }));
-        Assert.Equal("Reset-PatroniMember pg-siteB", Next(idle));
+        Assert.Equal("Reset-PatroniMember pg-siteB -Wait", Next(idle));
         Assert.Equal("ssh pg-siteB.example sudo systemctl start patroni", Next(s_healthy with { Stopped = [B] }));
     }
 
@@ -336,7 +336,7 @@ public sealed class JudgeScenarioTests
     {
         var stuck = s_healthy with { StandbyState = "starting" };
 
-        Assert.Equal("Reset-PatroniMember pg-siteB -Force", Next(stuck));
+        Assert.Equal("Reset-PatroniMember pg-siteB -Force -Wait", Next(stuck));
         Assert.Equal(
             "Test-DrReadiness recovery.timeline",
             Next(stuck.Where(all => all with { Archives = new(null, SampleAnswers.Silence) })));

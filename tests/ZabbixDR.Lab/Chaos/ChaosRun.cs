@@ -131,7 +131,11 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
                 await CountRowsAsync(rows, mayLose, $"the advice after {failure}");
                 return true;
             }
-            else if (isLate || typed.Count(one => one == next) > 2)
+            else if (typed.Count(one => one == next) > 2)
+            {
+                return Find($"the advice circles: {advice}");
+            }
+            else if (isLate)
             {
                 // A decision that is named is an end too.
                 if (scenario["Decision"] is null) return Find($"the advice leads nowhere: {advice}");
