@@ -79,6 +79,7 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Frontend_load_balancer_proxy_agent_and_name_server_lose_their_configuration_and_run_on_it_again()
     {
         const string Services = "haproxy named nginx php-fpm zabbix-agent zabbix-proxy zabbix-server";

@@ -95,6 +95,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task What_a_store_has_against_a_node_is_told_by_its_cause()
     {
         await using var kept = await NodeFileKept.OfAsync(fixture.Lab, Configuration, "pg-siteA", "pg-siteB");

@@ -242,6 +242,7 @@ public sealed class PatroniChangeTests(LabFixture fixture)
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task The_lead_is_handed_over_and_the_old_leader_follows_and_one_that_cannot_take_over_is_refused()
     {
         var (leader, replica) = (await fixture.Lab.LeaderAsync(), await ReplicaAsync());

@@ -37,6 +37,7 @@ public sealed class PatroniTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_stopped_Patroni_on_one_node_is_shown_and_hides_nothing_else()
     {
         var replica = await ReplicaAsync();

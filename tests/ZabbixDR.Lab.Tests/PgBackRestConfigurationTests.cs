@@ -197,6 +197,7 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_second_repository_in_S3_gets_its_stanza_its_WAL_and_a_backup_and_the_first_stays()
     {
         await fixture.Lab.StartS3Async();

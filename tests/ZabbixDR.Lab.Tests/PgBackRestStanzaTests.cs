@@ -13,7 +13,8 @@ public sealed class PgBackRestStanzaTests(LabFixture fixture)
     public async Task A_stanza_that_is_there_is_left_alone_and_a_segment_is_seen_to_arrive()
     {
         var leader = await fixture.Lab.LeaderAsync();
-        var before = await LastWalAsync(leader);
+        var open = await fixture.Lab.QueryAsync(
+            leader, "postgres", "select pg_walfile_name(pg_current_wal_insert_lsn())");
 
         var stanza = Assert.Single(
             fixture.Session.Run("Initialize-PgBackRestStanza -Confirm:$false").Require().As<PgBackRestStanza>());
@@ -24,7 +25,8 @@ public sealed class PgBackRestStanzaTests(LabFixture fixture)
         Assert.Equal(
             await fixture.Lab.QueryAsync(leader, "postgres", "select system_identifier from pg_control_system()"),
             stanza.SystemIdentifier);
-        Assert.NotEqual(before, await LastWalAsync(leader));
+        var archive = await _pgBackRest.RunAsync(leader, "--recurse", "repo-ls", "archive/zabbix-cluster");
+        Assert.Contains($"{open}-", archive.Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -216,9 +218,6 @@ public sealed class PgBackRestStanzaTests(LabFixture fixture)
         done
         exit 1
         """);
-
-    private Task<string> LastWalAsync(string leader) =>
-        fixture.Lab.QueryAsync(leader, "postgres", "select last_archived_wal from pg_stat_archiver");
 
     private static void AssertError(ErrorRecord error, string id, ErrorCategory category, string node)
     {

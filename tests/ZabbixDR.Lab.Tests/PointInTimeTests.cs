@@ -91,6 +91,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task The_service_runs_until_the_data_is_exchanged()
     {
         await using var rows = await ConfirmedRows.BeginAsync(Lab);

@@ -92,7 +92,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
             await fixture.Lab.ExecCheckedAsync(leader, "mv", "/mnt/backup/lost", file);
         }
 
-        fixture.Session.Run("Save-EtcdSnapshot").Require();
+        fixture.Session.Run("Save-EtcdSnapshot; Backup-DrConfiguration").Require();
         Assert.All(
             Run("recovery.*, lock.free").Where(check => check.Id != "recovery.drill"),
             check => Assert.True(check.Status == CheckStatus.Pass, $"{check.Id}: {check.Finding}"));
@@ -286,6 +286,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_synchronous_standby_that_is_stopped_fails_and_the_primary_passes_alone()
     {
         var leader = await fixture.Lab.LeaderAsync();

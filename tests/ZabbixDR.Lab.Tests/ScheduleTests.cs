@@ -28,6 +28,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task The_primary_backs_up_when_its_timer_says_so_also_after_a_switchover()
     {
         UseSchedule("full-backup: never, verify: never, diff-backup: \"*:*:0/20\"");
@@ -54,6 +55,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_held_lock_and_another_backup_put_a_job_off_and_a_job_keeps_recoveries_away()
     {
         Run("Install-DrSchedule pg-site*");

@@ -50,6 +50,7 @@ public sealed class WalArchivingTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Archiving_that_was_off_is_on_after_one_command_and_a_second_one_changes_nothing()
     {
         await TurnOffAsync();

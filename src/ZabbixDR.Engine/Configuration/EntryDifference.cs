@@ -34,12 +34,18 @@ internal static class EntryDifference
             StringComparer.Ordinal);
 
     /// <summary>
-    /// Whether a file is the postgresql.conf that Patroni writes. Its content follows the server's role, so it is
-    /// restored only where it is missing.
+    /// Whether a file is the postgresql.conf that Patroni writes, or one of the copies that it makes at each start
+    /// (postgresql/config.py, save_configuration_files). The content of postgresql.conf follows the server's role, so
+    /// it is restored only where it is missing.
     /// </summary>
     public static bool IsWrittenByPatroni(string path, IReadOnlyDictionary<string, ManifestEntry> entries) =>
-        Path.GetFileName(path) == "postgresql.conf" && entries.ContainsKey(path)
-        && entries.ContainsKey(Path.ChangeExtension(path, ".base.conf"));
+        Path.GetFileName(path) switch
+        {
+            "postgresql.conf" => entries.ContainsKey(path),
+            "postgresql.conf.backup" or "postgresql.base.conf.backup" => true,
+            var name => name is "pg_hba.conf.backup" or "pg_ident.conf.backup",
+        }
+        && entries.ContainsKey($"{path[..^Path.GetFileName(path).Length]}postgresql.base.conf");
 
     /// <summary>Lists what differs; empty if nothing does. Times do not count.</summary>
     public static IReadOnlyList<string> Between(ManifestEntry before, ManifestEntry after)

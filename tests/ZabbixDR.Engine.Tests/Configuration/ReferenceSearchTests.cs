@@ -55,6 +55,7 @@ public sealed class ReferenceSearchTests
 
         here.Write("../issued/1.crt", "renewed");
         here.Write("../conf/postgresql.conf", "primary_conninfo = 'host=b'");
+        here.Write("../conf/postgresql.conf.backup", "primary_conninfo = 'host=a'");
         var found = await here.Comparison.WithArchiveAsync(archive, null, [here.Nodes.Get("pg-a")], 1, default);
         Assert.Equal(["issued/1.crt"], Below(found.Differences.Select(one => one.Path)));
 

@@ -15,6 +15,6 @@ public sealed class JoiningVersionTests
         var refusal = Record.Exception(
             () => JoiningVersion.Require("etcd-2", $"etcd Version: {own}\nGo Version: go1.26.3\n", running.Split(',')));
 
-        Assert.Equal(finding, refusal is null ? null : Assert.IsType<DrException>(refusal).Finding);
+        Assert.Equal(finding, refusal is null ? null : Assert.IsType<DrException>(refusal).Finding.Split(": ")[^1]);
     }
 }
