@@ -120,7 +120,6 @@ public sealed class EtcdFreshTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    [Trait("Category", "Campaign")]
     public async Task Without_a_snapshot_force_sets_up_the_topologys_user_and_Patronis_own()
     {
         if (!Lab.Plan.Generation.IsReference)

@@ -13,16 +13,17 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
     private const string HostId = "10084";
     private const string Restore = "param($h) Restore-ZabbixHost $h -Confirm:$false";
 
-    // Without what changes by itself: values, the state of hosts and triggers, logins and logs. A set of host
-    // groups gets a new id.
+    // Without what changes by itself: values, the state of hosts and triggers, the time of the last discovery, logins
+    // and logs. A set of host groups gets a new id.
     private const string Dump =
         """
         pg_dump --inserts --data-only -d zabbix -T 'history*' -T 'trends*' -T auditlog -T changelog -T ids -T ha_node \
             -T sessions -T '*_rtdata' -T 'event*' -T 'problem*' -T housekeeper -T profiles -T users -T interface \
-            -T config -T triggers -T '*hgset*' -N '_timescaledb*' 2>/dev/null |
+            -T config -T triggers -T item_discovery -T '*hgset*' -N '_timescaledb*' 2>/dev/null |
             grep '^INSERT' | sort
         psql -XAt -d zabbix -c "SELECT to_jsonb(t) - '{value,lastchange,state,error}'::text[] FROM triggers t
             ORDER BY triggerid"
+        psql -XAt -d zabbix -c "SELECT to_jsonb(d) - 'lastcheck' FROM item_discovery d ORDER BY itemdiscoveryid"
         """;
 
     private readonly LabPgBackRest _pgBackRest = new(fixture.Lab);
@@ -92,7 +93,6 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
     [Trait("Category", "Campaign")]
     public async Task A_host_comes_back_into_the_Zabbix_of_today()
     {

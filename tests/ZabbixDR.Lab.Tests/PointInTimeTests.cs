@@ -113,7 +113,6 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
 
     [Fact]
     [Trait("Category", "Campaign")]
-    [Trait("Category", "Campaign")]
     public async Task Declined_after_a_look_it_leaves_the_service_as_it_was()
     {
         var started = await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_postmaster_start_time()");
@@ -152,7 +151,6 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
     [Trait("Category", "Campaign")]
     public async Task A_target_that_cannot_be_reached_is_refused_and_nothing_is_stopped()
     {

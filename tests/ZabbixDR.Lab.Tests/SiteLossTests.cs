@@ -113,7 +113,6 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    [Trait("Category", "Campaign")]
     public async Task A_survivor_that_was_not_synchronous_is_promoted_only_by_force_and_loses_what_was_said()
     {
         await LeadAsync("pg-siteA");

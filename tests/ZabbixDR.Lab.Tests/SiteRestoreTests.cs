@@ -50,7 +50,6 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
     // still looks alive in the database then.
     [Fact]
     [Trait("Category", "Campaign")]
-    [Trait("Category", "Campaign")]
     public async Task A_destroyed_site_comes_back_on_new_hosts_and_no_confirmed_row_is_lost()
     {
         if (await Lab.LeaderAsync() == "pg-siteA")

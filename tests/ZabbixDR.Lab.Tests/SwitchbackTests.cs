@@ -8,7 +8,6 @@ public sealed class SwitchbackTests(LabFixture fixture)
 
     [Fact]
     [Trait("Category", "Campaign")]
-    [Trait("Category", "Campaign")]
     public async Task The_service_moves_to_the_other_site_and_home_without_a_lost_row()
     {
         var home = SiteOf(await fixture.Lab.LeaderAsync());
