@@ -23,5 +23,8 @@ if ! said=$(mv -T -- "$part" "$folder" 2>&1); then
 fi
 sync -- "${folder%/*}"
 systemd-run "$@" && exit
+# If the program ends before systemd has seen it run, the start counts as failed. The exit codes from 200 to 249 are
+# those of systemd itself (systemd.exec(5)).
+grep -qsE '^result (killed|dumped|exited (1?[0-9]?[0-9]|25[0-5])) ' "$folder/result" && exit
 [ -e "$folder/begun" ] || rm -rf -- "$folder"
 exit 1

@@ -69,7 +69,7 @@ internal static class SimulatedScripts
         ["5AA5462C959B42F8"] = Free,
         ["77FD049210E34A0A"] = Fence,
         ["03C7FD48FB20763E"] = WriteFile,
-        ["E699D95C77B37A02"] = StartUnit,
+        ["E61C9B2975C8682B"] = StartUnit,
         ["B17A04BE8EC9C557"] = ForgetUnit,
         ["6960E3667B2D1759"] = Restore,
         ["6C1FA95092DEAE04"] = Swap,
