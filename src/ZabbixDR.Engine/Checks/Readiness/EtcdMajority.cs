@@ -39,9 +39,8 @@ internal sealed class EtcdMajority : StateCheck
             _ when strangers.Count > 0 => Fail(
                 $"{OneMore}: it also counts {string.Join(", ", strangers.Select(QuorumRules.Show))}",
                 "Add a member that runs to the topology file, or remove it with Remove-EtcdMember."),
-            _ when unheard.Count > 0 && healthy + unheard.Count >= (voters / 2) + 2 =>
-                Verdict.Unknown(null, $"{unheard[0].Name}: {unheard[0].Endpoint.Reason}", NotHealthy)
-                    with { Expected = expected },
+            _ when unheard is [var late, ..] && healthy + unheard.Count >= (voters / 2) + 2 =>
+                Verdict.Unknown(null, $"{late}: {late.Endpoint.Reason}", NotHealthy) with { Expected = expected },
             _ => Fail(OneMore, voters < 3 && etcd.LeftOut.Count == 0 ? TooFew : NotHealthy),
         };
 
