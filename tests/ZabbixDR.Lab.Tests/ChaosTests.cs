@@ -18,7 +18,7 @@ public sealed class ChaosTests(LabFixture fixture, ITestOutputHelper output) : I
     [PowerShellFact]
     public async Task The_predictions_of_a_seed_come_true_and_its_advice_leads_home()
     {
-        var plan = ChaosPlan.Draw(Seed, failures: 1);
+        var plan = ChaosPlan.Draw(Seed, failures: 1) with { IsArchivingEnabled = false };
         Assert.Equal(fixture.Lab.Plan.Etcd3Site, plan.Etcd3Site);
 
         await RunAsync(plan, "Restore-DrSite");

@@ -5,7 +5,14 @@ namespace ZabbixDR.Lab.Tests;
 /// </summary>
 internal static class LabS3Topology
 {
-    private const string Repository = "  repository:\n    type: posix\n    path: /mnt/backup/pgbackrest\n";
+    private const string Repository = "  repository:\n    type: posix\n    path: /mnt/backup/pgbackrest\n    site: external\n";
+
+    /// <summary>The topology with a bucket as its only repository.</summary>
+    public static string Only(LabFixture fixture, string bucket, string caFile) => Of(
+        fixture,
+        "    1: { type: posix, path: /mnt/backup/pgbackrest }\n    2:", "    1:\n      site: external",
+        $"bucket: {LabS3.Bucket}", $"bucket: {bucket}",
+        LabS3.CaFile, caFile);
 
     /// <param name="fixture">The lab.</param>
     /// <param name="replaced">Other texts of the topology file, each by the one after it.</param>

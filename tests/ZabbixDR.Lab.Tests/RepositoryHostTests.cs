@@ -42,7 +42,7 @@ public sealed class RepositoryHostTests(LabFixture fixture) : IAsyncLifetime
         }
 
         _topology = fixture.TopologyWith(
-            "  repository:\n    type: posix\n    path: /mnt/backup/pgbackrest\n",
+            "  repository:\n    type: posix\n    path: /mnt/backup/pgbackrest\n    site: external\n",
             "  repositories:\n    1: { type: posix, path: /mnt/backup/pgbackrest }\n    2: "
                 + $"{{ type: posix, host: {Host}, path: {Folder} }}\n",
             $"{HostAddress}\n    roles: [etcd]",

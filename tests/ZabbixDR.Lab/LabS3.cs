@@ -1,8 +1,7 @@
 namespace ZabbixDR.Lab;
 
 /// <summary>
-/// How the lab's object store is reached. Its keys are s3rver's own, the same everywhere: there is
-/// nothing in it to protect.
+/// How the lab's object store is reached. Its keys are the same everywhere: there is nothing in it to protect.
 /// </summary>
 public static class LabS3
 {
@@ -18,14 +17,17 @@ public static class LabS3
     /// <summary>The bucket that it has; it is asked for by path.</summary>
     public const string Bucket = "zabbixdr";
 
-    /// <summary>A region; s3rver takes any.</summary>
+    /// <summary>Its other bucket, with versioning and Object Lock.</summary>
+    public const string LockedBucket = "locked";
+
+    /// <summary>A region; it takes any.</summary>
     public const string Region = "lab-1";
 
     /// <summary>The access key's id.</summary>
-    public const string Key = "S3RVER";
+    public const string Key = "LABACCESSKEY";
 
     /// <summary>The access key's secret.</summary>
-    public const string KeySecret = "S3RVER";
+    public const string KeySecret = "lab-secret-of-s3";
 
     /// <summary>On each host, the certificate of the authority that vouches for it.</summary>
     public const string CaFile = "/usr/local/share/ca-certificates/zabbixdr-lab.crt";

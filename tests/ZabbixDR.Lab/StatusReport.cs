@@ -34,6 +34,7 @@ internal static class StatusReport
             Console.WriteLine($"  cut: {from} -> {to}");
         if (lab.DelayLine.Current > TimeSpan.Zero)
             Console.WriteLine($"  delay between sites: {lab.DelayLine.Current.TotalMilliseconds} ms each way");
+        if (lab.FileServer.IsRunning) Console.WriteLine($"  NFS server: {FileServer.Address}:{FileServer.Export}");
         if (lab.ObjectStore.IsRunning) Console.WriteLine($"  S3 server: https://{LabS3.Host}:{LabS3.Port}");
         var missing = await lab.Health.MissingAsync(cancellation);
         Console.WriteLine(missing is null ? "Healthy." : $"Not healthy: {missing}");

@@ -18,6 +18,7 @@ public sealed class TwoSiteLab
         Health = new ClusterHealth(this);
         DelayLine = new DelayLine(this);
         ObjectStore = new ObjectStore(this);
+        FileServer = new FileServer(this);
         Edge = new Edge(this);
         _machines = plan.Hosts.ToDictionary(host => host.Name, host => new HostMachine(Paths, Network, host));
     }
@@ -70,6 +71,8 @@ public sealed class TwoSiteLab
     internal DelayLine DelayLine { get; }
 
     internal ObjectStore ObjectStore { get; }
+
+    internal FileServer FileServer { get; }
 
     internal Edge Edge { get; }
 
@@ -138,7 +141,11 @@ public sealed class TwoSiteLab
         var saved = LabFolder.Read(Plan.Name)?.Saved ?? throw new LabException($"lab {Plan.Name} is not up");
         await KillAsync(hostOrSite, cancellation);
         foreach (var host in Plan.HostOrSite(hostOrSite))
+        {
+            File.Delete(Machine(host.Name).Guest.Disk);
             await new BareHost(Paths, saved, host).CreateAsync(cancellation);
+        }
+
         await StartAsync(hostOrSite, cancellation);
     }
 
@@ -155,7 +162,7 @@ public sealed class TwoSiteLab
 
     /// <summary>
     /// Starts the lab's object store, an S3 server over TLS that <see cref="LabS3"/> describes; the first time on a
-    /// machine it is fetched from npm.
+    /// machine it is fetched from conda-forge.
     /// </summary>
     public Task StartS3Async(CancellationToken cancellation = default) =>
         ObjectStore.StartAsync(Phases.Silent(), cancellation);

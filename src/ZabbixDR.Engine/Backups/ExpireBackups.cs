@@ -108,9 +108,9 @@ public sealed class ExpireBackups
             throw ExpiryChanged(now);
         }
 
-        var before = await client.ReadAsync(node, null, cancellation).ConfigureAwait(false);
+        var before = await client.ReadAsync(node, _request.Repository, cancellation).ConfigureAwait(false);
         await client.WorkOn(node).ExpireAsync(_request, messages, cancellation).ConfigureAwait(false);
-        var after = await client.ReadAsync(node, null, cancellation).ConfigureAwait(false);
+        var after = await client.ReadAsync(node, _request.Repository, cancellation).ConfigureAwait(false);
         var gone = Keys(before).Except(Keys(after)).Order().ToList();
         return gone.SequenceEqual(_report.Sets) ? Sets : throw ExpiryUnproven(gone, after.Failures);
     }

@@ -113,6 +113,8 @@ public sealed class InstallPgBackRestConfiguration
         var kept = _old is null ? null : await CopyOldAsync(node, cancellation).ConfigureAwait(false);
         await WriteAsync(node, Path, cancellation).ConfigureAwait(false);
         await RequireAcceptedAsync(node, cancellation).ConfigureAwait(false);
+        var unmounted = await FindUnmountedAsync(cancellation).ConfigureAwait(false);
+        var empty = tried.Where(one => one is { HasStanza: false, Failure: null }).Select(one => one.Number);
         return new PgBackRestConfiguration
         {
             Node = Node.Name,
@@ -121,8 +123,27 @@ public sealed class InstallPgBackRestConfiguration
             Difference = Difference,
             KeptAs = kept,
             Opened = [.. tried.Where(one => one.HasStanza).Select(one => one.Number)],
-            Empty = [.. tried.Where(one => one is { HasStanza: false, Failure: null }).Select(one => one.Number)],
+            Empty = [.. empty.Except(unmounted)],
         };
+    }
+
+    private async Task<List<int>> FindUnmountedAsync(CancellationToken cancellation)
+    {
+        var unmounted = new List<int>();
+        foreach (var repository in RepositoryHost.ReachedBy(_deployment.Topology, Node.Definition))
+        {
+            try
+            {
+                await RepositoryGuard.DemandAsync(Node, repository, cancellation).ConfigureAwait(false);
+            }
+            catch (DrException failure) when (failure.Kind == DrErrorKind.Precondition)
+            {
+                unmounted.Add(repository.Number);
+                _deployment.Notices.Add(failure.Message);
+            }
+        }
+
+        return unmounted;
     }
 
     // pgBackRest refuses an option that is set in two files, so the new file leaves out the options of included files.

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
@@ -5,8 +6,8 @@ using ZabbixDR.Engine.PgBackRest;
 namespace ZabbixDR.Engine.Observation;
 
 /// <summary>
-/// Reads why a part does not work: whether its host is new, whether it is cut off, and whether the archive has a
-/// foreign timeline. It asks only hosts that have answered, and nothing if all is well.
+/// Reads why a part does not work: whether its host is new, whether it is cut off, whether it waits for the archive or
+/// lacks its mount, and whether the archive has a foreign timeline. It asks only hosts that have answered.
 /// </summary>
 internal static class ReadCauses
 {
@@ -23,12 +24,16 @@ internal static class ReadCauses
         var archives = SuspectsTimeline(state)
             ? deadline.AskAsync(null, "Listing the WAL archive", stop => ListAsync(deployment, state, stop))
             : Task.FromResult<Fact<IReadOnlyList<RepositoryContent>>>(default);
-        await Task.WhenAll(nodes, cutOff, archives).ConfigureAwait(false);
+        var waiting = Task.WhenAll(state.Servers.Select(one => FindWaitingAsync(deployment, state, one, deadline)));
+        var unmounted = Task.WhenAll(state.Nodes.Select(node => FindUnmountedAsync(deployment, node, deadline)));
+        await Task.WhenAll(nodes, cutOff, archives, waiting, unmounted).ConfigureAwait(false);
         return new DeploymentState(state.Readings with
         {
             Nodes = await nodes.ConfigureAwait(false),
             CutOff = [.. (await cutOff.ConfigureAwait(false)).OfType<string>()],
             Archives = await archives.ConfigureAwait(false),
+            WaitForArchive = [.. (await waiting.ConfigureAwait(false)).OfType<string>()],
+            Unmounted = [.. (await unmounted.ConfigureAwait(false)).SelectMany(node => node)],
         });
     }
 
@@ -50,6 +55,43 @@ internal static class ReadCauses
                 .ConfigureAwait(false);
             return read.Value ?? service;
         }
+    }
+
+    private static async Task<string?> FindWaitingAsync(
+        DeploymentSession deployment, DeploymentState state, ServerReading server, Deadline deadline)
+    {
+        if (state.Topology.PgBackRest is not { Stanza: var stanza } || !RepositoryRules.Unread(state).Any()
+            || state.Node(server.Name).State != NodeState.Reachable || server == state.Primary
+            || state.IsFollowing(server))
+        {
+            return null;
+        }
+
+        var node = deployment.Nodes.Get(server.Name);
+        var calls = await deadline
+            .AskAsync(node.Name, "Listing processes", stop => ArchiveCalls.FindLateAsync(node, stanza, stop))
+            .ConfigureAwait(false);
+        return calls.Value?.Contains(ArchiveCalls.Get) is true ? server.Name : null;
+    }
+
+    private static async Task<List<(string, RepositorySettings)>> FindUnmountedAsync(
+        DeploymentSession deployment, NodeReading reading, Deadline deadline)
+    {
+        var (node, missing) = (deployment.Nodes.Get(reading.Name), new List<(string, RepositorySettings)>());
+        var repositories = RepositoryHost.ReachedBy(deployment.Topology, reading.Node);
+        foreach (var one in repositories.Where(one => one.Mount is not null && reading.State == NodeState.Reachable))
+        {
+            var directory = RepositoryGuard.DirectoryOf(one);
+            var mounts = await deadline
+                .AskAsync(node.Name, "Listing mounts", stop => RepositoryGuard.FindAboveAsync(node, directory, stop))
+                .ConfigureAwait(false);
+            if (mounts.Value is [var top, ..] && top.Directory != directory)
+            {
+                missing.Add((node.Name, one));
+            }
+        }
+
+        return missing;
     }
 
     // A package may have started etcd on a new host, as a cluster of its own.

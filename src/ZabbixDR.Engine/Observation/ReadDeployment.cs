@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
@@ -38,6 +39,21 @@ public static class ReadDeployment
         return await ReadCauses.RunAsync(deployment, state, timeLimit, cancellation).ConfigureAwait(false);
     }
 
+    /// <summary>Reads the backups again with more time if they were late, which a busy node can cause too.</summary>
+    internal static async Task<DeploymentState> WithLateBackupsAsync(
+        DeploymentSession deployment, DeploymentState state, CancellationToken cancellation)
+    {
+        var failures = state.Backups.Value?.Failures ?? [state.Backups.Unknown!];
+        if (!failures.Any(failure => failure is { Kind: DrErrorKind.Timeout }))
+        {
+            return state;
+        }
+
+        using var deadline = new Deadline(LongerTimeLimit, cancellation);
+        var backups = await ReadBackupsAsync(deployment, deadline).ConfigureAwait(false);
+        return new DeploymentState(state.Readings with { Backups = backups });
+    }
+
     private static async Task<DeploymentState> AskAsync(DeploymentSession deployment, Deadline deadline)
     {
         var topology = deployment.Topology;
@@ -69,18 +85,28 @@ public static class ReadDeployment
             return default;
         }
 
-        // Every node reads the same repositories: the first whole answer is enough.
+        // Every node reads the same repositories: the first whole answer is enough. A part of one must not be lost
+        // to the wait for a node that is off.
+        var answers = new ConcurrentBag<StanzaContent>();
         var (outcomes, late) = await deadline.AskAsync(
             null,
             "Reading the backups",
             stop => FirstAnswer.AskAsync(
                 RepositoryHost.AllWithPgBackRest(deployment),
-                (node, token) => deployment.PgBackRest.ReadAsync(node, null, token),
+                ReadAsync,
                 content => content.Failures.Count == 0,
                 TimeSpan.Zero,
                 stop)).ConfigureAwait(false);
-        return outcomes?.Select(one => one.Value).OfType<StanzaContent>().MinBy(one => one.Failures.Count) is { } best
+        return answers.MinBy(one => one.Failures.Count) is { } best
             ? new(best)
             : new(null, late ?? outcomes?.Select(one => one.Failure).FirstOrDefault());
+
+        async Task<StanzaContent> ReadAsync(INode node, CancellationToken stop)
+        {
+            var content = await deployment.PgBackRest.ReadWithinAsync(node, null, deadline.Limit * 0.85, stop)
+                .ConfigureAwait(false);
+            answers.Add(content);
+            return content;
+        }
     }
 }

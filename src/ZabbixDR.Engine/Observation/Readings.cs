@@ -20,6 +20,12 @@ internal sealed record Readings(DrTopology Topology, DateTimeOffset At)
     /// <summary>The listings of the repositories. They are read only if a foreign timeline is suspected.</summary>
     public Fact<IReadOnlyList<RepositoryContent>> Archives { get; init; }
 
+    /// <summary>The standbys whose restore_command has been waiting for a repository.</summary>
+    public IReadOnlyList<string> WaitForArchive { get; init; } = [];
+
+    /// <summary>The nodes that lack the mount of a repository.</summary>
+    public IReadOnlyList<(string Node, RepositorySettings Repository)> Unmounted { get; init; } = [];
+
     /// <summary>The nodes that do not follow, and that cannot connect to the primary or to etcd.</summary>
     public IReadOnlyList<string> CutOff { get; init; } = [];
 }

@@ -21,7 +21,7 @@ internal static class ConfigurationContent
     [
         .. place.Own.SelectMany(repository => OfRepository(repository, secret)),
         .. place.Hosted.SelectMany(hosted => OfHosted(hosted, isOnly: settings.OtherRepositories.Count == 0, secret)),
-        .. OfOptions(settings.Options),
+        .. OfOptions(settings.Options, areSeveral: settings.OtherRepositories.Count > 0),
         .. place.Servers.SelectMany((server, index) => OfServer(settings.Stanza, postgres, server, index + 1)),
     ];
 
@@ -115,7 +115,9 @@ internal static class ConfigurationContent
 
         string? Secret(SecretReference? reference, string what) =>
             reference is null ? null : secret(reference, PurposeOf(repository, what));
+        // Without bundles, each of the database's files costs a request.
         var isS3 = repository.Type == RepositoryType.S3;
+        var bundled = isS3 ? Option("bundle", "y", "bundle")! with { IsDefault = true } : null;
         return
         [
             .. new[]
@@ -133,7 +135,7 @@ internal static class ConfigurationContent
                 Option("storage-port", Text(repository.StoragePort), "storagePort"),
                 Option("storage-ca-file", repository.CaFile, "caFile"),
                 Option("storage-verify-tls", Text(repository.VerifyTls), "verifyTls"),
-                Option("bundle", Text(repository.Bundle), "bundle"),
+                Option("bundle", Text(repository.Bundle), "bundle") ?? bundled,
                 Option("block", Text(repository.Block), "block"),
                 Option("retention-full", Text(repository.RetentionFull), "pgbackrest.retention.full"),
                 Option("retention-diff", Text(repository.RetentionDiff), "pgbackrest.retention.diff"),
@@ -143,7 +145,7 @@ internal static class ConfigurationContent
     }
 
     // An option that the topology does not set gets the default given here, or none.
-    private static IEnumerable<ConfigurationEntry> OfOptions(PgBackRestOptions options)
+    private static IEnumerable<ConfigurationEntry> OfOptions(PgBackRestOptions options, bool areSeveral)
     {
         ConfigurationEntry? Option(string name, string? value, string key, string? otherwise = null) =>
             (value ?? otherwise) is { } text
@@ -157,7 +159,7 @@ internal static class ConfigurationContent
             Option("delta", Text(options.Delta), "delta", "y"),
             Option("compress-type", options.CompressType, "compressType", "zst"),
             Option("compress-level", Text(options.CompressLevel), "compressLevel", zstdLevel),
-            Option("archive-async", Text(options.ArchiveAsync), "archiveAsync"),
+            Option("archive-async", Text(options.ArchiveAsync), "archiveAsync", areSeveral ? "y" : null),
             Option("archive-timeout", Seconds(options.ArchiveTimeout), "archiveTimeout"),
             Option("io-timeout", Seconds(options.IoTimeout), "ioTimeout"),
             Option("protocol-timeout", Seconds(options.ProtocolTimeout), "protocolTimeout"),

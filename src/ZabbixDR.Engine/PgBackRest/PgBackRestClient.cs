@@ -14,6 +14,7 @@ public sealed class PgBackRestClient
     private readonly string _hostUser;
     private readonly PgBackRestCommands _commands;
     private readonly IReadOnlyList<string> _configFiles;
+    private readonly IReadOnlyList<int> _repositories;
 
     /// <summary>Makes the client. It runs no command yet.</summary>
     /// <param name="settings">The topology's pgBackRest section.</param>
@@ -25,6 +26,7 @@ public sealed class PgBackRestClient
         _stanza = settings.Stanza;
         _user = user;
         _hostUser = settings.HostUser;
+        _repositories = [.. settings.Repositories.Select(repository => repository.Number)];
         var configFile = settings.ConfigFile == PgBackRestSources.DefaultFile ? null : settings.ConfigFile;
         _commands = new PgBackRestCommands(settings.Stanza, user, configFile);
         _configFiles = settings.ConfigFile is { } file ? [file] : PlatformLayout.Debian.PgBackRestConfigFiles;
@@ -33,6 +35,7 @@ public sealed class PgBackRestClient
     private PgBackRestClient(PgBackRestClient other, TimeSpan queryLimit)
     {
         (_stanza, _user, _hostUser, _configFiles) = (other._stanza, other._user, other._hostUser, other._configFiles);
+        _repositories = other._repositories;
         _commands = other._commands with { QueryLimit = queryLimit };
     }
 
@@ -90,26 +93,56 @@ public sealed class PgBackRestClient
     /// <see cref="INode"/>. If one repository cannot be read or lacks the stanza, the result contains that failure
     /// instead.
     /// </exception>
-    public async Task<StanzaContent> ReadAsync(INode node, int? repository, CancellationToken cancellation)
-    {
-        var document = await InfoAsync(node, On(node).Info(repository), cancellation).ConfigureAwait(false);
-        return await ContentAsync(node, document, cancellation).ConfigureAwait(false);
-    }
+    public Task<StanzaContent> ReadAsync(INode node, int? repository, CancellationToken cancellation) =>
+        ReadWithinAsync(node, repository, patience: null, cancellation);
+
+    /// <summary>The same, with the time after which a repository is given up if another one has answered.</summary>
+    internal Task<StanzaContent> ReadWithinAsync(
+        INode node, int? repository, TimeSpan? patience, CancellationToken cancellation) =>
+        SeparatelyAsync(node, repository, patience, async (number, stop) =>
+        {
+            var document = await InfoAsync(node, On(node).Info(number), stop).ConfigureAwait(false);
+            return await ContentAsync(node, document, stop).ConfigureAwait(false);
+        }, cancellation);
 
     /// <summary>Reads the content of the repositories for every stanza, as the node's pgBackRest reports it.</summary>
     /// <exception cref="DrException">Those of <see cref="ReadAsync"/>.</exception>
-    public async Task<StanzaContent> ReadAllStanzasAsync(INode node, int? repository, CancellationToken cancellation)
-    {
-        var answer = await RunInfoAsync(node, On(node).InfoOfAll(repository), cancellation).ConfigureAwait(false);
-        var contents = new List<StanzaContent>();
-        foreach (var document in InfoReader.All(answer, node.Name))
+    public Task<StanzaContent> ReadAllStanzasAsync(INode node, int? repository, CancellationToken cancellation) =>
+        SeparatelyAsync(node, repository, patience: null, async (number, stop) =>
         {
-            contents.Add(await ContentAsync(node, document, cancellation).ConfigureAwait(false));
+            var answer = await RunInfoAsync(node, On(node).InfoOfAll(number), stop).ConfigureAwait(false);
+            var contents = InfoReader.All(answer, node.Name).Select(document => ContentAsync(node, document, stop));
+            return StanzaContent.Of(await Task.WhenAll(contents).ConfigureAwait(false));
+        }, cancellation);
+
+    /// <summary>Whether a repository answers a node within a time. An error is an answer.</summary>
+    /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
+    internal async Task<bool> AnswersAsync(INode node, int repository, TimeSpan limit, CancellationToken cancellation)
+    {
+        var command = On(node).Stanzas(repository) with { TimeLimit = limit };
+        var (result, failure) = await DrException.TryAsync(() => node.RunAsync(command, cancellation))
+            .ConfigureAwait(false);
+        if (result is null)
+        {
+            return NodeErrors.IsCommandTimedOut(failure!) ? false : throw failure!;
         }
 
-        return new StanzaContent(
-            [.. contents.SelectMany(content => content.Backups)],
-            [.. contents.SelectMany(content => content.Failures)]);
+        return PgBackRestErrors.From(node.Name, command, result.ExitCode, result.Error).Kind != DrErrorKind.Unreachable;
+    }
+
+    private Task<StanzaContent> SeparatelyAsync(
+        INode node,
+        int? repository,
+        TimeSpan? patience,
+        Func<int?, CancellationToken, Task<StanzaContent>> read,
+        CancellationToken cancellation)
+    {
+        return repository is null && _repositories.Count > 1
+            ? new SeparateReads(_repositories, read, Late).RunAsync(patience, cancellation)
+            : read(repository, cancellation);
+
+        DrException Late(int number, TimeSpan waited) =>
+            PgBackRestErrors.RepositoryLate(node.Name, _stanza, number, waited);
     }
 
     /// <summary>

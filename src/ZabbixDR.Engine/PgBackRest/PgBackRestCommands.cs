@@ -206,8 +206,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     /// The limit is 60 s. The command reads two small files of each repository and lists the archive. Its time grows
     /// with the number of WAL folders and the latency of the storage, not with the data. pgBackRest retries an object
     /// store that does not respond for nine times its io-timeout (measured with 2.55.1: 46 s with 5 s, more than 130 s
-    /// with 20 s). With 5 s pgBackRest still reports the error itself, and no process is left behind on the node. Two
-    /// repositories that do not respond take longer than the limit: query only one.
+    /// with 20 s). With 5 s pgBackRest still reports the error itself, and no process is left behind on the node.
     /// </remarks>
     public ObservingCommand Info(int? repository, string? set = null)
     {

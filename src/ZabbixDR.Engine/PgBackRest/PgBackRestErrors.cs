@@ -18,6 +18,13 @@ internal static partial class PgBackRestErrors
     private const string CheckPassphrase =
         "The passphrase in the node's pgBackRest configuration (repoN-cipher-pass) is not the one of the repository.";
 
+    private const string CheckCertificates =
+        "TLS to the repository fails. Check that the file of repoN-storage-ca-file is on the node, "
+        + "and that it has the CA of the server's certificate.";
+
+    private const string MountAgain =
+        "The file server has replaced the export. Run Dismount-PgBackRestRepository, then Mount-PgBackRestRepository.";
+
     /// <summary>
     /// The error for an exit code. <see cref="FailureExplainer"/> handles the errors that need a query on the node: a
     /// lock, a missing stanza, a short write.
@@ -33,6 +40,7 @@ internal static partial class PgBackRestErrors
         _ when Has(text, "[13] Permission denied") => FileAccessRefused(node, command, code, text),
         FailureExplainer.LockNotAcquired when Has(text, "Permission denied") =>
             FileAccessRefused(node, command, code, text),
+        _ when IsOfTls(text) => RepositoryTlsFailed(node, command, code, text),
         27 or 56 when Has(text, "DbConnectError") => DatabaseNotReached(node, command, code, text),
         27 or 56 when Has(text, "primary") => NotOnPrimary(node, command, code, text),
         27 or 31 or 32 or 37 => ConfigurationRefused(node, command, code, text),
@@ -99,6 +107,8 @@ internal static partial class PgBackRestErrors
     {
         var (kind, remedy) = message switch
         {
+            _ when IsOfTls(message) => (DrErrorKind.Remote, CheckCertificates),
+            _ when Has(message, "Stale file handle") => (DrErrorKind.Remote, MountAgain),
             _ when IsUndeciphered(message) => (DrErrorKind.Authentication, CheckPassphrase),
             _ when IsRefused(message) => (DrErrorKind.Authentication, CheckKeys),
             _ when Has(message, "Permission denied") =>
@@ -109,6 +119,12 @@ internal static partial class PgBackRestErrors
         return DrException.Of(
             kind, node, $"Reading the stanza {stanza} in {Named(repository)}", Printable(message), remedy);
     }
+
+    public static DrException RepositoryLate(string node, string stanza, int repository, TimeSpan waited) =>
+        DrException.Of(
+            DrErrorKind.Timeout, node, $"Reading the stanza {stanza} in {Named(repository)}",
+            $"its content is unknown: it did not answer within {waited.TotalSeconds:0} s, and another one did",
+            $"Debug-DrDeployment finds the cause. With -Repository {repository}, a command waits longer for it.");
 
     public static DrException RepositoriesDisagree(string node, string stanza, string message) => DrException.Of(
         DrErrorKind.InvalidData, node, $"Reading the stanza {stanza}", message,
@@ -186,6 +202,9 @@ internal static partial class PgBackRestErrors
     private static DrException RepositoryRefused(string node, NodeCommand command, int code, string text) =>
         DrException.Of(DrErrorKind.Authentication, node, Running(command), Back(code, text), CheckKeys);
 
+    private static DrException RepositoryTlsFailed(string node, NodeCommand command, int code, string text) =>
+        DrException.Of(DrErrorKind.Remote, node, Running(command), Back(code, text), CheckCertificates);
+
     private static DrException DatabaseNotReached(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Unreachable, node, Running(command), Back(code, text),
@@ -232,6 +251,10 @@ internal static partial class PgBackRestErrors
     private static bool IsUndeciphered(string text) =>
         Has(text, "CryptoError") || Has(text, "key/value found outside of section") || Has(text, "cipher header");
 
+    // pgBackRest reports these as CryptoError too (src/common/io/tls).
+    private static bool IsOfTls(string text) => Has(text, "CA certificate location")
+        || Has(text, "unable to verify certificate") || Has(text, "in certificate common name");
+
     private static bool IsRefused(string text) =>
         Has(text, "HTTP request failed with 401") || Has(text, "HTTP request failed with 403");
 
@@ -246,19 +269,23 @@ internal static partial class PgBackRestErrors
         $"[{code:000}] {(text.Length > 0 ? Printable(text).TrimEnd().TrimEnd('.') : "no message")}";
 
     /// <summary>
-    /// The text as <see cref="Legible"/>, and without two parts: the undecrypted lines that pgBackRest quotes after a
-    /// wrong passphrase, and the access key that an object store repeats when it rejects a request (Amazon S3 API
-    /// reference, InvalidAccessKeyId).
+    /// The text as <see cref="Legible"/>, and without the headers of HTTP, the undecrypted lines that pgBackRest
+    /// quotes after a wrong passphrase, and the access key that an object store repeats when it rejects a request
+    /// (Amazon S3 API reference, InvalidAccessKeyId).
     /// </summary>
     public static string Printable(string text)
     {
-        var shown = Undeciphered().Replace(text, "$1");
+        var shown = Undeciphered().Replace(Headers().Replace(text, ""), "$1");
         var hasKey = shown.Contains(KeyElement, StringComparison.Ordinal);
         return Legible(hasKey ? RepeatedKey().Replace(shown, "$1(secret)") : shown);
     }
 
     /// <summary>The text without characters that break a terminal or a JSON reader.</summary>
     public static string Legible(string text) => SafeText.Of(text).Replace('\uFFFD', '?');
+
+    // httpRequestError in src/common/io/http/request.c.
+    [GeneratedRegex(@"\*\*\* (Request|Response) Headers \*\*\*:(\s+[a-z0-9-]+: .*)*\s*")]
+    private static partial Regex Headers();
 
     [GeneratedRegex($"(<{KeyElement}>)[^<]*")]
     private static partial Regex RepeatedKey();

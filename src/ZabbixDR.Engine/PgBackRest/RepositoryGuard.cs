@@ -38,6 +38,18 @@ public static class RepositoryGuard
         INode node, string directory, CancellationToken cancellation) =>
         Find((await node.RunAsync(ReadMounts, cancellation).ConfigureAwait(false)).Output, directory);
 
+    /// <summary>The mounts that a path is on, the visible one first. There are two with an automount.</summary>
+    /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
+    internal static async Task<IReadOnlyList<MountedFileSystem>> FindAboveAsync(
+        INode node, string path, CancellationToken cancellation)
+    {
+        var table = (await node.RunAsync(ReadMounts, cancellation).ConfigureAwait(false)).Lines;
+        var above = table.Select(Read).OfType<MountedFileSystem>().Reverse()
+            .Where(one => NodeRoom.IsOn(path, one.Directory)).ToList();
+        var nearest = above.MaxBy(one => one.Directory.Length)?.Directory;
+        return above.FindAll(one => one.Directory == nearest);
+    }
+
     /// <summary>A repository's mount point without a trailing slash.</summary>
     internal static string DirectoryOf(RepositorySettings repository) =>
         repository.Mount!.Length > 1 ? repository.Mount.TrimEnd('/') : repository.Mount;

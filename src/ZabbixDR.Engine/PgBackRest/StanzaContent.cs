@@ -14,6 +14,15 @@ public sealed record StanzaContent(IReadOnlyList<PgBackRestBackup> Backups, IRea
     /// <summary>The databases of each repository. A major upgrade adds one.</summary>
     internal IReadOnlyList<StanzaDatabase> Databases { get; init; } = [];
 
+    /// <summary>The content of several repositories together.</summary>
+    internal static StanzaContent Of(IReadOnlyCollection<StanzaContent> parts) => new(
+        [.. parts.SelectMany(part => part.Backups).OrderBy(set => set.StoppedAt)],
+        [.. parts.SelectMany(part => part.Failures)])
+    {
+        Repositories = [.. parts.SelectMany(part => part.Repositories).Distinct()],
+        Databases = [.. parts.SelectMany(part => part.Databases)],
+    };
+
     /// <summary>The sets from which a database can be recovered.</summary>
     /// <param name="systemIdentifier">The database; null for the newest one of each repository.</param>
     internal IEnumerable<PgBackRestBackup> BackupsOf(string? systemIdentifier) => Backups.Where(

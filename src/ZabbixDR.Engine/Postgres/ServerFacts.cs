@@ -14,7 +14,8 @@ internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
         """
         SELECT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'), pg_last_xact_replay_timestamp(),
                (SELECT setting::int FROM pg_settings WHERE name = 'wal_sender_timeout'),
-               current_setting('synchronous_standby_names'), current_setting('data_checksums')::bool
+               current_setting('synchronous_standby_names'), current_setting('data_checksums')::bool,
+               current_setting('restore_command'), pg_size_bytes(current_setting('wal_segment_size'))
         """;
 
     private const string SendersQuery =
@@ -34,6 +35,12 @@ internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
 
     /// <summary>synchronous_standby_names.</summary>
     public string SynchronousStandbyNames { get; init; } = "";
+
+    /// <summary>restore_command. Patroni sets it on standbys only.</summary>
+    public string RestoreCommand { get; init; } = "";
+
+    /// <summary>The size of a WAL segment, in bytes.</summary>
+    public long SegmentSize { get; init; }
 
     /// <summary>Whether its pages have checksums.</summary>
     public bool HasChecksums { get; init; }
@@ -79,6 +86,8 @@ internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
         StandbyTimeout = TimeSpan.FromMilliseconds(row.GetInt32(2)),
         SynchronousStandbyNames = row.SafeString(3),
         HasChecksums = row.GetBoolean(4),
+        RestoreCommand = row.SafeString(5),
+        SegmentSize = row.GetInt64(6),
     };
 }
 

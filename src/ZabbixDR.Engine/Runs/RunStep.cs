@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Deployment;
 
 namespace ZabbixDR.Engine.Runs;
@@ -27,6 +28,11 @@ internal abstract record RunStep : DrPlanStep, IStepWork
     /// Null if it waits for no particular one.
     /// </summary>
     public virtual IEnumerable<AwaitedService>? Awaits() => null;
+
+    /// <summary>Gets the servers on these nodes past a dead repository, until the result is disposed.</summary>
+    protected ConfiguredAsyncDisposable BypassArchive(
+        IEnumerable<string> servers, IProgress<OperationMessage>? messages, string? consequence = null) =>
+        new ArchiveBypass(Deployment, RunNodes, servers, messages, consequence).ConfigureAwait(false);
 
     /// <inheritdoc/>
     public virtual Task AbandonAsync(CancellationToken cancellation) => Task.CompletedTask;

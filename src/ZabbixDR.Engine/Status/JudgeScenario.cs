@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -25,6 +26,7 @@ public static class JudgeScenario
         LostPrimary.Judge,
         LostLink,
         LostQuorum.LeftOut,
+        LostBackups.HoldUpStandby,
         LostPart.Judge,
         LostBackups.Judge,
     ];
@@ -108,8 +110,7 @@ public static class JudgeScenario
     {
         var state = now.State;
         if (state is not { Primary.Facts.Value: { SynchronousStandbyNames.Length: > 0 } facts, Etcd.HasQuorum: true }
-            || facts.Senders.Count(one => one.State is PgSyncState.Sync or PgSyncState.Quorum)
-                >= CommitLoss.QuorumOf(facts)
+            || CountConfirming(now, facts) >= CommitLoss.QuorumOf(facts)
             || CommitLoss.OfSettings(state, state.Primary).IsPossible is true
             || Remainder.WhyCommitsStayBlocked(state) is not { } remedy)
         {
@@ -124,6 +125,19 @@ public static class JudgeScenario
             Next = remedy,
             Note = "From then on, what is committed is lost if the primary is lost before a standby is back.",
         };
+    }
+
+    // The primary lists a dead standby until wal_sender_timeout is over. One that only this machine does not reach
+    // still confirms Zabbix's writes.
+    private static int CountConfirming(Situation now, ServerFacts primary)
+    {
+        var state = now.State;
+        var silent = state.Servers.Where(one => !state.Answers(one.Name) && state.At - now.LastWrite > s_writing);
+        return Count(primary.Senders.Select(one => (PgSyncState?)one.State))
+            - Count(silent.Select(one => CommitLoss.SyncStateOf(state, primary, one)));
+
+        static int Count(IEnumerable<PgSyncState?> all) =>
+            all.Count(one => one is PgSyncState.Sync or PgSyncState.Quorum);
     }
 
     private static DrScenario? LostLink(Situation now) => now.CutOffSite is not { } site ? null : now.Scenario(

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Checks;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -7,6 +8,16 @@ internal static class LostBackups
 {
     private const string Diagnose = "Debug-DrDeployment";
     private static readonly TimeSpan s_overdue = TimeSpan.FromMinutes(10);
+
+    /// <summary>A standby does not stream since it waits for the archive. A rebuild would wait too.</summary>
+    public static DrScenario? HoldUpStandby(Situation now) =>
+        now.State is { Primary: not null, Readings.WaitForArchive: [var standby, ..] }
+            ? now.Scenario($"{standby} does not stream: it waits for {Unread(now.State)}", "nothing", now.LossNow()) with
+            {
+                Decision = Replace(now.State),
+                Next = Diagnose,
+            }
+            : null;
 
     public static DrScenario? Judge(Situation now)
     {
@@ -36,6 +47,16 @@ internal static class LostBackups
                 "WAL is not archived: archive_mode is off",
                 "Choose a time for a restart of PostgreSQL.",
                 "Enable-PgWalArchiving -Restart -Switchover"),
+            _ when state.Readings.Unmounted is [var (node, repository), ..] => Of(
+                $"Repository {repository.Number} is not mounted on {node}",
+                Replace(state, [repository]),
+                NextCommand.Mount(state, node, repository)),
+            _ when failure is { Kind: DrErrorKind.NotFound } => Of(
+                $"There is no stanza in {Unread(state)}",
+                "Make sure that this is new storage. If it should have backups, mount the right one instead.",
+                "Initialize-PgBackRestStanza"),
+            _ when failure is { Kind: DrErrorKind.Timeout or DrErrorKind.Unreachable } =>
+                Of($"There is no answer from {Unread(state)}", Replace(state), Diagnose),
             { IsFailing: true } => Of($"{primary} fails to archive its WAL", "Find and correct the cause.", Diagnose),
             { ArchiveLibrary: null, ArchiveCommand: null or "true" or "/bin/true" or "/usr/bin/true" or ":" } => Of(
                 "WAL is not archived: archive_command does nothing",
@@ -47,6 +68,8 @@ internal static class LostBackups
                 Of("The backups cannot be read", failure?.Message, Diagnose),
             _ when !content.BackupsOf(facts.Status.SystemIdentifier).Any() =>
                 Of("There is no backup of the database", null, "Invoke-PgBackRestBackup -Type Full"),
+            _ when content.Repositories.Except(content.Backups.Select(set => set.Repository)).ToList() is [var empty, ..]
+                => Of($"Repository {empty} has no backup", null, $"Invoke-PgBackRestBackup Full -Repository {empty}"),
             _ => null,
         };
 
@@ -56,5 +79,15 @@ internal static class LostBackups
                 Decision = decision,
                 Next = next,
             };
+    }
+
+    private static string Unread(DeploymentState state) => RepositoryRules.Names(RepositoryRules.Unread(state));
+
+    private static string Replace(DeploymentState state, IEnumerable<RepositorySettings>? repositories = null)
+    {
+        var dead = (repositories ?? RepositoryRules.Unread(state)).ToList();
+        var dismount = dead.Exists(one => one.Mount is not null) ? "run Dismount-PgBackRestRepository -Force, " : "";
+        return $"Bring the storage of {RepositoryRules.Names(dead)} back. If it is lost for good, {dismount}name new "
+            + "storage in the topology file, connect again, and run Install-PgBackRestConfiguration.";
     }
 }

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Backups.Archiving;
+using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 
@@ -35,7 +37,8 @@ internal static class LostPrimary
         }
 
         scenario = scenario with { Loses = succession.Loss.Text };
-        return Forgotten(now, scenario) ?? LostQuorum.Alarm(now, scenario) ?? NotStarting(now, succession, scenario)
+        return Forgotten(now, scenario) ?? LostQuorum.Alarm(now, scenario)
+            ?? WaitsForArchive(now, succession, scenario) ?? NotStarting(now, succession, scenario)
             ?? FirstOfAll(now, succession, scenario) ?? Promotion(now, succession, scenario);
     }
 
@@ -120,6 +123,28 @@ internal static class LostPrimary
                 ? $"nothing more: Patroni should have promoted {next} by now"
                 : $"nothing: Patroni does not promote {next}, since {obstacle.Reason}",
             Decision = succession.NeedsForce ? $"Bring the last primary back, or go on with {next}." : null,
+            Next = NextCommand.Failover(succession, []),
+            Note = NoteOn(succession),
+        };
+    }
+
+    private static DrScenario? WaitsForArchive(Situation now, Succession succession, DrScenario scenario)
+    {
+        var (state, next) = (now.State, succession.Next);
+        if (!state.Readings.WaitForArchive.Contains(next.Name) || state.Patroni is { Paused: true }
+            || succession.Obstacle is { Kind: ObstacleKind.Faulty })
+        {
+            return null;
+        }
+
+        var repositories = RepositoryRules.Names(RepositoryRules.Unread(state));
+        return scenario with
+        {
+            Title = $"{scenario.Title}; {next} waits for {repositories}",
+            Alone = next.Facts.Value is { } facts && !RestoreCommand.CanHang(facts.RestoreCommand)
+                ? $"its restore_command gives up after {Ages.Text(RestoreCommand.TimeLimit)}"
+                : "nothing: its restore_command waits for the storage, and PostgreSQL is not promoted before it ends",
+            Decision = succession.NeedsForce ? $"Bring the storage back, or go on with {next}." : null,
             Next = NextCommand.Failover(succession, []),
             Note = NoteOn(succession),
         };

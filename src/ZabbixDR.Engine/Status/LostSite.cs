@@ -66,6 +66,12 @@ internal static class LostSite
         var site = now.LostSites[0];
         var rebuild = NextCommand.Rebuild(now.State, [.. now.Silent.Where(node => node.Site == site)]);
         scenario = scenario with { Title = $"{scenario.Title}; {now.State.Primary} serves", Loses = now.LossNow() };
+        if (RepositoryRules.Unread(now.State).ToList() is [_, ..] unread)
+        {
+            var text = $"{RepositoryRules.Names(unread)} could not be read: see Test-DrReadiness archiver.*";
+            scenario = scenario with { Evidence = (string[])[.. scenario.Evidence, text] };
+        }
+
         return now.State.Etcd.IsOldMajorityAway
             ? scenario with
             {

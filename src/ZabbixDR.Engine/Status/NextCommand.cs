@@ -37,6 +37,12 @@ internal static class NextCommand
             : $"Restore-DrSite -Node {Names([.. nodes.Select(node => node.Name)])}";
     }
 
+    /// <summary>Mounts a repository on a node.</summary>
+    public static string Mount(DeploymentState state, string node, RepositorySettings repository) =>
+        repository is { Type: RepositoryType.Nfs } or { Device: not null }
+            ? $"Mount-PgBackRestRepository {Names(node)} -Repository {repository.Number}"
+            : Sudo(state, node, "mount", repository.Mount!);
+
     /// <summary>Starts or stops the unit of a role on a node.</summary>
     public static string Systemctl(DeploymentState state, string node, string verb, NodeRole role)
     {

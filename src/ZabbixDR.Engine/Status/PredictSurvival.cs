@@ -24,6 +24,7 @@ public static class PredictSurvival
     public static async Task<IReadOnlyList<DrSurvival>> RunAsync(
         DeploymentSession deployment, DeploymentState state, CancellationToken cancellation)
     {
+        state = await ReadDeployment.WithLateBackupsAsync(deployment, state, cancellation).ConfigureAwait(false);
         return await Task.WhenAll(Predict(state).Select(TryAsync)).ConfigureAwait(false);
 
         async Task<DrSurvival> TryAsync((DrSurvival Survival, Remainder Left) loss)
@@ -131,12 +132,13 @@ public static class PredictSurvival
         var quorum = left.HasQuorum || database.Status == CheckStatus.Error
             ? ""
             : $"etcd keeps {left.Voters} of {state.Etcd.Voters} members: no quorum.";
+        string[] sentences = [quorum, database.Text, zabbix.Text, left.Storage.Text];
         return new DrSurvival
         {
             Id = id,
             Title = $"The service survives the loss of {lost}",
             Status = s_worstFirst.First(status => status == database.Status || status == zabbix.Status),
-            Finding = $"{quorum} {database.Text} {zabbix.Text}".Trim(),
+            Finding = string.Join(' ', sentences.Where(text => text.Length > 0)),
             Lost = lost,
             HasQuorum = left.HasQuorum,
             Primary = database.Primary?.Name,

@@ -28,6 +28,9 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
     /// <summary>The number of healthy voters of etcd that are left.</summary>
     public int Voters => state.Etcd.Healthy.Count(isLeft);
 
+    /// <summary>What becomes of the repositories.</summary>
+    public StorageFate Storage => new(state, isLeft, LostSite);
+
     private ServerReading Primary => state.Primary!;
 
     private ServerFacts Facts => Primary.Facts.Value!;
@@ -232,7 +235,7 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
             ?? rivals.Prepend(succession).Select(one => one.Unproven?.Finding).OfType<string>().FirstOrDefault()
             ?? next.Settings.Unknown?.Finding ?? (loss.IsPossible is null ? loss.Why : null);
         return (waits ? Blocked(fate) : null) ?? (unknown is null
-            ? fate
+            ? Storage.OfPromotion(fate, Failover(succession))
             : Fate.Unknown($"It is not known whether {next} can take over: {unknown}.", "See Get-DrStatus."));
     }
 
@@ -247,7 +250,8 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
         return hasStandby || WhyCommitsStayBlocked(state) is not { } command ? null : fate with
         {
             Status = CheckStatus.Fail,
-            Text = $"{fate.Primary} is the primary, but it accepts no commit without a synchronous standby.",
+            Text = $"{fate.Primary} is the primary, but it accepts no commit without a synchronous standby."
+                + (fate.Status == CheckStatus.Warn ? " The last commits can be lost." : ""),
             Outage = null,
             Command = command,
         };

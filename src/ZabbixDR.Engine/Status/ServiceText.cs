@@ -45,7 +45,7 @@ internal static class ServiceText
 
         var lag = member.LagBytes is > 0 and var bytes ? $", {ByteSize.ToText(bytes)} behind" : "";
         var role = isSynchronous ? "synchronous standby" : "standby";
-        role = member.Role == PatroniRole.Leader ? "former primary" : role;
+        role = member.Role == PatroniRole.Leader ? "leader that accepts no writes" : role;
         return $"{role}{state}{timeline}{lag}";
     }
 

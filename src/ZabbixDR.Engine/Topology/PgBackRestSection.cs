@@ -116,13 +116,14 @@ internal sealed class PgBackRestSection(
         {
             Number = number,
             Host = HostOf(section),
+            Site = section.Text("site"),
             Bundle = section.Flag("bundle"),
             Block = section.Flag("block"),
             RetentionFull = full,
             RetentionDiff = diff,
             CipherPass = secret(section, "cipherPass"),
         };
-        if (settings is { Block: true, Bundle: not true })
+        if (settings is { Block: true, Bundle: false } or { Block: true, Bundle: null, Type: not RepositoryType.S3 })
         {
             section.Error("block", () => $"{section.Path}.block needs bundle: true.");
         }

@@ -44,6 +44,7 @@ internal static class PgBackRestText
     {
         text.Value("type", YamlSection.Dashed(repository.Type.ToString()));
         text.Value("host", repository.Host);
+        text.Value("site", repository.Site);
         text.Value("server", repository.Server);
         text.Value("export", repository.Export);
         text.Value("mount", repository.Mount);

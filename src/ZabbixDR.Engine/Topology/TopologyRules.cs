@@ -17,6 +17,7 @@ internal static class TopologyRules
         CheckRest(topology.Patroni, root);
         CheckRepositories(topology.PgBackRest, root);
         CheckRepositoryHosts(topology, root);
+        CheckRepositorySites(topology, root);
         CheckNames(topology, root);
         CheckAddresses(topology, root);
     }
@@ -156,6 +157,19 @@ internal static class TopologyRules
             && protocol <= archive)
         {
             root.Error("pgbackrest", "pgbackrest.protocolTimeout must be longer than pgbackrest.archiveTimeout.");
+        }
+    }
+
+    private static void CheckRepositorySites(DrTopology topology, YamlSection root)
+    {
+        List<string> sites = [.. topology.Sites.Select(site => site.Name), RepositorySettings.External];
+        foreach (var one in topology.PgBackRest?.Repositories ?? [])
+        {
+            if (one.Site is { } site && !sites.Contains(site))
+            {
+                var known = string.Join(", ", sites);
+                root.Error("pgbackrest", $"The site of repository {one.Number} is {site}. It must be one of {known}.");
+            }
         }
     }
 

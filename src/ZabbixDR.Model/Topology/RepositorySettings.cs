@@ -6,6 +6,9 @@ public sealed record RepositorySettings
     /// <summary>The key type that needs a key and its secret. It is also the default.</summary>
     public const string SharedKeys = "shared";
 
+    /// <summary>The <see cref="Site"/> of storage that stands at none of the deployment's sites.</summary>
+    public const string External = "external";
+
     /// <summary>The values of pgBackRest's <c>repo-s3-key-type</c>.</summary>
     public static IReadOnlyList<string> KeyTypes { get; } = [SharedKeys, "auto", "web-id"];
 
@@ -20,6 +23,9 @@ public sealed record RepositorySettings
     /// PostgreSQL nodes access the repository directly.
     /// </summary>
     public string? Host { get; init; }
+
+    /// <summary>The site at which the storage stands, or <see cref="External"/>; null if it is not given.</summary>
+    public string? Site { get; init; }
 
     /// <summary>The type of the storage.</summary>
     public required RepositoryType Type { get; init; }
@@ -89,7 +95,7 @@ public sealed record RepositorySettings
     /// <summary>True to verify the certificate of the S3 endpoint; null means true.</summary>
     public bool? VerifyTls { get; init; }
 
-    /// <summary>True to combine small files (pgBackRest's <c>repo-bundle</c>); null for pgBackRest's default.</summary>
+    /// <summary>True to combine small files (pgBackRest's <c>repo-bundle</c>); null means true for S3 only.</summary>
     public bool? Bundle { get; init; }
 
     /// <summary>

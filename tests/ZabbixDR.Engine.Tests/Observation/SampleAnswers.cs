@@ -22,7 +22,10 @@ internal sealed class SampleAnswers(SampleDeployment sample)
         Etcd = [.. sample.With(NodeRole.Etcd).Select(Member)],
         Servers = [.. sample.With(NodeRole.Postgres).Select(Server)],
         Zabbix = [.. sample.With(NodeRole.ZabbixServer).Select(Zabbix)],
-        Backups = new(new StanzaContent([DrillSamples.Set("set", Now) with { SystemIdentifier = Database }], [])),
+        Backups = new(new StanzaContent([DrillSamples.Set("set", Now) with { SystemIdentifier = Database }], [])
+        {
+            Repositories = [1],
+        }),
     };
 
     private JsonObject Config =>

@@ -301,6 +301,23 @@ public sealed class JudgeScenarioTests
         Assert.StartsWith("not known", JudgeScenario.Of(state).Loses, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(30, "pg-siteA accepts no commit: there is no synchronous standby")]
+    [InlineData(2, "pg-siteB does not answer")]
+    public void A_standby_that_the_primary_still_lists_counts_only_while_Zabbix_writes(int silence, string title)
+    {
+        var senders = s_healthy.Readings.Servers[0].Facts.Value!.Senders;
+        var strict = s_healthy.Without(B) with { Config = """ "synchronous_mode_strict": true """ };
+
+        var state = strict.Where(A, one => one with
+        {
+            Facts = new(one.Facts.Value! with { Senders = senders }),
+            HaNodes = new([.. one.HaNodes.Value!.Select(node => node with { Age = TimeSpan.FromSeconds(silence) })]),
+        });
+
+        Assert.Equal(title, JudgeScenario.Of(state).Title);
+    }
+
     [Fact]
     public void Commits_that_wait_for_no_standby_are_neither_blocked_nor_safe()
     {

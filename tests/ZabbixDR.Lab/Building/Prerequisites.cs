@@ -16,15 +16,15 @@ internal static class Prerequisites
     ];
 
     private static readonly (string Program, string Package, string Reason)[] InstalledForS3 =
-    [
-        ("node", "nodejs", "runs the S3 server"),
-        ("npm", "npm", "fetches the S3 server"),
-    ];
+        [("curl", "curl", "makes the buckets")];
+
+    private static readonly (string Program, string Package, string Reason)[] InstalledForGuests =
+        [("mkfs.ext4", "e2fsprogs", "makes the disks of guests")];
 
     private static readonly (string Program, string Package, string Reason)[] InstalledForEdge =
         [("nsupdate", "bind9-dnsutils", "changes what the lab's name servers answer")];
 
-    private const string S3Package = "s3rver@3.7.1";
+    private const string S3Package = "minio-server=2025.01.20.14.49.07";
 
     private static readonly string[] UnpackedPackages = ["debootstrap", "systemd-container", "libsystemd-shared"];
 
@@ -53,49 +53,32 @@ internal static class Prerequisites
     public static string DebootstrapFolder =>
         FindOnPath("debootstrap") is null ? Path.Combine(Unpacked, "usr/share/debootstrap") : "/usr/share/debootstrap";
 
-    /// <summary>The S3 server's script, for node.</summary>
-    public static string S3Server =>
-        Path.Combine(LabHome.Tools, "s3rver", "node_modules", "s3rver", "bin", "s3rver.js");
+    public static string S3Server => Path.Combine(LabHome.Tools, "minio", "bin", "minio");
 
     /// <summary>What only labs with an object store need.</summary>
     public static async Task EnsureS3Async(Phases phases, CancellationToken cancellation)
     {
         using var held = await LabLock.TakeAsync("prerequisites", AptLimit, cancellation);
         await InstallAsync(InstalledForS3, phases, cancellation);
-        if (!File.Exists(S3Server)) await FetchS3Async(phases, cancellation);
-
-        // Its listings leave out a directory that has only directories, as pgBackRest's archive has. And one of more
-        // than 1000 files fails: OpenSSL 3 has no DES.
-        await MendS3Async("stores/filesystem.js", "delimiterEnc &&", "false &&", cancellation);
-        await MendS3Async("controllers/bucket.js", "alloc(8, 'S3RVER'", "alloc(24, 'S3RVER'", cancellation);
-        await MendS3Async("controllers/bucket.js", "'des'", "'des-ede3-cbc'", cancellation);
-    }
-
-    private static async Task MendS3Async(string file, string old, string mended, CancellationToken cancellation)
-    {
-        var path = Path.Combine(Path.GetDirectoryName(S3Server)!, "..", "lib", file);
-        var script = await File.ReadAllTextAsync(path, cancellation);
-        await File.WriteAllTextAsync(path, script.Replace(old, mended, StringComparison.Ordinal), cancellation);
-    }
-
-    private static async Task FetchS3Async(Phases phases, CancellationToken cancellation)
-    {
-        var folder = Path.Combine(LabHome.Tools, "s3rver");
-        await phases.RunAsync($"fetching {S3Package} from npm", async () =>
+        if (File.Exists(S3Server)) return;
+        var micromamba = FindOnPath("micromamba")
+            ?? throw new LabException("Debian has no MinIO, so the lab takes it from conda-forge: install micromamba");
+        var folder = Path.Combine(LabHome.Tools, "minio");
+        await Files.RemoveAsync(folder, cancellation);
+        var create = new ExternalCommand(micromamba, "create", "-y", "-q", "-p", folder, "-c", "conda-forge", S3Package)
         {
-            // Whole or not there: npm that is killed half-way leaves the script without what it needs.
-            var part = folder + ".part";
-            await Files.RemoveAsync(part, cancellation);
-            await Files.RemoveAsync(folder, cancellation);
-            Directory.CreateDirectory(part);
-            await new ExternalCommand(
-                "npm", "install", "--silent", "--no-audit", "--no-fund", "--prefix", part, S3Package)
-            {
-                Limit = AptLimit,
-                WorkingDirectory = part,
-            }.RunCheckedAsync(cancellation);
-            Directory.Move(part, folder);
-        });
+            Limit = AptLimit,
+        };
+        await phases.RunAsync($"fetching {S3Package} from conda-forge", () => create.RunCheckedAsync(cancellation));
+    }
+
+    /// <summary>What only labs with an NFS server need.</summary>
+    /// <returns>The root tree of the server and its clients.</returns>
+    public static async Task<string> EnsureNfsAsync(Phases phases, CancellationToken cancellation)
+    {
+        using (await LabLock.TakeAsync("prerequisites", AptLimit, cancellation))
+            await InstallAsync(InstalledForGuests, phases, cancellation);
+        return await RootTree.EnsureAsync(Generation.WithNfs, phases, cancellation);
     }
 
     /// <summary>What only labs with an edge need.</summary>

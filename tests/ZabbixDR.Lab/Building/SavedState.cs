@@ -38,6 +38,7 @@ internal sealed class SavedState(
         {
             await lab.PowerOffAsync(cancellation);
             await lab.ObjectStore.StopAsync(cancellation);
+            await lab.FileServer.StopAsync(cancellation);
             await Files.RemoveAsync(_folder.Path, cancellation);
             Directory.CreateDirectory(_folder.Path);
             foreach (var part in OtherParts)

@@ -16,6 +16,12 @@ internal sealed partial record ChaosPlan(
     private static readonly string[] s_losses =
         ["site A", "site A", "site B", "site B", "link A-B", "pg-siteA", "pg-siteB", "etcd-1", "zbx-siteA"];
 
+    /// <summary>The site whose loss makes the repository's mount hang; null if it stands at neither.</summary>
+    public string? StorageSite { get; init; }
+
+    /// <summary>Whether the module has set restore_command.</summary>
+    public bool IsArchivingEnabled { get; init; }
+
     public static ChaosPlan Draw(int seed, int failures)
     {
         var random = new Random(seed);
@@ -23,20 +29,27 @@ internal sealed partial record ChaosPlan(
             OneOf(["A", "B", "C"]),
             [.. s_nodes.OrderBy(_ => random.Next())],
             [.. ChaosSetting.All.OrderBy(_ => random.Next()).Take(3)],
-            [.. Enumerable.Range(0, failures).Select(_ => new ChaosFailure(OneOf(s_losses), random.Next(3) == 0))]);
+            [.. Enumerable.Range(0, failures).Select(_ => new ChaosFailure(OneOf(s_losses), random.Next(3) == 0))])
+        {
+            StorageSite = new[] { null, "A", "B" }[random.Next(3)],
+            IsArchivingEnabled = random.Next(2) == 0,
+        };
 
         string OneOf(string[] values) => values[random.Next(values.Length)];
     }
 
-    /// <summary>A topology with its nodes in the order of this plan.</summary>
-    public string Reorder(string topology)
+    /// <summary>A topology with its nodes in the order of this plan, and its repository at its site.</summary>
+    public string Reshape(string topology)
     {
+        var place = $"site: {StorageSite ?? "external"}\n    mount: /mnt/backup";
+        topology = topology.Replace("site: external", place, StringComparison.Ordinal);
         var nodes = NodeEntry().Matches(topology).ToDictionary(node => node.Groups[1].Value, node => node.Value);
         var next = new Queue<string>(Order);
         return NodeEntry().Replace(topology, _ => nodes[next.Dequeue()]);
     }
 
-    public override string ToString() => $"etcd-3 at site {Etcd3Site}; "
+    public override string ToString() => $"etcd-3 at site {Etcd3Site}; storage at site {StorageSite ?? "none"}; "
+        + (IsArchivingEnabled ? "Enable-PgWalArchiving, " : "")
         + $"{string.Join(", ", Settings.Select(one => one.Name))}; {string.Join(", ", Failures.AsEnumerable())}";
 
     [GeneratedRegex(@"^  ([\w-]+):\n    site: .*\n(?:    .*\n)*", RegexOptions.Multiline)]

@@ -14,6 +14,7 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(3);
     private readonly List<string> _findings = [];
     private int[] _lost = [];
+    private List<FuseShare> _hung = [];
 
     /// <summary>Runs a seed on a new lab, which stays up only if something was found.</summary>
     public static async Task<int> RunAsync(
@@ -43,7 +44,7 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
         say($"{plan}");
         var topology = Path.Combine(lab.OperatorFolder, "chaos.yaml");
         var text = await File.ReadAllTextAsync(lab.TopologyFile, cancellation);
-        await File.WriteAllTextAsync(topology, plan.Reorder(text), cancellation);
+        await File.WriteAllTextAsync(topology, plan.Reshape(text), cancellation);
         await using var shell = await OperatorShell.OpenAsync(lab, module, topology, cancellation);
         var run = new ChaosRun(lab, shell, say, cancellation);
         try
@@ -61,6 +62,7 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
     private async Task RunAsync(ChaosPlan plan)
     {
         await using var rows = await ConfirmedRows.BeginAsync(lab, TimeSpan.FromSeconds(0.3));
+        if (plan.IsArchivingEnabled) (await shell.TypeAsync("Enable-PgWalArchiving")).OrThrow();
         foreach (var setting in plan.Settings.OrderBy(one => one.Name == "paused")) await setting.ApplyAsync(lab);
         const string BackUp = "Invoke-PgBackRestBackup Full; Save-EtcdSnapshot; Backup-DrConfiguration";
         var backingUp = shell.TypeAsync(BackUp);
@@ -71,19 +73,27 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
         var witness = new ChaosWitness(lab, rows, cancellation);
         foreach (var failure in plan.Failures)
         {
-            var mayLose = await CauseAsync(failure, rows, witness);
+            var mayLose = await CauseAsync(failure, plan.StorageSite, rows, witness);
             if (!await FollowAdviceAsync(failure, rows, witness, mayLose)) break;
         }
     }
 
     /// <returns>Whether the prediction allows lost rows.</returns>
-    private async Task<bool> CauseAsync(ChaosFailure failure, ConfirmedRows rows, ChaosWitness witness)
+    private async Task<bool> CauseAsync(ChaosFailure failure, string? storage, ConfirmedRows rows, ChaosWitness witness)
     {
         var predicted = await shell.AskAsync(
             $"Test-DrSurvival | Where-Object Lost -like '{(failure.IsLink ? "link [AB]-[AB]" : failure.Lost)}' "
                 + "| Select-Object Status, Finding, Primary, @{ n = 'Outage'; e = { $_.Outage.TotalSeconds } }");
         var status = $"{predicted["Status"]}";
         say($"{failure}: {status}. {predicted["Finding"]}");
+
+        var isStorageLost = storage is not null && (failure.IsLink || failure.Lost == $"site {storage}");
+        _hung =
+        [
+            .. lab.Plan.WithRole(LabPlan.PostgresRole).Where(host => isStorageLost && host.Site != storage)
+                .Select(host => new FuseShare(lab, host.Name)),
+        ];
+        await Task.WhenAll(_hung.Select(share => share.HangAsync(cancellation)));
 
         // For a moment nothing reaches the other site: what does not wait for it is confirmed all the same.
         await lab.CutAsync(cancellation: cancellation);
@@ -94,7 +104,8 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
             await lab.HealAsync(cancellation);
         }
 
-        if (status is not ("Pass" or "Warn")) return false;
+        if (status is not ("Pass" or "Warn"))
+            return $"{predicted["Finding"]}".Contains("can be lost", StringComparison.Ordinal);
         var outage = TimeSpan.FromSeconds(predicted["Outage"]?.GetValue<double>() ?? 0);
         await Task.Delay(outage, cancellation);
         var primary = await witness.ServingAsync(s_slack);
@@ -166,15 +177,16 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
         if (before.Length < 2 && (await witness.PrimariesAsync()).Length > 1) Find($"{command} made a second primary");
     }
 
-    private Task BringBackAsync(ChaosFailure failure)
+    private async Task BringBackAsync(ChaosFailure failure)
     {
+        await Task.WhenAll(_hung.Select(share => share.ResumeAsync(cancellation)));
         say($"  {failure.Lost} is {(failure is { IsForGood: true, IsLink: false } ? "replaced" : "back")}");
-        return failure switch
+        await (failure switch
         {
             { IsLink: true } => lab.HealAsync(cancellation),
             { IsForGood: true } => lab.ReplaceAsync(failure.HostOrSite, cancellation),
             _ => lab.StartAsync(failure.HostOrSite, cancellation),
-        };
+        });
     }
 
     private async Task CountRowsAsync(ConfirmedRows rows, bool mayLose, string promise)

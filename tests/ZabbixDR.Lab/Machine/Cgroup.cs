@@ -31,6 +31,18 @@ internal sealed class Cgroup(string path)
 
     public void Create() => Directory.CreateDirectory(Path);
 
+    /// <summary>Starts a program in it, which outlives this one.</summary>
+    public Task SpawnAsync(ExternalCommand program, string log, CancellationToken cancellation)
+    {
+        const string Start = """log=$1; shift; echo $$ >"$0/cgroup.procs" && exec "$@" </dev/null >>"$log" 2>&1""";
+        Create();
+        return (program with { Argv = ["setsid", "--fork", "sh", "-c", Start, Path, log, .. program.Argv] })
+            .RunCheckedAsync(cancellation);
+    }
+
+    /// <summary>Stops all its processes in mid-flight, or lets them go on.</summary>
+    public void Freeze(bool isFrozen) => File.WriteAllText($"{Path}/cgroup.freeze", isFrozen ? "1" : "0");
+
     public void Enter() => File.WriteAllText($"{Path}/cgroup.procs", Environment.ProcessId.ToString());
 
     /// <summary>Leaves every group of the lab's, for the one at the top.</summary>

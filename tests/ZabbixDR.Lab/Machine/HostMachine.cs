@@ -18,6 +18,8 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
 
     public LabHost Host => host;
 
+    public GuestKernel Guest { get; } = new(folder, network, host);
+
     public bool IsRunning => _cgroup.IsPopulated;
 
     /// <summary>Whether its sshd is stopped in mid-flight.</summary>
@@ -35,7 +37,14 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
         var root = folder.HostFolder(host.Name, "root");
         foreach (var needed in new[] { Upper, folder.HostFolder(host.Name, "work"), root })
             Directory.CreateDirectory(needed);
-        await network.SetLinkAsync(host, up: true, cancellation);
+        await network.SetLinkAsync(host, up: !Guest.IsWanted, cancellation);
+        if (Guest.IsWanted)
+        {
+            var guest = await Guest.PrepareAsync(lowerLayers.SkipLast(1).Prepend(Upper), cancellation);
+            await _cgroup.SpawnAsync(guest, ConsoleLog, cancellation);
+            return;
+        }
+
 
         IReadOnlyList<string> nspawn =
         [
@@ -96,6 +105,8 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
     /// <summary>A program on the host, as root, reached by its namespaces and not by its network.</summary>
     public ExternalCommand Command(IReadOnlyList<string> argv, TimeSpan limit, string? input = null)
     {
+        var variables = folder.EnvironmentOf(host).Concat(CleanEnvironment);
+        if (Guest.IsWanted && IsRunning) return Guest.Command(argv, variables) with { Limit = limit, Input = input };
         var init = FindInit() ?? throw new LabException($"{host.Name} is off");
         return new ExternalCommand(
             [
@@ -105,7 +116,7 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
         {
             Limit = limit,
             Input = input,
-            Environment = folder.EnvironmentOf(host).Concat(CleanEnvironment).ToDictionary(),
+            Environment = variables.ToDictionary(),
         };
     }
 
@@ -127,7 +138,7 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
     private async Task<string> SystemStateAsync(CancellationToken cancellation)
     {
         if (!IsRunning) return "off";
-        var outcome = await ExecAsync(["systemctl", "is-system-running"], TimeSpan.FromSeconds(10), null, cancellation);
+        var outcome = await ExecAsync(["systemctl", "is-system-running"], TimeSpan.FromSeconds(30), null, cancellation);
         return (outcome.Output + outcome.Error).Trim();
     }
 

@@ -28,6 +28,15 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
     /// <summary>The deployment that the public guide builds, with backups set up by hand.</summary>
     public static Generation Reference => Find("reference");
 
+    /// <summary>The default one, with an NFS server, a kernel that has an NFS client, and SELinux.</summary>
+    internal static Generation WithNfs { get; } = new(
+        "nfs", 17, "nfs-ganesha", "nfs-ganesha-vfs", "nfs-common", "kmod", "user-mode-linux",
+        "selinux-policy-default", "policycoreutils", "selinux-utils")
+    {
+        Release = "trixie",
+        Shapes = ["nfs"],
+    };
+
     public bool IsReference => this == Reference;
 
     /// <summary>The folders of generations/ that change its root tree, in their order.</summary>
@@ -61,7 +70,7 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
         "etcd-server", "patroni", "python3-etcd", $"postgresql-{PostgresVersion}", "pgbackrest", "zabbix-server-pgsql",
         "php-fpm", "php-pgsql", "zabbix-frontend-php", "nginx", "haproxy", "zabbix-agent", "bind9", "bind9-dnsutils",
         "openssh-server", "openssh-client", "sudo", "cron", "tcsh", "fish",
-        "etcd-client", "curl", "faketime", "iputils-ping", "jq", "python3", "rsync", "tar", "zstd",
+        "etcd-client", "curl", "faketime", "iputils-ping", "jq", "python3", "rsync", "tar", "zstd", "bindfs",
         .. ExtraPackages,
     ];
 }

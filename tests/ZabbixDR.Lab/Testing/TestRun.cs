@@ -52,6 +52,7 @@ internal sealed class TestRun(
         // Here, since the lab's network has no way out.
         await Prerequisites.EnsureS3Async(_phases, cancellation);
         await Prerequisites.EnsureEdgeAsync(_phases, cancellation);
+        if (campaign) await Prerequisites.EnsureNfsAsync(_phases, cancellation);
         await _phases.RunAsync("solution built", () => Repository.BuildSolutionAsync(cancellation));
         await _phases.RunAsync("module staged into out/ZabbixDR", () => Repository.StageModuleAsync(cancellation));
 

@@ -75,6 +75,7 @@ pgbackrest:
   repository:
     type: posix
     path: /mnt/backup/pgbackrest
+    site: external
   retention:
     full: 2
     diff: 3

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Backups.Archiving;
@@ -13,7 +14,7 @@ namespace ZabbixDR.Engine.Backups.Archiving;
 /// The time after which a partly filled segment is archived; null accepts any current setting, and stands for
 /// <see cref="DefaultTimeout"/> where there is none.
 /// </param>
-internal sealed record ArchivingTarget(string Stanza, TimeSpan? Timeout)
+internal sealed partial record ArchivingTarget(string Stanza, TimeSpan? Timeout)
 {
     /// <summary>Without a timeout, a quiet database can lose an unlimited time span.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(60);
@@ -21,11 +22,11 @@ internal sealed record ArchivingTarget(string Stanza, TimeSpan? Timeout)
     // A second command, or one that hides a failure: "archive-push %p || true" loses WAL silently.
     private static readonly SearchValues<char> s_shellMarks = SearchValues.Create(";|&<>`$\n");
 
+    /// <summary>The numbers of the repositories.</summary>
+    public IReadOnlyList<int> Repositories { get; init; } = [1];
+
     /// <summary>The value of archive_command.</summary>
     public string Push => $"pgbackrest {Option} archive-push \"%p\"";
-
-    /// <summary>The value of restore_command.</summary>
-    public string Get => $"pgbackrest {Option} archive-get %f \"%p\"";
 
     /// <summary>The command of the replica method. Patroni runs it without a shell, so it needs no quotes.</summary>
     public string Restore => $"pgbackrest {Option} --delta --type=standby restore";
@@ -34,7 +35,11 @@ internal sealed record ArchivingTarget(string Stanza, TimeSpan? Timeout)
 
     public bool IsPush(string? command) => Runs(command, "archive-push", "%p");
 
-    public bool IsGet(string? command) => Runs(command, "archive-get", "%f", "%p");
+    public bool IsGet(string? command) =>
+        command == GetInsteadOf(command) || Runs(command, "archive-get", "%f", "%p");
+
+    /// <summary>The restore_command that should replace one. It keeps the program and options of a right one.</summary>
+    public string GetInsteadOf(string? command) => RestoreCommand.For(ProgramOf(command), Repositories);
 
     public bool IsRestore(string? command) => Runs(command, "restore", "--delta", "--type=standby");
 
@@ -70,6 +75,20 @@ internal sealed record ArchivingTarget(string Stanza, TimeSpan? Timeout)
             ? (int)Math.Round(seconds)
             : null;
     }
+
+    private string ProgramOf(string? command)
+    {
+        var call = OwnCall().Match(command ?? "") is { Success: true } own ? own.Groups[1].Value : command;
+        return Runs(call, "archive-get", "%f", "%p") && !call!.Contains("--repo", StringComparison.Ordinal)
+            ? Arguments().Replace(call, "").Trim()
+            : $"pgbackrest {Option}";
+    }
+
+    [GeneratedRegex(@"^\[ -f recovery\.signal \] && exec ([^;]*);")]
+    private static partial Regex OwnCall();
+
+    [GeneratedRegex(@" +(archive-get|[""']?%[fp][""']?)(?= |$)")]
+    private static partial Regex Arguments();
 
     private bool Runs(string? command, string verb, params string[] others)
     {

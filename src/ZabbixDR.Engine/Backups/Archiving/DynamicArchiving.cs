@@ -38,9 +38,10 @@ internal static class DynamicArchiving
             parameters["archive_timeout"] = (int)(target.Timeout ?? ArchivingTarget.DefaultTimeout).TotalSeconds;
         }
 
-        if (!target.IsGet(Text(configuration, "postgresql", "recovery_conf", "restore_command")))
+        var get = Text(configuration, "postgresql", "recovery_conf", "restore_command");
+        if (get != target.GetInsteadOf(get))
         {
-            recovery["restore_command"] = target.Get;
+            recovery["restore_command"] = target.GetInsteadOf(get);
         }
 
         Add("parameters", parameters);

@@ -64,7 +64,10 @@ public sealed class EnableWalArchiving
     public static async Task<EnableWalArchiving> PrepareAsync(
         DeploymentSession deployment, ArchivingRequest request, CancellationToken cancellation)
     {
-        var target = new ArchivingTarget(deployment.PgBackRest.Stanza, request.ArchiveTimeout);
+        var target = new ArchivingTarget(deployment.PgBackRest.Stanza, request.ArchiveTimeout)
+        {
+            Repositories = [.. deployment.Topology.PgBackRest!.Repositories.Select(one => one.Number)],
+        };
         var (hasMethod, warnings) = await CheckNodesAsync(deployment, target, cancellation).ConfigureAwait(false);
         var leader = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
         await RequireStanzaAsync(deployment, leader, request.TimeLimit, cancellation).ConfigureAwait(false);
@@ -154,6 +157,13 @@ public sealed class EnableWalArchiving
             haveMethod &= outcome.Value?.Has("postgresql", RestoreMethods.Name) == true;
             var faults = outcome.Value is { } patroni ? RestoreMethods.Faults(patroni, target) : [];
             warnings.AddRange(faults.Select(fault => $"{outcome.Node.Name}: {fault.Finding}. {fault.Remedy}"));
+            if (RestoreCommand.CanHang(outcome.Value?.Text("postgresql", "recovery_conf", "restore_command")))
+            {
+                warnings.Add($"{outcome.Node.Name}: {outcome.Value!.Path} has a restore_command without a time limit, "
+                    + "so a dead repository blocks a promotion. Remove postgresql.recovery_conf from the file, "
+                    + "then run patronictl reload.");
+            }
+
             if (outcome.Failure is { } failure)
             {
                 failures.Add(failure);

@@ -14,11 +14,13 @@ public sealed class DismountRepository
 {
     private readonly DeploymentSession _deployment;
     private readonly RepositoryPlace _place;
+    private readonly bool _force;
 
-    private DismountRepository(DeploymentSession deployment, RepositoryPlace place)
+    private DismountRepository(DeploymentSession deployment, RepositoryPlace place, bool force)
     {
         _deployment = deployment;
         _place = place;
+        _force = force;
     }
 
     /// <summary>The node and the mount point.</summary>
@@ -33,7 +35,8 @@ public sealed class DismountRepository
         new[]
         {
             $"Dismount repository {_place.Repository.Number}",
-            _place.Mounted is null ? null : $"umount {_place.Entry.Directory}",
+            _place.Mounted is null ? null : $"umount {(_force ? "-f -l " : "")}{_place.Entry.Directory}",
+            _place.Mounted is null || !_force ? null : "end the calls of pgBackRest that wait there",
             Listed is { } entry ? $"{FileSystemEntry.Table}, without: {entry}" : null,
         }.OfType<string>());
 
@@ -43,21 +46,34 @@ public sealed class DismountRepository
     public PgBackRestMount Unchanged() => _place.Describe();
 
     /// <summary>Reads the current state. Changes nothing.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="node">The node.</param>
+    /// <param name="repository">The repository.</param>
+    /// <param name="force">Whether to unmount it although it is in use, or its server does not answer.</param>
+    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
     /// <c>LockHeld</c>, when a pgBackRest works there; <c>RepositoryMountDiffers</c>; those of <see cref="NodeFiles"/>.
     /// </exception>
     public static async Task<DismountRepository> PrepareAsync(
-        DeploymentSession deployment, INode node, RepositorySettings repository, CancellationToken cancellation)
+        DeploymentSession deployment,
+        INode node,
+        RepositorySettings repository,
+        bool force,
+        CancellationToken cancellation)
     {
         var place = await RepositoryPlace.ReadAsync(node, repository, cancellation).ConfigureAwait(false);
         if (place.Mounted is not null)
         {
             RepositoryGuard.DemandSame(node.Name, repository, place.Mounted);
+        }
+
+        if (place.Mounted is not null && !force)
+        {
             var running = await deployment.PgBackRest.RunningAsync(node, cancellation).ConfigureAwait(false);
             new ConcurrentBackupCheck(running, []).RequireNone($"Dismounting {place.Entry.Directory}");
         }
 
-        return new DismountRepository(deployment, place);
+        return new DismountRepository(deployment, place, force);
     }
 
     /// <summary>Unmounts the file system, and verifies it in the kernel's mount table.</summary>
@@ -75,13 +91,22 @@ public sealed class DismountRepository
         var changes = new List<string>();
         if (_place.Mounted is not null)
         {
-            var umount = new ChangingCommand("umount", "--", directory) { User = "root", TimeLimit = timeLimit };
+            var gently = new ChangingCommand("umount", "--", directory) { User = "root" };
+            var umount = (_force ? ArchiveCalls.Detach(directory) : gently) with { TimeLimit = timeLimit };
             var (_, failure) = await DrException.TryAsync(() => node.RunAsync(umount, cancellation))
                 .ConfigureAwait(false);
             if (failure is not null
                 || await RepositoryGuard.FindAsync(node, directory, cancellation).ConfigureAwait(false) is not null)
             {
                 throw DismountFailed(failure);
+            }
+
+            if (_force)
+            {
+                var client = _deployment.PgBackRest;
+                var user = client.UserOn(node.Definition);
+                var end = ArchiveCalls.End(client.Stanza, user, ArchiveCalls.Get, ArchiveCalls.Push);
+                await node.RunAsync(end, cancellation).ConfigureAwait(false);
             }
 
             changes.Add("dismounted");
@@ -104,6 +129,6 @@ public sealed class DismountRepository
         $"Dismounting {_place.Entry.Directory}",
         cause?.Message ?? "another file system is still mounted there",
         $"Find the process that has a file open there (fuser -vm {_place.Entry.Directory}), "
-        + $"such as an archive-push that waits for its server. {FileSystemEntry.Table} is unchanged.",
+        + $"or use -Force if its server is gone. {FileSystemEntry.Table} is unchanged.",
         cause);
 }

@@ -47,10 +47,10 @@ public sealed class MountRepository
             _isMade ? null : $"mkdir -p {_place.Entry.Directory}",
             _place.IsListed ? null : $"{FileSystemEntry.Table}: {_place.Entry}",
             _place.Mounted is null ? $"mount {_place.Entry.Directory}" : null,
-            _isOwned ? null : $"chown {Owner}:{Owner} {_place.Repository.Path}",
+            _isOwned ? null : $"chown {Owner}:{Owner} {_place.Repository.Path}, if it is empty",
         }.OfType<string>());
 
-    private string Owner => OwnerOf(_deployment, _place.Node);
+    private string Owner => _deployment.PgBackRest.UserOn(_place.Node.Definition);
 
     /// <summary>The repositories that nodes mount themselves, each with one of these nodes.</summary>
     /// <param name="deployment">The deployment.</param>
@@ -78,8 +78,8 @@ public sealed class MountRepository
     /// <param name="repository">The repository.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
-    /// <c>PackageMissing</c>, <c>MountPointInUse</c>; those of <see cref="RepositoryGuard"/>, when another file system
-    /// than the topology's is mounted there; those of <see cref="NodeFiles"/>.
+    /// <c>PackageMissing</c>, <c>MountPointInUse</c>, <c>RepositoryStale</c>; those of <see cref="RepositoryGuard"/>,
+    /// when another file system is mounted there; those of <see cref="NodeFiles"/>.
     /// </exception>
     public static async Task<MountRepository> PrepareAsync(
         DeploymentSession deployment, INode node, RepositorySettings repository, CancellationToken cancellation)
@@ -97,9 +97,9 @@ public sealed class MountRepository
         if (place.Mounted is not null)
         {
             await RepositoryGuard.DemandAsync(node, repository, cancellation).ConfigureAwait(false);
-            var folder = await NodeFiles.StatAsync(node, repository.Path, cancellation).ConfigureAwait(false);
-            var isOwned = folder is { Kind: NodeFileKind.Directory } && folder.Owner == OwnerOf(deployment, node);
-            return new MountRepository(deployment, place, isMade: true, isOwned);
+            var found = await new RepositoryAccess(deployment, node, repository).ReadAsync(cancellation)
+                .ConfigureAwait(false);
+            return new MountRepository(deployment, place, isMade: true, found is { IsMissing: false, Closed: null });
         }
 
         var directory = place.Entry.Directory;
@@ -121,8 +121,9 @@ public sealed class MountRepository
     /// <param name="timeLimit">The longest time for mounting.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
-    /// <c>MountFailed</c>: fstab is unchanged. <c>OwnershipRefused</c>, <c>RepositoryNotWritable</c>: it is mounted.
-    /// <c>RunHoldsNode</c>, those of <see cref="RepositoryGuard"/> and of <see cref="NodeFiles"/>.
+    /// <c>MountFailed</c>: fstab is unchanged. <c>OwnershipRefused</c>, <c>RepositoryNotWritable</c>,
+    /// <c>RepositoryOwnerDiffers</c>: it is mounted. <c>RunHoldsNode</c>, those of <see cref="RepositoryGuard"/> and of
+    /// <see cref="NodeFiles"/>.
     /// </exception>
     public async Task<PgBackRestMount> RunAsync(ChangePermit permit, TimeSpan timeLimit, CancellationToken cancellation)
     {
@@ -130,7 +131,12 @@ public sealed class MountRepository
         var node = await SharedNode.OfAsync(changing, cancellation, permit.Command).ConfigureAwait(false);
         var directory = _place.Entry.Directory;
         var changes = new List<string>();
-        await node.RunAsync(AsOwner.Run(directory, "mkdir", "-p", "--", directory), cancellation).ConfigureAwait(false);
+        if (!_isMade)
+        {
+            var make = AsOwner.Run(directory, "mkdir", "-p", "--", directory);
+            await node.RunAsync(make, cancellation).ConfigureAwait(false);
+        }
+
         if (!_place.IsListed)
         {
             await _place.WriteTableAsync(node, _place.Entry.In(_place.Table ?? ""), cancellation).ConfigureAwait(false);
@@ -153,9 +159,6 @@ public sealed class MountRepository
         var now = await RepositoryPlace.ReadAsync(node, _place.Repository, cancellation).ConfigureAwait(false);
         return now.Describe(changes);
     }
-
-    private static string OwnerOf(DeploymentSession deployment, INode node) =>
-        deployment.PgBackRest.UserOn(node.Definition);
 
     private async Task MountAsync(SharedNode node, TimeSpan timeLimit, CancellationToken cancellation)
     {
@@ -186,23 +189,43 @@ public sealed class MountRepository
         throw MountFailed(failure);
     }
 
+    // Only a new repository gets an owner, and only one that all nodes know by the same number.
     private async Task<bool> OwnAsync(SharedNode node, CancellationToken cancellation)
     {
-        const string Done = "done";
+        const int InUse = 3;
         const string Script =
             """
             set -e
-            if [ ! -d "$1" ]; then make_folder "$1" "$2" 0750; echo done
-            elif [ "$(stat -c %U -- "$1")" != "$2" ]; then as_owner "${1%/*}" chown -h -- "$2:$2" "$1"; echo done
-            fi
+            if as_user "$2" mkdir -m 0750 -- "$1" 2>/dev/null; then exit; fi
+            if [ ! -d "$1" ]; then make_folder "$1" "$2" 0750; exit; fi
+            content=$(ls -A -I lost+found -- "$1") && [ -z "$content" ] || exit 3
+            as_owner "${1%/*}" chown -h -- "$2:$2" "$1"
             """;
-        var command = AsOwner.Script(Script, _place.Repository.Path, Owner) with
+        var (access, path) = (new RepositoryAccess(_deployment, node, _place.Repository), _place.Repository.Path);
+        var (isMissing, closed) = await access.ReadAsync(cancellation).ConfigureAwait(false);
+        if (!isMissing && closed is null)
         {
-            Title = $"the change of the owner of {_place.Repository.Path} to {Owner}",
-            AcceptedExitCodes = [0, 1],
+            return false;
+        }
+
+        var numbers = await access.ReadNumbersAsync(cancellation).ConfigureAwait(false);
+        if (closed is var (owner, folder) && (folder != path || numbers.Values.Distinct().Count() > 1))
+        {
+            throw access.RepositoryOwnerDiffers(owner, folder, numbers);
+        }
+
+        var command = AsOwner.Script(Script, path, Owner) with
+        {
+            Title = $"the change of the owner of {path} to {Owner}",
+            AcceptedExitCodes = [0, 1, InUse],
         };
         var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
-        return result.ExitCode == 0 ? result.Output.Trim() == Done : throw OwnershipRefused(result.Error.Trim());
+        return result.ExitCode switch
+        {
+            0 => true,
+            InUse when closed is { } used => throw access.RepositoryOwnerDiffers(used.Owner, used.Folder, numbers),
+            _ => throw OwnershipRefused(result.Error.Trim()),
+        };
     }
 
     private async Task RequireWritableAsync(SharedNode node, CancellationToken cancellation)

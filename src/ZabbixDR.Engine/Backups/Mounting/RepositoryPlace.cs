@@ -64,7 +64,15 @@ internal sealed record RepositoryPlace(
         var attributes = new FileAttributesOnNode("root", "root", TableMode);
         var content = Encoding.UTF8.GetBytes(text);
         await NodeFiles.WriteAsync(node, Path, content, attributes, cancellation).ConfigureAwait(false);
-        await ReloadAsync(node, cancellation).ConfigureAwait(false);
+        try
+        {
+            await ReloadAsync(node, cancellation).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is DrException or OperationCanceledException)
+        {
+            await RestoreTableAsync(node, CancellationToken.None).ConfigureAwait(false);
+            throw;
+        }
     }
 
     /// <summary>Undoes <see cref="WriteTableAsync"/>: the copy takes its place again.</summary>
@@ -92,7 +100,7 @@ internal sealed record RepositoryPlace(
     private static async Task ReloadAsync(IChangingNode node, CancellationToken cancellation)
     {
         var reload = new ChangingCommand("systemctl", "daemon-reload") { User = "root" };
-        await node.RunAsync(reload, cancellation).ConfigureAwait(false);
+        await node.RunAsync(reload with { TimeLimit = TimeSpan.FromMinutes(2) }, cancellation).ConfigureAwait(false);
     }
 
     private static FileSystemEntry? EntryOf(RepositorySettings repository)

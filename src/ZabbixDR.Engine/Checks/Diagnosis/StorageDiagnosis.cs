@@ -1,5 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
 
@@ -10,6 +11,8 @@ internal sealed class StorageDiagnosis : ICheck
 {
     // NFS 4. Version 3 also needs the port mapper.
     private const int NfsPort = 2049;
+
+    private const string IfGone = "If it does not return, run Dismount-PgBackRestRepository -Force.";
 
     // Two WAL segments of 16 MiB: while one is pushed, the next one arrives.
     private const long LeastRoom = 2 * 16L * 1024 * 1024;
@@ -42,21 +45,22 @@ internal sealed class StorageDiagnosis : ICheck
         var repositories = RepositoryHost.ReachedBy(context.Deployment.Topology, node.Definition).Where(IsDirectory);
         foreach (var repository in repositories)
         {
-            results.Add(await CheckAsync(new Look(this, node), repository, user, cancellation).ConfigureAwait(false));
+            var (look, access) = (new Look(this, node), new RepositoryAccess(context.Deployment, node, repository));
+            results.Add(await CheckAsync(look, access, repository, user, cancellation).ConfigureAwait(false));
         }
 
         return results;
     }
 
     private static async Task<DrCheck> CheckAsync(
-        Look look, RepositorySettings repository, string user, CancellationToken cancellation)
+        Look look, RepositoryAccess access, RepositorySettings repository, string user, CancellationToken cancellation)
     {
         try
         {
             return await CheckServerAsync(look, repository, cancellation).ConfigureAwait(false)
                 ?? await CheckMountAsync(look, repository, cancellation).ConfigureAwait(false)
-                ?? await CheckPermissionsAsync(look, repository, user, cancellation).ConfigureAwait(false)
-                ?? await CheckOwnersAsync(look, repository, user, cancellation).ConfigureAwait(false)
+                ?? await CheckPermissionsAsync(look, access, repository, user, cancellation).ConfigureAwait(false)
+                ?? await CheckOwnersAsync(look, access, repository, user, cancellation).ConfigureAwait(false)
                 ?? await CheckRoomAsync(look, repository, user, cancellation).ConfigureAwait(false)
                 ?? look.Fine($"{user} can write to {repository.Path}, and it has free space");
         }
@@ -69,14 +73,14 @@ internal sealed class StorageDiagnosis : ICheck
         }
         catch (DrException failure)
         {
-            return look.Unknown(failure);
+            return failure.Id == "RepositoryStale" ? look.Fault("stale", failure) : look.Unknown(failure);
         }
     }
 
     private static string WhenHanging(RepositorySettings repository) => repository.Server is { } server
         ? $"Bring the file server {server} back. Until then, every access hangs, and so does archiving. "
-            + $"If it does not return, run umount -f -l {repository.Mount}, and mount it again later."
-        : "See the kernel log of the node, and the device.";
+            + IfGone
+        : $"See the kernel log of the node, and the device. {(repository.Mount is null ? "" : IfGone)}".TrimEnd();
 
     private static async Task<DrCheck?> CheckServerAsync(
         Look look, RepositorySettings repository, CancellationToken cancellation)
@@ -114,7 +118,7 @@ internal sealed class StorageDiagnosis : ICheck
             "server-silent",
             $"the node cannot connect to the file server {server}: {Reason(answer)}",
             $"Check whether the server runs, and whether a firewall blocks TCP {port}. "
-            + $"On the server, exportfs -v must list {repository.Export} for this node.");
+            + $"On the server, exportfs -v must list {repository.Export} for this node. {IfGone}");
     }
 
     // The last part of bash's message: "bash: connect: Connection refused".
@@ -148,15 +152,21 @@ internal sealed class StorageDiagnosis : ICheck
     }
 
     private static async Task<DrCheck?> CheckPermissionsAsync(
-        Look look, RepositorySettings repository, string user, CancellationToken cancellation)
+        Look look, RepositoryAccess access, RepositorySettings repository, string user, CancellationToken cancellation)
     {
         var path = repository.Path;
+        var closed = (await access.ReadAsync(cancellation).ConfigureAwait(false)).Closed;
         var stat = new ObservingCommand("stat", "--format=%U:%G %a %F", "--", path)
         {
             User = user,
             TimeLimit = s_answer,
         };
         var described = await look.RunAsync(stat, cancellation).ConfigureAwait(false);
+        if (described.ExitCode != 0 && repository.Type == RepositoryType.Nfs && closed is var (number, folder))
+        {
+            return await OwnerDiffersAsync(look, access, number, folder, cancellation).ConfigureAwait(false);
+        }
+
         if (described.ExitCode != 0)
         {
             return described.Error.Contains("No such file", StringComparison.Ordinal)
@@ -171,8 +181,7 @@ internal sealed class StorageDiagnosis : ICheck
                     $"Give {user} permission for every directory above it.");
         }
 
-        var test = new ObservingCommand("test", "-w", path, "-a", "-x", path) { User = user, TimeLimit = s_answer };
-        if ((await look.RunAsync(test, cancellation).ConfigureAwait(false)).ExitCode == 0)
+        if (closed is not { } found || found.Folder != path)
         {
             return null;
         }
@@ -192,7 +201,7 @@ internal sealed class StorageDiagnosis : ICheck
                 "not-writable",
                 $"{path} belongs to {user}, who cannot write to it: {described.Output.Trim()}",
                 $"Run chmod u+rwx {path}.")
-            : OwnerDiffers(look, path, path, owner, user);
+            : await OwnerDiffersAsync(look, access, found.Owner, path, cancellation).ConfigureAwait(false);
     }
 
     private static async Task<bool> IsReadOnlyAsync(Look look, string path, CancellationToken cancellation)
@@ -208,22 +217,24 @@ internal sealed class StorageDiagnosis : ICheck
     }
 
     private static async Task<DrCheck?> CheckOwnersAsync(
-        Look look, RepositorySettings repository, string user, CancellationToken cancellation)
+        Look look, RepositoryAccess access, RepositorySettings repository, string user, CancellationToken cancellation)
     {
         // find returns to the directory where it started. The user may not be allowed to enter that.
         string[] find =
-            ["find", repository.Path, "-maxdepth", "3", "!", "-user", user, "-printf", "%u %p\\n", "-quit"];
+            ["find", repository.Path, "-maxdepth", "3", "!", "-user", user, "-printf", "%U %p\\n", "-quit"];
         var command = new ObservingCommand("env", ["--chdir=/", .. find]) { User = user, TimeLimit = s_list };
         var found = await look.RunAsync(command, cancellation).ConfigureAwait(false);
         return found.Output.Trim().Split(' ', 2) is [var owner, var file]
-            ? OwnerDiffers(look, repository.Path, file, owner, user)
+            ? await OwnerDiffersAsync(look, access, owner, file, cancellation).ConfigureAwait(false)
             : null;
     }
 
-    private static DrCheck OwnerDiffers(Look look, string path, string file, string owner, string user) => look.Fault(
-        "owner-differs",
-        $"{file} belongs to {owner}, but pgBackRest runs as {user}",
-        $"Find out who runs pgBackRest as {owner}. Then run chown -R {user} {path}.");
+    private static async Task<DrCheck> OwnerDiffersAsync(
+        Look look, RepositoryAccess access, string owner, string file, CancellationToken cancellation)
+    {
+        var numbers = await access.ReadNumbersAsync(cancellation).ConfigureAwait(false);
+        return look.Fault("owner-differs", access.RepositoryOwnerDiffers(owner, file, numbers));
+    }
 
     private static async Task<DrCheck?> CheckRoomAsync(
         Look look, RepositorySettings repository, string user, CancellationToken cancellation)

@@ -19,9 +19,8 @@ internal sealed class NodeFreeRoom : NodeCheck
         var topology = context.Deployment.Topology;
         var least = context.Thresholds.FreePercent;
         var layout = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var mounted = await NodeRoom.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var rooms = Paths(topology, node.Definition, new NodePaths(topology, layout))
-            .Select(path => NodeRoom.Of(path, mounted)).OfType<NodeRoom>().Distinct().ToList();
+        var paths = Paths(topology, node.Definition, new NodePaths(topology, layout));
+        var rooms = await NodeRoom.ReadAsync(node, paths, cancellation).ConfigureAwait(false);
         var (expected, actual) = ($"at least {least} % free", string.Join(", ", rooms.Select(Describe)));
         if (rooms.Where(room => room.FreePercent < least).ToList() is { Count: > 0 } full)
         {
@@ -29,9 +28,9 @@ internal sealed class NodeFreeRoom : NodeCheck
             return Verdict.Fail(node.Name, expected, actual, finding, Remedy);
         }
 
-        if (rooms.Find(room => room.FreePercent is null) is { } unknown)
+        if (rooms.FirstOrDefault(room => room.FreePercent is null) is { } unknown)
         {
-            var finding = $"the login user cannot read {unknown.MountPoint}";
+            var finding = $"the login user cannot read {unknown.MountPoint}, or it does not answer";
             return Verdict.Unknown(node.Name, finding, "Run df -h as root on the node.") with
             {
                 Expected = expected,

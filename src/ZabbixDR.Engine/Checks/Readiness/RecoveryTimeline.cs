@@ -1,5 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
@@ -15,6 +17,11 @@ internal sealed class RecoveryTimeline : ICheck
     private const string Remedy = "Make sure that nothing archives this timeline any more: stop the wrong server, "
         + "or turn archiving off in the copy (archive_mode=off). "
         + "Then run Remove-PgForeignTimeline, before anything restarts.";
+
+    private const string Reused = "is archived, and the primary has not written it: another server had this timeline. "
+        + "The primary was promoted without its archive, and took the same number. Archiving will fail at this segment";
+
+    private const string Leave = "Run Invoke-PatroniSwitchover, which begins a new timeline. Then take a full backup.";
 
     private const string Upgraded = "the stanza is of another database than the cluster, as after a major upgrade";
     private const string Upgrade = "After an upgrade, run Initialize-PgBackRestStanza -Upgrade and take a full backup.";
@@ -41,8 +48,27 @@ internal sealed class RecoveryTimeline : ICheck
 
         var stanza = context.Deployment.Topology.PgBackRest!.Stanza;
         var newer = NewerTimeline.Above(windows.Read, stanza, primary.Timeline);
-        return [Judge(primary.Timeline, newer, windows.WhyUnknown)];
+        var result = Judge(primary.Timeline, newer, windows.WhyUnknown);
+        if (result.Status != CheckStatus.Pass)
+        {
+            return [result];
+        }
+
+        // After the listing, so that no segment of the primary's own can be ahead of it.
+        var now = await context.Deployment.Postgres.GetStatusAsync(primary.Node, cancellation).ConfigureAwait(false);
+        var ahead = windows.Read.Repositories.Select(one => Ahead(one.ArchiveOf(now.SystemIdentifier), now));
+        return (ahead.OfType<string>().FirstOrDefault(), windows.Failures) switch
+        {
+            ({ } segment, _) => [Verdict.Fail(null, result.Expected!, segment, $"{segment} {Reused}", Leave)],
+            (_, [var unread, ..]) => [Verdict.Unknown(unread)],
+            _ => [result],
+        };
     }
+
+    // archive-push overwrites a history file, so only the segments show that a number was used before.
+    private static string? Ahead(WalArchive? archive, PostgresStatus primary) => archive?.Segments.Keys
+        .Where(one => one.Timeline == primary.Timeline && one.Number > primary.Lsn?.Position / archive.SegmentSize)
+        .Order().Select(one => one.Name(archive.SegmentSize)).FirstOrDefault();
 
     internal static DrCheck Judge(int timeline, IReadOnlyList<NewerTimeline> newer, string? why)
     {

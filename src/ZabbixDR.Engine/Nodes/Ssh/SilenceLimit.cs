@@ -28,8 +28,7 @@ internal static class SilenceLimit
     /// </summary>
     public static void Set(SshClient client)
     {
-        if (!IsKnown || s_session!.GetValue(client) is not { } session
-            || s_socket!.GetValue(session) is not Socket socket)
+        if (SocketOf(client) is not { } socket)
         {
             return;
         }
@@ -40,4 +39,28 @@ internal static class SilenceLimit
             : (OperatingSystem.IsWindows() ? 5 : 0x80, (int)s_limit.TotalSeconds);
         socket.SetRawSocketOption(TcpLevel, option, BitConverter.GetBytes(value));
     }
+
+    /// <summary>
+    /// Whether the kernel has repeated a packet several times without an acknowledgement. A host that is only busy
+    /// acknowledges at once. Only Linux tells.
+    /// </summary>
+    public static bool IsUnanswered(SshClient client)
+    {
+        // tcp(7): TCP_INFO, whose third byte is tcpi_retransmits.
+        const int Info = 11;
+        const int Repeats = 3;
+        Span<byte> info = stackalloc byte[8];
+        try
+        {
+            return OperatingSystem.IsLinux() && SocketOf(client)?.GetRawSocketOption(TcpLevel, Info, info) > 2
+                && info[2] >= Repeats;
+        }
+        catch (Exception error) when (error is SocketException or ObjectDisposedException)
+        {
+            return false;
+        }
+    }
+
+    private static Socket? SocketOf(SshClient client) =>
+        IsKnown && s_session!.GetValue(client) is { } session ? s_socket!.GetValue(session) as Socket : null;
 }

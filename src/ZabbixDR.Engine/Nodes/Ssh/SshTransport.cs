@@ -105,7 +105,7 @@ internal sealed class SshTransport : INodeTransport
     // Opening a channel needs two round trips, and SSH.NET blocks the calling thread meanwhile. With a thread of its
     // own, many nodes can be asked at once with few processors, and a node that does not answer costs only the caller's
     // waiting time.
-    private static async Task<SshProcess> StartAsync(
+    private async Task<SshProcess> StartAsync(
         ReconnectingSshClient line, SshClient client, StartLine command, CancellationToken cancellation)
     {
         var starting = Task.Factory.StartNew(
@@ -113,6 +113,19 @@ internal sealed class SshTransport : INodeTransport
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         try
         {
+            // A host that was connected when it lost its power is given up as soon as one that was not.
+            await ((Task)starting.WaitAsync(SilentHost.Limit, cancellation))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!starting.IsCompleted && !cancellation.IsCancellationRequested
+                && _target.Value.ConnectTimeout == AccessSettings.DefaultConnectTimeout
+                && SilenceLimit.IsUnanswered(client))
+            {
+                _ = AbandonAsync(line, client, starting);
+                await line.LeaveAsync(client, CancellationToken.None).ConfigureAwait(false);
+                var silent = _target.Value with { ConnectTimeout = SilentHost.Limit };
+                throw SshErrors.From(silent, new SshOperationTimeoutException());
+            }
+
             return await starting.WaitAsync(cancellation).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)

@@ -49,6 +49,7 @@ internal sealed record WaitForPatroniLeader : RunStep
             Commands =
             [
                 PatroniLogins.Command,
+                ArchiveBypass.Command,
                 $"(etcd) read {syncKey}",
                 "(Patroni) GET /patroni on each node",
                 $"(on the leader) {Psql.Command(postgres.User, write)}",
@@ -73,6 +74,7 @@ internal sealed record WaitForPatroniLeader : RunStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        await using var bypass = BypassArchive(ServerNames(), messages);
         await new PatroniLogins(Deployment, RunNodes, Voter, messages).RenewAsync(ServerNames(), cancellation)
             .ConfigureAwait(false);
         var sync = await Deployment.Etcd

@@ -33,6 +33,11 @@ public static class ClusterRestorePlan
         {
             throw PointInTimeErrors.NotAServer(name);
         }
+
+        if (request.Repository is { } number)
+        {
+            RepositoryHost.Demand(deployment.Topology, number);
+        }
     }
 
     /// <summary>

@@ -11,6 +11,9 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     /// <summary>For each node, the path of the archive that tells which other services it had; null for none.</summary>
     public IReadOnlyDictionary<string, string>? Archives { get; init; }
 
+    /// <summary>The repository's number; null for the one that reaches furthest.</summary>
+    public int? Repository { get; init; }
+
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         ClusterRestorePlan.MakeAsync(deployment, this, run, cancellation);

@@ -54,9 +54,7 @@ internal sealed record ClusterToRestore(
         var (hosts, servers) = await LostDeployment.FindAsync(deployment, archives?.Nodes, run, cancellation)
             .ConfigureAwait(false);
         var target = servers.First(server => request.Node is null || server.Node.Name == request.Node);
-        var search = new RecoverySearch(RecoveryTarget.Latest, null, null, request.Timeline);
-        var (path, loss) = await PointInTimeFound
-            .FindPathAsync(deployment, search, isArchiving: false, cancellation).ConfigureAwait(false);
+        var (path, loss) = await FindPathAsync(deployment, request, cancellation).ConfigureAwait(false);
         var room = RoomToRecover.Of(path.Set);
         var hasData = await Task.WhenAll(servers.Select(server => server.RequireFillableAsync(room, cancellation)))
             .ConfigureAwait(false);
@@ -77,6 +75,22 @@ internal sealed record ClusterToRestore(
             Services = [.. hosts.Select(host => (host.Node, host.Services))],
             Snapshot = snapshot,
         };
+    }
+
+    private static async Task<(RecoveryPath Path, string Loss)> FindPathAsync(
+        DeploymentSession deployment, ClusterRestoreRequest request, CancellationToken cancellation)
+    {
+        var search = new RecoverySearch(RecoveryTarget.Latest, null, request.Repository, request.Timeline);
+        try
+        {
+            return await PointInTimeFound.FindPathAsync(deployment, search, isArchiving: false, cancellation)
+                .ConfigureAwait(false);
+        }
+        catch (DrException failure) when (failure.Id == "RecoveryTargetUnreachable"
+            && deployment.Topology.PgBackRest!.Repositories.Any(one => one.Type == RepositoryType.S3))
+        {
+            throw failure.With("-RepositoryTime brings back what was deleted in a bucket with versioning.");
+        }
     }
 
     private static async Task<MemberToRejoin> ReadMemberAsync(NewHost host, string run, CancellationToken cancellation)

@@ -40,6 +40,9 @@ internal sealed record PromoteSurvivor : RunStep
     /// <summary>Whether the first server gets the leader lock although its tags forbid its promotion.</summary>
     public bool IsBarLifted { get; init; }
 
+    /// <summary>Whether the first server is known to have every confirmed commit.</summary>
+    public bool HasEveryCommit { get; init; }
+
     /// <param name="found">The state of the deployment.</param>
     /// <param name="leaderKey">Patroni's leader key.</param>
     /// <param name="postgres">The connection settings.</param>
@@ -67,6 +70,7 @@ internal sealed record PromoteSurvivor : RunStep
             [
                 "(Patroni) GET /patroni",
                 PatroniLogins.Command,
+                ArchiveBypass.Command,
                 .. mayRequest ? [failover] : Array.Empty<string>(),
                 Psql.Command(postgres.User, write).ToString(),
             ],
@@ -80,10 +84,18 @@ internal sealed record PromoteSurvivor : RunStep
             LeaderKey = leaderKey,
             MayLackCommits = mayRequest,
             IsBarLifted = isBarLifted,
+            HasEveryCommit = found.HasEveryCommit,
             User = postgres.User,
             Write = [.. write],
         };
     }
+
+    /// <summary>What an archive that cannot be read might have held.</summary>
+    private string Unread => (HasEveryCommit
+        ? "The server has every confirmed commit, so the unread archive has none that it lacks. "
+        : "The unread archive may have commits that the server lacks: those that were archived, and not streamed. ")
+        + "It may also have a timeline with the number that the server takes now. "
+        + "When the repository is back, Test-DrReadiness recovery.timeline tells.";
 
     public override IEnumerable<Prerequisite> Needs() =>
         Servers.SelectMany(server => new Prerequisite[]
@@ -101,6 +113,7 @@ internal sealed record PromoteSurvivor : RunStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        await using var bypass = BypassArchive(Servers, messages, Unread);
         await new PatroniLogins(Deployment, RunNodes, Voter, messages).RenewAsync(Servers, cancellation)
             .ConfigureAwait(false);
         var (waited, leaderless) = (Stopwatch.StartNew(), new Stopwatch());

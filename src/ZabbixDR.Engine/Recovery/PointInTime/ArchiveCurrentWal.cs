@@ -1,6 +1,8 @@
+using System.Diagnostics;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
@@ -8,18 +10,27 @@ namespace ZabbixDR.Engine.Recovery.PointInTime;
 /// <summary>
 /// Makes the primary archive all of its WAL, up to a commit that the step adds. PostgreSQL stops a recovery only at a
 /// commit or an abort, so the newest changes can be recovered only if a later commit is in the archive. WAL after the
-/// target stays there for another attempt.
+/// target stays there for another attempt. If archiving fails, a recovery to an archived target goes on.
 /// </summary>
 internal sealed record ArchiveCurrentWal : NodeStep
 {
     // Older segments are archived first, so this takes as long as the archive needs to catch up.
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+    // The archiver tries three times, a second apart, when a segment is closed.
+    private static readonly TimeSpan s_usual = TimeSpan.FromSeconds(5);
+
+    // It tries again after a minute.
+    private static readonly TimeSpan s_longestStall = TimeSpan.FromSeconds(75);
+
     private StepState _look = StepState.NotDone("the segment that the primary writes is not archived");
 
     public required string User { get; init; }
     public required IReadOnlyList<string> Write { get; init; }
     public required IReadOnlyList<string> Waiting { get; init; }
+
+    /// <summary>The recovery, with its repository; null in a plan that waits for all repositories.</summary>
+    public PointInTimeRequest? For { get; init; }
 
     public static ArchiveCurrentWal Plan(INode primary, PostgresSettings postgres, string run)
     {
@@ -37,10 +48,15 @@ internal sealed record ArchiveCurrentWal : NodeStep
             What = "Commit a message, switch the WAL segment, and wait until it is archived",
             Why = "PostgreSQL stops a recovery only at a commit. Without a later commit in the archive, "
                 + "the newest changes could not be recovered. WAL after the target stays in the archive.",
-            Commands = [Psql.Command(postgres.User, write).ToString(), Psql.Command(postgres.User, waiting).ToString()],
+            Commands =
+            [
+                Psql.Command(postgres.User, write).ToString(),
+                Psql.Command(postgres.User, waiting).ToString(),
+                ArchiveBypass.Command,
+            ],
             Preparatory = true,
             Idempotent = true,
-            Proof = "The closed segment has no .ready file any more: archive_command has archived it.",
+            Proof = "The closed segment has no .ready file any more, or the repository has the WAL for the target.",
             Undo = "Nothing to undo: the message is in the WAL only.",
             TimeLimit = s_limit,
             User = postgres.User,
@@ -53,11 +69,30 @@ internal sealed record ArchiveCurrentWal : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        await using var bypass = BypassArchive([Node!], messages);
         var written = await Changed.RunAsync(Psql.Command(User, Write), cancellation).ConfigureAwait(false);
         var (time, segment) = (written.Lines[^2], written.Lines[^1]);
-        var waiting = Psql.Command(User, Waiting);
-        while (!ArchivedWal.IsIn(segment, (await Changed.RunAsync(waiting, cancellation).ConfigureAwait(false)).Lines))
+        var (stalled, first, nextLook) = (Stopwatch.StartNew(), "", s_usual);
+        while (await ReadWaitingAsync().ConfigureAwait(false) is var waiting && !ArchivedWal.IsIn(segment, waiting))
         {
+            if (waiting.Min(StringComparer.Ordinal) is { } oldest && oldest != first)
+            {
+                (first, nextLook) = (oldest, s_usual);
+                stalled.Restart();
+            }
+            else if (For is { } request && stalled.Elapsed > nextLook)
+            {
+                if (await WhyGoOnAsync(request, segment, cancellation).ConfigureAwait(false) is { } reason)
+                {
+                    messages?.Report(new OperationMessage(
+                        IsWarning: true, $"{Node} fails to archive its WAL. The recovery goes on: {reason}."));
+                    _look = StepState.Done(reason);
+                    return;
+                }
+
+                nextLook = stalled.Elapsed < s_longestStall ? stalled.Elapsed + s_usual : throw ArchivingStalled(first);
+            }
+
             await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
         }
 
@@ -65,5 +100,37 @@ internal sealed record ArchiveCurrentWal : NodeStep
         {
             Facts = new Dictionary<string, string> { [PointInTimeFacts.LastCommit] = time },
         };
+
+        async Task<IReadOnlyList<string>> ReadWaitingAsync() =>
+            (await Changed.RunAsync(Psql.Command(User, Waiting), cancellation).ConfigureAwait(false)).Lines;
     }
+
+    // With archive-async, one repository gets its WAL although another one fails.
+    private async Task<string?> WhyGoOnAsync(PointInTimeRequest request, string segment, CancellationToken cancellation)
+    {
+        var content = await Deployment.PgBackRest.ReadAsync(Seen, request.Repository, cancellation)
+            .ConfigureAwait(false);
+        if (string.CompareOrdinal(content.Databases.MaxBy(one => one.Id)?.LastSegment, segment) >= 0)
+        {
+            return $"repository {request.Repository} has all of it";
+        }
+
+        if (request.Target.Kind == RecoveryTargetKind.Latest)
+        {
+            return null;
+        }
+
+        var judging = () => RecoveryJudge.RequireAsync(Deployment, request.Search, isArchiving: false, cancellation);
+        return (await DrException.TryAsync(judging).ConfigureAwait(false)).Value is null
+            ? null
+            : $"repository {request.Repository} has the WAL up to the target, and later WAL stays in the old data only";
+    }
+
+    private DrException ArchivingStalled(string oldest) => DrException.Of(
+        DrErrorKind.Precondition,
+        Node,
+        What,
+        $"the recovery needs WAL that is not archived, and {oldest.Replace(".ready", "", StringComparison.Ordinal)} "
+            + $"has been waiting for {s_longestStall.TotalSeconds:0} s",
+        "Debug-DrDeployment finds the cause. Or choose a target within Get-PgRecoveryWindow.");
 }

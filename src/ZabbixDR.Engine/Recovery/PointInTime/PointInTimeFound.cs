@@ -47,6 +47,9 @@ internal sealed record PointInTimeFound(
     /// <summary>The space that the recovery must leave to the running service; null if it stops first.</summary>
     public FreeSpace? Leaves { get; init; }
 
+    /// <summary>Whether the primary fails to archive its WAL, so that no backup can complete.</summary>
+    public bool IsArchivingBroken { get; init; }
+
     /// <summary>What the recovery will lose, in words.</summary>
     public string Loss { get; init; } = "";
 
@@ -90,7 +93,16 @@ internal sealed record PointInTimeFound(
         var leaves = request.InPlace
             ? null
             : await target.RequireReplaceableAsync(RoomToRecover.Of(chosen.Set), cancellation).ConfigureAwait(false);
-        return found with { Off = off, Loss = loss, Leaves = found.StopsFirst ? null : leaves };
+        var archiver = primary is null
+            ? null
+            : await deployment.Postgres.GetArchiverAsync(primary.Node, cancellation).ConfigureAwait(false);
+        return found with
+        {
+            Off = off,
+            Loss = loss,
+            Leaves = found.StopsFirst ? null : leaves,
+            IsArchivingBroken = archiver is { IsFailing: true } or { OldestWaiting.TotalMinutes: > 1 },
+        };
     }
 
     private static async Task<ServerToRecover[]> FindServersAsync(
@@ -141,7 +153,10 @@ internal sealed record PointInTimeFound(
         var path = await RecoveryJudge.RequireAsync(deployment, search, read, isArchiving, cancellation)
             .ConfigureAwait(false);
         var loss = await RecoveryJudge.LossAsync(deployment, search, read, path, cancellation).ConfigureAwait(false);
-        return (path, loss);
+        var unread = read.Failures.Select(failure => failure.Finding).ToList();
+        return search.Target.Kind == RecoveryTargetKind.Latest && unread.Count > 0
+            ? (path, $"{loss}. A repository that could not be read may have more: {string.Join("; ", unread)}")
+            : (path, loss);
     }
 
     private static async Task<(string Member, ConfigurationToKeep Found)> FindConfigurationAsync(

@@ -76,7 +76,7 @@ public static class PointInTimePlan
         IEnumerable<DrPlanStep?> steps =
         [
             // 1. Prepare, while everything runs.
-            primary is null ? null : ArchiveCurrentWal.Plan(primary.Node, postgres, run),
+            primary is null ? null : ArchiveCurrentWal.Plan(primary.Node, postgres, run) with { For = chosen },
             VerifyTargetReachable.Plan(request, path),
             SavePatroniConfiguration.Plan(target.Node, found.Member, configurationKey, found.Configuration, run),
             .. found.StopsFirst ? [savePasswords, .. Stop(found, postgres)] : Array.Empty<DrPlanStep?>(),
@@ -112,7 +112,10 @@ public static class PointInTimePlan
             found.CommitsNeedStandby ? null : waitForZabbix,
 
             // 6. Back up the new timeline. Then wait for the replicas: one that must be rebuilt needs this backup.
-            TakeFullBackup.Plan(backupNode, backup, set.Repository, set.DatabaseSize, run),
+            TakeFullBackup.Plan(backupNode, backup, set.Repository, set.DatabaseSize, run) with
+            {
+                MayFail = found.IsArchivingBroken,
+            },
             .. replicas.Select(
                 server => WaitForReplica.Plan(server.Node, target.Node, set.DatabaseSize) with { MayWait = true }),
             found.CommitsNeedStandby ? waitForZabbix : null,
@@ -132,7 +135,7 @@ public static class PointInTimePlan
                 found.Zabbix.Select(server => Fence(server.Node, server.Unit, run, ZabbixWouldWrite))),
             VerifyPrimary(found, "verify-primary-last", advice: null),
             .. found.Servers.OrderBy(server => server == primary)
-                .Select(server => Fence(server.Node, server.Unit, run, PatroniWouldStart)),
+                .Select(server => Fence(server.Node, server.Unit, run, PatroniWouldStart).WithServer()),
             .. PlanSteps.InParallel(found.Servers.Select(server => StopLeftover(server, postgres))),
         ];
     }
@@ -195,7 +198,8 @@ public static class PointInTimePlan
         var restore = deployment.PgBackRest.RestoreCommand(
             target.Node, path.Set, found.Request.Target, path.Timeline, data, withLinks: found.Request.InPlace);
         var command = found.Request.InPlace ? restore : PgBackRestCommands.AsCopy(restore, data);
-        return RestoreBackupSet.Plan(target, data, server.Settings.User, command, path.Set) with
+        var step = RestoreBackupSet.Plan(target, data, server.Settings.User, command, path.Set);
+        return (found.Request.InPlace ? step : step.SeededFrom(target.DataDirectory)) with
         {
             IsBackground = !found.StopsFirst,
             Leaves = found.Leaves,

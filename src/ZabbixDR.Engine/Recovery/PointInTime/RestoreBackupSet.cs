@@ -22,10 +22,15 @@ internal sealed record RestoreBackupSet : UnitStep
 
     private const int MostSaid = 2000;
 
+    private static readonly string s_seed = NodeScript.Read("seed-copy.sh");
+
     public required string Data { get; init; }
     public required string User { get; init; }
     public required string Mark { get; init; }
     public required IReadOnlyList<string> Command { get; init; }
+
+    /// <summary>The data directory from which the restore may start; null to restore every file.</summary>
+    public string? Seed { get; init; }
 
     /// <summary>Whether the restore gives way to all other work on the node.</summary>
     public bool IsBackground { get; init; }
@@ -64,6 +69,13 @@ internal sealed record RestoreBackupSet : UnitStep
     /// <summary>The step's id, which is also the name of its unit.</summary>
     public static string IdOn(INode node) => $"restore-{node.Name}";
 
+    /// <summary>The step, for a copy beside the data in use.</summary>
+    public RestoreBackupSet SeededFrom(string used) => this with
+    {
+        Seed = used,
+        Commands = [$"(on XFS or Btrfs) cp -RP --reflink=always {used}/PG_VERSION {used}/base {Data}", .. Commands],
+    };
+
     public override IEnumerable<Prerequisite> Needs() => [.. base.Needs(), new ProgramNeeded(Node!, User, Command[0])];
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
@@ -73,6 +85,18 @@ internal sealed record RestoreBackupSet : UnitStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        if (Seed is not null)
+        {
+            await Changed.RunAsync(AsOwner.MakeFolder(Data, User, "0700"), cancellation).ConfigureAwait(false);
+            var seed = new ChangingCommand("sh", "-c", s_seed, "zabbixdr", Seed, Data)
+            {
+                User = User,
+                TimeLimit = TimeLimit,
+                Title = $"a script that clones the tables of {Seed}",
+            };
+            await Changed.RunAsync(seed, cancellation).ConfigureAwait(false);
+        }
+
         var arguments = AsOwner.Arguments(Script, [Data, User, Mark, .. Command]);
         var request = new UnitRequest(WorkUnit, "sh", arguments)
         {

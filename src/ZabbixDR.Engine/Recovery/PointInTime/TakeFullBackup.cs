@@ -20,6 +20,9 @@ internal sealed record TakeFullBackup : UnitStep
     public required IReadOnlyList<string> Command { get; init; }
     public required int Repository { get; init; }
 
+    /// <summary>Whether a failure is only a warning, since archiving failed before the recovery too.</summary>
+    public bool MayFail { get; init; }
+
     /// <param name="node">The node where pgBackRest runs: the primary or the repository host.</param>
     /// <param name="command">The backup command.</param>
     /// <param name="repository">The repository's number.</param>
@@ -76,6 +79,18 @@ internal sealed record TakeFullBackup : UnitStep
         var request = new UnitRequest(WorkUnit, Command[0], arguments) { User = User };
         var (end, said) = await FollowAsync(request, cancellation).ConfigureAwait(false);
         var console = Read(said);
+        if (!end.Succeeded && MayFail)
+        {
+            var finding = BackupFailed(end, console.Error ?? "").Finding;
+            messages?.Report(new OperationMessage(
+                IsWarning: true,
+                $"{finding}. The recovered data has no backup. Repair archiving (Debug-DrDeployment), "
+                    + "then run Invoke-PgBackRestBackup Full."));
+            _done = StepState.Done("left out: archiving does not work");
+            await ForgetAsync(cancellation).ConfigureAwait(false);
+            return;
+        }
+
         if (!end.Succeeded)
         {
             throw BackupFailed(end, console.Error ?? "");

@@ -37,6 +37,7 @@ internal sealed record WaitForPrimary : NodeStep
         [
             "(Patroni) GET /patroni",
             "(Patroni, if its server runs and is not promoted) POST /failover",
+            ArchiveBypass.Command,
         ],
         Idempotent = true,
         Proof = $"Patroni reports a running primary, and PostgreSQL is not in recovery and writes {on}.",
@@ -54,6 +55,7 @@ internal sealed record WaitForPrimary : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        await using var bypass = BypassArchive([Node!], messages);
         var runsWithoutLead = new Stopwatch();
         while (await ReadAsync(cancellation).ConfigureAwait(false) is ({ IsDone: false }, var status))
         {

@@ -35,6 +35,7 @@ internal sealed record WaitForReplica : NodeStep
             "(PostgreSQL) SELECT received_tli, status FROM pg_stat_wal_receiver",
             "(Patroni, if it has diverged and cannot be rewound) POST /reinitialize",
             $"(PostgreSQL on {primary.Name}, if pg_basebackup waits for one) CHECKPOINT",
+            ArchiveBypass.Command,
         ],
         Destructive = true,
         Idempotent = true,
@@ -67,6 +68,7 @@ internal sealed record WaitForReplica : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        await using var bypass = BypassArchive([Node!], messages);
         var (waited, diverged, nextCheck) = (Stopwatch.StartNew(), new Stopwatch(), TimeSpan.Zero);
         while (!(await LookAsync(cancellation).ConfigureAwait(false)).IsDone)
         {

@@ -22,7 +22,11 @@ internal sealed record SwitchPrimary : NodeStep
         Node = switchover.LeaderNode,
         What = $"Switch the primary from {switchover.Leader} to {switchover.Candidate}",
         Why = "The standby has every commit, so nothing is lost. No server accepts writes for some seconds.",
-        Commands = [$"(Patroni) POST /switchover, leader {switchover.Leader}, candidate {switchover.Candidate}"],
+        Commands =
+        [
+            $"(Patroni) POST /switchover, leader {switchover.Leader}, candidate {switchover.Candidate}",
+            ArchiveBypass.Command,
+        ],
         Proof = $"PostgreSQL on {switchover.CandidateNode} accepts writes.",
         Undo = "Run Invoke-DrSwitchback with the other site.",
         TimeLimit = timeLimit,
@@ -60,6 +64,7 @@ internal sealed record SwitchPrimary : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        await using var bypass = BypassArchive([Node!, CandidateNode], messages);
         // Checks again that the standby can take over: a run may be resumed hours later.
         var switchover = await SwitchPatroniOver.PrepareAsync(Deployment, Candidate, cancellation)
             .ConfigureAwait(false);

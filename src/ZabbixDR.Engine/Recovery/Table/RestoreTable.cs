@@ -180,8 +180,8 @@ public sealed class RestoreTable
     private async Task RequireRoomAsync(long needed, CancellationToken cancellation)
     {
         var place = await _deployment.Postgres.GetPlaceAsync(_primary, cancellation).ConfigureAwait(false);
-        var mounted = await NodeRoom.ReadAsync(_primary, cancellation).ConfigureAwait(false);
-        if (NodeRoom.Of(place.DataDirectory, mounted)?.Free is { } free && free < needed)
+        var rooms = await NodeRoom.ReadAsync(_primary, [place.DataDirectory], cancellation).ConfigureAwait(false);
+        if (rooms[0].Free is { } free && free < needed)
         {
             throw TableErrors.TableRoomMissing(_primary, needed, free);
         }

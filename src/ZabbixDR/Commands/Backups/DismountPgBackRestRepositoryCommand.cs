@@ -22,10 +22,17 @@ namespace ZabbixDR.Commands.Backups;
 [OutputType(typeof(PgBackRestMount))]
 public sealed class DismountPgBackRestRepositoryCommand : RepositoryMountCmdlet
 {
+    /// <summary>
+    /// Unmount it although it is in use or its server is gone, and end the calls of archive-get and archive-push that
+    /// wait there. The other repositories then get their WAL again. A standby that waits for NFS may restart.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter Force { get; set; }
+
     /// <inheritdoc/>
     protected override async Task WorkAsync(INode node, RepositorySettings repository, CancellationToken cancellation)
     {
-        var work = await DismountRepository.PrepareAsync(Deployment, node, repository, cancellation);
+        var work = await DismountRepository.PrepareAsync(Deployment, node, repository, Force, cancellation);
         if (work.IsRight)
         {
             WriteObject(work.Unchanged());

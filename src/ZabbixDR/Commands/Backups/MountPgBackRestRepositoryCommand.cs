@@ -14,12 +14,13 @@ namespace ZabbixDR.Commands.Backups;
 /// line. Every other byte of /etc/fstab stays the same, and the old file is kept as /etc/fstab.zabbixdr. If mounting
 /// fails (MountFailed), /etc/fstab is as before.</para>
 /// <para>Then it verifies the mount. In the kernel's mount table, source and type must match the topology. The
-/// repository's directory must belong to the database user, who must be able to write there (RepositoryNotWritable). A
-/// second run changes nothing.</para>
+/// database user must be able to write in the repository's directory (RepositoryNotWritable). An empty directory is
+/// given to that user, if it has the same uid on all nodes. One with content never changes its owner: the error
+/// RepositoryOwnerDiffers names the uids. A second run changes nothing.</para>
 /// <para>It refuses if the program that mounts NFS is missing (PackageMissing) or if the mount point is not empty
 /// (MountPointInUse).</para>
-/// <para>Every backup checks the mount again, because with the option nofail a node also boots without the file server.
-/// NFS itself was never mounted in our tests: see docs/compatibility.md.</para>
+/// <para>Every backup checks the mount again, because with the option nofail a node also boots without the file
+/// server.</para>
 /// </remarks>
 /// <example>
 /// <code>Mount-PgBackRestRepository -WhatIf</code>

@@ -2,6 +2,7 @@ using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Recovery.Everything;
+using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Pipeline;
 
 namespace ZabbixDR.Commands.Recovery;
@@ -39,6 +40,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// <code>Restore-DrCluster -Node pg-siteA</code>
 /// <para>Rebuilds everything. pg-siteA becomes the primary.</para>
 /// </example>
+/// <example>
+/// <code>Restore-DrCluster -RepositoryTime '2026-03-14 02:40:00+00'</code>
+/// <para>Rebuilds everything from a bucket whose objects were deleted after this time.</para>
+/// </example>
 [Cmdlet(VerbsData.Restore, "DrCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrRun))]
 public sealed class RestoreDrClusterCommand : RunCmdlet
@@ -63,16 +68,50 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
     [ValidateNotNullOrEmpty]
     public string? ArchivePath { get; set; }
 
+    /// <summary>Number of the repository. Default: the one that answers and reaches furthest.</summary>
+    [Parameter]
+    [ValidateRange(1, 256)]
+    public int? Repository { get; set; }
+
+    /// <summary>
+    /// For a bucket with versioning: a time before its objects were deleted or overwritten, with its offset. A run
+    /// between the other two brings back what the bucket had then. It removes no version that has data.
+    /// </summary>
+    [Parameter]
+    [Moment]
+    [ValidateNotNullOrEmpty]
+    public string? RepositoryTime { get; set; }
+
+    /// <summary>Time zone of -RepositoryTime if it has no offset, such as Europe/Berlin.</summary>
+    [Parameter]
+    [ArgumentCompleter(typeof(TimeZoneCompleter))]
+    [ValidateNotNullOrEmpty]
+    public string? TimeZone { get; set; }
+
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
-        var request = new ClusterRestoreRequest(Node, TargetTimeline);
+        var request = new ClusterRestoreRequest(Node, TargetTimeline) { Repository = Repository };
         ClusterRestorePlan.Check(Deployment, request);
+        UndeleteRequest? undelete = null;
+        if (RepositoryTime is not null)
+        {
+            undelete = new UndeleteRequest(TargetTime.Parse(RepositoryTime, TimeZone), Repository, Node);
+            request = request with { Repository = UndeletePlan.Check(Deployment, undelete).Number };
+        }
+
         var archives = await FindArchivesAsync(ArchivePath, Deployment.Nodes.All, cancellation);
         var hostFiles = new HostFilesRequest(ArchiveOfNodes.ByNode(archives));
         var files = await HostFilesPlan.MakeAsync(Deployment, hostFiles, cancellation);
         WarnOfWhatIsLeft(files);
         if (files.Steps.Count > 0 && !await RunPlanAsync(files, details: null, cancellation))
+        {
+            return;
+        }
+
+        if (undelete is not null
+            && await UndeletePlan.MakeAsync(Deployment, undelete, cancellation) is { Steps.Count: > 0 } objects
+            && !await RunPlanAsync(objects, details: null, cancellation))
         {
             return;
         }

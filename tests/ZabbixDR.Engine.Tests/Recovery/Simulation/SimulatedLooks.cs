@@ -43,6 +43,7 @@ internal static class SimulatedLooks
                 new(node.Units[SimulatedEtcd.Unit].IsForced ? 0 : 1, "", ""),
             ("systemctl", ["show", "--property=ActiveState,MainPID", "--", var unit]) =>
                 Ok(IsActive(node, unit) ? "ActiveState=active\nMainPID=42\n" : "ActiveState=inactive\nMainPID=0\n"),
+            ("ps", ["-ww", "-C", "pgbackrest", ..]) => Ok(""),
             ("ps", ["-o", "stat=", "-p", var pid]) => Process(node, pid),
             ("dd", [var from, _, _, var skip, ..]) => Ok(Rest(
                 node.Files.Text(from["if=".Length..]) ?? "",

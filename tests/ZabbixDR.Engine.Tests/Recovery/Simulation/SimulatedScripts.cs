@@ -31,6 +31,7 @@ internal static class SimulatedScripts
     public const string PutInPlace = "PutCopyInPlace: renames the recovered data";
     public const string WhoServes = "StopLeftoverServer: lists the processes of PostgreSQL on a data directory";
     public const string RestoreSet = "RestoreBackupSet: restores a set";
+    public const string SeedCopy = "RestoreBackupSet: clones the tables in use";
     public const string Serve = "StandaloneServer: becomes the server";
     public const string AskState = "StandaloneState: asks the server for its state";
     public const string ServerFolder = "StandaloneServer: makes the folder of its socket";
@@ -84,6 +85,7 @@ internal static class SimulatedScripts
         ["E257EDA4093385E2"] = Serve,
         ["988BA15C4C1FAE96"] = AskState,
         ["C140C133F51F8B56"] = RestoreSet,
+        ["6DAD48A6E2975509"] = SeedCopy,
         ["6E50AB1C9E29F479"] = WhoServes,
         ["B41B4DC4D6DC6C79"] = RestartService,
         ["D208154325C04AED"] = AfterPut,

@@ -1,0 +1,41 @@
+namespace ZabbixDR.Engine.Backups.Archiving;
+
+/// <summary>
+/// A restore_command that lets a standby go on without a dead repository. A standby takes a failure for "not there
+/// yet", and tries again; only its promotion stops asking.
+/// </summary>
+internal static class RestoreCommand
+{
+    /// <summary>The longest wait for one repository.</summary>
+    public static TimeSpan TimeLimit { get; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>The command.</summary>
+    /// <param name="pgBackRest">The program with its stanza, as words of the shell.</param>
+    /// <param name="repositories">The numbers of the repositories.</param>
+    public static string For(string pgBackRest, IReadOnlyList<int> repositories)
+    {
+        // pgBackRest looks at all repositories before it reads from one, and so does its prefetching process.
+        var (loop, alone) = repositories.Count > 1
+            ? (string.Join(' ', repositories), " --repo=$r --no-archive-async")
+            : ("all", "");
+        const string Get = "archive-get %f \"%p\"";
+        return string.Join(
+            "; ",
+            // A recovery to a target would take a time-out for the end of the archive.
+            $"[ -f recovery.signal ] && exec {pgBackRest} {Get}",
+            // A promotion asks five times, and a start once for each segment. No backup has this folder's files.
+            $"for r in {loop}",
+            "do late=pg_stat_tmp/late-repo-$r",
+            "[ -f $late ] && [ $(find $late -mmin -1) ] && continue",
+            // Only KILL ends a wait for NFS. In the foreground, pgBackRest ends with the server.
+            $"timeout --foreground -s KILL {TimeLimit.TotalSeconds:0} {pgBackRest}{alone} {Get} && exit",
+            "[ $? -lt 124 ] || touch $late",
+            "done",
+            "exit 1");
+    }
+
+    /// <summary>Whether a server with this command can wait for a repository without end.</summary>
+    public static bool CanHang(string? command) => command?.Trim() is [_, ..] text
+        && !(text.Contains("timeout ", StringComparison.Ordinal) && text.EndsWith("exit 1", StringComparison.Ordinal)
+            && (text.Contains("KILL", StringComparison.Ordinal) || text.Contains(" -k", StringComparison.Ordinal)));
+}

@@ -1,0 +1,95 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+
+namespace ZabbixDR.Engine.Backups.Mounting;
+
+/// <summary>
+/// Whether pgBackRest's user can work in a repository on a file system. A file server knows users by their numbers, and
+/// these may differ between the nodes.
+/// </summary>
+/// <param name="deployment">The deployment.</param>
+/// <param name="node">The node.</param>
+/// <param name="repository">The repository.</param>
+internal sealed class RepositoryAccess(DeploymentSession deployment, INode node, RepositorySettings repository)
+{
+    private static readonly string s_find = NodeScript.Read("find-obstacle.sh");
+    private static readonly TimeSpan s_answer = TimeSpan.FromSeconds(10);
+
+    private string User => deployment.PgBackRest.UserOn(node.Definition);
+
+    /// <summary>Reads what keeps the user out.</summary>
+    /// <exception cref="DrException"><c>RepositoryStale</c>, and those of <see cref="INode"/>.</exception>
+    public async Task<Obstacle> ReadAsync(CancellationToken cancellation)
+    {
+        var command = new ObservingCommand("sh", "-c", s_find, "zabbixdr", repository.Path)
+        {
+            User = User,
+            TimeLimit = s_answer,
+            Title = $"a script that looks at {repository.Path}",
+        };
+        return (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Output.Trim().Split(' ', 3) switch
+        {
+            ["stale"] => throw RepositoryStale(),
+            ["closed", var owner, var folder] => new Obstacle(IsMissing: false, (owner, folder)),
+            var other => new Obstacle(other is ["missing"], null),
+        };
+    }
+
+    /// <summary>The number of the user on each node that shares the repository and answers.</summary>
+    public async Task<Dictionary<string, string>> ReadNumbersAsync(CancellationToken cancellation)
+    {
+        var sharing = RepositoryHost.AllWithPgBackRest(deployment)
+            .Where(one => RepositoryHost.ReachedBy(deployment.Topology, one.Definition).Contains(repository));
+        var answers = await Task.WhenAll(sharing.Select(AskAsync)).ConfigureAwait(false);
+        return answers.Where(one => one.Number is not null).ToDictionary(one => one.Name, one => one.Number!);
+
+        async Task<(string Name, string? Number)> AskAsync(INode one)
+        {
+            var id = new ObservingCommand("id", "-u", "--", deployment.PgBackRest.UserOn(one.Definition));
+            var (answer, _) = await DrException.TryAsync(() => one.RunAsync(id, cancellation)).ConfigureAwait(false);
+            return (one.Name, answer?.Output.Trim());
+        }
+    }
+
+    /// <summary>The error for a file of another owner, with a remedy that shuts no node out.</summary>
+    /// <param name="owner">The number of its owner.</param>
+    /// <param name="file">The file.</param>
+    /// <param name="numbers">The result of <see cref="ReadNumbersAsync"/>.</param>
+    public DrException RepositoryOwnerDiffers(string owner, string file, Dictionary<string, string> numbers)
+    {
+        var own = numbers.GetValueOrDefault(node.Name);
+        var common = numbers.ContainsValue(owner) ? owner : numbers.Values.FirstOrDefault(one => one != own);
+        var chown = repository.Type == RepositoryType.Nfs
+            ? $"on {repository.Server}, run chown -R {own} on the repository in {repository.Export}"
+            : $"run chown -R {User} {repository.Path}";
+        var remedy = common switch
+        {
+            _ when owner == own => $"Run chmod u+rwx {file}, and check whether the export is read-only.",
+            null => $"Make sure that no other host uses the repository as uid {owner}. Then {chown}.",
+            _ => $"Do not change the owner of the repository: that shuts the other node out. Give {User} the uid "
+                + $"{common} on {node.Name}: stop Patroni, move a user that has this uid to a free one, run usermod -u "
+                + $"{common} {User}, and find / -xdev -uid {own} -exec chown -h {User} {{}} + for each local disk.",
+        };
+        return DrException.Of(
+            DrErrorKind.Permission,
+            node.Name,
+            $"Checking the access to repository {repository.Number}",
+            $"{file} belongs to uid {owner}, and {User} has uid "
+                + string.Join(", ", numbers.Select(one => $"{one.Value} on {one.Key}")),
+            remedy);
+    }
+
+    private DrException RepositoryStale() => DrException.Of(
+        DrErrorKind.Precondition,
+        node.Name,
+        $"Checking the access to repository {repository.Number}",
+        "the file handle of the mount is stale: the server has removed or replaced the exported directory",
+        $"Run Dismount-PgBackRestRepository {node.Name} -Repository {repository.Number} -Force, "
+            + "then Mount-PgBackRestRepository.");
+
+    /// <summary>What keeps the user out.</summary>
+    /// <param name="IsMissing">Whether the repository's directory does not exist.</param>
+    /// <param name="Closed">The number of the owner and the path of a folder that the user cannot use.</param>
+    internal sealed record Obstacle(bool IsMissing, (string Owner, string Folder)? Closed);
+}

@@ -1,0 +1,37 @@
+using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Nodes;
+
+namespace ZabbixDR.Engine.Checks.Readiness;
+
+/// <summary>
+/// A repository gets its WAL while another one fails. PostgreSQL repeats the oldest segment until all have it, and only
+/// pgBackRest's asynchronous process goes on to the next ones.
+/// </summary>
+internal sealed class AsynchronousArchiving : NodeCheck
+{
+    private const string Expected = "archive-async=y";
+
+    public override string Id => "repository.archive-async";
+
+    public override string Title => "A repository that fails does not keep WAL from the others";
+
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology)
+        ?? (topology.PgBackRest!.OtherRepositories.Count == 0 ? "there is only one repository" : null);
+
+    public override async Task<DrCheck> AskAsync(CheckContext context, INode node, CancellationToken cancellation)
+    {
+        var own = await PgBackRestOnNode.ReadAsync(context.Deployment, node, cancellation).ConfigureAwait(false);
+        var (text, stanza) = (own.Text, context.Deployment.PgBackRest.Stanza);
+        string[] sections = [$"{stanza}:archive-push", stanza, "global:archive-push", "global"];
+        return sections.Select(section => text.Find(section, "archive-async")).OfType<string>().FirstOrDefault() is "y"
+            ? Verdict.Pass(node.Name, Expected, Expected)
+            : Verdict.Warn(
+                node.Name,
+                Expected,
+                "archive-async=n",
+                "while one repository fails, the others get no WAL either",
+                "Set pgbackrest.archiveAsync to true, and run Install-PgBackRestConfiguration -Merge.");
+    }
+
+    protected override IReadOnlyList<INode> Nodes(CheckContext context) => context.Servers;
+}

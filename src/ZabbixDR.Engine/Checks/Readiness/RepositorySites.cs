@@ -1,0 +1,43 @@
+using ZabbixDR.Engine.Observation;
+
+namespace ZabbixDR.Engine.Checks.Readiness;
+
+/// <summary>Some backups outlive the loss of any one site.</summary>
+internal sealed class RepositorySites : ICheck
+{
+    private const string Expected = "an external repository, or one at each of two sites";
+
+    public string Id => "repository.site";
+
+    public string Title => "The backups outlive the loss of a site";
+
+    public string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+
+    public Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation) =>
+        Task.FromResult<IReadOnlyList<DrCheck>>([Judge(context.Deployment.Topology)]);
+
+    internal static DrCheck Judge(DrTopology topology)
+    {
+        var bySite = RepositoryRules.In(topology).ToLookup(one => RepositoryRules.SiteOf(topology, one));
+        var actual = string.Join("; ", bySite.Select(at => $"{RepositoryRules.Names(at)}: {at.Key ?? "not known"}"));
+        var known = bySite.Select(at => at.Key).OfType<string>().ToList();
+        if (known.Count > 1 || known.Contains(RepositorySettings.External))
+        {
+            return Verdict.Pass(null, Expected, actual);
+        }
+
+        return bySite.Contains(null)
+            ? Verdict.Warn(
+                null,
+                Expected,
+                actual,
+                $"the topology does not say where {RepositoryRules.Names(bySite[null])} stands",
+                $"Add site to the repository in the topology file: a site's name, or {RepositorySettings.External}.")
+            : Verdict.Warn(
+                null,
+                Expected,
+                actual,
+                $"the loss of site {known[0]} takes all backups along",
+                "Add a repository elsewhere to pgbackrest.repositories, and run Install-PgBackRestConfiguration.");
+    }
+}

@@ -1,0 +1,71 @@
+using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Checks.Readiness;
+
+/// <summary>How long pg_wal has space while archiving fails, at the rate at which segments are closed.</summary>
+internal sealed class WalRoom : ICheck
+{
+    // A night, until somebody looks.
+    private static readonly TimeSpan s_least = TimeSpan.FromHours(12);
+
+    // A shorter time may be one load or one backup.
+    private static readonly TimeSpan s_sample = TimeSpan.FromHours(1);
+
+    public string Id => "archiver.room";
+
+    public string Title => "pg_wal has space for a night without archiving";
+
+    public string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+
+    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    {
+        var (deployment, topology) = (context.Deployment, context.Deployment.Topology);
+        var state = await context.StateAsync(cancellation).ConfigureAwait(false);
+        if (state.Primary is not { Facts.Value: { } facts } primary)
+        {
+            return [Verdict.Unknown(null, "no primary could be asked", "Get-DrScenario tells what has happened.")];
+        }
+
+        var node = deployment.Nodes.Get(primary.Name);
+        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+        var wal = $"{new NodePaths(topology, platform).PostgresDataDirectory}/pg_wal";
+
+        // Only its owner can follow pg_wal if it is a link.
+        var free = Sections.OnlyObserves(topology) is null
+            ? await StorageSpace.FreeAsync(node, topology.Postgres!.User, wal, cancellation).ConfigureAwait(false)
+            : (await NodeRoom.ReadAsync(node, [wal], cancellation).ConfigureAwait(false))[0].Free;
+        var queue = await ReadArchiver.PushQueueMaxAsync(topology, node, cancellation).ConfigureAwait(false);
+        return [Judge(facts.Archiver with { PushQueueMax = queue }, facts.SegmentSize, free)];
+    }
+
+    internal static DrCheck Judge(PgArchiver archiver, long segmentSize, long? free)
+    {
+        var sample = archiver.ObservedAt - archiver.StatisticsSince;
+        var segments = archiver.ArchivedCount + archiver.WaitingCount;
+        if (archiver is { WaitingCount: > 1, OldestWaiting: { } waiting } && waiting > s_sample)
+        {
+            (sample, segments) = (waiting, archiver.WaitingCount);
+        }
+
+        if (free is null || sample is not { Ticks: > 0 } time || segments == 0)
+        {
+            var why = free is null ? "the free space of pg_wal cannot be read" : "no segment has been closed yet";
+            return Verdict.Skipped(archiver.Node, why);
+        }
+
+        var perHour = segments * segmentSize / time.TotalHours;
+        var queue = archiver.PushQueueMax - archiver.WaitingBytes;
+        var (room, end) = queue < free ? (queue.Value, "pgBackRest drops WAL") : (free.Value, "pg_wal is full");
+        var left = TimeSpan.FromHours(Math.Clamp(room / perHour, 0, TimeSpan.FromDays(3650).TotalHours));
+        var finding = $"{(archiver.IsFailing ? "archiving fails" : "if archiving fails")}, {end} after about "
+            + $"{Ages.Text(left)}: {ByteSize.ToText((long)perHour)} an hour, measured over {Ages.Text(time)}";
+        var expected = $"at least {Ages.Text(s_least)}";
+        const string Remedy = "Enlarge the file system of pg_wal, and archive-push-queue-max if it is set.";
+        return left < s_least && (time >= s_sample || archiver.IsFailing)
+            ? Verdict.Warn(archiver.Node, expected, Ages.Text(left), finding, Remedy)
+            : Verdict.Pass(archiver.Node, expected, Ages.Text(left)) with { Finding = finding };
+    }
+}

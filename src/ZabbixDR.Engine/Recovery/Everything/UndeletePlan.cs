@@ -1,0 +1,84 @@
+using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Backups.Buckets;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Everything;
+
+/// <summary>
+/// Plans the return of a stanza's objects in a bucket with versioning. pgBackRest's repo-target-time only reads, so the
+/// recovered cluster could not archive there; and 2.55 fails with it above 1000 versions in a folder.
+/// </summary>
+public static class UndeletePlan
+{
+    /// <summary>Checks what the request and the topology tell.</summary>
+    /// <returns>The repository.</returns>
+    /// <exception cref="DrException"><c>RepositoryUnknown</c>, <c>RepositoryHasNoVersions</c>.</exception>
+    public static RepositorySettings Check(DeploymentSession deployment, UndeleteRequest request)
+    {
+        var named = request.Repository is { } number
+            ? [RepositoryHost.Demand(deployment.Topology, number)]
+            : deployment.Topology.PgBackRest!.Repositories;
+        return named.Where(one => one.Type == RepositoryType.S3).ToList() is [var only]
+            ? only
+            : throw RepositoryHasNoVersions();
+    }
+
+    /// <summary>Lists the bucket's versions, and makes the plan. Changes nothing.</summary>
+    /// <returns>The plan. It has no steps if nothing was lost since the time.</returns>
+    /// <exception cref="DrException">
+    /// <c>RepositoryEmptyThen</c>, those of <see cref="Check"/> and of <see cref="Bucket"/>.
+    /// </exception>
+    public static Task<DrPlan> MakeAsync(
+        DeploymentSession deployment, UndeleteRequest request, CancellationToken cancellation) =>
+        MakeAsync(deployment, request, RunIdentity.NewId(DateTimeOffset.UtcNow), cancellation);
+
+    /// <summary>Makes the plan for a given run id.</summary>
+    internal static async Task<DrPlan> MakeAsync(
+        DeploymentSession deployment, UndeleteRequest request, string run, CancellationToken cancellation)
+    {
+        var repository = Check(deployment, request);
+        var node = RepositoryHost.Of(deployment, repository)
+            ?? deployment.Nodes.With(NodeRole.Postgres).First(one => request.Node is null || one.Name == request.Node);
+        using var bucket = await Bucket.OpenAsync(deployment, node, repository, cancellation).ConfigureAwait(false);
+        var listing = await UndeleteObjects.ListAsync(bucket, repository, deployment.PgBackRest.Stanza, cancellation)
+            .ConfigureAwait(false);
+        var catalogue = listing.FindAll(one => one.Key.EndsWith("/backup.info", StringComparison.Ordinal));
+        if (catalogue.Where(one => one.Time <= request.Time).MaxBy(one => one.Time) is not { IsMarker: false })
+        {
+            throw RepositoryEmptyThen(repository, request.Time, catalogue);
+        }
+
+        var lost = LostObject.Since(request.Time, listing);
+        DrPlanStep[] steps = lost.Count == 0 ? [] : [UndeleteObjects.Plan(node, repository, request.Time, lost)];
+        var title = $"Bring back what repository {repository.Number} had at {ChooseRecoveryPath.Text(request.Time)}";
+        return NewPlan.Of(deployment, run, request, title, steps);
+    }
+
+    private static DrException RepositoryHasNoVersions() => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        "Choosing the repository for -RepositoryTime",
+        "it needs exactly one repository of type s3",
+        "Name it with -Repository. For a file system, restore a snapshot of the storage instead.");
+
+    private static DrException RepositoryEmptyThen(
+        RepositorySettings repository, DateTimeOffset time, List<ObjectVersion> catalogue)
+    {
+        var last = catalogue.MaxBy(one => one.Time);
+        var remedy = last switch
+        {
+            null => "The bucket has no version of it at all: it has no versioning, or this is another path or stanza.",
+            { IsMarker: true } => $"It was deleted at {ChooseRecoveryPath.Text(last.Time)}. "
+                + "Give a time after the last backup, and before the deletion began.",
+            _ => $"It was last written at {ChooseRecoveryPath.Text(last.Time)}. Give a later time.",
+        };
+        return DrException.Of(
+            DrErrorKind.NotFound,
+            null,
+            $"Looking for backup.info in the bucket {repository.Bucket}",
+            $"it did not exist at {ChooseRecoveryPath.Text(time)}",
+            remedy);
+    }
+}

@@ -1,0 +1,94 @@
+using ZabbixDR.Engine.Backups.Archiving;
+using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Status;
+using ZabbixDR.Engine.Tests.Observation;
+using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
+
+namespace ZabbixDR.Engine.Tests.Status;
+
+public sealed class StorageVerdictTests
+{
+    private const string Plain = "pgbackrest --stanza=zabbix archive-get %f %p";
+
+    [Theory]
+    [InlineData("A", false, CheckStatus.Fail, "Invoke-DrFailover -To B", "waits for repository 1")]
+    [InlineData("A", true, CheckStatus.Pass, null, "All backups are out of reach")]
+    [InlineData(null, false, CheckStatus.Warn, "Enable-PgWalArchiving", "does not say at which site")]
+    [InlineData(null, true, CheckStatus.Pass, null, "may wait 15 s longer")]
+    [InlineData("B", false, CheckStatus.Pass, null, "No data is lost")]
+    [InlineData("external", false, CheckStatus.Pass, null, "No data is lost")]
+    public void The_site_of_the_repository_and_the_restore_command_decide_a_promotion(
+        string? site, bool hasLimit, CheckStatus status, string? command, string finding)
+    {
+        var state = With(new SampleDeployment(), hasLimit ? RestoreCommand.For("pgbackrest", [1]) : Plain, site);
+
+        var survival = PredictSurvival.Of(state).Single(one => one.Lost == "site A");
+
+        Assert.Equal((status, command), (survival.Status, survival.Remediation));
+        Assert.Contains(finding, survival.Finding, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(CheckStatus.Warn, "A")]
+    [InlineData(CheckStatus.Warn, "A", "A")]
+    [InlineData(CheckStatus.Warn, "A", null)]
+    [InlineData(CheckStatus.Pass, "A", "B")]
+    [InlineData(CheckStatus.Pass, "external", null)]
+    public void Backups_must_be_known_to_outlive_each_site(CheckStatus status, params string?[] sites) =>
+        Assert.Equal(status, RepositorySites.Judge(With(new SampleDeployment(), Plain, sites).Topology).Status);
+
+    [Fact]
+    public void A_standby_that_waits_for_the_archive_is_not_recovered_from_it()
+    {
+        var lost = With(new SampleDeployment { StandbyState = "starting" }.WithoutSite("A"), Plain, "A");
+
+        var readings = lost.Readings with { Backups = new(null, SampleAnswers.Silence), WaitForArchive = [B] };
+
+        var scenario = JudgeScenario.Of(new DeploymentState(readings));
+
+        Assert.Equal("Site A is lost; pg-siteB waits for repository 1", scenario.Title);
+        Assert.Equal("Invoke-DrFailover -To B", scenario.Next);
+    }
+
+    [Theory]
+    [InlineData(64, null, CheckStatus.Pass, "pg_wal is full after about 2 d")]
+    [InlineData(4, null, CheckStatus.Warn, "pg_wal is full after about 4 h")]
+    [InlineData(64, 2L << 30, CheckStatus.Warn, "pgBackRest drops WAL after about 2 h")]
+    public void The_time_without_archiving_comes_from_the_free_space_and_the_rate(
+        long freeGibibytes, long? queue, CheckStatus status, string finding)
+    {
+        var archiver = new SampleDeployment().Readings.Servers[0].Facts.Value!.Archiver with
+        {
+            ArchivedCount = 128,
+            ObservedAt = Now,
+            StatisticsSince = Now.AddHours(-2),
+            PushQueueMax = queue,
+        };
+
+        var check = WalRoom.Judge(archiver, 16 << 20, freeGibibytes << 30);
+
+        Assert.Equal(status, check.Status);
+        Assert.Contains(finding, check.Finding, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_standby_that_will_accept_no_commit_still_names_the_loss()
+    {
+        var state = new SampleDeployment { Config = """ "synchronous_mode_strict": true """ }
+            .WhereFacts(A, facts => facts with { Commits = new(new("off", [], ["zabbix"])) });
+
+        var survival = PredictSurvival.Of(state).Single(one => one.Lost == "site A");
+
+        Assert.Contains("The last commits can be lost", survival.Finding, StringComparison.Ordinal);
+    }
+
+    private static DeploymentState With(SampleDeployment sample, string command, params string?[] sites)
+    {
+        var all = sample.WhereFacts(B, facts => facts with { RestoreCommand = command }).Readings;
+        var first = all.Topology.PgBackRest!.Repository;
+        var placed = (sites ?? [null]).Select((site, at) => first with { Number = at + 1, Site = site }).ToList();
+        var settings = all.Topology.PgBackRest with { Repository = placed[0], OtherRepositories = placed[1..] };
+        return new DeploymentState(all with { Topology = all.Topology with { PgBackRest = settings } });
+    }
+}

@@ -1,0 +1,100 @@
+using Xunit.Abstractions;
+
+namespace ZabbixDR.Lab.Tests;
+
+/// <summary>A repository whose mount hangs, or that is gone.</summary>
+[Collection(LabTestGroup.Name)]
+[Trait(TestRun.GenerationTrait, "plain")]
+public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper output) : StorageGround(fixture, output)
+{
+    private const string Survival = "Test-DrSurvival | Where-Object Id -eq site.A | Format-List Status, Finding";
+
+    [PowerShellFact]
+    public async Task A_failover_gets_past_a_mount_that_hangs_and_no_confirmed_row_is_lost()
+    {
+        await ConnectAsync(AtSiteA());
+        Assert.Contains("pg-siteB is not promoted", await TypeAsync(Survival), StringComparison.Ordinal);
+
+        var said = await LoseSiteWithStorageAsync(() => new FuseShare(Lab, "pg-siteB").HangAsync());
+
+        Assert.Contains("/mnt/backup is unmounted", said, StringComparison.Ordinal);
+    }
+
+    [PowerShellFact]
+    [Trait("Category", "Campaign")]
+    public async Task With_the_restore_command_of_the_module_Patroni_fails_over_by_itself()
+    {
+        await ConnectAsync(AtSiteA());
+        await TypeAsync("Enable-PgWalArchiving");
+        await Wait.UntilAsync("the new command", Patience, HasLimitAsync, default);
+        Assert.Contains("Pass", await TypeAsync(Survival), StringComparison.Ordinal);
+        await using var rows = await ConfirmedRows.BeginAsync(Lab, TimeSpan.FromSeconds(0.5));
+        Assert.True(await rows.GrowsAsync(Patience));
+
+        await new FuseShare(Lab, "pg-siteB").HangAsync();
+        await Lab.KillAsync("A");
+        await Task.Delay(TimeSpan.FromSeconds(2));
+
+        Assert.True(await rows.GrowsAsync(Patience), "no row is written");
+        Assert.Equal((0, "pg-siteB"), (await rows.CountLostAsync(), await Lab.LeaderAsync()));
+
+        async Task<string?> HasLimitAsync(CancellationToken stop) =>
+            await TypeAsync("(Test-DrReadiness cluster.restore-command).Status") is var status and not "Pass"
+                ? status
+                : null;
+    }
+
+    [PowerShellFact]
+    [Trait("Category", "Campaign")]
+    public async Task A_repository_that_hangs_hides_no_other_and_the_advice_leads_to_a_new_one()
+    {
+        const string Mounted = "path: /mnt/backup/pgbackrest }";
+        await Lab.StartS3Async();
+        var topology = LabS3Topology.Of(Fixture, Mounted, "path: /mnt/backup/pgbackrest, mount: /mnt/backup }");
+        await ConnectAsync(topology);
+        await TypeAsync("Install-PgBackRestConfiguration; Initialize-PgBackRestStanza");
+        await TypeAsync(Next(await AdviceAsync("Invoke-PgBackRestBackup Full -Repository 2")));
+        await Task.WhenAll(Servers.Select(host => new FuseShare(Lab, host).HangAsync()));
+
+        var listed = await TypeAsync("(Get-PgBackRestBackup -ErrorAction Continue 2>$null).Repository");
+        var status = await TypeAsync("(Get-DrStatus).Backup.Repository");
+        await WitnessedRecovery.RunAsync(Lab, time => TypeAsync($"Restore-PgPointInTime '{time:O}'"));
+
+        Assert.Equal(("2", "2"), (listed, status));
+        await AdviceAsync("mount /mnt/backup");
+        await OnServersAsync("install -d -o postgres /srv/share/new; mkdir /mnt/new");
+        await OnServersAsync("mount --bind /srv/share/new /mnt/new");
+        var text = await File.ReadAllTextAsync(topology);
+        await File.WriteAllTextAsync(topology, text.Replace("/mnt/backup", "/mnt/new", StringComparison.Ordinal));
+        await ConnectAsync(topology);
+        await TypeAsync("Install-PgBackRestConfiguration");
+        await TypeAsync(Next(await AdviceAsync("Initialize-PgBackRestStanza")));
+        await TypeAsync(Next(await AdviceAsync("Invoke-PgBackRestBackup")));
+        await AdviceAsync("Everything runs");
+    }
+
+    [PowerShellFact]
+    [Trait("Category", "Campaign")]
+    public async Task A_recovery_to_an_archived_target_goes_on_while_archiving_fails()
+    {
+        await ConnectAsync(Lab.TopologyFile);
+        var said = "";
+
+        await WitnessedRecovery.RunAsync(Lab, async time =>
+        {
+            await Lab.ExecCheckedAsync("pg-siteA", "runuser", "-u", "postgres", "--", "pgbackrest", "check");
+            await OnServersAsync("sed -i 's/^archive-timeout=.*/archive-timeout=5/' /etc/pgbackrest/pgbackrest.conf");
+            await Lab.ExecCheckedAsync("pg-siteA", "sh", "-ec", "chmod -R a-w /mnt/backup/pgbackrest/archive");
+            await Lab.QueryAsync("pg-siteA", "postgres", "SELECT pg_switch_wal()");
+            await AdviceAsync("fails to archive");
+            said = await TypeAsync($"Restore-PgPointInTime '{time:O}'");
+        });
+
+        Assert.Contains("The recovery goes on", said, StringComparison.Ordinal);
+        Assert.Contains("The recovered data has no backup", said, StringComparison.Ordinal);
+    }
+
+    private static string Next(string advice) => advice.Split(": ")[^1];
+
+    private string AtSiteA() => Fixture.TopologyWith("site: external", "site: A");
+}

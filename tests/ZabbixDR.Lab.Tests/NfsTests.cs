@@ -1,0 +1,82 @@
+using Xunit.Abstractions;
+
+namespace ZabbixDR.Lab.Tests;
+
+/// <summary>The repository on a hard NFS mount with root_squash. The PostgreSQL hosts are guests.</summary>
+[Collection(LabTestGroup.Name)]
+[Trait(TestRun.GenerationTrait, "plain")]
+[Trait("Category", "Campaign")]
+public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : StorageGround(fixture, output)
+{
+    private const string Diagnose = "Debug-DrDeployment Storage | Format-List Id, Node, Finding, Remediation";
+
+    [PowerShellFact]
+    public async Task A_failover_gets_past_a_server_that_was_lost_with_the_site()
+    {
+        await ServeAsync(isEnforcing: false);
+
+        await LoseSiteWithStorageAsync(() => Lab.FileServer.HangAsync(default));
+
+        await Lab.FileServer.ResumeAsync(default);
+        await TypeAsync("Mount-PgBackRestRepository pg-siteB");
+        Assert.Contains("Full", await TypeAsync("Get-PgBackRestBackup"), StringComparison.Ordinal);
+    }
+
+    [PowerShellFact]
+    public async Task Each_recovery_works_from_the_server()
+    {
+        await ServeAsync(isEnforcing: false);
+
+        await BackUpAndRecoverAsync();
+
+        await LoseEverythingAsync(() => TypeAsync("Mount-PgBackRestRepository; Restore-DrCluster"));
+    }
+
+    [PowerShellFact]
+    public async Task Configuration_and_database_are_restored_with_SELinux_enforcing()
+    {
+        const string Label = "stat -c %C /etc/pgbackrest/pgbackrest.conf /etc/ssh/sshd_config";
+        await ServeAsync(isEnforcing: true);
+        var labels = await Lab.ExecCheckedAsync("pg-siteB", "sh", "-ec", Label);
+        await TypeAsync("Backup-DrConfiguration");
+        await Lab.ExecCheckedAsync("pg-siteB", "rm", "/etc/pgbackrest/pgbackrest.conf");
+
+        await TypeAsync("Restore-DrConfiguration -Node pg-siteB");
+        await WitnessedRecovery.RunAsync(Lab, time => TypeAsync($"Restore-PgPointInTime '{time:O}'"));
+
+        Assert.Equal(labels.Output, (await Lab.ExecCheckedAsync("pg-siteB", "sh", "-ec", Label)).Output);
+        await OnServersAsync("[ $(getenforce) = Enforcing ]");
+    }
+
+    [PowerShellFact]
+    public async Task Another_uid_a_stale_handle_and_a_lost_server_each_get_a_remedy_that_works()
+    {
+        await ServeAsync(isEnforcing: false);
+        var uid = (await Lab.ExecCheckedAsync("pg-siteB", "id", "-u", "postgres")).Output.Trim();
+        await Lab.ExecCheckedAsync("pg-siteB", "sh", "-ec", "systemctl stop patroni; usermod -u 26 postgres");
+        await Lab.FileServer.StartAsync(squashesRoot: false, Phases.Silent(), default);
+
+        var refused = await TryAsync("Mount-PgBackRestRepository pg-siteB");
+
+        Assert.Contains($"postgres has uid {uid} on pg-siteA, 26 on pg-siteB", refused.Error, StringComparison.Ordinal);
+        Assert.Contains($"usermod -u {uid} postgres", await TypeAsync(Diagnose), StringComparison.Ordinal);
+        await Lab.ExecCheckedAsync("pg-siteB", "usermod", "-u", uid, "postgres");
+        Assert.Equal("0", await TypeAsync("(Mount-PgBackRestRepository).Changes.Count"));
+
+        await Lab.FileServer.StopAsync(default);
+        await new ExternalCommand("sh", "-ec", "mv $0 $0.old; cp -a $0.old $0; rm -r $0.old", Lab.Paths.Shared)
+            .RunCheckedAsync();
+        await Lab.FileServer.StartAsync(squashesRoot: true, Phases.Silent(), default);
+        Assert.Contains("storage.stale", await TypeAsync(Diagnose), StringComparison.Ordinal);
+        await TypeAsync("Dismount-PgBackRestRepository -Force; Mount-PgBackRestRepository");
+        Assert.Equal("storage.ok", await TypeAsync("(Debug-DrDeployment Storage).Id | Select-Object -Unique"));
+
+        await Lab.FileServer.HangAsync(default);
+        Assert.Contains("Dismount-PgBackRestRepository -Force", await TypeAsync(Diagnose), StringComparison.Ordinal);
+        await TypeAsync("Dismount-PgBackRestRepository -Force");
+        await OnServersAsync("! grep ' /mnt/backup ' /proc/mounts");
+    }
+
+    private async Task ServeAsync(bool isEnforcing) =>
+        await ConnectAsync(await Lab.FileServer.ServeGuestsAsync(isEnforcing, Phases.Silent(), default));
+}
