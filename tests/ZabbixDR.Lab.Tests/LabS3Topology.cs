@@ -5,7 +5,8 @@ namespace ZabbixDR.Lab.Tests;
 /// </summary>
 internal static class LabS3Topology
 {
-    private const string Repository = "  repository:\n    type: posix\n    path: /mnt/backup/pgbackrest\n    site: external\n";
+    private const string Repository =
+        "  repository:\n    type: posix\n    path: /mnt/backup/pgbackrest\n    site: external\n";
 
     /// <summary>The topology with a bucket as its only repository.</summary>
     public static string Only(LabFixture fixture, string bucket, string caFile) => Of(

@@ -280,9 +280,9 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
             {
                 "Get-PgBackRestBackup -Timeout 3s",
                 "Get-PgBackRestBackup -Stanza * -Timeout 3s",
-                $"Get-PgBackRestBackup {Set} -Timeout 3s",
+                $"Get-PgBackRestBackup {Set} -Repository 2 -Timeout 3s",
                 "Get-PgRecoveryWindow -Timeout 3s",
-                "Test-PgBackRestRepository -Timeout 3s",
+                "Test-PgBackRestRepository -Repository 2 -Timeout 3s",
                 "Test-PgRecoveryTarget '2026-01-01 00:00:00+00' -Timeout 3s",
                 "Initialize-PgBackRestStanza -Timeout 3s -Confirm:$false",
                 "Invoke-PgBackRestBackup Incr -Repository 2 -Timeout 3s -Confirm:$false",

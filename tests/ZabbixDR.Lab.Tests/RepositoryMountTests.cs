@@ -4,7 +4,8 @@ namespace ZabbixDR.Lab.Tests;
 [Collection(LabTestGroup.Name)]
 public sealed class RepositoryMountTests(LabFixture fixture)
 {
-    private const string Repository = "  repository:\n    type: posix\n    path: /mnt/backup/pgbackrest\n    site: external\n";
+    private const string Repository =
+        "  repository:\n    type: posix\n    path: /mnt/backup/pgbackrest\n    site: external\n";
     private static readonly string[] s_hosts = ["pg-siteA", "pg-siteB"];
 
     [Fact]

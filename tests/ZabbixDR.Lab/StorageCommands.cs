@@ -35,7 +35,7 @@ internal static class StorageCommands
     public static Command Nfs(Option<string> name)
     {
         var selinux = new Option<bool>("--selinux") { Description = "The guests boot with SELinux enforcing." };
-        var hang = new Option<bool>("--hang") { Description = "Drops the server's packets, until it is started again." };
+        var hang = new Option<bool>("--hang") { Description = "Drops the server's packets until its next start." };
         var command = new Command(
             "nfs", "Starts an NFS server for the repository, and boots the PostgreSQL hosts as guests that mount it.")
         {

@@ -16,15 +16,12 @@ internal static class ArchiveCalls
     /// <summary>The call of archive_command.</summary>
     public const string Push = "archive-push";
 
-    /// <summary>The call with which Patroni builds a standby.</summary>
-    public const string Restore = "restore";
-
     // A call that works takes a fraction of this.
     private const int LateSeconds = 4;
 
     private static readonly string s_end = NodeScript.Read("end-waits.sh");
 
-    /// <summary>Finds which of these three have been running on a node for longer than usual.</summary>
+    /// <summary>Finds which of these have been running on a node for longer than usual.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<IReadOnlyList<string>> FindLateAsync(
         INode node, string stanza, CancellationToken cancellation)
@@ -57,6 +54,6 @@ internal static class ArchiveCalls
                 && int.TryParse(words[0], CultureInfo.InvariantCulture, out var age) && age >= LateSeconds
                 && !words.Any(word => word.Split('=')[0] == "--repo"))
             .SelectMany(words => words.Select(word => word.Split(':')[0]))
-            .Intersect([Get, Push, Restore]),
+            .Intersect([Get, Push]),
     ];
 }

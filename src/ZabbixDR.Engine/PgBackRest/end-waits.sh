@@ -1,5 +1,5 @@
 # shellcheck shell=dash
-# Ends the calls of pgBackRest that PostgreSQL or Patroni wait for, and those that follow, for some seconds.
+# Ends the calls of pgBackRest that PostgreSQL waits for, and those that follow, for some seconds.
 # Arguments: the stanza, and an expression for the commands. It runs as their user.
 stanza=$1 commands=$2
 

@@ -16,9 +16,6 @@ internal sealed record FenceUnit : NodeStep
     /// </summary>
     public bool IsKilled { get; init; }
 
-    /// <summary>Whether a PostgreSQL server stops with it, which waits for its archiver.</summary>
-    public bool StopsServer { get; init; }
-
     public required string Unit { get; init; }
     public required string Run { get; init; }
     public required string Reason { get; init; }
@@ -35,7 +32,12 @@ internal sealed record FenceUnit : NodeStep
         Node = node.Name,
         What = $"Stop {unit} and fence it",
         Why = why,
-        Commands = [.. UnitFence.SetCommands(unit), Stop(unit).ToString()],
+        Commands =
+        [
+            .. UnitFence.SetCommands(unit),
+            Stop(unit).ToString(),
+            .. node.Definition.Roles.Contains(NodeRole.Postgres) ? [ArchiveBypass.Command] : Array.Empty<string>(),
+        ],
         Destructive = true,
         Idempotent = true,
         Proof = "The fence exists, systemd has loaded it, and the unit has no main process.",
@@ -69,7 +71,7 @@ internal sealed record FenceUnit : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await using var bypass = BypassArchive(StopsServer ? [Node!] : [], messages);
+        await using var bypass = Begin(new([Node!]) { ReloadsSystemd = true }, messages);
         await UnitFence.SetAsync(Changed, Unit, Run, Reason, cancellation).ConfigureAwait(false);
         var stop = Stop(Unit) with { Title = What, TimeLimit = s_limit };
         try
@@ -86,9 +88,6 @@ internal sealed record FenceUnit : NodeStep
 
     /// <summary>The step, for a service whose data survives a kill.</summary>
     public FenceUnit OrKill() => this with { IsKilled = true, Commands = [.. Commands, $"(if it hangs) {Kill(Unit)}"] };
-
-    /// <summary>The step, for Patroni with a running server.</summary>
-    public FenceUnit WithServer() => this with { StopsServer = true, Commands = [.. Commands, ArchiveBypass.Command] };
 
     private static ChangingCommand Kill(string unit) => AsRoot("systemctl", "kill", "--signal=KILL", unit);
 

@@ -29,10 +29,9 @@ internal abstract record RunStep : DrPlanStep, IStepWork
     /// </summary>
     public virtual IEnumerable<AwaitedService>? Awaits() => null;
 
-    /// <summary>Gets the servers on these nodes past a dead repository, until the result is disposed.</summary>
-    protected ConfiguredAsyncDisposable BypassArchive(
-        IEnumerable<string> servers, IProgress<OperationMessage>? messages, string? consequence = null) =>
-        new ArchiveBypass(Deployment, RunNodes, servers, messages, consequence).ConfigureAwait(false);
+    /// <summary>Gets servers past a dead repository, until the result is disposed.</summary>
+    protected ConfiguredAsyncDisposable Begin(ArchiveBypass bypass, IProgress<OperationMessage>? messages) =>
+        new BypassWatch(bypass, Deployment, RunNodes, messages).ConfigureAwait(false);
 
     /// <inheritdoc/>
     public virtual Task AbandonAsync(CancellationToken cancellation) => Task.CompletedTask;

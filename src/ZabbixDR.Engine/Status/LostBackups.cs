@@ -12,7 +12,7 @@ internal static class LostBackups
     /// <summary>A standby does not stream since it waits for the archive. A rebuild would wait too.</summary>
     public static DrScenario? HoldUpStandby(Situation now) =>
         now.State is { Primary: not null, Readings.WaitForArchive: [var standby, ..] }
-            ? now.Scenario($"{standby} does not stream: it waits for {Unread(now.State)}", "nothing", now.LossNow()) with
+            ? now.Scenario($"The standby {standby} waits for {Unread(now.State)}", "nothing", now.LossNow()) with
             {
                 Decision = Replace(now.State),
                 Next = Diagnose,
@@ -68,8 +68,9 @@ internal static class LostBackups
                 Of("The backups cannot be read", failure?.Message, Diagnose),
             _ when !content.BackupsOf(facts.Status.SystemIdentifier).Any() =>
                 Of("There is no backup of the database", null, "Invoke-PgBackRestBackup -Type Full"),
-            _ when content.Repositories.Except(content.Backups.Select(set => set.Repository)).ToList() is [var empty, ..]
-                => Of($"Repository {empty} has no backup", null, $"Invoke-PgBackRestBackup Full -Repository {empty}"),
+            _ when content.Repositories.Except(content.Backups.Select(set => set.Repository)).ToList()
+                is [var empty, ..] =>
+                Of($"Repository {empty} has no backup", null, $"Invoke-PgBackRestBackup Full -Repository {empty}"),
             _ => null,
         };
 

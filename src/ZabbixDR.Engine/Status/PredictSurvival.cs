@@ -132,7 +132,8 @@ public static class PredictSurvival
         var quorum = left.HasQuorum || database.Status == CheckStatus.Error
             ? ""
             : $"etcd keeps {left.Voters} of {state.Etcd.Voters} members: no quorum.";
-        string[] sentences = [quorum, database.Text, zabbix.Text, left.Storage.Text];
+        var isKnown = database.Status != CheckStatus.Error;
+        string[] sentences = [quorum, database.Text, zabbix.Text, isKnown ? left.Storage.Text : ""];
         return new DrSurvival
         {
             Id = id,

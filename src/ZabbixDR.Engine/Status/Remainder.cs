@@ -247,7 +247,18 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
             ? StandbyNames.Parse((fate.Primary!.Facts.Value ?? Facts).SynchronousStandbyNames)
                 .AreMetBy(others.Select(state.MemberName))
             : others.Exists(one => state.MemberOf(one) is { } member && PromotionRules.CanBeSynchronous(member));
-        return hasStandby || WhyCommitsStayBlocked(state) is not { } command ? null : fate with
+        if (hasStandby || WhyCommitsStayBlocked(state) is not { } command)
+        {
+            return null;
+        }
+
+        if (CommitLoss.OfSettings(state, Primary).IsPossible is true)
+        {
+            var text = $"{fate.Text} Only commits that wait for no standby go on, as Zabbix's do.";
+            return fate with { Status = CheckStatus.Warn, Text = text, Command = command };
+        }
+
+        return fate with
         {
             Status = CheckStatus.Fail,
             Text = $"{fate.Primary} is the primary, but it accepts no commit without a synchronous standby."

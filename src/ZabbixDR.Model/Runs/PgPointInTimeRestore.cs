@@ -40,8 +40,8 @@ public sealed record PgPointInTimeRestore
     /// <summary>Facts about the recovered database from before the service used it, by name.</summary>
     public required IReadOnlyDictionary<string, string> Checks { get; init; }
 
-    /// <summary>The full backup that was taken afterwards.</summary>
-    public required string Backup { get; init; }
+    /// <summary>The full backup that was taken afterwards; null if archiving does not work.</summary>
+    public required string? Backup { get; init; }
 
     /// <summary>The directory with the old data on <see cref="Node"/>; null if it was overwritten.</summary>
     public required string? KeptData { get; init; }

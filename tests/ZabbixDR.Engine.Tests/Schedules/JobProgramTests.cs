@@ -208,7 +208,7 @@ public sealed class JobProgramTests : IDisposable
     // root: the program changes to no other user then.
     private async Task<string> ProgramAsync(string settings)
     {
-        const string Repository = "repository:\n    type: posix\n    path: /mnt/backup/pgbackrest";
+        const string Repository = "repository:\n    type: posix\n    path: /mnt/backup/pgbackrest\n    site: external";
         var file = InFolder("zabbixdr.yaml");
         var isRepository = settings.StartsWith("repository", StringComparison.Ordinal);
         var text = TopologySamples.Lab

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Observation;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
@@ -41,7 +42,7 @@ public sealed class StorageVerdictTests
     [Fact]
     public void A_standby_that_waits_for_the_archive_is_not_recovered_from_it()
     {
-        var lost = With(new SampleDeployment { StandbyState = "starting" }.WithoutSite("A"), Plain, "A");
+        var lost = new SampleDeployment { StandbyState = "starting" }.WithoutSite("A");
 
         var readings = lost.Readings with { Backups = new(null, SampleAnswers.Silence), WaitForArchive = [B] };
 
@@ -73,14 +74,36 @@ public sealed class StorageVerdictTests
     }
 
     [Fact]
-    public void A_standby_that_will_accept_no_commit_still_names_the_loss()
+    public void Strict_mode_neither_blocks_nor_saves_commits_that_wait_for_no_standby()
     {
         var state = new SampleDeployment { Config = """ "synchronous_mode_strict": true """ }
             .WhereFacts(A, facts => facts with { Commits = new(new("off", [], ["zabbix"])) });
 
         var survival = PredictSurvival.Of(state).Single(one => one.Lost == "site A");
 
+        Assert.Equal((CheckStatus.Warn, B), (survival.Status, survival.Primary));
         Assert.Contains("The last commits can be lost", survival.Finding, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("COMPLIANCE", 30, 6, CheckStatus.Pass)]
+    [InlineData("COMPLIANCE", 1, 6, CheckStatus.Warn)]
+    [InlineData("GOVERNANCE", 30, 6, CheckStatus.Warn)]
+    public void A_lock_counts_if_it_holds_the_last_full_backup_against_every_key(
+        string mode, int days, int age, CheckStatus status) =>
+        Assert.Equal(status, BucketProtection.Judge("the bucket", mode, days, TimeSpan.FromDays(age)).Status);
+
+    [Theory]
+    [InlineData("/var/backup", "nfs4", "/var/backup", true)]
+    [InlineData("/var/backup", "fuse", null, true)]
+    [InlineData("/var/backup", "xfs", "/var/backup", false)]
+    [InlineData("/var", "nfs4", null, false)]
+    [InlineData("/var/backup/pg", "nfs4", "/var/backup", false)]
+    public void Only_the_storage_of_a_repository_is_unmounted(string point, string type, string? mount, bool may)
+    {
+        var repository = new RepositorySettings { Type = RepositoryType.Posix, Path = "/var/backup/pg", Mount = mount };
+
+        Assert.Equal(may, BypassWatch.MayDetach(new(point, type, "source", []), repository, "/var/lib/pgsql/data"));
     }
 
     private static DeploymentState With(SampleDeployment sample, string command, params string?[] sites)

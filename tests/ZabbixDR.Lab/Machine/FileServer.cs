@@ -61,7 +61,8 @@ internal sealed class FileServer(TwoSiteLab lab)
                 ["squash"] = squashesRoot ? "root_squash" : "no_root_squash",
             });
         await File.WriteAllTextAsync(Path.Combine(lab.Folder, "ganesha.conf"), settings, cancellation);
-        await lab.Network.Inside("ip", "address", "replace", $"{Address}/32", "dev", "lo").RunCheckedAsync(cancellation);
+        await lab.Network.Inside("ip", "address", "replace", $"{Address}/32", "dev", "lo")
+            .RunCheckedAsync(cancellation);
         var log = Path.Combine(lab.Folder, "nfs.log");
         File.Delete(log);
         var server = lab.Network.Inside(

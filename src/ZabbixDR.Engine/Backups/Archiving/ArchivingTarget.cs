@@ -78,16 +78,11 @@ internal sealed partial record ArchivingTarget(string Stanza, TimeSpan? Timeout)
 
     private string ProgramOf(string? command)
     {
-        var call = OwnCall().Match(command ?? "") is { Success: true } own ? own.Groups[1].Value : command;
-        return Runs(call, "archive-get", "%f", "%p") && !call!.Contains("--repo", StringComparison.Ordinal)
-            ? Arguments().Replace(call, "").Trim()
-            : $"pgbackrest {Option}";
+        var call = RestoreCommand.ProgramIn(command) is { } own ? $"{own} archive-get %f %p" : command;
+        return Runs(call, "archive-get", "%f", "%p") ? Arguments().Replace(call!, "").Trim() : $"pgbackrest {Option}";
     }
 
-    [GeneratedRegex(@"^\[ -f recovery\.signal \] && exec ([^;]*);")]
-    private static partial Regex OwnCall();
-
-    [GeneratedRegex(@" +(archive-get|[""']?%[fp][""']?)(?= |$)")]
+    [GeneratedRegex(@" +(archive-get|[""']?%[fp][""']?|--repo[= ][0-9]+|--(no-)?archive-async)(?= |$)")]
     private static partial Regex Arguments();
 
     private bool Runs(string? command, string verb, params string[] others)

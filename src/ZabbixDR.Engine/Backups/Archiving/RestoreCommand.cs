@@ -1,11 +1,15 @@
+using System.Text.RegularExpressions;
+
 namespace ZabbixDR.Engine.Backups.Archiving;
 
 /// <summary>
 /// A restore_command that lets a standby go on without a dead repository. A standby takes a failure for "not there
 /// yet", and tries again; only its promotion stops asking.
 /// </summary>
-internal static class RestoreCommand
+internal static partial class RestoreCommand
 {
+    private const string Quote = @"'\''";
+
     /// <summary>The longest wait for one repository.</summary>
     public static TimeSpan TimeLimit { get; } = TimeSpan.FromSeconds(15);
 
@@ -18,11 +22,13 @@ internal static class RestoreCommand
         var (loop, alone) = repositories.Count > 1
             ? (string.Join(' ', repositories), " --repo=$r --no-archive-async")
             : ("all", "");
-        const string Get = "archive-get %f \"%p\"";
-        return string.Join(
+        const string Get = "archive-get \"$1\" \"$2\"";
+        var script = string.Join(
             "; ",
-            // A recovery to a target would take a time-out for the end of the archive.
-            $"[ -f recovery.signal ] && exec {pgBackRest} {Get}",
+            // A recovery to a target takes each exit code up to 125 for the end of the archive.
+            $"if [ -f recovery.signal ]; then {pgBackRest} {Get}",
+            "exit $(($? < 2 ? $? : 126))",
+            "fi",
             // A promotion asks five times, and a start once for each segment. No backup has this folder's files.
             $"for r in {loop}",
             "do late=pg_stat_tmp/late-repo-$r",
@@ -32,10 +38,21 @@ internal static class RestoreCommand
             "[ $? -lt 124 ] || touch $late",
             "done",
             "exit 1");
+
+        // Before a rewind, Patroni runs it without a shell (Rewind._fetch_missing_wal).
+        return $"sh -c '{script.Replace("'", Quote, StringComparison.Ordinal)}' sh %f \"%p\"";
     }
+
+    /// <summary>The program with its options in a command of <see cref="For"/>; null for another command.</summary>
+    public static string? ProgramIn(string? command) => Own().Match(command ?? "") is { Success: true } own
+        ? own.Groups[1].Value.Replace(Quote, "'", StringComparison.Ordinal)
+        : null;
 
     /// <summary>Whether a server with this command can wait for a repository without end.</summary>
     public static bool CanHang(string? command) => command?.Trim() is [_, ..] text
-        && !(text.Contains("timeout ", StringComparison.Ordinal) && text.EndsWith("exit 1", StringComparison.Ordinal)
+        && !(text.Contains("timeout ", StringComparison.Ordinal) && text.Contains("exit 1", StringComparison.Ordinal)
             && (text.Contains("KILL", StringComparison.Ordinal) || text.Contains(" -k", StringComparison.Ordinal)));
+
+    [GeneratedRegex(@"^sh -c 'if \[ -f recovery\.signal \]; then ([^;]*) archive-get ")]
+    private static partial Regex Own();
 }

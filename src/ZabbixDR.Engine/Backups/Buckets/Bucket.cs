@@ -29,6 +29,8 @@ internal sealed class Bucket : IDisposable
             ForcePathStyle = repository.UriStyle == "path",
             HttpClientFactory = route,
             DefaultConfigurationMode = DefaultConfigurationMode.Standard,
+            UseFIPSEndpoint = false,
+            UseDualstackEndpoint = false,
             MaxErrorRetry = 2,
             Timeout = TimeSpan.FromMinutes(5),
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
@@ -62,16 +64,14 @@ internal sealed class Bucket : IDisposable
         return answer.VersioningConfig?.Status == VersionStatus.Enabled;
     });
 
-    /// <summary>The lock that each new version gets, in words; null if it gets none.</summary>
-    public Task<string?> ReadLockAsync(CancellationToken cancellation) => AskAsync(async () =>
+    /// <summary>The lock that each new version gets; null if it gets none.</summary>
+    public Task<DefaultRetention?> ReadLockAsync(CancellationToken cancellation) => AskAsync(async () =>
     {
         try
         {
             var answer = await _client.GetObjectLockConfigurationAsync(new() { BucketName = _name }, cancellation)
                 .ConfigureAwait(false);
-            return answer.ObjectLockConfiguration?.Rule?.DefaultRetention is { } kept
-                ? $"{kept.Mode} for {(kept.Years > 0 ? $"{kept.Years} years" : $"{kept.Days} days")}"
-                : null;
+            return answer.ObjectLockConfiguration?.Rule?.DefaultRetention;
         }
         catch (AmazonS3Exception none)
             when (none.ErrorCode is "ObjectLockConfigurationNotFoundError" or "NotImplemented")

@@ -99,7 +99,7 @@ public sealed class MountRepository
             await RepositoryGuard.DemandAsync(node, repository, cancellation).ConfigureAwait(false);
             var found = await new RepositoryAccess(deployment, node, repository).ReadAsync(cancellation)
                 .ConfigureAwait(false);
-            return new MountRepository(deployment, place, isMade: true, found is { IsMissing: false, Closed: null });
+            return new MountRepository(deployment, place, isMade: true, found is { IsNew: false, Closed: null });
         }
 
         var directory = place.Entry.Directory;
@@ -202,8 +202,8 @@ public sealed class MountRepository
             as_owner "${1%/*}" chown -h -- "$2:$2" "$1"
             """;
         var (access, path) = (new RepositoryAccess(_deployment, node, _place.Repository), _place.Repository.Path);
-        var (isMissing, closed) = await access.ReadAsync(cancellation).ConfigureAwait(false);
-        if (!isMissing && closed is null)
+        var (isNew, closed) = await access.ReadAsync(cancellation).ConfigureAwait(false);
+        if (!isNew && closed is null)
         {
             return false;
         }

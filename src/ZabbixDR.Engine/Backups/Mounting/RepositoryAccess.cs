@@ -31,8 +31,8 @@ internal sealed class RepositoryAccess(DeploymentSession deployment, INode node,
         return (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Output.Trim().Split(' ', 3) switch
         {
             ["stale"] => throw RepositoryStale(),
-            ["closed", var owner, var folder] => new Obstacle(IsMissing: false, (owner, folder)),
-            var other => new Obstacle(other is ["missing"], null),
+            ["closed", var owner, var folder] => new Obstacle(IsNew: false, (owner, folder)),
+            var other => new Obstacle(other is ["missing" or "unclaimed"], null),
         };
     }
 
@@ -89,7 +89,7 @@ internal sealed class RepositoryAccess(DeploymentSession deployment, INode node,
             + "then Mount-PgBackRestRepository.");
 
     /// <summary>What keeps the user out.</summary>
-    /// <param name="IsMissing">Whether the repository's directory does not exist.</param>
+    /// <param name="IsNew">Whether the repository's directory is missing, or is empty and open to all.</param>
     /// <param name="Closed">The number of the owner and the path of a folder that the user cannot use.</param>
-    internal sealed record Obstacle(bool IsMissing, (string Owner, string Folder)? Closed);
+    internal sealed record Obstacle(bool IsNew, (string Owner, string Folder)? Closed);
 }

@@ -1,6 +1,7 @@
 # shellcheck shell=dash
-# Finds what keeps this user from working in a repository. It prints nothing, "stale", "missing", or "closed" with the
-# number of the owner and the folder. It runs as that user, since a file server may not let root in.
+# Finds what keeps this user from working in a repository. It prints nothing, "stale", "missing", "closed" with the
+# number of the owner and the folder, or "unclaimed" for an empty one of another owner. It runs as that user, since a
+# file server may not let root in.
 path=$1
 until said=$(stat -L -- "$path" 2>&1); do
     case $said in *'Stale file handle') echo stale; exit ;; esac
@@ -19,3 +20,4 @@ for folder in "$path" "$path/archive" "$path/backup"; do
         exit
     fi
 done
+[ -O "$path" ] || [ -n "$(ls -A -I lost+found -- "$path")" ] || echo unclaimed

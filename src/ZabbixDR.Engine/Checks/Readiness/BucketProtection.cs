@@ -45,9 +45,15 @@ internal sealed class BucketProtection : ICheck
                 return Warn("no versioning", $"{name} has no versioning: what a node's key deletes is gone", Remedy);
             }
 
-            return await bucket.ReadLockAsync(cancellation).ConfigureAwait(false) is { } kept
-                ? Verdict.Pass(null, Expected, $"{name} has versioning, and Object Lock {kept}")
-                : Warn("versioning", $"{name} locks no object: a key that may delete versions destroys it", Remedy);
+            if (await bucket.ReadLockAsync(cancellation).ConfigureAwait(false) is not { } kept)
+            {
+                return Warn("versioning", $"{name} locks nothing: a key that may delete versions destroys it", Remedy);
+            }
+
+            var sets = (await context.BackupsAsync(cancellation).ConfigureAwait(false)).Backups;
+            var full = sets.Where(set => set.Repository == repository.Number && set.Type == PgBackRestBackupType.Full);
+            var days = kept.Years > 0 ? kept.Years.Value * 365 : kept.Days ?? 0;
+            return Judge(name, $"{kept.Mode}", days, context.Now - full.Max(set => (DateTimeOffset?)set.StartedAt));
         }
         catch (DrException failure)
         {
@@ -56,8 +62,27 @@ internal sealed class BucketProtection : ICheck
                 ? Warn("not known", failure.Finding, failure.Remedy)
                 : Verdict.Unknown(failure, Expected);
         }
-
-        static DrCheck Warn(string actual, string finding, string remedy) =>
-            Verdict.Warn(null, Expected, actual, finding, remedy);
     }
+
+    /// <summary>Judges a default retention.</summary>
+    /// <param name="name">The bucket, in words.</param>
+    /// <param name="mode">COMPLIANCE or GOVERNANCE.</param>
+    /// <param name="days">How long each version is locked.</param>
+    /// <param name="age">The age of the newest full backup; null if there is none.</param>
+    internal static DrCheck Judge(string name, string mode, int days, TimeSpan? age)
+    {
+        var actual = $"{name} has versioning, and Object Lock {mode} for {days} days";
+        if (age?.TotalDays > days)
+        {
+            return Warn(actual, $"{actual}, and its newest full backup is older: it is not locked any more", Remedy);
+        }
+
+        const string Bypass = "Use the mode COMPLIANCE, or make sure that the nodes' key lacks that right.";
+        return mode == "COMPLIANCE"
+            ? Verdict.Pass(null, Expected, actual)
+            : Warn(actual, $"{actual}, which a key with s3:BypassGovernanceRetention overrides", Bypass);
+    }
+
+    private static DrCheck Warn(string actual, string finding, string remedy) =>
+        Verdict.Warn(null, Expected, actual, finding, remedy);
 }

@@ -22,7 +22,7 @@ internal sealed class RestoreCommandLimit : StateCheck
                 Expected,
                 "no time limit",
                 $"if a repository hangs, {plain} is not promoted until somebody runs Invoke-DrFailover",
-                "Run Enable-PgWalArchiving. It needs no restart for this.");
+                "Run Enable-PgWalArchiving. Before PostgreSQL 14, Patroni then restarts each standby.");
         }
 
         return standbys.Select(one => one.Facts.Unknown).OfType<DrException>().FirstOrDefault() switch

@@ -74,7 +74,7 @@ internal sealed record WaitForPatroniLeader : RunStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await using var bypass = BypassArchive(ServerNames(), messages);
+        await using var bypass = Begin(new(ServerNames()), messages);
         await new PatroniLogins(Deployment, RunNodes, Voter, messages).RenewAsync(ServerNames(), cancellation)
             .ConfigureAwait(false);
         var sync = await Deployment.Etcd

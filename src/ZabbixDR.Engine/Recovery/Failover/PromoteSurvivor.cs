@@ -113,7 +113,7 @@ internal sealed record PromoteSurvivor : RunStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await using var bypass = BypassArchive(Servers, messages, Unread);
+        await using var bypass = Begin(new(Servers) { Consequence = Unread }, messages);
         await new PatroniLogins(Deployment, RunNodes, Voter, messages).RenewAsync(Servers, cancellation)
             .ConfigureAwait(false);
         var (waited, leaderless) = (Stopwatch.StartNew(), new Stopwatch());

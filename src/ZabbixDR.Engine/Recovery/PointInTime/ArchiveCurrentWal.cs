@@ -69,7 +69,7 @@ internal sealed record ArchiveCurrentWal : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await using var bypass = BypassArchive([Node!], messages);
+        await using var bypass = Begin(new([Node!]) { NeedsPush = true }, messages);
         var written = await Changed.RunAsync(Psql.Command(User, Write), cancellation).ConfigureAwait(false);
         var (time, segment) = (written.Lines[^2], written.Lines[^1]);
         var (stalled, first, nextLook) = (Stopwatch.StartNew(), "", s_usual);
@@ -82,8 +82,10 @@ internal sealed record ArchiveCurrentWal : NodeStep
             }
             else if (For is { } request && stalled.Elapsed > nextLook)
             {
-                if (await WhyGoOnAsync(request, segment, cancellation).ConfigureAwait(false) is { } reason)
+                if (await IsArchivedAsync(request, cancellation).ConfigureAwait(false))
                 {
+                    var reason = $"repository {request.Repository} has the WAL up to the target, "
+                        + "and later WAL may stay in the old data only";
                     messages?.Report(new OperationMessage(
                         IsWarning: true, $"{Node} fails to archive its WAL. The recovery goes on: {reason}."));
                     _look = StepState.Done(reason);
@@ -105,25 +107,13 @@ internal sealed record ArchiveCurrentWal : NodeStep
             (await Changed.RunAsync(Psql.Command(User, Waiting), cancellation).ConfigureAwait(false)).Lines;
     }
 
-    // With archive-async, one repository gets its WAL although another one fails.
-    private async Task<string?> WhyGoOnAsync(PointInTimeRequest request, string segment, CancellationToken cancellation)
+    // With archive-async, one repository gets its WAL although another one fails. The latest state also needs the WAL
+    // that is archived when the primary stops, which nothing would prove.
+    private async Task<bool> IsArchivedAsync(PointInTimeRequest request, CancellationToken cancellation)
     {
-        var content = await Deployment.PgBackRest.ReadAsync(Seen, request.Repository, cancellation)
-            .ConfigureAwait(false);
-        if (string.CompareOrdinal(content.Databases.MaxBy(one => one.Id)?.LastSegment, segment) >= 0)
-        {
-            return $"repository {request.Repository} has all of it";
-        }
-
-        if (request.Target.Kind == RecoveryTargetKind.Latest)
-        {
-            return null;
-        }
-
         var judging = () => RecoveryJudge.RequireAsync(Deployment, request.Search, isArchiving: false, cancellation);
-        return (await DrException.TryAsync(judging).ConfigureAwait(false)).Value is null
-            ? null
-            : $"repository {request.Repository} has the WAL up to the target, and later WAL stays in the old data only";
+        return request.Target.Kind != RecoveryTargetKind.Latest
+            && (await DrException.TryAsync(judging).ConfigureAwait(false)).Value is not null;
     }
 
     private DrException ArchivingStalled(string oldest) => DrException.Of(

@@ -135,7 +135,7 @@ public static class PointInTimePlan
                 found.Zabbix.Select(server => Fence(server.Node, server.Unit, run, ZabbixWouldWrite))),
             VerifyPrimary(found, "verify-primary-last", advice: null),
             .. found.Servers.OrderBy(server => server == primary)
-                .Select(server => Fence(server.Node, server.Unit, run, PatroniWouldStart).WithServer()),
+                .Select(server => Fence(server.Node, server.Unit, run, PatroniWouldStart)),
             .. PlanSteps.InParallel(found.Servers.Select(server => StopLeftover(server, postgres))),
         ];
     }

@@ -31,7 +31,7 @@ internal static class PointInTimeResult
             Timeline = int.Parse(facts[PointInTimeFacts.Timeline], CultureInfo.InvariantCulture),
             Checks = checks.ToDictionary(
                 fact => fact.Key[PointInTimeFacts.Check.Length..], fact => fact.Value, StringComparer.Ordinal),
-            Backup = facts[PointInTimeFacts.Backup],
+            Backup = facts.GetValueOrDefault(PointInTimeFacts.Backup),
             KeptData = plan.Steps.OfType<MoveDataAside>().FirstOrDefault()?.Aside,
             Run = run,
         };

@@ -55,7 +55,7 @@ internal sealed record WaitForPrimary : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await using var bypass = BypassArchive([Node!], messages);
+        await using var bypass = Begin(new([Node!]), messages);
         var runsWithoutLead = new Stopwatch();
         while (await ReadAsync(cancellation).ConfigureAwait(false) is ({ IsDone: false }, var status))
         {

@@ -68,7 +68,8 @@ internal sealed record WaitForReplica : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await using var bypass = BypassArchive([Node!], messages);
+        // A standby that catches up may fill the link to a repository that is well.
+        await using var bypass = Begin(new([Node!]) { Patience = TimeSpan.FromSeconds(30) }, messages);
         var (waited, diverged, nextCheck) = (Stopwatch.StartNew(), new Stopwatch(), TimeSpan.Zero);
         while (!(await LookAsync(cancellation).ConfigureAwait(false)).IsDone)
         {

@@ -64,7 +64,10 @@ internal sealed record SwitchPrimary : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await using var bypass = BypassArchive([Node!, CandidateNode], messages);
+        const string Gap = "WAL that the old primary has not archived will be missing in every repository. "
+            + "Take a full backup as soon as archiving works.";
+        await using var bypass = Begin(new([Node!, CandidateNode]) { Consequence = Gap }, messages);
+
         // Checks again that the standby can take over: a run may be resumed hours later.
         var switchover = await SwitchPatroniOver.PrepareAsync(Deployment, Candidate, cancellation)
             .ConfigureAwait(false);

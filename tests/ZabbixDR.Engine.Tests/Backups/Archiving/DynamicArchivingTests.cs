@@ -12,13 +12,14 @@ public sealed class DynamicArchivingTests
     {
         var desired = DynamicArchiving.Of([], s_target, hasMethod: false);
 
+        var get = JsonValue.Create(RestoreCommand.For("pgbackrest --stanza=main", [1])).ToJsonString();
         Assert.Equal(
             """
             {"postgresql":{"parameters":{"archive_mode":"on","archive_command":"pgbackrest --stanza=main archive-push \u0022%p\u0022","archive_timeout":60},
-            "recovery_conf":{"restore_command":"pgbackrest --stanza=main archive-get %f \u0022%p\u0022"},
+            "recovery_conf":{"restore_command":"GET"},
             "create_replica_methods":["pgbackrest","basebackup"],
             "pgbackrest":{"command":"pgbackrest --stanza=main --delta --type=standby restore","keep_data":true,"no_params":true}}}
-            """.ReplaceLineEndings(""),
+            """.ReplaceLineEndings("").Replace("\"GET\"", get, StringComparison.Ordinal),
             desired.ToJsonString());
         Assert.Empty(DynamicArchiving.Of(desired, s_target, hasMethod: false));
     }

@@ -27,16 +27,17 @@ public sealed class LimitedRestoreCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_recovery_to_a_target_has_no_limit_and_gets_the_exit_code()
+    public void A_recovery_to_a_target_has_no_limit_and_ends_at_an_error()
     {
         File.WriteAllText(Path.Combine(_data, "recovery.signal"), "");
 
-        Assert.Equal(49, Run("A"));
+        Assert.Equal(126, Run("A"));
     }
 
     [Theory]
     [InlineData("/pgbackrest --config=/z --stanza=z archive-get %f \"%p\"", "/pgbackrest --config=/z --stanza=z")]
     [InlineData("pgbackrest archive-get --stanza z %f %p", "pgbackrest --stanza z")]
+    [InlineData("pgbackrest --stanza='z' --repo=1 archive-get %f %p", "pgbackrest --stanza='z'")]
     [InlineData("cp /archive/%f %p", "pgbackrest --stanza=z")]
     public void The_command_keeps_the_options_of_a_right_one_and_is_not_changed_again(string old, string program)
     {
