@@ -34,6 +34,7 @@ if (args is ["--help"] or ["-h"])
           --only P1[,P5]   those only; all by default
           --rounds N       how many pairs of runs; 5 by default, and one before that is thrown away
           --gib N          how much P6's database is made to grow first; not at all by default
+          --xfs            P6's data is moved to XFS first, which has reflinks
           --rival COMMAND  what P6 runs in turn with ours: a shell command that recovers to the time in $TARGET
         """);
     return 0;
@@ -50,7 +51,7 @@ foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
     ("P3", ReadinessBenchmark.RunAsync),
     ("P4", ConfigurationBenchmark.RunAsync),
     ("P5", ImportBenchmark.RunAsync),
-    ("P6", rounds => RecoveryBenchmark.RunAsync(rounds, gibibytes, Option("--rival"))),
+    ("P6", rounds => RecoveryBenchmark.RunAsync(rounds, gibibytes, Option("--rival"), args.Contains("--xfs"))),
     ("P7", FailoverBenchmark.RunAsync),
     ("P8", InfoBenchmark.RunAsync),
     ("P9", NodeBenchmark.RunAsync),

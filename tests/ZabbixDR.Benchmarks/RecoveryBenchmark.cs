@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using ZabbixDR.Lab;
 
 namespace ZabbixDR.Benchmarks;
@@ -16,10 +17,16 @@ internal static class RecoveryBenchmark
     /// <param name="rounds">How many recoveries of each tool.</param>
     /// <param name="gibibytes">How much the database is made to grow first.</param>
     /// <param name="rival">The other tool: a shell command that recovers to the time in $TARGET; null for none.</param>
-    public static async Task<bool> RunAsync(int rounds, int gibibytes, string? rival)
+    /// <param name="onXfs">Whether the data is moved to XFS first.</param>
+    public static async Task<bool> RunAsync(int rounds, int gibibytes, string? rival, bool onXfs)
     {
         var lab = TwoSiteLab.Open(Environment.GetEnvironmentVariable("ZABBIXDR_LAB") ?? "default");
         var pwsh = ImportBenchmark.FindPwsh() ?? throw new InvalidOperationException("there is no pwsh on PATH");
+        if (onXfs)
+        {
+            await XfsDisk.MoveDataAsync(lab);
+        }
+
         await GrowAsync(lab, gibibytes);
         var size = await lab.QueryAsync(
             await lab.LeaderAsync(), "zabbix", "SELECT pg_size_pretty(pg_database_size('zabbix'))");
@@ -59,7 +66,7 @@ internal static class RecoveryBenchmark
     private static async Task<List<TimeSpan>> MeasureAsync(
         TwoSiteLab lab, string name, IReadOnlyList<string> command, int rounds)
     {
-        var (times, outages) = (new List<TimeSpan>(), new List<TimeSpan>());
+        var (times, outages, served) = (new List<TimeSpan>(), new List<TimeSpan>(), new List<TimeSpan>());
         for (var round = 1; round <= rounds; round++)
         {
             await PrepareAsync(lab);
@@ -70,7 +77,9 @@ internal static class RecoveryBenchmark
                 Environment = new Dictionary<string, string> { [Target] = target },
                 Limit = s_limit,
             };
+            var writing = UntilZabbixWritesAsync(lab, target);
             times.Add((await candidate.RunAsync()).Elapsed);
+            served.Add(await writing);
             await rows.GrowsAsync(s_limit);
             outages.Add(rows.Outage);
             if (await lab.QueryAsync(await lab.LeaderAsync(), "zabbix", "SELECT to_regclass('undone') IS NULL") != "t")
@@ -80,8 +89,28 @@ internal static class RecoveryBenchmark
         }
 
         Duel.Row($"{name}, s", times.Select(time => time.TotalSeconds));
+        Duel.Row("  until Zabbix writes to the recovered data, s", served.Select(time => time.TotalSeconds));
+        Duel.Row("  afterwards, with the closing backup, s", times.Zip(served, (all, up) => (all - up).TotalSeconds));
         Duel.Row("  without a commit, s", outages.Select(outage => outage.TotalSeconds));
         return outages;
+    }
+
+    // Each server of Zabbix reports every 5 s. In the recovered data, no report is later than the target.
+    private static async Task<TimeSpan> UntilZabbixWritesAsync(TwoSiteLab lab, string target)
+    {
+        var query = "SELECT to_regclass('undone') IS NULL "
+            + $"AND EXISTS (SELECT FROM ha_node WHERE status = 3 AND to_timestamp(lastaccess - 1) > '{target}')";
+        var servers = lab.Plan.WithRole(LabPlan.PostgresRole).Select(host => host.Name).ToList();
+        for (var clock = Stopwatch.StartNew(); clock.Elapsed < s_limit; await Task.Delay(TimeSpan.FromSeconds(1)))
+        {
+            var answers = await Task.WhenAll(servers.Select(host => lab.TryQueryAsync(host, "zabbix", query, default)));
+            if (answers.Any(answer => answer.Output.Trim() == "t"))
+            {
+                return clock.Elapsed;
+            }
+        }
+
+        throw new InvalidOperationException("Zabbix does not write to the recovered data");
     }
 
     // A healthy cluster with a full backup.

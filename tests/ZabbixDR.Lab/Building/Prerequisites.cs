@@ -81,6 +81,13 @@ internal static class Prerequisites
         return await RootTree.EnsureAsync(Generation.WithNfs, phases, cancellation);
     }
 
+    /// <summary>What only labs with a data disk need.</summary>
+    public static async Task EnsureXfsAsync(Phases phases, CancellationToken cancellation)
+    {
+        using var held = await LabLock.TakeAsync("prerequisites", AptLimit, cancellation);
+        await InstallAsync([("mkfs.xfs", "xfsprogs", "makes a disk with reflinks")], phases, cancellation);
+    }
+
     /// <summary>What only labs with an edge need.</summary>
     public static async Task EnsureEdgeAsync(Phases phases, CancellationToken cancellation)
     {

@@ -35,6 +35,7 @@ internal sealed class FileServer(TwoSiteLab lab)
         }
 
         await phases.RunAsync("PostgreSQL hosts boot as guests", () => lab.StartAsync(servers, cancellation));
+        foreach (var host in servers) await lab.ExecCheckedAsync(host.Name, "mountpoint", MountPoint);
         await phases.RunAsync("everything healthy", () => lab.WaitHealthyAsync(cancellation: cancellation));
         var file = Path.Combine(lab.OperatorFolder, "nfs.yaml");
         var text = (await File.ReadAllTextAsync(lab.TopologyFile, cancellation))

@@ -53,6 +53,7 @@ internal sealed class TestRun(
         await Prerequisites.EnsureS3Async(_phases, cancellation);
         await Prerequisites.EnsureEdgeAsync(_phases, cancellation);
         if (campaign) await Prerequisites.EnsureNfsAsync(_phases, cancellation);
+        if (campaign) await Prerequisites.EnsureXfsAsync(_phases, cancellation);
         await _phases.RunAsync("solution built", () => Repository.BuildSolutionAsync(cancellation));
         await _phases.RunAsync("module staged into out/ZabbixDR", () => Repository.StageModuleAsync(cancellation));
 

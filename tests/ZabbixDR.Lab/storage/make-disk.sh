@@ -12,7 +12,7 @@ mount -t overlay overlay \
 cat >"$root/etc/systemd/system/lab-network.service" <<END
 [Unit]
 DefaultDependencies=no
-Before=sysinit.target
+Before=sysinit.target network-online.target
 [Service]
 Type=oneshot
 RemainAfterExit=yes
