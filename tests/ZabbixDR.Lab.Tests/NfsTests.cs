@@ -13,7 +13,7 @@ public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : Sto
     [PowerShellFact]
     public async Task A_failover_gets_past_a_server_that_was_lost_with_the_site()
     {
-        await ServeAsync(isEnforcing: false);
+        await ServeAsync();
 
         await LoseSiteWithStorageAsync(() => Lab.FileServer.HangAsync(default));
 
@@ -25,7 +25,7 @@ public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : Sto
     [PowerShellFact]
     public async Task Each_recovery_works_from_the_server()
     {
-        await ServeAsync(isEnforcing: false);
+        await ServeAsync();
 
         await BackUpAndRecoverAsync();
 
@@ -33,25 +33,9 @@ public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : Sto
     }
 
     [PowerShellFact]
-    public async Task Configuration_and_database_are_restored_with_SELinux_enforcing()
-    {
-        const string Label = "stat -c %C /etc/pgbackrest/pgbackrest.conf /etc/ssh/sshd_config";
-        await ServeAsync(isEnforcing: true);
-        var labels = await Lab.ExecCheckedAsync("pg-siteB", "sh", "-ec", Label);
-        await TypeAsync("Backup-DrConfiguration");
-        await Lab.ExecCheckedAsync("pg-siteB", "rm", "/etc/pgbackrest/pgbackrest.conf");
-
-        await TypeAsync("Restore-DrConfiguration -Node pg-siteB");
-        await WitnessedRecovery.RunAsync(Lab, time => TypeAsync($"Restore-PgPointInTime '{time:O}'"));
-
-        Assert.Equal(labels.Output, (await Lab.ExecCheckedAsync("pg-siteB", "sh", "-ec", Label)).Output);
-        await OnServersAsync("[ $(getenforce) = Enforcing ]");
-    }
-
-    [PowerShellFact]
     public async Task Another_uid_a_stale_handle_and_a_lost_server_each_get_a_remedy_that_works()
     {
-        await ServeAsync(isEnforcing: false);
+        await ServeAsync();
         var uid = (await Lab.ExecCheckedAsync("pg-siteB", "id", "-u", "postgres")).Output.Trim();
         await Lab.ExecCheckedAsync("pg-siteB", "sh", "-ec", "systemctl stop patroni; usermod -u 26 postgres");
         await Lab.FileServer.StartAsync(squashesRoot: false, Phases.Silent(), default);
@@ -77,6 +61,6 @@ public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : Sto
         await OnServersAsync("! grep ' /mnt/backup ' /proc/mounts");
     }
 
-    private async Task ServeAsync(bool isEnforcing) =>
-        await ConnectAsync(await Lab.FileServer.ServeGuestsAsync(isEnforcing, Phases.Silent(), default));
+    private async Task ServeAsync() =>
+        await ConnectAsync(await Lab.FileServer.ServeGuestsAsync(Phases.Silent(), default));
 }

@@ -10,7 +10,8 @@ namespace ZabbixDR.Commands.Backups;
 /// topology needs, and changes only what differs. A command that does the same in other words stays as it is. If
 /// nothing differs, it asks nothing and changes nothing.</para>
 /// <para>In Patroni's dynamic configuration it sets archive_mode, archive_command, archive_timeout, restore_command,
-/// wal_level, and the replica methods pgbackrest and basebackup.</para>
+/// wal_level, and the replica methods pgbackrest and basebackup. restore_command always gets a time limit, so that a
+/// dead repository does not block a promotion. Before PostgreSQL 14, Patroni restarts the standbys for it.</para>
 /// <para>It reads every node first. It changes nothing if a node does not answer, or if a node has settings that
 /// override these: in patroni.yml, or from ALTER SYSTEM (both ArchivingUnprepared). The error lists them, and says how
 /// to remove them. It also changes nothing if the stanza does not exist (RepositoryUnready).</para>
