@@ -389,7 +389,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
         {
             var checks = Run("backup.*, stanza.*, archiver.*", topology);
 
-            Assert.Equal(7, checks.Select(check => check.Id).Distinct().Count());
+            Assert.Equal(8, checks.Select(check => check.Id).Distinct().Count());
             Assert.All(checks, check => Assert.Equal(CheckStatus.Error, check.Status));
             Assert.All(checks, check => Assert.Contains("pg-site", check.Finding, StringComparison.Ordinal));
         }

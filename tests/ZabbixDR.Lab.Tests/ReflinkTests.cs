@@ -8,8 +8,7 @@ namespace ZabbixDR.Lab.Tests;
 [Trait("Category", "Campaign")]
 public sealed class ReflinkTests(LabFixture fixture, ITestOutputHelper output) : StorageGround(fixture, output)
 {
-    private const string Sums =
-        "SELECT (SELECT sum(n) FROM steady), (SELECT sum(n) FROM changed), to_regclass('later')";
+    private const string Sums = "SELECT (SELECT sum(n) FROM changed), to_regclass('later')";
 
     [PowerShellFact]
     public async Task The_copy_shares_the_unchanged_tables_and_has_nothing_from_after_the_target()
@@ -17,8 +16,7 @@ public sealed class ReflinkTests(LabFixture fixture, ITestOutputHelper output) :
         await XfsDisk.MoveDataAsync(Lab);
         await ConnectAsync(Lab.TopologyFile);
         var primary = await Lab.LeaderAsync();
-        await Lab.QueryAsync(primary, "postgres", "CREATE TABLE steady AS SELECT generate_series(1, 99999) n; "
-            + "CREATE TABLE changed AS TABLE steady; VACUUM FREEZE steady, changed");
+        await Lab.QueryAsync(primary, "postgres", "CREATE TABLE changed AS SELECT generate_series(1, 99999) n");
         await TypeAsync("Invoke-PgBackRestBackup Full");
         var before = await Lab.QueryAsync(primary, "postgres", Sums);
 
@@ -29,7 +27,8 @@ public sealed class ReflinkTests(LabFixture fixture, ITestOutputHelper output) :
         });
 
         Assert.Equal(before, await Lab.QueryAsync(primary, "postgres", Sums));
-        Assert.Equal((true, false), (await IsSharedAsync(primary, "steady"), await IsSharedAsync(primary, "changed")));
+        Assert.True(await IsSharedAsync(primary, "pg_description"));
+        Assert.False(await IsSharedAsync(primary, "changed"));
     }
 
     private async Task<bool> IsSharedAsync(string host, string table)

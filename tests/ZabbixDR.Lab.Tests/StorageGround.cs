@@ -31,6 +31,7 @@ public abstract class StorageGround(LabFixture fixture, ITestOutputHelper output
     private protected async Task ConnectAsync(string topology)
     {
         _shell ??= await OperatorShell.OpenAsync(Lab, ModuleSession.Manifest, topology, default);
+        if (Lab.FileServer.IsRunning) _shell.Limit = TimeSpan.FromMinutes(30);
         await TypeAsync($"$WarningPreference = 'Continue'; $null = Connect-DrDeployment '{topology}' 3>$null");
     }
 

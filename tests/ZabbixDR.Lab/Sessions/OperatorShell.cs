@@ -24,12 +24,14 @@ internal sealed class OperatorShell : IAsyncDisposable
         }
         """;
 
-    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
     private readonly Process _process;
     private readonly CancellationToken _cancellation;
 
     private OperatorShell(Process process, CancellationToken cancellation) =>
         (_process, _cancellation) = (process, cancellation);
+
+    /// <summary>The longest time for one line: several times what a recovery takes on containers.</summary>
+    public TimeSpan Limit { get; set; } = TimeSpan.FromMinutes(5);
 
     /// <summary>Opens it, with a module imported and connected to a topology. Its journals are kept apart.</summary>
     public static async Task<OperatorShell> OpenAsync(
@@ -55,14 +57,14 @@ internal sealed class OperatorShell : IAsyncDisposable
         (await TypeAsync($"{command} | ConvertTo-Json -Depth 2 -EnumsAsStrings")).OrThrow().Output)!;
 
     /// <summary>Types one line, and waits for its end.</summary>
-    /// <exception cref="TimeoutException">It took several times what any recovery of the lab takes.</exception>
+    /// <exception cref="TimeoutException">It took longer than <see cref="Limit"/>.</exception>
     public async Task<CommandOutcome> TypeAsync(string command)
     {
         await _process.StandardInput.WriteLineAsync(command.AsMemory(), _cancellation);
         for (; ; )
         {
             var line = await _process.StandardOutput.ReadLineAsync(_cancellation).AsTask()
-                .WaitAsync(s_limit, _cancellation) ?? throw new LabException($"pwsh ended during '{command}'");
+                .WaitAsync(Limit, _cancellation) ?? throw new LabException($"pwsh ended during '{command}'");
             if (!line.StartsWith(Mark, StringComparison.Ordinal)) continue;
             var answer = JsonNode.Parse(line[Mark.Length..])!;
             var code = answer["Error"] is null ? 0 : 1;

@@ -26,7 +26,8 @@ internal sealed class WalRoom : ICheck
         var state = await context.StateAsync(cancellation).ConfigureAwait(false);
         if (state.Primary is not { Facts.Value: { } facts } primary)
         {
-            return [Verdict.Unknown(null, "no primary could be asked", "Get-DrScenario tells what has happened.")];
+            var finding = $"none of {string.Join(", ", state.Servers)} answers as the only primary";
+            return [Verdict.Unknown(null, finding, "Get-DrScenario tells what has happened.")];
         }
 
         var node = deployment.Nodes.Get(primary.Name);
