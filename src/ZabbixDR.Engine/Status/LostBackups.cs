@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Observation;
 
@@ -87,7 +88,9 @@ internal static class LostBackups
     private static string Replace(DeploymentState state, IEnumerable<RepositorySettings>? repositories = null)
     {
         var dead = (repositories ?? RepositoryRules.Unread(state)).ToList();
-        var dismount = dead.Exists(one => one.Mount is not null) ? "run Dismount-PgBackRestRepository -Force, " : "";
+        var dismount = dead.Find(one => one.Mount is not null) is { } mounted
+            ? $"run {DismountRepository.ForceCommand(mounted)}, "
+            : "";
         return $"Bring the storage of {RepositoryRules.Names(dead)} back. If it is lost for good, {dismount}name new "
             + "storage in the topology file, connect again, and run Install-PgBackRestConfiguration.";
     }

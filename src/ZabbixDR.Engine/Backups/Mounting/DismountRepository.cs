@@ -42,6 +42,12 @@ public sealed class DismountRepository
 
     private FileSystemEntry? Listed => FileSystemEntry.Find(_place.Table ?? "", _place.Entry.Directory);
 
+    /// <summary>The command that takes a dead mount away. The cmdlet knows only those that it can mount.</summary>
+    internal static string ForceCommand(RepositorySettings repository) =>
+        repository is { Type: RepositoryType.Nfs } or { Device: not null }
+            ? "Dismount-PgBackRestRepository -Force"
+            : $"umount -f -l {repository.Mount} on its nodes";
+
     /// <summary>The result where there is nothing to do.</summary>
     public PgBackRestMount Unchanged() => _place.Describe();
 

@@ -189,7 +189,7 @@ public sealed class MountRepository
         throw MountFailed(failure);
     }
 
-    // Only a new repository gets an owner, and only one that all nodes know by the same number.
+    // Only a new repository gets an owner. An empty one that is closed to this user may be another node's.
     private async Task<bool> OwnAsync(SharedNode node, CancellationToken cancellation)
     {
         const int InUse = 3;

@@ -12,8 +12,6 @@ internal sealed class StorageDiagnosis : ICheck
     // NFS 4. Version 3 also needs the port mapper.
     private const int NfsPort = 2049;
 
-    private const string IfGone = "If it does not return, run Dismount-PgBackRestRepository -Force.";
-
     // Two WAL segments of 16 MiB: while one is pushed, the next one arrives.
     private const long LeastRoom = 2 * 16L * 1024 * 1024;
 
@@ -77,10 +75,13 @@ internal sealed class StorageDiagnosis : ICheck
         }
     }
 
+    private static string IfGone(RepositorySettings repository) =>
+        repository.Mount is null ? "" : $"If it does not return, run {DismountRepository.ForceCommand(repository)}.";
+
     private static string WhenHanging(RepositorySettings repository) => repository.Server is { } server
         ? $"Bring the file server {server} back. Until then, every access hangs, and so does archiving. "
-            + IfGone
-        : $"See the kernel log of the node, and the device. {(repository.Mount is null ? "" : IfGone)}".TrimEnd();
+            + IfGone(repository)
+        : $"See the kernel log of the node, and the device. {IfGone(repository)}".TrimEnd();
 
     private static async Task<DrCheck?> CheckServerAsync(
         Look look, RepositorySettings repository, CancellationToken cancellation)
@@ -118,7 +119,7 @@ internal sealed class StorageDiagnosis : ICheck
             "server-silent",
             $"the node cannot connect to the file server {server}: {Reason(answer)}",
             $"Check whether the server runs, and whether a firewall blocks TCP {port}. "
-            + $"On the server, exportfs -v must list {repository.Export} for this node. {IfGone}");
+            + $"On the server, exportfs -v must list {repository.Export} for this node. {IfGone(repository)}");
     }
 
     // The last part of bash's message: "bash: connect: Connection refused".

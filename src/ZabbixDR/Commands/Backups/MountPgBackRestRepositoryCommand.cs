@@ -15,8 +15,8 @@ namespace ZabbixDR.Commands.Backups;
 /// fails (MountFailed), /etc/fstab is as before.</para>
 /// <para>Then it verifies the mount. In the kernel's mount table, source and type must match the topology. The
 /// database user must be able to write in the repository's directory (RepositoryNotWritable). An empty directory is
-/// given to that user, if it has the same uid on all nodes. One with content never changes its owner: the error
-/// RepositoryOwnerDiffers names the uids. A second run changes nothing.</para>
+/// given to that user. One with content never changes its owner: if the user cannot use it, the error
+/// RepositoryOwnerDiffers names the uid on each node. A second run changes nothing.</para>
 /// <para>It refuses if the program that mounts NFS is missing (PackageMissing) or if the mount point is not empty
 /// (MountPointInUse).</para>
 /// <para>Every backup checks the mount again, because with the option nofail a node also boots without the file
