@@ -4,7 +4,7 @@ using ZabbixDR.Lab;
 namespace ZabbixDR.Benchmarks;
 
 /// <summary>
-/// P4: the configuration files of seven nodes, 50 MB on each, against a shell script that packs them on each node and
+/// The configuration files of seven nodes, 50 MB on each, against a shell script that packs them on each node and
 /// fetches them with scp, on a lab that is up.
 /// </summary>
 internal static class ConfigurationBenchmark
@@ -41,7 +41,7 @@ internal static class ConfigurationBenchmark
             var ours = $"Import-Module '{Repository.StagedModule}'; Connect-DrDeployment '{lab.TopologyFile}' "
                 + $"-WarningAction Ignore; Backup-DrConfiguration '{folder}'";
             string[] inside = ["nsenter", $"--net=/run/netns/{lab.NetworkNamespace}", "--"];
-            Console.WriteLine($"P4: the configuration of {lab.Hosts.Count} nodes with 50 MB each, {rounds} pairs");
+            Console.WriteLine($"configuration: {lab.Hosts.Count} nodes with 50 MB each, {rounds} pairs");
             var (theirSize, ourSize) = (0L, 0L);
             var duel = new Duel(
                 new Candidate("ssh and scp", [.. inside, "sh", "-c", script]),

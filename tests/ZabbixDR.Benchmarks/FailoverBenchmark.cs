@@ -4,7 +4,7 @@ using ZabbixDR.Lab;
 namespace ZabbixDR.Benchmarks;
 
 /// <summary>
-/// P7: the site with the primary and etcd's majority loses its power. An open PowerShell asks what has happened, and
+/// The site with the primary and etcd's majority loses its power. An open PowerShell asks what has happened, and
 /// fails over. It resets the lab, which must have two members of etcd at site B.
 /// </summary>
 internal static class FailoverBenchmark
@@ -16,7 +16,7 @@ internal static class FailoverBenchmark
     public static async Task<bool> RunAsync(int rounds)
     {
         var lab = TwoSiteLab.Open(Environment.GetEnvironmentVariable("ZABBIXDR_LAB") ?? "default");
-        Console.WriteLine($"P7: the loss of a site with etcd's majority, {rounds} rounds");
+        Console.WriteLine($"failover: the loss of a site with etcd's majority, {rounds} rounds");
         var times = new List<(double Scenario, double Row)>();
         for (var round = 1; round <= rounds; round++)
         {

@@ -5,7 +5,7 @@ using System.Management.Automation.Runspaces;
 
 namespace ZabbixDR.Benchmarks;
 
-/// <summary>P5: what importing the module costs, above a host that does not import it.</summary>
+/// <summary>What importing the module costs, above a host that does not import it.</summary>
 internal static class ImportBenchmark
 {
     public const string Child = "import";
@@ -16,18 +16,18 @@ internal static class ImportBenchmark
     public static async Task<bool> RunAsync(int rounds)
     {
         var met = await RunAsync(
-            "P5: Import-Module in a hosted runspace, whole processes",
+            "import: Import-Module in a hosted runspace, whole processes",
             new Candidate("host", [Candidate.ThisProgram, Child]),
             new Candidate("host and import", [Candidate.ThisProgram, Child, Manifest]),
             rounds);
         if (FindPwsh() is not { } pwsh)
         {
-            Console.WriteLine("P5 with pwsh: skipped, there is none on PATH");
+            Console.WriteLine("import with pwsh: skipped, there is none on PATH");
             return met;
         }
 
         return await RunAsync(
-            "P5: Import-Module in pwsh, whole processes",
+            "import: Import-Module in pwsh, whole processes",
             new Candidate("pwsh", [pwsh, "-NoProfile", "-NonInteractive", "-Command", "1"]),
             new Candidate(
                 "pwsh and import",

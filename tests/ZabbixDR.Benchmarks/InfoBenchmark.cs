@@ -9,7 +9,7 @@ using ZabbixDR.Lab;
 namespace ZabbixDR.Benchmarks;
 
 /// <summary>
-/// P8: the sets of a repository that holds 10,000, read out of what <c>pgbackrest info --output=json</c> prints, in a
+/// The sets of a repository that holds 10,000, read out of what <c>pgbackrest info --output=json</c> prints, in a
 /// session that runs, against <c>pgbackrest info --output=text</c>, a process each. The repository is real to
 /// pgBackRest: its backup.info names that many sets.
 /// </summary>
@@ -39,7 +39,7 @@ internal static class InfoBenchmark
             var json = await WriteAsync(folder, Sets);
             var few = await WriteAsync(folder, 1);
             var size = new FileInfo(json).Length;
-            Console.WriteLine($"P8: {Sets} sets, {size / 1e6:0.0} MB of JSON, {rounds} pairs");
+            Console.WriteLine($"info: {Sets} sets, {size / 1e6:0.0} MB of JSON, {rounds} pairs");
             var pairs = new List<(double Base, double Ours)>();
             for (var round = 0; round <= rounds; round++)
             {

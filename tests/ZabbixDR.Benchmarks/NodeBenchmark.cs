@@ -7,7 +7,7 @@ using ZabbixDR.Lab;
 namespace ZabbixDR.Benchmarks;
 
 /// <summary>
-/// P9: a stream out of a node, many commands on one, and one command on many, against OpenSSH's
+/// A stream out of a node, many commands on one, and one command on many, against OpenSSH's
 /// client, on a lab that is up.
 /// </summary>
 internal static class NodeBenchmark
@@ -135,7 +135,7 @@ internal static class NodeBenchmark
 
     private static async Task<bool> FightRunningAsync(TwoSiteLab lab, int rounds, string multiplexed, string address)
     {
-        Console.WriteLine($"P9: {Commands} commands on one node, connections standing, {rounds} pairs");
+        Console.WriteLine($"ssh: {Commands} commands on one node, connections standing, {rounds} pairs");
         string[] inside = ["nsenter", $"--net=/run/netns/{lab.NetworkNamespace}", "--"];
         await new Candidate(
             "the control master",
@@ -164,7 +164,7 @@ internal static class NodeBenchmark
     private static async Task<bool> FightAsync(
         TwoSiteLab lab, string title, double? target, int rounds, string rival, string topology, string what)
     {
-        Console.WriteLine($"P9: {title}");
+        Console.WriteLine($"ssh: {title}");
         string[] inside = ["nsenter", $"--net=/run/netns/{lab.NetworkNamespace}", "--"];
         var duel = new Duel(
             new Candidate("OpenSSH", [.. inside, "sh", "-c", rival]),

@@ -28,14 +28,15 @@ switch (args)
 if (args is ["--help"] or ["-h"])
 {
     Console.WriteLine("""
-        Measures what the project promises. Run as root; P1, P2 and P8 need the lab's root tree (ZabbixDR.Lab up,
-        once), P3, P4, P6, P7 and P9 a lab that is up: default, or the one that ZABBIXDR_LAB names. P7 resets it.
+        Measures the figures of docs/benchmarks.md. Run as root. snapshot, snapshot-status and info need the lab's
+        root tree (ZabbixDR.Lab up, once), and import needs no lab. readiness, configuration, recovery, failover and
+        ssh need a lab that is up: default, or the one that ZABBIXDR_LAB names. failover resets it.
 
-          --only P1[,P5]   those only; all by default
+          --only A[,B]     those only; all by default
           --rounds N       how many pairs of runs; 5 by default, and one before that is thrown away
-          --gib N          how much P6's database is made to grow first; not at all by default
-          --xfs            P6's data is moved to XFS first, which has reflinks
-          --rival COMMAND  what P6 runs in turn with ours: a shell command that recovers to the time in $TARGET
+          --gib N          recovery: how much the database is made to grow first; not at all by default
+          --xfs            recovery: the data is moved to XFS first, which has reflinks
+          --rival COMMAND  recovery: a shell command, run in turn with ours, that recovers to the time in $TARGET
         """);
     return 0;
 }
@@ -46,15 +47,15 @@ var gibibytes = int.Parse(Option("--gib") ?? "0", CultureInfo.InvariantCulture);
 var good = true;
 foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
 {
-    ("P1", SnapshotBenchmark.RunAsync),
-    ("P2", StatusBenchmark.RunAsync),
-    ("P3", ReadinessBenchmark.RunAsync),
-    ("P4", ConfigurationBenchmark.RunAsync),
-    ("P5", ImportBenchmark.RunAsync),
-    ("P6", rounds => RecoveryBenchmark.RunAsync(rounds, gibibytes, Option("--rival"), args.Contains("--xfs"))),
-    ("P7", FailoverBenchmark.RunAsync),
-    ("P8", InfoBenchmark.RunAsync),
-    ("P9", NodeBenchmark.RunAsync),
+    ("snapshot", SnapshotBenchmark.RunAsync),
+    ("snapshot-status", StatusBenchmark.RunAsync),
+    ("readiness", ReadinessBenchmark.RunAsync),
+    ("configuration", ConfigurationBenchmark.RunAsync),
+    ("import", ImportBenchmark.RunAsync),
+    ("recovery", rounds => RecoveryBenchmark.RunAsync(rounds, gibibytes, Option("--rival"), args.Contains("--xfs"))),
+    ("failover", FailoverBenchmark.RunAsync),
+    ("info", InfoBenchmark.RunAsync),
+    ("ssh", NodeBenchmark.RunAsync),
 })
 {
     if (only is null || only.Contains(name, StringComparer.OrdinalIgnoreCase))

@@ -4,7 +4,7 @@ using ZabbixDR.Lab;
 namespace ZabbixDR.Benchmarks;
 
 /// <summary>
-/// P3: all of Test-DrReadiness in an open PowerShell, against the checklist of the manual procedure, typed over ssh. On
+/// All of Test-DrReadiness in an open PowerShell, against the checklist of the manual procedure, typed over ssh. On
 /// a lab that is up. The checklist's eleventh point is no command.
 /// </summary>
 internal static class ReadinessBenchmark
@@ -22,7 +22,7 @@ internal static class ReadinessBenchmark
         await lab.ExecCheckedAsync("etcd-1", "env", endpoint, "etcdctl", "snapshot", "save", Snapshot);
         var checklist = Checklist(lab, await lab.LeaderAsync());
 
-        Console.WriteLine($"P3: Test-DrReadiness, {rounds} pairs");
+        Console.WriteLine($"readiness: Test-DrReadiness, {rounds} pairs");
         var pairs = new List<(double Base, double Ours)>();
         for (var round = 0; round <= rounds; round++)
         {

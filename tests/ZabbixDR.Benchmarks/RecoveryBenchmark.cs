@@ -4,7 +4,7 @@ using ZabbixDR.Lab;
 namespace ZabbixDR.Benchmarks;
 
 /// <summary>
-/// P6: a point-in-time recovery while a client writes, on a lab that is up. It can run another tool's recovery in turn.
+/// A point-in-time recovery while a client writes, on a lab that is up. It can run another tool's recovery in turn.
 /// </summary>
 internal static class RecoveryBenchmark
 {
@@ -30,7 +30,7 @@ internal static class RecoveryBenchmark
         await GrowAsync(lab, gibibytes);
         var size = await lab.QueryAsync(
             await lab.LeaderAsync(), "zabbix", "SELECT pg_size_pretty(pg_database_size('zabbix'))");
-        Console.WriteLine($"P6: a point-in-time recovery of {size}, {rounds} rounds");
+        Console.WriteLine($"recovery: a point-in-time recovery of {size}, {rounds} rounds");
         string[] ours =
         [
             "nsenter", $"--net=/run/netns/{lab.NetworkNamespace}", "--", pwsh, "-NoProfile", "-NonInteractive",

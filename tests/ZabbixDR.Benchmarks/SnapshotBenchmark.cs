@@ -3,7 +3,7 @@ using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Benchmarks;
 
-/// <summary>P1: saving a snapshot of a 1 GB etcd, against <c>etcdctl snapshot save</c>.</summary>
+/// <summary>Saving a snapshot of a 1 GB etcd, against <c>etcdctl snapshot save</c>.</summary>
 internal static class SnapshotBenchmark
 {
     public const string Child = "save-snapshot";
@@ -26,7 +26,7 @@ internal static class SnapshotBenchmark
             Prepare = () => EmptyAsync(folder),
         };
         Console.WriteLine(
-            $"P1: a snapshot of {await etcd.SizeAsync() / 1e9:0.00} GB over TLS on loopback, {rounds} pairs");
+            $"snapshot: a snapshot of {await etcd.SizeAsync() / 1e9:0.00} GB over TLS on loopback, {rounds} pairs");
         try
         {
             var pairs = await duel.FightAsync(rounds);

@@ -4,7 +4,7 @@ using ZabbixDR.Engine.Etcd;
 namespace ZabbixDR.Benchmarks;
 
 /// <summary>
-/// P2: the status of a snapshot of 1 GB, and of a directory of 200, in a session that runs, against <c>etcdutl snapshot
+/// The status of a snapshot of 1 GB, and of a directory of 200, in a session that runs, against <c>etcdutl snapshot
 /// status</c>, a process each. Ours proves the SHA-256 as well, which etcdutl's status does not look at; a file without
 /// one shows the rest alone.
 /// </summary>
@@ -30,7 +30,7 @@ internal static class StatusBenchmark
             }
 
             Console.WriteLine(
-                $"P2: the status of a snapshot of {new FileInfo(large).Length / 1e9:0.00} GB, {rounds} pairs");
+                $"snapshot-status: a snapshot of {new FileInfo(large).Length / 1e9:0.00} GB, {rounds} pairs");
             var whole = await FightAsync(rounds, etcdutl, [large], 1, EtcdSnapshotStatus.Valid);
             await FightAsync(rounds, etcdutl, [unsummed], 1, EtcdSnapshotStatus.ChecksumMissing);
             var inTime = Duel.Judge(
@@ -41,7 +41,7 @@ internal static class StatusBenchmark
             var files = Enumerable.Range(0, Many).Select(number => Path.Combine(folder, $"{number:000}.db")).ToList();
             files.ForEach(file => File.Copy(small, file));
             Console.WriteLine(
-                $"P2: {Many} snapshots of {new FileInfo(small).Length / 1e6:0.0} MB, "
+                $"snapshot-status: {Many} snapshots of {new FileInfo(small).Length / 1e6:0.0} MB, "
                     + "as many of ours at once as there are processors");
             var many = await FightAsync(
                 Math.Min(rounds, 3), etcdutl, files, Environment.ProcessorCount, EtcdSnapshotStatus.Valid);
