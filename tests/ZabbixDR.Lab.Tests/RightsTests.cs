@@ -60,7 +60,7 @@ public sealed class RightsTests(LabFixture fixture, WatcherRights rights) : ICla
                     .Require();
 
                 Assert.NotEmpty(run.Output);
-                // Test-DrTopology says of files that hold passwords that they may not be read (docs/decisions/008).
+                // Test-DrTopology says of files that hold passwords that they may not be read.
                 // DBHost stands in such a file, and only the reference deployment's topology has it too.
                 Assert.All(
                     run.Output.Select(item => item.BaseObject).OfType<DrCheck>().Where(check =>

@@ -195,8 +195,8 @@ public sealed partial class ConfigurationArchivesTests
 
     private static List<string> DocumentedCommands()
     {
-        var text = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Configuration", "procedures.md"));
-        var section = text[text.IndexOf("## Configuration archives without", StringComparison.Ordinal)..];
+        var text = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Configuration", "archives.md"));
+        var section = text[text.IndexOf("## Open an archive without", StringComparison.Ordinal)..];
         return [.. ShellBlock().Matches(section).Select(block => block.Groups[1].Value)];
     }
 

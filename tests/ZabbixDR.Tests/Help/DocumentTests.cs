@@ -15,11 +15,9 @@ public sealed partial class DocumentTests
     private static IEnumerable<string> Pages =>
         Directory.EnumerateFiles(s_docs, "*.md", SearchOption.AllDirectories).Append(Path.Combine(s_root, "README.md"));
 
-    // Decisions tell what was thought at their time.
     public static TheoryData<string> Documents =>
         new(Pages.Concat(Directory.EnumerateFiles(Path.Combine(s_root, "src", "ZabbixDR", "en-US")))
-            .Select(file => Path.GetRelativePath(s_root, file))
-            .Where(file => !file.StartsWith("docs/decisions", StringComparison.Ordinal)));
+            .Select(file => Path.GetRelativePath(s_root, file)));
 
     [Theory]
     [MemberData(nameof(Documents))]

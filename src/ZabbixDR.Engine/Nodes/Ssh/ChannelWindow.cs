@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Nodes.Ssh;
 
 /// <summary>
 /// Limits how much the node may send ahead. SSH.NET announces 2 GiB and has no setting for it. sshd then keeps the
-/// unread data in a buffer that it moves for every 32 KiB, which makes a stream many times slower (docs/benchmarks.md).
+/// unread data in a buffer that it moves for every 32 KiB, which makes a stream many times slower.
 /// </summary>
 internal static class ChannelWindow
 {

@@ -82,7 +82,7 @@ internal sealed class SshProcess : INodeProcess
         }
     }
 
-    // SSH.NET has no public member to replace a channel's streams (docs/decisions/023). The lock file pins its version.
+    // SSH.NET has no public member to replace a channel's streams. The lock file pins its version.
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "set_OutputStream")]
     private static extern void SetOutput(SshCommand command, Stream output);
 

@@ -27,7 +27,7 @@ internal static class UnitOutput
 
     /// <summary>
     /// Copies the output until the unit ends. tail(1) waits on the node and sends new output. It is started again if it
-    /// was cut off. Repeated questions instead would slow down the work that they wait for (docs/decisions/028).
+    /// was cut off. Repeated questions instead would slow down the work that they wait for.
     /// </summary>
     public static async Task<UnitReading> FollowAsync(
         INode node, UnitName name, long offset, Stream destination, CancellationToken cancellation)

@@ -15,7 +15,7 @@ namespace ZabbixDR.Commands.Configuration;
 /// <para>It follows references: it also takes the certificates, includes and scripts that units, cron jobs and
 /// configuration files name, and notes the folders that they need.</para>
 /// <para>The archive contains private keys. Only its owner can read it. With configuration.key it is also encrypted and
-/// protected against changes. docs/procedures.md says how to open it without this module.</para>
+/// protected against changes. The printed runbook says how to open it without this module.</para>
 /// <para>It copies the archive to the nodes in configuration.copies, where each copy is verified, and returns them in
 /// Copies. Then it removes archives that are older than configuration.keepDays in all places, but never the newest
 /// complete one, nor the only one with the main file of a service. With -Directory it removes nothing.</para>
