@@ -572,9 +572,9 @@ public sealed class PointInTimeCampaignTests(LabFixture fixture) : PointInTimeGr
         }
     }
 
-    // The document's scenario 2, word by word: kept to notice the day on which Patroni lets it work.
+    // Stop, wipe the DCS, restore to a time, start Patroni: kept to notice the day on which Patroni lets it work.
     [Fact]
-    public async Task The_documents_own_sequence_replays_what_was_to_be_undone()
+    public async Task The_usual_manual_recipe_replays_what_was_to_be_undone()
     {
         var target = await LoseAsync();
         await ArchivedAsync(target);
