@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Drill;
+using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Schedules;
 using ZabbixDR.Engine.Tests.Configuration;

@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Recovery.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery;

@@ -2,7 +2,7 @@ using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.EtcdQuorum;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Runs;
 using JournalCopy = (
     string Run, string Place, System.Collections.Generic.IReadOnlyList<ZabbixDR.Engine.Runs.JournalLine> Lines);

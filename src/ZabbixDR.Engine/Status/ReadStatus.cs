@@ -2,7 +2,7 @@ using System.Diagnostics;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Recovery.Drill;
+using ZabbixDR.Engine.Recovery.Copy.Drill;
 
 namespace ZabbixDR.Engine.Status;
 

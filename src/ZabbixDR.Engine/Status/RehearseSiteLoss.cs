@@ -2,7 +2,7 @@ using System.Diagnostics;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Recovery.Drill;
+using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Recovery.Failover;
 
 namespace ZabbixDR.Engine.Status;

@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Site;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 
 namespace ZabbixDR.Pipeline;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Scripted;
-using ZabbixDR.Engine.Recovery.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 namespace ZabbixDR.Engine.Tests.Configuration;
 

@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Recovery;
-using ZabbixDR.Engine.Recovery.EtcdQuorum;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Tests.Nodes;
 
 namespace ZabbixDR.Engine.Tests.Etcd;

@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Evidence.Objectives;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Recovery.Drill;
+using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Recovery.Switchback;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Tests.Observation;

@@ -4,7 +4,7 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Tests.Recovery.Drill;
+using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Zabbix;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
 

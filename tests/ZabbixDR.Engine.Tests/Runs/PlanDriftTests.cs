@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Recovery.EtcdRestore;
+using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Tests.Runs;

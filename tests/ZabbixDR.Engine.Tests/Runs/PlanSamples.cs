@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Recovery.EtcdRestore;
+using ZabbixDR.Engine.Recovery.Steps.Systemd;
 
 namespace ZabbixDR.Engine.Tests.Runs;
 

@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.EtcdQuorum;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness;

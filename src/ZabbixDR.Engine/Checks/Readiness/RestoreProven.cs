@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Drill;
+using ZabbixDR.Engine.Recovery.Copy.Drill;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 

@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Drill;
-using ZabbixDR.Engine.Recovery.PointInTime;
+using ZabbixDR.Engine.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
 
 namespace ZabbixDR.Engine.Checks.Readiness;

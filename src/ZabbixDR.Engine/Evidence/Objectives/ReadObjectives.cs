@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Recovery.PointInTime;
+using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Switchback;
 using ZabbixDR.Engine.Runs;
 

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Configuration;

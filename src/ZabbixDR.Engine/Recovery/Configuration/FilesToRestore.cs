@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 namespace ZabbixDR.Engine.Recovery.Configuration;
 

@@ -1,4 +1,9 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;

@@ -2,6 +2,8 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 

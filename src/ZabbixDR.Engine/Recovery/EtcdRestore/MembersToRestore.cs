@@ -2,6 +2,7 @@ using System.Globalization;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 

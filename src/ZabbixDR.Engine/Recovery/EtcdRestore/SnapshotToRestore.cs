@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 

@@ -2,9 +2,9 @@ using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Configuration;
 using ZabbixDR.Engine.Recovery.PointInTime;
-using ZabbixDR.Engine.Recovery.Site;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Topology;
 

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
 

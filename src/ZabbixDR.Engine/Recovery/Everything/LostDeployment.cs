@@ -1,8 +1,9 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Recovery.Configuration;
-using ZabbixDR.Engine.Recovery.EtcdRestore;
-using ZabbixDR.Engine.Recovery.PointInTime;
-using ZabbixDR.Engine.Recovery.Site;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Everything;

@@ -2,6 +2,7 @@ using Etcdserverpb;
 using Google.Protobuf;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Everything;

@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Recovery.EtcdQuorum;
+using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Failover;

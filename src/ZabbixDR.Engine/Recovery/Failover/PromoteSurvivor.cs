@@ -2,7 +2,8 @@ using System.Diagnostics;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery.EtcdQuorum;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Failover;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Patroni;
-using ZabbixDR.Engine.Recovery.EtcdQuorum;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Failover;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Recovery.EtcdQuorum;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Site;

@@ -1,6 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
-using ZabbixDR.Engine.Recovery.Drill;
+using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Recovery.Host;
 using ZabbixDR.Pipeline;
 

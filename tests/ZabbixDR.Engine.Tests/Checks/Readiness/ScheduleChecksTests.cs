@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Checks.Readiness;
-using ZabbixDR.Engine.Recovery.Drill;
+using ZabbixDR.Engine.Recovery.Copy.Drill;
 
 namespace ZabbixDR.Engine.Tests.Checks.Readiness;
 

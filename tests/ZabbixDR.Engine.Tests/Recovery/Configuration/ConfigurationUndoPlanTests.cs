@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 using ZabbixDR.Engine.Tests.Runs;

@@ -1,5 +1,5 @@
-using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 namespace ZabbixDR.Engine.Tests.Recovery.EtcdRestore;

@@ -1,15 +1,14 @@
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery;
-using ZabbixDR.Engine.Recovery.EtcdQuorum;
-using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Everything;
-using ZabbixDR.Engine.Recovery.PointInTime;
-using ZabbixDR.Engine.Recovery.Site;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Files;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
-using ZabbixDR.Engine.Tests.Recovery.Drill;
+using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Everything;

@@ -4,16 +4,24 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.Configuration;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
+using ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 using ZabbixDR.Engine.Recovery.Failover;
 using ZabbixDR.Engine.Recovery.PointInTime;
+using ZabbixDR.Engine.Recovery.PointInTime.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Systemd;
+using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Tests.Configuration;
-using ZabbixDR.Engine.Tests.Recovery.Drill;
+using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 

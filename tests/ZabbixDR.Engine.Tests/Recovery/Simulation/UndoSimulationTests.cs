@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Recovery.EtcdRestore;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 

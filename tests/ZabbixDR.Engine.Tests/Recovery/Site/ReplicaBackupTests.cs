@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Recovery.Site;
-using ZabbixDR.Engine.Tests.Recovery.Drill;
+using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Site;
 

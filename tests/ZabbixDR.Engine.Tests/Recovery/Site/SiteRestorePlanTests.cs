@@ -1,10 +1,12 @@
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery;
-using ZabbixDR.Engine.Recovery.EtcdQuorum;
-using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Recovery.Site;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Files;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 

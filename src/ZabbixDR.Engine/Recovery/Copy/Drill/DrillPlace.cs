@@ -1,0 +1,186 @@
+using System.Globalization;
+using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Recovery.Copy.Drill;
+
+/// <summary>The node and the directory of a restore drill.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="BinDirectory">The directory of PostgreSQL's programs.</param>
+/// <param name="DataDirectory">PostgreSQL's own data directory. A node for drills may have none.</param>
+/// <param name="Directory">The parent of the drill's own directory.</param>
+/// <param name="Leaves">The space that must stay free on that file system.</param>
+/// <param name="PassedOver">The preferred nodes that cannot run the drill, each with the reason.</param>
+internal sealed record DrillPlace(
+    INode Node,
+    string BinDirectory,
+    string DataDirectory,
+    string Directory,
+    FreeSpace Leaves,
+    IReadOnlyList<string> PassedOver)
+{
+    private const string Finding = "Finding a node for the drill";
+
+    // Prints the nearest existing directory, the space on its file system, and a line for each missing program.
+    private const string Script =
+        """
+        d=$1; until [ -d "$d" ]; do d=${d%/*}; d=${d:-/}; done
+        echo "$d"
+        df --block-size=1 --output=avail,size -- "$d" | tail -n 1
+        [ -x "$2/postgres" ] || echo "it has no $2/postgres"
+        command -v pgbackrest >/dev/null || echo "it has no pgbackrest"
+        """;
+
+    /// <summary>The folder of the node's postgresql.conf; null for its data directory.</summary>
+    public string? ConfigDirectory { get; init; }
+
+    /// <summary>
+    /// Finds the first suitable node. Nodes of role scratch come first, then the standbys, then the primary, so that
+    /// the drill disturbs the service as little as possible.
+    /// </summary>
+    /// <exception cref="DrException">
+    /// <c>DrillPlaceMissing</c>, with the reason of each node; <c>NotAPlace</c>, <c>NodeUnknown</c>.
+    /// </exception>
+    public static async Task<DrillPlace> FindAsync(
+        DeploymentSession deployment, DrillRequest request, PgBackRestBackup set, CancellationToken cancellation)
+    {
+        var reasons = new List<string>();
+        foreach (var node in await CandidatesAsync(deployment, request, cancellation).ConfigureAwait(false))
+        {
+            try
+            {
+                var (place, problem) = await CheckAsync(deployment, node, request, set, cancellation)
+                    .ConfigureAwait(false);
+                if (problem is null)
+                {
+                    var config = await PostgresConfigDirectory.FindAsync(deployment.Topology, node, cancellation)
+                        .ConfigureAwait(false);
+                    return place with { PassedOver = reasons, ConfigDirectory = config };
+                }
+
+                reasons.Add($"{node.Name}: {problem}");
+            }
+            catch (DrException failure) when (failure.Kind != DrErrorKind.Busy)
+            {
+                reasons.Add($"{node.Name}: {failure.Message}");
+            }
+            catch (Exception odd) when (NodeErrors.IsUnreadable(odd))
+            {
+                reasons.Add(NodeErrors.AnswerUnreadable(node.Name, odd).Message);
+            }
+        }
+
+        throw DrillPlaceMissing(request, reasons);
+    }
+
+    private static async Task<IEnumerable<INode>> CandidatesAsync(
+        DeploymentSession deployment, DrillRequest request, CancellationToken cancellation)
+    {
+        if (request.Node is { } name)
+        {
+            var named = deployment.Nodes.Get(name);
+            var isSuitable = named.Definition.Roles.Any(role => role is NodeRole.Postgres or NodeRole.Scratch);
+            return isSuitable ? [named] : throw NotAPlace(name);
+        }
+
+        var (primary, _) = await DrException.TryAsync(() => FindPrimary.RunAsync(deployment, cancellation))
+            .ConfigureAwait(false);
+        var servers = deployment.Nodes.With(NodeRole.Postgres).OrderBy(node => node == primary?.Node);
+        return deployment.Nodes.With(NodeRole.Scratch).Concat(servers).Distinct()
+            .Where(node => node.Definition.Site != request.WithoutSite);
+    }
+
+    // Returns the place, and why the node cannot run the drill; null if it can.
+    private static async Task<(DrillPlace Place, string? Problem)> CheckAsync(
+        DeploymentSession deployment, INode node, DrillRequest request, PgBackRestBackup set,
+        CancellationToken cancellation)
+    {
+        await SharedNode.DemandFreeAsync(node, Finding, cancellation).ConfigureAwait(false);
+        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+        var paths = new NodePaths(deployment.Topology, platform);
+        var data = paths.PostgresDataDirectory!;
+        var wanted = request.Directory?.TrimEnd('/') ?? Parent(data);
+        var bin = paths.PostgresBinDirectory!;
+        var command = new ObservingCommand("sh", "-c", Script, "sh", wanted, bin) { User = "root" };
+        var lines = (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines;
+        var sizes = lines[1].Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var free = long.Parse(sizes[0], CultureInfo.InvariantCulture);
+        var directory = lines[0].TrimEnd('/');
+        var reserve = FreeSpace.Of(long.Parse(sizes[1], CultureInfo.InvariantCulture));
+        var needed = RoomToRecover.Of(set);
+        var place = new DrillPlace(node, bin, data, directory, new FreeSpace(directory, reserve), []);
+        if (lines is [_, _, var missing, ..])
+        {
+            return (place, missing);
+        }
+
+        if (request.Directory is not null && lines[0] != wanted)
+        {
+            return (place, $"{wanted} does not exist");
+        }
+
+        if (free < needed + reserve)
+        {
+            return (place, $"{lines[0]} has {ByteSize.ToText(free)} free; the backup set needs "
+                + $"{ByteSize.ToText(needed)}, and {ByteSize.ToText(reserve)} must stay free");
+        }
+
+        return (place, await MissingLibraryAsync(deployment, node, bin, cancellation).ConfigureAwait(false)
+            ?? await WhyUnseenAsync(deployment, node, set, cancellation).ConfigureAwait(false));
+    }
+
+    // A node for drills runs no server that would have shown it. Without a primary, the drill itself must show it.
+    private static async Task<string?> MissingLibraryAsync(
+        DeploymentSession deployment, INode node, string bin, CancellationToken cancellation)
+    {
+        if (node.Definition.Roles.Contains(NodeRole.Postgres))
+        {
+            return null;
+        }
+
+        var (used, _) = await DrException.TryAsync(async () =>
+        {
+            var primary = await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
+            return await UsedLibraries.ReadAsync(deployment.Postgres, primary.Node, cancellation).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        var missing = await HostSoftware
+            .MissingAsync(node, bin, (used ?? []).Select(name => $"library {name}"), cancellation)
+            .ConfigureAwait(false);
+        return missing.Count == 0 ? null : $"it lacks the {string.Join(" and the ", missing)}, which the primary uses";
+    }
+
+    // The node's own pgBackRest must see the set: its configuration may differ from that of the other nodes.
+    private static async Task<string?> WhyUnseenAsync(
+        DeploymentSession deployment, INode node, PgBackRestBackup set, CancellationToken cancellation)
+    {
+        var content = await deployment.PgBackRest.ReadAsync(node, set.Repository, cancellation).ConfigureAwait(false);
+        var failures = string.Concat(content.Failures.Select(failure => $": {failure.Message}"));
+        return content.Backups.Any(backup => backup.Label == set.Label)
+            ? null
+            : $"its pgBackRest does not see {set.Label} in repository {set.Repository}{failures}";
+    }
+
+    private static string Parent(string path) => path[..Math.Max(1, path.TrimEnd('/').LastIndexOf('/'))];
+
+    private static DrException NotAPlace(string node) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        node,
+        Finding,
+        "the node has neither the role postgres nor the role scratch in the topology",
+        "Specify a node that has one of them. Nothing was changed.");
+
+    private static DrException DrillPlaceMissing(DrillRequest request, List<string> reasons) => DrException.Of(
+        DrErrorKind.Precondition,
+        request.Node,
+        Finding,
+        reasons.Count == 0 ? "the topology has no node of role postgres or scratch" : string.Join("; ", reasons),
+        "Free some space, or give another node the role scratch in the topology. It needs PostgreSQL's programs "
+            + "and extensions, and pgBackRest with its configuration. Nothing was changed.");
+}

@@ -1,0 +1,155 @@
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Recovery.Copy.Drill;
+
+/// <summary>Derives the result of a drill from its output.</summary>
+/// <param name="Script">The drill.</param>
+/// <param name="Output">The output of the script.</param>
+/// <param name="End">The state of the drill's unit.</param>
+/// <param name="Database">The name of Zabbix's database.</param>
+internal sealed record DrillReport(DrillScript Script, DrillOutput Output, UnitReading End, string Database)
+{
+    private const int LongestText = 2000;
+    private const string NotReached = "the drill ended before this check";
+
+    /// <summary>
+    /// The content of the recovered database; null if the query did not run or the database is not Zabbix's.
+    /// </summary>
+    public ZabbixContent? Content =>
+        Output.ExitCode(DrillOutput.Content) == 0 ? ZabbixContent.Parse(Output.TextOf(DrillOutput.Content)) : null;
+
+    /// <summary>The checks, in the order in which they ran.</summary>
+    public IEnumerable<DrCheck> Checks()
+    {
+        yield return Restore();
+        yield return Target();
+        yield return Zabbix();
+        yield return Program(
+            PgDrillSubject.Amcheck, DrillOutput.Amcheck, "tables and indexes of all databases are sound");
+        yield return Program(PgDrillSubject.Checksums, DrillOutput.Checksums, "the checksum of every page is correct");
+    }
+
+    /// <summary>The parts that are complete.</summary>
+    public IEnumerable<PgDrillPhase> Phases()
+    {
+        foreach (var (subject, bytes, parts) in new (PgDrillSubject, long?, string[])[]
+        {
+            (PgDrillSubject.Restore, Script.Path.Set.DatabaseSize, [DrillOutput.Restore]),
+            (PgDrillSubject.Target, Replayed, [DrillOutput.Recover]),
+            (PgDrillSubject.Zabbix, null, [DrillOutput.Tables, DrillOutput.Content]),
+            (PgDrillSubject.Amcheck, null, [DrillOutput.Amcheck]),
+            (PgDrillSubject.Checksums, null, [DrillOutput.Checksums]),
+        })
+        {
+            if (parts.Select(Output.Elapsed).OfType<TimeSpan>().ToList() is { Count: > 0 } times)
+            {
+                yield return new PgDrillPhase(subject, times.Aggregate((sum, time) => sum + time), bytes);
+            }
+        }
+    }
+
+    // Counted from the first WAL that the backup set needs.
+    private long? Replayed =>
+        Output.Log.RedoneTo is { } end && Script.Path.Set.LsnStart is { } start ? end - PgLsn.Parse(start) : null;
+
+    private DrCheck Restore()
+    {
+        var set = Script.Path.Set;
+        return Output.HasEnded(DrillOutput.Restore)
+            ? Check(PgDrillSubject.Restore, CheckStatus.Pass, $"{set.Label}, {ByteSize.ToText(set.DatabaseSize)}")
+            : Check(PgDrillSubject.Restore, CheckStatus.Fail, WhyIncomplete(Output.RestoreError));
+    }
+
+    private DrCheck Target()
+    {
+        if (!Output.HasEnded(DrillOutput.Restore))
+        {
+            return Check(PgDrillSubject.Target, CheckStatus.Skipped, NotReached);
+        }
+
+        var log = Output.Log;
+        var isRecovered = Output.HasEnded(DrillOutput.Recover);
+        var isReached = isRecovered && log.HasReached(Script.Target);
+        string finding;
+        if (!isRecovered)
+        {
+            finding = WhyIncomplete(Output.DiskFull ?? log.Fatal ?? Output.LogTail);
+        }
+        else if (log.Stop is { } stop)
+        {
+            var why = Script.Request.Target is { } given ? log.WhyPerhapsEarly(given) : null;
+            finding = why is null ? $"stopped {stop}" : $"stopped {stop}. {why}";
+        }
+        else
+        {
+            const string EndOfWal = "the end of the archived WAL";
+            finding = isReached ? EndOfWal : $"recovered to {EndOfWal}, past the target";
+        }
+
+        return Check(PgDrillSubject.Target, isReached ? CheckStatus.Pass : CheckStatus.Fail, finding);
+    }
+
+    private DrCheck Zabbix()
+    {
+        var tables = Output.TextOf(DrillOutput.Tables);
+        var notThere = $"database {Database} {ZabbixContent.NotThere}";
+        var codes = (Output.ExitCode(DrillOutput.Tables), Output.ExitCode(DrillOutput.Content));
+        var (status, finding) = codes switch
+        {
+            (null, _) => NotRun(),
+            (0, _) when Output.SkipReason(DrillOutput.Content) is not null => (CheckStatus.Skipped, notThere),
+            (0, 0) => Judge(Content!),
+            (0, null) => (CheckStatus.Fail, WhyIncomplete(null)),
+            (0, _) => (CheckStatus.Fail, Last(Output.TextOf(DrillOutput.Content))),
+            _ => (CheckStatus.Fail, Last(tables)),
+        };
+        return Check(PgDrillSubject.Zabbix, status, finding);
+    }
+
+    private (CheckStatus Status, string Finding) Judge(ZabbixContent content) =>
+        content.WhyBeyond(Script.Target) is { } beyond
+            ? (CheckStatus.Warn, beyond)
+            : (CheckStatus.Pass, string.Join(", ", content.ByName.Select(fact => $"{fact.Key} {fact.Value}")));
+
+    private DrCheck Program(PgDrillSubject subject, string part, string good)
+    {
+        var (status, finding) = Output.ExitCode(part) switch
+        {
+            _ when Script.Request.Skipped.Contains(subject) => (CheckStatus.Skipped, "not requested"),
+            0 => (CheckStatus.Pass, good),
+            null when Output.SkipReason(part) is { } why => (CheckStatus.Skipped, why),
+            null => NotRun(),
+            _ => (CheckStatus.Fail, Last(Output.TextOf(part))),
+        };
+        return Check(subject, status, finding);
+    }
+
+    // After a complete recovery, a missing check means that the drill was cut short. That is a failure.
+    private (CheckStatus Status, string Finding) NotRun() => Output.HasEnded(DrillOutput.Recover)
+        ? (CheckStatus.Fail, WhyIncomplete(null))
+        : (CheckStatus.Skipped, NotReached);
+
+    private string WhyIncomplete(string? error) => End.State switch
+    {
+        _ when Output.ReserveReached is { } reserve => "the drill was stopped: "
+            + $"less than {ByteSize.ToText(reserve)} was left free on the file system of {Script.Place.Directory}",
+        UnitState.TimedOut => "the drill exceeded its time limit",
+        UnitState.Exited when !string.IsNullOrWhiteSpace(error) => Last(error),
+        UnitState.Exited => $"the drill's script ended with exit code {End.ExitCode}",
+        UnitState.Killed => $"signal {End.Signal} ended the drill's script",
+        _ => $"the drill was stopped from outside ({End.State})",
+    };
+
+    private DrCheck Check(PgDrillSubject subject, CheckStatus status, string finding) => new()
+    {
+        Id = $"drill.{subject.ToString().ToLowerInvariant()}",
+        Node = Script.Place.Node.Name,
+        Status = status,
+        Finding = finding,
+    };
+
+    private static string Last(string text) =>
+        PgBackRestErrors.Printable(text.Length > LongestText ? text[^LongestText..] : text);
+}

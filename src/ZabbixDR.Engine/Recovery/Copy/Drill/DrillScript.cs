@@ -1,0 +1,126 @@
+using System.Globalization;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Recovery.Copy.Drill;
+
+/// <summary>
+/// The transient unit that runs a drill on its node. It continues if the connection breaks. systemd ends it with all
+/// its processes, and then always removes its files. Its output is that of the programs, with lines of its own for
+/// <see cref="DrillOutput"/>.
+/// </summary>
+/// <param name="Id">The drill's id.</param>
+/// <param name="Place">The node and the directory.</param>
+/// <param name="Path">The backup set and the timeline.</param>
+/// <param name="Target">The recovery target.</param>
+/// <param name="Request">The options.</param>
+internal sealed record DrillScript(
+    string Id, DrillPlace Place, RecoveryPath Path, RecoveryTarget Target, DrillRequest Request)
+{
+    private const string Prefix = "zabbixdr-drill-";
+    private const string Step = "drill";
+    private static readonly string s_prepare = NodeScript.Read("prepare-drill.sh");
+    private static readonly string s_script = NodeScript.Read("drill.sh");
+
+    // The removal takes longer the more files were restored.
+    private static readonly TimeSpan s_grace = TimeSpan.FromMinutes(10);
+
+    public UnitName Unit => new(Id, Step);
+
+    /// <summary>The drill's own directory, which is removed at the end.</summary>
+    public ScratchPlace Scratch => new($"{Place.Directory}/{Prefix}{Id}");
+
+    /// <summary>Makes the directories that the unit may write to.</summary>
+    public ChangingCommand Prepare(DeploymentSession deployment)
+    {
+        string[] arguments =
+            [Scratch.Directory, deployment.Topology.Postgres!.User, .. Server(deployment).FolderCommand];
+        return AsOwner.Script(s_prepare, arguments) with { Title = $"the creation of {Scratch.Directory}" };
+    }
+
+    public UnitRequest ToUnit(DeploymentSession deployment)
+    {
+        var postgres = deployment.Topology.Postgres!;
+        var server = Server(deployment);
+        var jobs = string.Create(CultureInfo.InvariantCulture, $"--jobs={Request.Processes}");
+        string[] amcheck =
+        [
+            $"{Place.BinDirectory}/pg_amcheck", .. Connection(postgres), "--all", "--install-missing", jobs,
+            $"--maintenance-db={Postgres.Psql.Connection(postgres, Postgres.Psql.MaintenanceDatabase)}",
+        ];
+        string[] checksums = [$"{Place.BinDirectory}/pg_checksums", "--check", "-D", Scratch.DataDirectory];
+        var stop = server.StopCommand();
+        var arguments = AsOwner.Arguments(
+            s_script,
+            Scratch.Directory, postgres.User, Place.BinDirectory, Request.Keep ? "yes" : "no",
+            $"{new UnitFolder(Unit).Path}/said",
+            Restore(deployment), ShellQuoting.Quote(server.Command),
+            Psql(server, postgres, ZabbixContent.AdmitOwner, ZabbixSchema.Query),
+            ShellQuoting.Quote(["-c", ZabbixContent.Query]),
+            Unless(PgDrillSubject.Amcheck, amcheck), ShellQuoting.Quote([stop.Program, .. stop.Arguments]),
+            Unless(PgDrillSubject.Checksums, checksums), Psql(server, postgres));
+        var removal = AsOwner.Arguments("remove \"$@\"", Scratch.Directory, StandaloneServer.FolderOf(Id));
+        return new UnitRequest(Unit, "sh", arguments)
+        {
+            TimeLimit = Request.TimeLimit,
+            StopGrace = s_grace,
+            IsKilled = true,
+
+            // The WAL has the paths of tablespaces that are younger than the backup. PostgreSQL would replay into them,
+            // and they may be in use on this node.
+            WritesOnlyTo = [Scratch.Directory, StandaloneServer.FolderOf(Id), new UnitFolder(Unit).Path],
+            Leaves = Place.Leaves,
+            Afterwards = ShellQuoting.Quote(["sh", .. removal]),
+        };
+    }
+
+    /// <summary>The restore command, quoted for a shell.</summary>
+    public string Restore(DeploymentSession deployment) =>
+        ShellQuoting.Quote(deployment.PgBackRest.RestoreBesideCommand(
+            Place.Node, Path.Set, Target, Path.Timeline, Scratch, Request.Processes));
+
+    /// <summary>
+    /// The command that dumps one table from the kept instance. The user replaces TABLE with its name.
+    /// </summary>
+    public string DumpCommand(PostgresSettings postgres)
+    {
+        var program = $"{Place.BinDirectory}/pg_dump";
+        string[] dump = ["-u", postgres.User, program, .. Connection(postgres), "-d", postgres.Database, "-Fc", "-t"];
+        return $"sudo {ShellQuoting.Quote(dump)} TABLE >TABLE.dump";
+    }
+
+    /// <summary>The topology's settings with the socket of the kept instance.</summary>
+    public PostgresSettings Reached(PostgresSettings postgres) =>
+        postgres with { SocketDirectory = StandaloneServer.FolderOf(Id) };
+
+    /// <summary>The command that stops and removes the kept instance.</summary>
+    public string EndCommand => $"sudo systemctl stop {Unit.Service}";
+
+    private string[] Connection(PostgresSettings postgres) =>
+        ["-h", StandaloneServer.FolderOf(Id), "-p", string.Create(CultureInfo.InvariantCulture, $"{postgres.Port}")];
+
+    private string Unless(PgDrillSubject subject, IEnumerable<string> command) =>
+        Request.Skipped.Contains(subject) ? "" : ShellQuoting.Quote(command);
+
+    private static string Psql(StandaloneServer server, PostgresSettings postgres, params string[] statements) =>
+        ShellQuoting.Quote(["psql", .. Postgres.Psql.Arguments(server.Reached, postgres.Database, statements)]);
+
+    private StandaloneServer Server(DeploymentSession deployment)
+    {
+        var fetch = deployment.PgBackRest.FetchBesideCommand(
+            Place.Node, Path.Set.Repository, Scratch.DataDirectory, Scratch.LockDirectory);
+        var postgres = deployment.Topology.Postgres!;
+        return new StandaloneServer(Id, Place.BinDirectory, Scratch.DataDirectory, Place.DataDirectory, postgres)
+        {
+            ConfigDirectory = Place.ConfigDirectory,
+            Options = StandaloneSettings.Arguments(
+                [.. StandaloneSettings.ForDrill, StandaloneSettings.KeepsNoWal(postgres), $"restore_command={fetch}"]),
+        };
+    }
+}

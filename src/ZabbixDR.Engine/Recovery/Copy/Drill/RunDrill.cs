@@ -1,0 +1,300 @@
+using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Copy.Drill;
+
+/// <summary>
+/// A restore drill beside the running service. It is prepared first, so that the confirmation prompt names the backup
+/// set, the node and the directory.
+/// </summary>
+public sealed class RunDrill
+{
+    // src/backend/commands/tablespace.c, create_tablespace_directories.
+    private static readonly string[] s_tablespace =
+        ["could not set permissions on directory", "for the tablespace before restarting"];
+
+    private readonly DeploymentSession _deployment;
+    private readonly DrillScript _script;
+    private readonly DrillEstimate _estimate;
+    private readonly IReadOnlyList<string> _unreadRepositories;
+
+    private RunDrill(DeploymentSession deployment, DrillScript script, RecoveryWindows windows)
+    {
+        _deployment = deployment;
+        _script = script;
+        _estimate = DrillEstimate.Of(windows);
+        _unreadRepositories = [.. windows.Failures.Select(failure => failure.Message)];
+    }
+
+    /// <summary>The node that runs the drill.</summary>
+    public INode Node => _script.Place.Node;
+
+    /// <summary>The label of the backup set.</summary>
+    public string Set => _script.Path.Set.Label;
+
+    /// <summary>The description of the drill for the confirmation prompt.</summary>
+    public string Action
+    {
+        get
+        {
+            var set = _script.Path.Set;
+            var end = _script.Request.Keep ? "keep it running" : "remove it";
+            return $"Restore {set.Label} ({ByteSize.ToText(set.DatabaseSize)}) into {_script.Scratch.Directory}, "
+                + $"recover to {_script.Target}, check the database, and {end}. "
+                + $"First command: {_script.Restore(_deployment)}";
+        }
+    }
+
+    /// <summary>
+    /// Chooses the options that are not given, and verifies that the target is reachable and that a node can run the
+    /// drill. Changes nothing.
+    /// </summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="request">The options.</param>
+    /// <param name="cancellation">Cancels the preparation.</param>
+    /// <exception cref="DrException">
+    /// <c>RecoveryTargetUnreachable</c>, <c>DrillPlaceMissing</c>, <c>NotAPlace</c>, <c>NodeUnknown</c>,
+    /// <c>SectionMissing</c>, those of <see cref="ReadRecoveryWindows"/>.
+    /// </exception>
+    public static async Task<RunDrill> PrepareAsync(
+        DeploymentSession deployment, DrillRequest request, CancellationToken cancellation)
+    {
+        // Throws SectionMissing if the topology lacks one of them.
+        _ = (deployment.Postgres, deployment.PgBackRest);
+        var windows = await ReadRecoveryWindows.RunAsync(
+            deployment, request.Repository, request.Set, ReadRepositories.DefaultTimeLimit, cancellation)
+            .ConfigureAwait(false);
+        var search = request.Target is null ? RandomDrillTarget.Choose(windows, request, Random.Shared) : null;
+        search ??= new RecoverySearch(
+            request.Target ?? new RecoveryTarget(RecoveryTargetKind.Immediate, null, IsExclusive: false),
+            request.Set, request.Repository, request.Timeline);
+        var path = await RecoveryJudge.RequireAsync(deployment, search, windows, isArchiving: false, cancellation)
+            .ConfigureAwait(false);
+        var place = await DrillPlace.FindAsync(deployment, request, path.Set, cancellation).ConfigureAwait(false);
+        var target = path.TargetFor(search.Target);
+        var script = new DrillScript(RunIdentity.NewId(DateTimeOffset.UtcNow), place, path, target, request);
+        return new RunDrill(deployment, script, windows);
+    }
+
+    /// <summary>Runs the drill.</summary>
+    /// <param name="permit">The user's confirmation.</param>
+    /// <param name="progress">Receives the progress.</param>
+    /// <param name="messages">Receives the messages of pgBackRest.</param>
+    /// <param name="cancellation">Ends the drill on the node too, and removes its files.</param>
+    /// <returns>The result, also if the backup set cannot be recovered.</returns>
+    /// <exception cref="DrException">
+    /// <c>RunHoldsNode</c>, and those of <see cref="NodeUnits"/>. If the connection is lost for good, the drill
+    /// continues and removes its files at its end.
+    /// </exception>
+    public async Task<PgRestoreDrill> RunAsync(
+        ChangePermit permit,
+        IProgress<OperationProgress>? progress,
+        IProgress<OperationMessage>? messages,
+        CancellationToken cancellation)
+    {
+        var passedOver = _script.Place.PassedOver.Select(reason => $"The drill does not run on {reason}");
+        foreach (var warning in _unreadRepositories.Concat(passedOver))
+        {
+            Warn(messages, warning);
+        }
+
+        var changing = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
+        var started = DateTimeOffset.UtcNow;
+        var output = new DrillOutput(progress, messages);
+        try
+        {
+            // Holds the lock only during the start: a drill must not delay a real recovery.
+            var shared = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
+            var prepared = await shared.RunAsync(_script.Prepare(_deployment), cancellation).ConfigureAwait(false);
+            foreach (var warning in prepared.Lines)
+            {
+                Warn(messages, warning);
+            }
+
+            await NodeUnits.StartAsync(shared, _script.ToUnit(_deployment), cancellation).ConfigureAwait(false);
+            var end = await FollowAsync(changing, output, messages, cancellation).ConfigureAwait(false);
+            var result = Describe(started, output, end);
+            await KeepProofAsync(changing, result, messages, cancellation).ConfigureAwait(false);
+            if (output.IsKept)
+            {
+                return result;
+            }
+
+            await NodeUnits.ForgetAsync(changing, _script.Unit, cancellation).ConfigureAwait(false);
+            var directory = _script.Scratch.Directory;
+            if (await NodeFiles.StatAsync(Node, directory, cancellation).ConfigureAwait(false) is not null)
+            {
+                Warn(messages, $"{directory} on {Node.Name} could not be removed. "
+                    + "The service does not use it: remove it by hand.");
+            }
+
+            return result;
+        }
+        catch (OperationCanceledException)
+        {
+            progress?.Report(new OperationProgress("Stopping the drill and removing its files"));
+            await EndAsync(changing).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Runs the drill, lets other work read from the kept instance, and removes it, however that ends.
+    /// </summary>
+    /// <param name="permit">The user's confirmation.</param>
+    /// <param name="work">The work.</param>
+    /// <param name="progress">Receives the progress.</param>
+    /// <param name="messages">Receives the messages of pgBackRest.</param>
+    /// <param name="cancellation">Ends all of it.</param>
+    /// <exception cref="DrException"><c>RestoreDrillFailed</c>, and those of <see cref="RunAsync"/>.</exception>
+    internal async Task<(PgRestoreDrill Drill, T Result)> UseAsync<T>(
+        ChangePermit permit,
+        Func<DatabaseCopy, Task<T>> work,
+        IProgress<OperationProgress>? progress,
+        IProgress<OperationMessage>? messages,
+        CancellationToken cancellation)
+    {
+        try
+        {
+            var drill = await RunAsync(permit, progress, messages, cancellation).ConfigureAwait(false);
+            if (!drill.Passed)
+            {
+                throw RestoreDrillFailed(drill);
+            }
+
+            var node = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
+            var server = _script.Reached(_deployment.Topology.Postgres!);
+            var copy = new DatabaseCopy(node, server, _script.Place.BinDirectory, _script.Request.TimeLimit);
+            return (drill, await work(copy).ConfigureAwait(false));
+        }
+        finally
+        {
+            await EndAsync(permit, messages).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The error for a drill that did not pass.</summary>
+    public static DrException RestoreDrillFailed(PgRestoreDrill drill)
+    {
+        var failed = drill.Checks.Where(check => check.Status == CheckStatus.Fail);
+        var findings = string.Join("; ", failed.Select(check => $"{check.Id}: {check.Finding}"));
+        return DrException.Of(
+            DrErrorKind.InvalidData,
+            drill.Node,
+            $"Recovering {drill.Set} to {drill.Target} in a drill",
+            findings,
+            s_tablespace.Any(words => findings.Contains(words, StringComparison.Ordinal))
+                ? "The backup is older than this tablespace, and a drill must not write into it. Take a new backup."
+                : "Rely only on the other backup sets until the cause is found: see Test-PgBackRestRepository -Full.");
+    }
+
+    // It does not throw: the instance also ends at its time limit.
+    private async Task EndAsync(ChangePermit permit, IProgress<OperationMessage>? messages)
+    {
+        try
+        {
+            await EndAsync(await _deployment.Nodes.ChangingAsync(Node, permit, CancellationToken.None)
+                .ConfigureAwait(false)).ConfigureAwait(false);
+        }
+        catch (DrException failure)
+        {
+            Warn(messages, $"The copy on {Node.Name} could not be stopped. It ends by itself after "
+                + $"{_script.Request.TimeLimit}. To stop it now, run there: {_script.EndCommand}. {failure.Message}");
+        }
+    }
+
+    private async Task EndAsync(IChangingNode node)
+    {
+        await NodeUnits.CancelAsync(node, _script.Unit, CancellationToken.None).ConfigureAwait(false);
+        await NodeUnits.ForgetAsync(node, _script.Unit, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    // A kept instance does not end, so this follows the output only until the instance runs.
+    private async Task<UnitReading> FollowAsync(
+        INode node, DrillOutput output, IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        using var kept = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var lines = new LineStream(line =>
+        {
+            output.Take(line);
+            if (output.IsKept)
+            {
+                kept.Cancel();
+            }
+        });
+        try
+        {
+            return await NodeUnits.FollowAsync(node, _script.Unit, 0, lines, kept.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (output.IsKept && !cancellation.IsCancellationRequested)
+        {
+            return new UnitReading(_script.Unit, UnitState.Running);
+        }
+        catch (DrException)
+        {
+            Warn(messages, $"The drill continues on {Node.Name} as unit {_script.Unit}, and removes its files at its "
+                + $"end. To stop it now, run: {_script.EndCommand}");
+            throw;
+        }
+    }
+
+    // The drill has passed even if this cannot be written.
+    private async Task KeepProofAsync(
+        IChangingNode node,
+        PgRestoreDrill result,
+        IProgress<OperationMessage>? messages,
+        CancellationToken cancellation)
+    {
+        try
+        {
+            if (result.Passed)
+            {
+                await ProvenRestore.WriteAsync(_deployment, node, result, cancellation).ConfigureAwait(false);
+            }
+        }
+        catch (DrException failure)
+        {
+            Warn(messages, $"Test-DrReadiness will not know of this drill. {failure.Message}");
+        }
+    }
+
+    private static void Warn(IProgress<OperationMessage>? messages, string text) =>
+        messages?.Report(new OperationMessage(IsWarning: true, text));
+
+    private PgRestoreDrill Describe(DateTimeOffset started, DrillOutput output, UnitReading end)
+    {
+        var postgres = _deployment.Topology.Postgres!;
+        var report = new DrillReport(_script, output, end, postgres.Database);
+        var log = output.Log;
+        var phases = report.Phases().ToList();
+        var result = new PgRestoreDrill
+        {
+            Id = _script.Id,
+            Node = Node.Name,
+            StartedAt = started,
+            Set = _script.Path.Set.Label,
+            Repository = _script.Path.Set.Repository,
+            Timeline = _script.Path.Timeline,
+            Target = _script.Target,
+            Stop = log.Stop ?? "",
+            ReachedTime = log.LastTransactionAt,
+            ReachedLsn = log.RedoneTo,
+            Checks = [.. report.Checks()],
+            Content = report.Content?.ByName.ToDictionary(fact => fact.Key, fact => fact.Value) ?? [],
+            Phases = phases,
+            EstimatedRecovery = _estimate.At(phases),
+        };
+        return !output.IsKept ? result : result with
+        {
+            KeptDirectory = _script.Scratch.Directory,
+            KeptUntil = started + _script.Request.TimeLimit,
+            DumpCommand = _script.DumpCommand(postgres),
+            EndCommand = _script.EndCommand,
+        };
+    }
+}

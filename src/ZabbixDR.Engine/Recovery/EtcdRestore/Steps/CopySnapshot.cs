@@ -1,0 +1,90 @@
+using System.Security.Cryptography;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
+
+/// <summary>Copies a snapshot file to a member, beside its data.</summary>
+internal sealed record CopySnapshot : NodeStep
+{
+    // Ten minutes, and one second per megabyte. A slower connection is not fit for a recovery.
+    private static readonly TimeSpan s_least = TimeSpan.FromMinutes(10);
+
+    public required string File { get; init; }
+    public required string Sha256 { get; init; }
+    public required string Copy { get; init; }
+    public required string User { get; init; }
+    public required string Data { get; init; }
+
+    public static CopySnapshot Plan(MemberToRestore member, SnapshotToRestore snapshot) => new()
+    {
+        Id = $"copy-{member.Node.Name}",
+        Node = member.Node.Name,
+        What = $"Copy the snapshot ({ByteSize.ToText(snapshot.Size)}) to {member.CopyPath}",
+        Why = "The restore tool reads it from the member's own disk.",
+        Commands = [$"(write) {member.CopyPath}"],
+        Preparatory = true,
+        Idempotent = true,
+        Proof = $"The copy's SHA-256 is {snapshot.Sha256}.",
+        Undo = "The run deletes the copy at the end. It may also stay.",
+        TimeLimit = s_least + TimeSpan.FromSeconds(snapshot.Size >> 20),
+        File = snapshot.Path,
+        Sha256 = snapshot.Sha256,
+        Copy = member.CopyPath,
+        User = member.Config.User,
+        Data = member.Config.DataDirectory,
+    };
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        if (await NodeFiles.StatAsync(Seen, Copy, cancellation).ConfigureAwait(false) is null)
+        {
+            return StepState.NotDone("the copy does not exist");
+        }
+
+        var digest = await NodeFiles.Sha256Async(Seen, Copy, TimeLimit, cancellation).ConfigureAwait(false);
+        return digest == Sha256
+            ? StepState.Done($"SHA-256 {digest[..12]}…")
+            : StepState.NotDone($"its SHA-256 is {digest}");
+    }
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        await MakeDirectoryAsync(Data, User, cancellation).ConfigureAwait(false);
+        FileStream content;
+        try
+        {
+            content = new FileStream(File, FileMode.Open, FileAccess.Read, FileShare.Read);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw SnapshotNotHere(error.Message, error);
+        }
+
+        await using (content.ConfigureAwait(false))
+        {
+            // The file may have been replaced, or the run may be resumed on a machine with another file of this name.
+            var hash = await SHA256.HashDataAsync(content, cancellation).ConfigureAwait(false);
+            var digest = Convert.ToHexString(hash).ToLowerInvariant();
+            if (digest != Sha256)
+            {
+                throw SnapshotNotHere($"its SHA-256 is {digest}, and the plan's is {Sha256}", null);
+            }
+
+            content.Position = 0;
+            var attributes = FileAttributesOnNode.Private;
+            await NodeFiles.WriteAsync(Changed, Copy, content, content.Length, attributes, TimeLimit, cancellation)
+                .ConfigureAwait(false);
+        }
+    }
+
+    private DrException SnapshotNotHere(string why, Exception? cause) => DrException.Of(
+        DrErrorKind.NotFound,
+        Node,
+        $"Copying the snapshot {File}",
+        why,
+        "Put the file that the run was planned with there, on this machine.",
+        cause);
+}

@@ -1,0 +1,99 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
+
+/// <summary>
+/// Freezes Patroni's main process (SIGSTOP), while PostgreSQL continues. While etcd is down or has older data, no
+/// Patroni can then demote the primary for a missing leader key, or promote a standby because of an old key. The fence
+/// comes first: a reboot of the node would otherwise start a Patroni that is not frozen, beside a primary that still
+/// runs.
+/// </summary>
+internal sealed record FreezePatroni : NodeStep
+{
+    private const string Reason = "etcd is being restored. Resume-DrRun or Undo-DrRun removes this file.";
+
+    public required string Unit { get; init; }
+    public required string Run { get; init; }
+    public required string First { get; init; }
+
+    /// <param name="patroni">The Patroni.</param>
+    /// <param name="first">The server that will be the primary. Its Patroni is frozen last.</param>
+    /// <param name="run">The run.</param>
+    public static FreezePatroni Plan(PatroniToReplace patroni, PatroniToReplace? first, string run) => new()
+    {
+        Id = $"freeze-{patroni.Node.Name}",
+        Node = patroni.Node.Name,
+        What = "Freeze Patroni, and fence it. PostgreSQL continues",
+        Why = "Patroni's login to etcd names a raft index that the restored cluster has not reached: "
+            + "Patroni would hang, and PostgreSQL would be demoted. "
+            + "An old leader key must not change the primary either, not even after a reboot of the node.",
+        Commands = [.. UnitFence.SetCommands(patroni.Unit), Freeze(patroni.Unit).ToString()],
+        Idempotent = true,
+        Proof = "systemd has read the fence, and Patroni's main process is frozen (state T) or does not run.",
+        Undo = $"rm {UnitFence.PathFor(patroni.Unit)} "
+            + $"&& systemctl daemon-reload && systemctl kill --signal=CONT --kill-who=main {patroni.Unit}",
+        TimeLimit = TimeSpan.FromMinutes(1),
+        Unit = patroni.Unit,
+        Run = run,
+        First = (first ?? patroni).Node.Name,
+    };
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        if (!(await UnitFence.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).Holds)
+        {
+            return StepState.NotDone($"{UnitFence.PathFor(Unit)} does not exist, or systemd has not read it");
+        }
+
+        var report = await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false);
+        return report switch
+        {
+            { IsFrozen: true } => StepState.Done($"process {report.MainPid} is frozen"),
+            { IsDown: true } => StepState.Done($"{Unit} is {report.ActiveState}"),
+            _ => StepState.NotDone($"process {report.MainPid} runs"),
+        };
+    }
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        await UnitFence.SetAsync(Changed, Unit, Run, Reason, cancellation).ConfigureAwait(false);
+        if ((await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsDown)
+        {
+            return;
+        }
+
+        await RequireStandbyAsync(cancellation).ConfigureAwait(false);
+        await Changed.RunAsync(Freeze(Unit), cancellation).ConfigureAwait(false);
+        try
+        {
+            await RequireStandbyAsync(cancellation).ConfigureAwait(false);
+        }
+        catch (DrException)
+        {
+            await Changed.RunAsync(UnfreezePatroni.Thaw(Unit), CancellationToken.None).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    // A frozen leader loses its leader key. Another Patroni that is not frozen yet would then promote its own server.
+    private async Task RequireStandbyAsync(CancellationToken cancellation)
+    {
+        if (Node == First)
+        {
+            return;
+        }
+
+        var server = await ServerState.ReadAsync(Deployment.Postgres, Seen, cancellation).ConfigureAwait(false);
+        if (server.IsWritable)
+        {
+            throw EtcdRestoreErrors.PrimaryMoved(First, $"{Node} takes writes");
+        }
+    }
+
+    private static ChangingCommand Freeze(string unit) =>
+        AsRoot("systemctl", "kill", "--signal=STOP", "--kill-who=main", unit);
+}

@@ -1,0 +1,127 @@
+using System.Diagnostics;
+using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+
+/// <summary>
+/// Makes the primary archive all of its WAL, up to a commit that the step adds. PostgreSQL stops a recovery only at a
+/// commit or an abort, so the newest changes can be recovered only if a later commit is in the archive. WAL after the
+/// target stays there for another attempt. If archiving fails, a recovery to an archived target goes on.
+/// </summary>
+internal sealed record ArchiveCurrentWal : NodeStep
+{
+    // Older segments are archived first, so this takes as long as the archive needs to catch up.
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+    // The archiver tries three times, a second apart, when a segment is closed.
+    private static readonly TimeSpan s_usual = TimeSpan.FromSeconds(5);
+
+    // It tries again after a minute.
+    private static readonly TimeSpan s_longestStall = TimeSpan.FromSeconds(75);
+
+    private StepState _look = StepState.NotDone("the segment that the primary writes is not archived");
+
+    public required string User { get; init; }
+    public required IReadOnlyList<string> Write { get; init; }
+    public required IReadOnlyList<string> Waiting { get; init; }
+
+    /// <summary>The recovery, with its repository; null in a plan that waits for all repositories.</summary>
+    public PointInTimeRequest? For { get; init; }
+
+    public static ArchiveCurrentWal Plan(INode primary, PostgresSettings postgres, string run)
+    {
+        var write = Psql.Arguments(
+            postgres,
+            Psql.MaintenanceDatabase,
+            $"SELECT pg_logical_emit_message(true, 'zabbixdr', '{run}')",
+            "SELECT clock_timestamp() AT TIME ZONE 'UTC'",
+            "SELECT pg_walfile_name(pg_switch_wal())");
+        var waiting = Psql.Arguments(postgres, Psql.MaintenanceDatabase, ArchivedWal.Query);
+        return new ArchiveCurrentWal
+        {
+            Id = "archive-wal",
+            Node = primary.Name,
+            What = "Commit a message, switch the WAL segment, and wait until it is archived",
+            Why = "PostgreSQL stops a recovery only at a commit. Without a later commit in the archive, "
+                + "the newest changes could not be recovered. WAL after the target stays in the archive.",
+            Commands =
+            [
+                Psql.Command(postgres.User, write).ToString(),
+                Psql.Command(postgres.User, waiting).ToString(),
+                ArchiveBypass.Command,
+            ],
+            Preparatory = true,
+            Idempotent = true,
+            Proof = "The closed segment has no .ready file any more, or the repository has the WAL for the target.",
+            Undo = "Nothing to undo: the message is in the WAL only.",
+            TimeLimit = s_limit,
+            User = postgres.User,
+            Write = [.. write],
+            Waiting = [.. waiting],
+        };
+    }
+
+    public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(_look);
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        await using var bypass = Begin(new([Node!]) { NeedsPush = true }, messages);
+        var written = await Changed.RunAsync(Psql.Command(User, Write), cancellation).ConfigureAwait(false);
+        var (time, segment) = (written.Lines[^2], written.Lines[^1]);
+        var (stalled, first, nextLook) = (Stopwatch.StartNew(), "", s_usual);
+        while (await ReadWaitingAsync().ConfigureAwait(false) is var waiting && !ArchivedWal.IsIn(segment, waiting))
+        {
+            if (waiting.Min(StringComparer.Ordinal) is { } oldest && oldest != first)
+            {
+                (first, nextLook) = (oldest, s_usual);
+                stalled.Restart();
+            }
+            else if (For is { } request && stalled.Elapsed > nextLook)
+            {
+                if (await IsArchivedAsync(request, cancellation).ConfigureAwait(false))
+                {
+                    var reason = $"repository {request.Repository} has the WAL up to the target, "
+                        + "and later WAL may stay in the old data only";
+                    messages?.Report(new OperationMessage(
+                        IsWarning: true, $"{Node} fails to archive its WAL. The recovery goes on: {reason}."));
+                    _look = StepState.Done(reason);
+                    return;
+                }
+
+                nextLook = stalled.Elapsed < s_longestStall ? stalled.Elapsed + s_usual : throw ArchivingStalled(first);
+            }
+
+            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+        }
+
+        _look = StepState.Done($"{segment} is archived, with a commit at {time}Z") with
+        {
+            Facts = new Dictionary<string, string> { [PointInTimeFacts.LastCommit] = time },
+        };
+
+        async Task<IReadOnlyList<string>> ReadWaitingAsync() =>
+            (await Changed.RunAsync(Psql.Command(User, Waiting), cancellation).ConfigureAwait(false)).Lines;
+    }
+
+    // With archive-async, one repository gets its WAL although another one fails. The latest state also needs the WAL
+    // that is archived when the primary stops, which nothing would prove.
+    private async Task<bool> IsArchivedAsync(PointInTimeRequest request, CancellationToken cancellation)
+    {
+        var judging = () => RecoveryJudge.RequireAsync(Deployment, request.Search, isArchiving: false, cancellation);
+        return request.Target.Kind != RecoveryTargetKind.Latest
+            && (await DrException.TryAsync(judging).ConfigureAwait(false)).Value is not null;
+    }
+
+    private DrException ArchivingStalled(string oldest) => DrException.Of(
+        DrErrorKind.Precondition,
+        Node,
+        What,
+        $"the recovery needs WAL that is not archived, and {oldest.Replace(".ready", "", StringComparison.Ordinal)} "
+            + $"has been waiting for {s_longestStall.TotalSeconds:0} s",
+        "Debug-DrDeployment finds the cause. Or choose a target within Get-PgRecoveryWindow.");
+}

@@ -1,0 +1,68 @@
+using System.Text;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+
+/// <summary>
+/// Saves Patroni's dynamic configuration. The copy in the data directory will be as old as the backup.
+/// </summary>
+internal sealed record SavePatroniConfiguration : NodeStep
+{
+    private static readonly FileAttributesOnNode s_secret =
+        new("root", "root", UnixFileMode.UserRead | UnixFileMode.UserWrite);
+
+    public required string Member { get; init; }
+    public required string Configuration { get; init; }
+    public required string File { get; init; }
+
+    /// <param name="node">The node.</param>
+    /// <param name="member">The etcd member to read from.</param>
+    /// <param name="key">The configuration's key in etcd.</param>
+    /// <param name="configuration">The configuration, as it was found.</param>
+    /// <param name="run">The run.</param>
+    public static SavePatroniConfiguration Plan(
+        INode node, string member, string key, ConfigurationToKeep configuration, string run)
+    {
+        var file = $"{RunJournals.NodeFolder}/{run}.configuration.json";
+        return new SavePatroniConfiguration
+        {
+            Id = "save-configuration",
+            Node = node.Name,
+            What = $"Save Patroni's dynamic configuration in {file}",
+            Why = "The run does not change the key in etcd. If the key is lost meanwhile, "
+                + "Patroni takes the restored patroni.dynamic.json, which is as old as the backup.",
+            Commands = [$"(etcd) read {key}", $"(write) {file}"],
+            Preparatory = true,
+            Idempotent = true,
+            Proof = "The file has the settings that were found.",
+            Undo = "The file may stay.",
+            TimeLimit = TimeSpan.FromMinutes(1),
+            Member = member,
+            Configuration = configuration.Digest,
+            File = file,
+        };
+    }
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        var text = await NodeFiles.ReadTextAsync(Seen, File, cancellation).ConfigureAwait(false);
+        return text is not null
+            && DynamicConfiguration.Normalize(text) is { } kept
+            && DynamicConfiguration.Digest(kept) == Configuration
+                ? StepState.Done($"{File} has the configuration")
+                : StepState.NotDone($"{File} lacks the configuration, or it was changed since the plan was made");
+    }
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        if (await ConfigurationToKeep.ReadAsync(Deployment, Member, cancellation).ConfigureAwait(false) is { } now)
+        {
+            await NodeFiles.WriteAsync(Changed, File, Encoding.UTF8.GetBytes(now), s_secret, cancellation)
+                .ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,118 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+
+/// <summary>
+/// Stops the run if somebody has started one of the fenced servers. It could become the primary, with the old data.
+/// </summary>
+internal sealed record VerifyServersStopped : RunStep
+{
+    /// <summary>Patroni's unit on each node.</summary>
+    public required IReadOnlyDictionary<string, string> Units { get; init; }
+
+    /// <summary>The pg_controldata command of each node, that of the recovered server first.</summary>
+    public required IReadOnlyDictionary<string, IReadOnlyList<string>> Control { get; init; }
+
+    /// <param name="target">The recovered server.</param>
+    /// <param name="others">The other servers.</param>
+    public static VerifyServersStopped Plan(ServerToRecover target, IReadOnlyList<ServerToRecover> others) => new()
+    {
+        Id = "verify-stopped",
+        What = $"Verify that PostgreSQL is still stopped on {string.Join(", ", others.Select(one => one.Node.Name))}",
+        Why = "They must not become the primary. With synchronous replication, Patroni's keys in etcd prevent that. "
+            + "Otherwise it is prevented only while they are stopped.",
+        Commands = ["(systemd) ActiveState of Patroni, and its fence", "(PostgreSQL) whether it answers"],
+        Idempotent = true,
+        Proof = "Each Patroni is fenced and stopped, and nothing listens on PostgreSQL's socket there.",
+        Undo = "Nothing to undo: the step only reads.",
+        TimeLimit = TimeSpan.FromMinutes(1),
+        Units = others.ToDictionary(other => other.Node.Name, other => other.Unit),
+        Control = others.Prepend(target).ToDictionary(
+            server => server.Node.Name,
+            IReadOnlyList<string> (server) => [$"{server.BinDirectory}/pg_controldata", "-D", server.DataDirectory]),
+    };
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        var missing = new List<string>();
+        foreach (var (name, unit) in Units)
+        {
+            var node = RunNodes.Observe(name);
+            if (await IsMissingAsync(node, cancellation).ConfigureAwait(false))
+            {
+                missing.Add(name);
+                continue;
+            }
+
+            var fence = await UnitFence.LookAsync(node, unit, cancellation).ConfigureAwait(false);
+            var report = await UnitReport.ReadAsync(node, unit, cancellation).ConfigureAwait(false);
+            var server = await ServerState.ReadAsync(Deployment.Postgres, node, cancellation).ConfigureAwait(false);
+            if (!fence.Holds || !report.IsDown || !server.IsStopped)
+            {
+                var fenced = fence.Holds ? "in place" : "gone";
+                var seen = $"{unit} is {report.ActiveState}, its fence is {fenced}, PostgreSQL {server.Evidence}";
+                throw ServerStartedMeanwhile(node, unit, seen);
+            }
+        }
+
+        await RequireNoneHasLedAsync(missing, cancellation).ConfigureAwait(false);
+        return StepState.Done(missing.Count == 0
+            ? "all of them are stopped"
+            : $"{string.Join(", ", missing)}: no answer. The run stopped it before, and its fence outlasts a reboot.");
+    }
+
+    public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
+        Task.CompletedTask;
+
+    // A server that somebody let lead meanwhile has archived a timeline of the same number as the recovered one.
+    // PostgreSQL would then not start on the recovered data.
+    private async Task RequireNoneHasLedAsync(List<string> missing, CancellationToken cancellation)
+    {
+        var timelines = await Task.WhenAll(Control.Where(one => !missing.Contains(one.Key)).Select(ReadAsync))
+            .ConfigureAwait(false);
+        var (_, recovered) = timelines[0];
+        foreach (var (name, timeline) in timelines.Skip(1).Where(other => other.Timeline >= recovered && recovered > 0))
+        {
+            throw ServerHasLed(name, timeline, recovered);
+        }
+
+        async Task<(string Name, int Timeline)> ReadAsync(KeyValuePair<string, IReadOnlyList<string>> one)
+        {
+            // A replica may have no data yet.
+            var look = new ObservingCommand(one.Value[0], [.. one.Value.Skip(1)])
+            {
+                User = "root",
+                AcceptedExitCodes = [0, 1],
+            };
+            var said = await RunNodes.Observe(one.Key).RunAsync(look, cancellation).ConfigureAwait(false);
+            return (one.Key, ControlFile.Parse(said.Lines)?.End.Timeline ?? 0);
+        }
+    }
+
+    private static DrException ServerHasLed(string node, int timeline, int recovered) => DrException.Of(
+        DrErrorKind.Precondition,
+        node,
+        "Checking that no other server has led meanwhile",
+        $"its data is on timeline {timeline}, and the recovered data is on timeline {recovered}",
+        "Somebody has started it, and it has the newest data now. Give the run up with Remove-DrLock, delete "
+            + "zabbixdr-fence.conf of the stopped units, and start Patroni there first. Then plan the recovery anew.");
+
+    private static async Task<bool> IsMissingAsync(INode node, CancellationToken cancellation)
+    {
+        var answer = node.RunAsync(new ObservingCommand("true"), cancellation);
+        var (_, failure) = await DrException.TryAsync(() => answer).ConfigureAwait(false);
+        return failure?.Kind == DrErrorKind.Unreachable;
+    }
+
+    private static DrException ServerStartedMeanwhile(INode node, string unit, string seen) => DrException.Of(
+        DrErrorKind.Precondition,
+        node.Name,
+        "Checking that the other servers are still stopped",
+        seen,
+        $"Somebody has started it on the old data. Stop it (systemctl stop {unit}, and check that PostgreSQL ends). "
+            + $"Restore its fence ({UnitFence.PathFor(unit)}, AssertPathExists=! of its own path; "
+            + "systemctl daemon-reload). Then resume the run.");
+}

@@ -1,0 +1,46 @@
+using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+
+/// <summary>Checks once more that the target can be reached, as the last check before anything stops.</summary>
+internal sealed record VerifyTargetReachable : RunStep
+{
+    public required PointInTimeRequest Request { get; init; }
+    public required int Timeline { get; init; }
+
+    public static VerifyTargetReachable Plan(PointInTimeRequest request, RecoveryPath path) => new()
+    {
+        Id = "verify-target",
+        What = $"Verify that {path.Set.Label} and the WAL of timeline {path.Timeline} reach {request.Target}",
+        Why = "Nothing is stopped yet. If archived WAL were missing, "
+            + "the recovered server would not start, or data would be lost.",
+        Commands = ["(pgBackRest) info, repo-ls of the archive, archive-get of its newest segments"],
+        Preparatory = true,
+        Idempotent = true,
+        Proof = "The cluster is on that timeline, or the user named it. "
+            + "The repository has the set and all WAL from its start to the target.",
+        Undo = "Nothing to undo: the step only reads.",
+        TimeLimit = 3 * ReadRepositories.DefaultTimeLimit,
+        Request = request with { Set = path.Set.Label, Repository = path.Set.Repository },
+        Timeline = path.Timeline,
+    };
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        var path = await RecoveryJudge.RequireAsync(Deployment, Request.Search, isArchiving: false, cancellation)
+            .ConfigureAwait(false);
+        return path.Timeline == Timeline ? StepState.Done(path.Why) : throw TimelineMoved(path);
+    }
+
+    public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
+        Task.CompletedTask;
+
+    private DrException TimelineMoved(RecoveryPath path) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Finding a recovery path to {Request.Target} on timeline {Timeline}",
+        $"the cluster is on timeline {path.Timeline} now: there was a failover or a recovery since the plan was made",
+        "Make a new plan. Nothing was changed.");
+}

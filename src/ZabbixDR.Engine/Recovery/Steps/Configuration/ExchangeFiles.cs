@@ -1,0 +1,111 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
+
+/// <summary>
+/// Exchanges files in use with those in one part of their work folders, and keeps them in another part.
+/// </summary>
+internal abstract record ExchangeFiles : NodeStep
+{
+    private const string Units = "/etc/systemd/system/";
+    private const string Relabel = "restorecon -RF";
+    private const string Reload = "systemctl daemon-reload";
+
+    // A file that was written elsewhere may have the SELinux label of that place.
+    private const string After =
+        $$"""
+        set -eu
+        mark=$1 reload=$2
+        shift 2
+        if command -v selinuxenabled >/dev/null && selinuxenabled; then
+            for path; do
+                if [ -e "$path" ]; then {{Relabel}} -- "$path"; fi
+            done
+        fi
+        [ -z "$reload" ] || {{Reload}}
+        mark "$mark"
+        """;
+
+    private static readonly string s_put = NodeScript.Read("put-files.sh");
+
+    /// <summary>The time limit. Renaming takes some milliseconds for each file.</summary>
+    protected static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+
+    /// <summary>The run that has prepared the files.</summary>
+    public required string Run { get; init; }
+
+    /// <summary>The folders, in the order of the restore.</summary>
+    public required IReadOnlyList<FolderToRestore> Folders { get; init; }
+
+    /// <summary>The file that is written last.</summary>
+    protected abstract string Mark { get; }
+
+    /// <summary>The part of the work folders with the files to put in place.</summary>
+    protected abstract string From { get; }
+
+    /// <summary>The part of the work folders that keeps the files in use.</summary>
+    protected abstract string Kept { get; }
+
+    /// <summary>The work folders' parts of one kind, for a plan.</summary>
+    protected static string Places(IEnumerable<FolderToRestore> folders, string run, string part) =>
+        string.Join(", ", folders.Select(folder => $"{folder.Work(run)}/{part}"));
+
+    /// <summary>What runs after the exchange, for a plan.</summary>
+    protected static IEnumerable<string> CommandsAfter(IReadOnlyList<string> paths) => new[]
+    {
+        paths.Any(SelinuxStore.Contains) ? SelinuxStore.Load.Title : null,
+        $"{Relabel} (if SELinux is on)",
+        ChangesUnits(paths) ? Reload : null,
+    }.OfType<string>();
+
+    /// <summary>What is true once the files are exchanged.</summary>
+    protected virtual string Outcome => $"the other files are kept, such as in {Folders[^1].Work(Run)}/{Kept}";
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
+        await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is null
+            ? StepState.NotDone("not all files are exchanged")
+            : StepState.Done(Outcome);
+
+    /// <summary>The command that exchanges the files in one folder.</summary>
+    internal static ChangingCommand Put(FolderToRestore folder, string run, string from, string kept) =>
+        AsOwner.Run(folder.Base, "sh", "-c", s_put, "zabbixdr", folder.Work(run), folder.Folder, from, kept) with
+        {
+            TimeLimit = Limit,
+            Title = $"a script that exchanges files in {folder.Folder}",
+        };
+
+    /// <summary>Exchanges the files, folder by folder.</summary>
+    protected async Task ExchangeAsync(IEnumerable<FolderToRestore> folders, CancellationToken cancellation)
+    {
+        foreach (var folder in folders)
+        {
+            var put = Put(folder, Run, From, Kept);
+            await Changed.RunAsync(put, cancellation).ConfigureAwait(false);
+        }
+
+        if (Folders.Any(folder => SelinuxStore.Contains(folder.Folder)))
+        {
+            await Changed.RunAsync(SelinuxStore.Load, cancellation).ConfigureAwait(false);
+        }
+
+        var reload = ChangesUnits([.. Folders.SelectMany(folder => folder.Paths)]) ? "yes" : "";
+        string[] paths = [.. Folders.SelectMany(folder => folder.Entries)];
+        var after = AsOwner.Script(After, [Mark, reload, .. paths]) with { TimeLimit = Limit, Title = What };
+        await Changed.RunAsync(after, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Tells the user which services still use the other files.</summary>
+    protected void TellToRestart(IProgress<OperationMessage>? messages, IReadOnlyList<string> units)
+    {
+        if (units.Count > 0)
+        {
+            var text = $"Restart on {Node}, to use these files: {string.Join(", ", units)}.";
+            messages?.Report(new OperationMessage(IsWarning: true, text));
+        }
+    }
+
+    private static bool ChangesUnits(IEnumerable<string> paths) =>
+        paths.Any(path => path.StartsWith(Units, StringComparison.Ordinal));
+}

@@ -1,0 +1,186 @@
+using System.Globalization;
+using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.References;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Configuration;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
+
+/// <summary>A node whose files are restored.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="Archive">The archive that has the files.</param>
+/// <param name="Folders">The files by folder, in the order in which they are put in place.</param>
+/// <param name="Size">The size of the files, in bytes.</param>
+/// <param name="Services">The running services that read the files only at their start.</param>
+internal sealed record NodeToRestore(
+    INode Node,
+    ArchiveToRestore Archive,
+    IReadOnlyList<FolderToRestore> Folders,
+    long Size,
+    IReadOnlyList<ServiceToRestart> Services)
+{
+    /// <summary>Those of the services that the run restarts.</summary>
+    public IReadOnlyList<ServiceToRestart> Restarts { get; init; } = [];
+
+    /// <summary>The units that use the files, and are stopped although they start with the host.</summary>
+    public IReadOnlyList<string> Stopped { get; init; } = [];
+
+    /// <summary>The folders that the node's services and jobs need.</summary>
+    public IReadOnlyList<NeededFolder> Needed { get; init; } = [];
+
+    /// <summary>Whether the whole host is rebuilt.</summary>
+    public bool IsRebuilt { get; init; }
+
+    /// <summary>The folders to create if they are missing: all in a rebuild, else those above the files.</summary>
+    public IEnumerable<NeededFolder> FoldersToMake => Needed.Where(needed => IsRebuilt
+        || Folders.Any(folder => $"{folder.Folder}/".StartsWith($"{needed.Path}/", StringComparison.Ordinal)));
+
+    /// <summary>The node, in a run that starts some units after the restore.</summary>
+    public NodeToRestore WithStart(IReadOnlyList<string> units) => this with
+    {
+        Restarts = [.. Services.Where(service => units.Contains(service.Unit))],
+        Stopped = [.. Stopped.Except(units)],
+    };
+
+    /// <summary>The units that the user must restart.</summary>
+    public IEnumerable<string> LeftToRestart => Services.Except(Restarts).Select(service => service.Unit);
+
+    /// <summary>All paths that are restored.</summary>
+    public IReadOnlyList<string> Paths => [.. Folders.SelectMany(folder => folder.Paths).Order(StringComparer.Ordinal)];
+
+    /// <summary>Compares the files with those on the node, and checks that they can be restored there.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="node">The node.</param>
+    /// <param name="archived">The node in its archive.</param>
+    /// <param name="paths">The paths to restore, without control characters.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    /// <returns>What to restore; null if the node has it already.</returns>
+    /// <exception cref="DrException">
+    /// <c>ConfigurationPathNotArchived</c>, <c>ConfigurationPathNotCovered</c>, <c>ConfigurationOwnersMissing</c>, and
+    /// those of reading the node.
+    /// </exception>
+    public static async Task<NodeToRestore?> LookAsync(
+        DeploymentSession deployment,
+        INode node,
+        ArchivedNode archived,
+        IReadOnlySet<string> paths,
+        CancellationToken cancellation)
+    {
+        var entries = EntryDifference.ByPath(archived.Files.Entries);
+        var wanted = entries.Values.Where(entry => paths.Contains(SafeText.Of(entry.Path))).ToList();
+        if (paths.Except(wanted.Select(entry => SafeText.Of(entry.Path))).FirstOrDefault() is { } unknown)
+        {
+            throw ConfigurationPathNotArchived(archived.Archive.Path, node, unknown);
+        }
+
+        var references = archived.Files.References;
+        var obstacle = ConfigurationRestorePlan.ObstacleOn(node, deployment.Topology, references);
+        if (wanted.Find(entry => obstacle(entry.Path) is not null) is { } outside)
+        {
+            throw ConfigurationPathNotCovered(node, outside.Path, obstacle(outside.Path)!);
+        }
+
+        var source = ConfigurationSource.Of(node, deployment.Topology, includeHostKeys: true).With(references);
+        var live = await new LiveSource(source).ListAsync(cancellation).ConfigureAwait(false);
+        var different = wanted.Where(entry => live.GetValueOrDefault(entry.Path) is not { } now
+            || EntryDifference.Between(entry, now).Count > 0).Select(entry => entry.Path)
+            .Where(path => !EntryDifference.IsWrittenByPatroni(path, live));
+        var needed = (references?.Folders ?? []).Where(folder => NodeReferences.Permits(folder.Path)).ToList();
+        var known = await WithAsync(node, live, needed, cancellation).ConfigureAwait(false);
+        var folders = FolderToRestore.Sort(different, entries, known, path => obstacle(path) is null);
+        if (folders.Count == 0)
+        {
+            return null;
+        }
+
+        var restored = folders.SelectMany(folder => folder.Paths).Select(path => entries[path]).ToList();
+        await RequireOwnersAsync(node, restored, cancellation).ConfigureAwait(false);
+        var used = (references ?? NodeReferences.None).WithOrigins(restored.Select(entry => entry.Path));
+        var services = await ServiceToRestart.FindAsync(deployment, node, used, cancellation).ConfigureAwait(false);
+        var running = services.Where(service => !service.IsStopped).ToList();
+        return new NodeToRestore(node, archived.Archive, folders, restored.Sum(entry => entry.Size), running)
+        {
+            Stopped = [.. services.Except(running).Select(service => service.Unit)],
+            Needed = needed,
+        };
+    }
+
+    // They exist by the time that the files are written. Nothing can be renamed from above into a mount point.
+    private static async Task<Dictionary<string, ManifestEntry>> WithAsync(
+        INode node,
+        IReadOnlyDictionary<string, ManifestEntry> live,
+        List<NeededFolder> folders,
+        CancellationToken cancellation)
+    {
+        var list = new ObservingCommand("findmnt", "--list", "--noheadings", "--output=TARGET");
+        var mounts = folders.Count == 0 ? [] : (await node.RunAsync(list, cancellation).ConfigureAwait(false)).Lines;
+        var made = folders.ExceptBy(mounts, one => one.Path).Select(one => new ManifestEntry(
+            one.Path, ManifestEntryType.Directory, 0, one.Mode, one.Owner, one.Group, 0, 0, default, null, null));
+        return EntryDifference.ByPath(made.Concat(live.Values));
+    }
+
+    // tar would use the numbers of the old host instead, which may belong to other accounts on a new one.
+    private static async Task RequireOwnersAsync(
+        INode node, IReadOnlyList<ManifestEntry> entries, CancellationToken cancellation)
+    {
+        var users = entries.Select(entry => (entry.Owner, entry.Uid)).Distinct();
+        var groups = entries.Select(entry => (entry.Group, entry.Gid)).Distinct();
+        var missing = await MissingAsync(node, "passwd", users, cancellation).ConfigureAwait(false);
+        var without = await MissingAsync(node, "group", groups, cancellation).ConfigureAwait(false);
+        if (missing.Count + without.Count > 0)
+        {
+            throw ConfigurationOwnersMissing(node, missing, without);
+        }
+    }
+
+    private static async Task<IReadOnlyList<(string Name, int Number)>> MissingAsync(
+        INode node, string database, IEnumerable<(string Name, int Number)> wanted, CancellationToken cancellation)
+    {
+        // An owner without a name has its number as the name.
+        var named = wanted.Where(one => one.Name != one.Number.ToString(CultureInfo.InvariantCulture)).ToList();
+        if (named.Count == 0)
+        {
+            return [];
+        }
+
+        const int NotAllFound = 2;
+        var command = new ObservingCommand("getent", ["--", database, .. named.Select(one => one.Name)])
+        {
+            AcceptedExitCodes = [0, NotAllFound],
+        };
+        var found = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+        var names = found.Lines.Select(line => line.Split(':')[0]).ToHashSet(StringComparer.Ordinal);
+        return named.FindAll(one => !names.Contains(one.Name));
+    }
+
+    private static DrException ConfigurationPathNotArchived(string archive, INode node, string path) => DrException.Of(
+        DrErrorKind.Precondition,
+        node.Name,
+        $"Looking for {path} in {archive}",
+        "the archive does not have it",
+        "Nothing was changed. Compare-DrConfiguration lists what can be restored: what is Changed or Removed.");
+
+    /// <summary>The error for a path that the archive has, but that no restore changes.</summary>
+    internal static DrException ConfigurationPathNotCovered(INode node, string path, string reason) => DrException.Of(
+        DrErrorKind.NotFound,
+        node.Name,
+        $"Restoring {path}",
+        reason,
+        "It was not changed. If you trust and need it, restore it by hand with tar.");
+
+    private static DrException ConfigurationOwnersMissing(
+        INode node, IReadOnlyList<(string Name, int Number)> users, IReadOnlyList<(string Name, int Number)> groups)
+    {
+        static string Show(string kind, (string Name, int Number) one) =>
+            string.Create(CultureInfo.InvariantCulture, $"{kind} {one.Name} ({one.Number})");
+        var missing = users.Select(user => Show("user", user)).Concat(groups.Select(group => Show("group", group)));
+        return DrException.Of(
+            DrErrorKind.Precondition,
+            node.Name,
+            "Checking the owners of the files",
+            $"these do not exist there: {string.Join(", ", missing)}",
+            "Nothing was changed. Install the packages that create them, or create them with groupadd and useradd. The "
+                + "numbers are those of the old host, and need not be the same.");
+    }
+}

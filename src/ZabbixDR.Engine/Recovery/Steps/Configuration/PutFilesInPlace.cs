@@ -1,0 +1,51 @@
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
+
+/// <summary>Puts the prepared files in place by renaming, and keeps the old ones in the work folders.</summary>
+internal sealed record PutFilesInPlace : ExchangeFiles
+{
+    /// <summary>The units that the user must restart, since the run does not.</summary>
+    public required IReadOnlyList<string> LeftToRestart { get; init; }
+
+    /// <summary>The stopped units that use the files.</summary>
+    public IReadOnlyList<string> Stopped { get; init; } = [];
+
+    protected override string Mark => $"{RunJournals.NodeFolder}/{Run}.restored";
+    protected override string From => "new";
+    protected override string Kept => "old";
+
+    public static PutFilesInPlace Plan(NodeToRestore node, string run) => new()
+    {
+        Id = $"restore-{node.Node.Name}",
+        Node = node.Node.Name,
+        What = $"Put {node.Paths.Count} files and folders in place, and keep the old ones",
+        Why = "Each file is exchanged with one rename: a program reads the old one or the new one, never a part.",
+        Commands =
+        [
+            .. node.Paths.Select(path => $"(replace) {path}"),
+            .. CommandsAfter(node.Paths),
+        ],
+        Destructive = true,
+        Idempotent = true,
+        Proof = "No prepared file is left, and the mark that is written last exists.",
+        Undo = $"Undo-DrRun puts the old files back. They are in {Places(node.Folders, run, "old")}.",
+        TimeLimit = Limit,
+        Run = run,
+        Folders = node.Folders,
+        LeftToRestart = [.. node.LeftToRestart],
+        Stopped = node.Stopped,
+    };
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        await ExchangeAsync(Folders, cancellation).ConfigureAwait(false);
+        TellToRestart(messages, LeftToRestart);
+        if (Stopped.Count > 0)
+        {
+            var text = $"Stopped on {Node}: {string.Join(", ", Stopped)}. Once their data is there, start them: "
+                + $"systemctl start {string.Join(' ', Stopped)}";
+            messages?.Report(new OperationMessage(IsWarning: true, text));
+        }
+    }
+}

@@ -1,0 +1,168 @@
+using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
+
+/// <summary>A service that reads restored files only at its start.</summary>
+/// <param name="Unit">Its unit.</param>
+/// <param name="Kind">What its restart needs.</param>
+internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
+{
+    private const string Zabbix = "/etc/zabbix/";
+
+    /// <summary>Whether it is stopped, although it starts with the host.</summary>
+    public bool IsStopped { get; init; }
+
+    // Debian has the version in the name: php8.4-fpm.service.
+    private const string Php = "php*fpm.service";
+
+    // Services beside the database and Zabbix, by the beginning of their files' paths. Apache may run PHP itself.
+    private static readonly (string Path, string Unit)[] s_others =
+    [
+        ("/etc/apache2/", "apache2.service"),
+        ("/etc/bind/", "named.service"),
+        ("/etc/haproxy/", "haproxy.service"),
+        ("/etc/httpd/", "httpd.service"),
+        ("/etc/keepalived/", "keepalived.service"),
+        ("/etc/named", "named.service"),
+        ("/etc/nginx/", "nginx.service"),
+        ("/etc/pgbouncer/", "pgbouncer.service"),
+        ("/etc/snmp/snmptrapd", "snmptrapd.service"),
+        ("/etc/php", Php),
+        ("/etc/php/", "apache2.service"),
+        ($"{Zabbix}apache", "apache2.service"),
+        ($"{Zabbix}nginx", "nginx.service"),
+        ($"{Zabbix}php-fpm", Php),
+        ($"{Zabbix}web/", Php),
+        ($"{Zabbix}zabbix.conf.php", Php),
+    ];
+
+    /// <summary>Lists the services on a node that use the paths, and run now or start with the host.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="node">The node.</param>
+    /// <param name="paths">The restored paths.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    public static async Task<IReadOnlyList<ServiceToRestart>> FindAsync(
+        DeploymentSession deployment, INode node, IReadOnlyList<string> paths, CancellationToken cancellation)
+    {
+        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+        var names = new NodePaths(deployment.Topology, platform);
+        var units = Of(node.Definition, names, paths);
+        if (units.Count == 0)
+        {
+            return [];
+        }
+
+        // An empty line divides the units.
+        string[] show = ["show", "--property=Id,ActiveState,UnitFileState", "--", .. units];
+        var shown = await node.RunAsync(new ObservingCommand("systemctl", show), cancellation).ConfigureAwait(false);
+        return
+        [
+            .. InUse(shown.Output)
+                .Select(unit => new ServiceToRestart(unit.Name, KindOf(unit.Name)) { IsStopped = !unit.IsRunning }),
+        ];
+
+        ServiceKind KindOf(string unit)
+        {
+            if (unit == names.EtcdUnit)
+            {
+                return ServiceKind.Etcd;
+            }
+
+            return unit == names.PatroniUnit ? ServiceKind.Patroni : ServiceKind.Other;
+        }
+    }
+
+    /// <summary>Reads which units run, or would at the next start of the host.</summary>
+    internal static IEnumerable<(string Name, bool IsRunning)> InUse(string shown)
+    {
+        var units =
+            from unit in shown.Split("\n\n")
+            let isRunning = ActiveState().IsMatch(unit)
+            where isRunning || Enabled().IsMatch(unit)
+            select (Name: Id().Match(unit).Groups[1].Value, isRunning);
+        return units.Distinct().OrderBy(unit => unit.Name, StringComparer.Ordinal);
+    }
+
+    /// <summary>Lists the services that use the paths, whether they exist or not.</summary>
+    internal static IReadOnlyList<string> Of(DrTopologyNode node, NodePaths units, IReadOnlyList<string> paths)
+    {
+        (NodeRole Role, string Unit, string[] Files)[] servers =
+        [
+            (NodeRole.Postgres, units.PatroniUnit, ["/etc/patroni", units.PatroniConfigFile]),
+            (NodeRole.Etcd, units.EtcdUnit, ["/etc/etcd", "/etc/default/etcd"]),
+            (NodeRole.ZabbixServer, units.ZabbixServerUnit,
+                [$"{Zabbix}zabbix_server", units.ZabbixServerConfigFile, "/etc/sysconfig/zabbix-server"]),
+        ];
+        var found = new SortedSet<string>(StringComparer.Ordinal);
+        foreach (var path in paths)
+        {
+            found.UnionWith(servers.Where(server => node.Roles.Contains(server.Role)
+                && Array.Exists(server.Files, file => path.StartsWith(file, StringComparison.Ordinal)))
+                .Select(server => server.Unit));
+            if (OwnUnit().Match(path) is { Success: true } unit)
+            {
+                found.Add(unit.Groups[1].Value);
+            }
+
+            if (Options().Match(path) is { Success: true } options)
+            {
+                found.Add($"{options.Groups[1].Value}.service");
+            }
+
+            var others = Array.FindAll(s_others, one => path.StartsWith(one.Path, StringComparison.Ordinal));
+            found.UnionWith(others.Select(other => other.Unit));
+            if (others.Length == 0 && path.StartsWith(Zabbix, StringComparison.Ordinal))
+            {
+                found.UnionWith(ZabbixUnits(path[Zabbix.Length..], node, units));
+            }
+        }
+
+        return [.. found];
+    }
+
+    // A file that belongs to no program alone, such as a certificate, may be used by all.
+    private static IEnumerable<string> ZabbixUnits(string name, DrTopologyNode node, NodePaths units)
+    {
+        (string Prefix, string Unit)[] programs =
+        [
+            ("zabbix_agentd", "zabbix-agent.service"),
+            ("zabbix_agent2", "zabbix-agent2.service"),
+            ("zabbix_proxy", "zabbix-proxy.service"),
+            ("zabbix_server", units.ZabbixServerUnit),
+        ];
+        var own = Array.FindAll(programs, program => name.StartsWith(program.Prefix, StringComparison.Ordinal));
+        return (own.Length > 0 ? own : programs).Select(program => program.Unit)
+            .Where(unit => unit != units.ZabbixServerUnit || node.Roles.Contains(NodeRole.ZabbixServer));
+    }
+
+    [GeneratedRegex(@"^/etc/systemd/system/([^/]+\.service)(\.d)?(/|$)", RegexOptions.CultureInvariant)]
+    private static partial Regex OwnUnit();
+
+    [GeneratedRegex("^/etc/(?:default|sysconfig)/([^/]+)$", RegexOptions.CultureInvariant)]
+    private static partial Regex Options();
+
+    [GeneratedRegex("^ActiveState=(active|activating|reloading)$", RegexOptions.Multiline)]
+    private static partial Regex ActiveState();
+
+    [GeneratedRegex("^UnitFileState=enabled$", RegexOptions.Multiline)]
+    private static partial Regex Enabled();
+
+    [GeneratedRegex("^Id=(.+)$", RegexOptions.Multiline)]
+    private static partial Regex Id();
+}
+
+/// <summary>What the restart of a service needs. They are restarted in this order.</summary>
+internal enum ServiceKind
+{
+    /// <summary>Nothing.</summary>
+    Other,
+
+    /// <summary>A majority of the other members must be healthy.</summary>
+    Etcd,
+
+    /// <summary>Another server must be the primary.</summary>
+    Patroni,
+}

@@ -1,0 +1,90 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
+
+/// <summary>The errors of planning a restore of etcd, where nothing was changed yet, and those of its run.</summary>
+internal static class EtcdRestoreErrors
+{
+    public static DrException SnapshotNotRestorable(EtcdSnapshotCheck check) => DrException.Of(
+        DrErrorKind.InvalidData,
+        null,
+        $"Checking the snapshot {check.Path}",
+        $"it is {check.Status}: {check.Reason}",
+        check.Status == EtcdSnapshotStatus.ChecksumMissing
+            ? "Take another snapshot file: Get-EtcdSnapshot -Verify. If there is none, -Force restores this one."
+            : "Get-EtcdSnapshot -Verify shows which snapshots are valid.");
+
+    public static DrException EtcdMembersDiffer(MemberToRestore member, string names) => DrException.Of(
+        DrErrorKind.Precondition,
+        member.Node.Name,
+        "Comparing the members",
+        $"its initial-cluster names {string.Join(", ", member.Config.MemberNames)}, and the topology has {names}",
+        "The restored cluster will have exactly these members. "
+            + "First make the topology and initial-cluster on every member agree.");
+
+    public static DrException EtcdToolMissing(INode node, string[] programs) => DrException.Of(
+        DrErrorKind.Precondition,
+        node.Name,
+        $"Looking for {string.Join(" or ", programs)}",
+        $"{(programs.Length == 1 ? "it is not" : "neither is")} on the PATH",
+        "Install one of the same version as etcd (Debian: etcd-client). Since 3.6, only etcdutl restores.");
+
+    public static DrException EtcdRoomMissing(MemberToRestore member, long needed, long free) => DrException.Of(
+        DrErrorKind.DiskFull,
+        member.Node.Name,
+        $"Checking the free space in {member.Config.DataDirectory}",
+        $"{ByteSize.ToText(free)} are free, and {ByteSize.ToText(needed)} are needed for the snapshot's copy, "
+            + "the restored database and its WAL. The old data is kept",
+        "Free some space. Nothing was changed.");
+
+    public static DrException EtcdDataIsMountPoint(MemberToRestore member) => DrException.Of(
+        DrErrorKind.Precondition,
+        member.Node.Name,
+        $"Checking {member.Config.DataDirectory}/member",
+        "it is a mount point and cannot be renamed",
+        "Mount the disk at the data directory itself, or above it.");
+
+    public static DrException WatchdogArmed(INode node, string device) => DrException.Of(
+        DrErrorKind.Precondition,
+        node.Name,
+        "Checking that Patroni may be frozen",
+        $"it holds {device}. A frozen Patroni does not feed the watchdog, which would then reset the node",
+        "For the time of the restore, set watchdog.mode to off in Patroni's configuration and reload it.");
+
+    public static DrException SeveralServersWrite(IEnumerable<PatroniToReplace> writable) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        "Finding the primary",
+        $"more than one server takes writes: {string.Join(", ", writable.Select(one => one.Node.Name))}",
+        "Fence all but the right one at once: their data diverges with every write.");
+
+    public static DrException ServerStarting(PatroniToReplace server) => DrException.Of(
+        DrErrorKind.Busy,
+        server.Node.Name,
+        "Choosing the primary",
+        $"no server takes writes, and PostgreSQL on {server.Node.Name} {server.Evidence}. "
+            + "It may have been the primary, and may take writes soon",
+        $"Wait until it has started. If it does not start, stop {server.Unit} there. "
+            + "Another server then becomes the primary, and changes that only this one has may be lost.");
+
+    public static DrException PostgresUnknown() => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        "Choosing the primary",
+        "no PostgreSQL answers, so the server with the newest data is not known",
+        "Check the PostgreSQL nodes first. While etcd is down, Patroni keeps PostgreSQL running as a standby.");
+
+    /// <summary>The error if another server has become the primary since the plan was made.</summary>
+    /// <param name="first">The primary of the plan.</param>
+    /// <param name="found">What the servers are now.</param>
+    /// <param name="advice">What to do; null for a way back.</param>
+    public static DrException PrimaryMoved(string first, string found, string? advice = null) => DrException.Of(
+        DrErrorKind.Precondition,
+        first,
+        "Checking that the primary is still the one of the plan",
+        $"{found}; the plan gives the lead to {first}",
+        advice ?? "Go back with Undo-DrRun, and start again. "
+            + "The undo makes the server that takes writes now the leader, or else the one with the newest data. "
+            + "If this run is an undo itself, give it up with Remove-DrLock, and start another.");
+}

@@ -1,0 +1,40 @@
+using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Nodes;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
+
+/// <summary>
+/// A member whose minor version is below the cluster's does not start (etcdserver/cluster_util.go,
+/// isCompatibleWithCluster). The cluster has the version of its oldest member.
+/// </summary>
+internal static class JoiningVersion
+{
+    /// <summary>Throws if the etcd of a joining member is known to be too old.</summary>
+    /// <exception cref="DrException"><c>EtcdTooOldToJoin</c>.</exception>
+    public static Task RequireAsync(
+        IEnumerable<MemberToRejoin> joining, IEnumerable<EtcdEndpoint> voters, CancellationToken cancellation) =>
+        Task.WhenAll(joining.Select(async member =>
+        {
+            var command = new ObservingCommand(member.Config.Program, "--version");
+            var (said, _) = await DrException.TryAsync(() => member.Node.RunAsync(command, cancellation))
+                .ConfigureAwait(false);
+            Require(member.Node.Name, said?.Output, voters.Select(voter => voter.Version));
+        }));
+
+    /// <summary>Throws if the output of <c>etcd --version</c> shows a version below those that run.</summary>
+    internal static void Require(string node, string? installed, IEnumerable<string?> running)
+    {
+        var own = EtcdVersions.Minor(installed?.Split('\n')[0].Split(' ')[^1]);
+        if (own is not null && running.Select(EtcdVersions.Minor).Min() is { } cluster && own < cluster)
+        {
+            throw EtcdTooOldToJoin(node, own, cluster);
+        }
+    }
+
+    private static DrException EtcdTooOldToJoin(string node, Version own, Version cluster) => DrException.Of(
+        DrErrorKind.Precondition,
+        node,
+        "Preparing to join etcd",
+        $"its etcd {own} cannot join a cluster of etcd {cluster}",
+        $"Nothing was changed. Install etcd {cluster} there, and run the command again.");
+}

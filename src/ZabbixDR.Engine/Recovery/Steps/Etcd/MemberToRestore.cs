@@ -1,0 +1,37 @@
+using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
+
+/// <summary>
+/// An etcd member that gets new data, and the paths that the run uses there. All are in the data directory.
+/// </summary>
+/// <param name="Node">The member's node.</param>
+/// <param name="Unit">etcd's unit.</param>
+/// <param name="Config">How etcd is started.</param>
+/// <param name="Tool">The restore tool: etcdutl, or etcdctl if that is not installed.</param>
+/// <param name="Run">The run.</param>
+internal sealed record MemberToRestore(INode Node, string Unit, EtcdMemberConfig Config, string Tool, string Run)
+{
+    /// <summary>The tool's version.</summary>
+    public string ToolVersion { get; init; } = "";
+
+    /// <summary>Whether the tool can raise the revision above all that the old cluster has used.</summary>
+    public bool CanBump { get; init; }
+
+    /// <summary>The state of etcd: its version and cluster, or that it does not answer.</summary>
+    public string Found { get; init; } = "";
+
+    /// <summary>The copy of the snapshot.</summary>
+    public string CopyPath => $"{Config.DataDirectory}/zabbixdr-{Run}.db";
+
+    /// <summary>The restored data, until it is put in place.</summary>
+    public string NewPath => $"{Config.DataDirectory}/zabbixdr-{Run}";
+
+    /// <summary>The old data, after the swap.</summary>
+    public string AsidePath => $"{Config.DataDirectory}/member.before-{Run}";
+
+    /// <summary>The file that says that the new data is in place.</summary>
+    public string SwapMark => $"{RunJournals.NodeFolder}/{Run}.swapped";
+}

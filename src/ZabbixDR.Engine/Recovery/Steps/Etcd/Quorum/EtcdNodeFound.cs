@@ -1,0 +1,54 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
+
+/// <summary>The state of a node with the role etcd, for the repair of the quorum.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="Answers">Whether the node can be reached.</param>
+/// <param name="Unit">etcd's unit; null if the node has none or does not answer.</param>
+/// <param name="Member">How etcd is started there; null if that cannot be read.</param>
+/// <param name="Obstacle">Why the member cannot be brought back; null if it can.</param>
+internal sealed record EtcdNodeFound(INode Node, bool Answers, string? Unit, MemberToRejoin? Member, string? Obstacle)
+{
+    private const string NoUnit = "LoadState=not-found";
+
+    /// <summary>The node's name.</summary>
+    public string Name => Node.Name;
+
+    /// <summary>
+    /// Reads the state of a node. A node that cannot be reached is a result. A node that refuses our login is an error.
+    /// </summary>
+    /// <exception cref="DrException">The node refuses our login, or a command there failed.</exception>
+    public static async Task<EtcdNodeFound> LookAsync(
+        DeploymentSession deployment, INode node, string run, CancellationToken cancellation)
+    {
+        Topology.PlatformLayout layout;
+        try
+        {
+            layout = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+        }
+        catch (DrException failure) when (failure.Kind is DrErrorKind.Unreachable or DrErrorKind.Timeout)
+        {
+            return new EtcdNodeFound(node, Answers: false, null, null, "it does not answer");
+        }
+
+        var unit = new Topology.NodePaths(deployment.Topology, layout).EtcdUnit;
+        var show = new ObservingCommand("systemctl", "show", "--property=LoadState", unit);
+        if ((await node.RunAsync(show, cancellation).ConfigureAwait(false)).Lines.Contains(NoUnit))
+        {
+            return new EtcdNodeFound(node, Answers: true, null, null, $"it has no unit {unit}");
+        }
+
+        var reading = () => MemberToRejoin.ReadAsync(node, unit, run, cancellation);
+        var (member, unread) = await DrException.TryAsync(reading).ConfigureAwait(false);
+        if (member is not null)
+        {
+            return new EtcdNodeFound(node, Answers: true, unit, member, null);
+        }
+
+        return unread!.Kind == DrErrorKind.Precondition
+            ? new EtcdNodeFound(node, Answers: true, unit, null, unread.Message)
+            : throw unread;
+    }
+}

@@ -1,0 +1,117 @@
+using ZabbixDR.Engine.Etcd;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
+
+/// <summary>The errors of planning the repair of etcd's quorum. Nothing was changed then.</summary>
+internal static class EtcdRepairErrors
+{
+    private const string Tried = "Preparing to repair etcd's quorum";
+
+    public static DrException EtcdHasQuorum(IEnumerable<string> healthy) =>
+        EtcdHasQuorum(healthy, null, "", "Find out which members have it. Then continue with Resume-DrRun.");
+
+    public static DrException EtcdHasQuorum(IEnumerable<string> healthy, EtcdMember sick)
+    {
+        var name = QuorumRules.Show(sick);
+        return EtcdHasQuorum(
+            healthy,
+            sick.Node,
+            $"; {name} is {(sick.IsLearner ? "a learner" : "a member that did not")}",
+            $"Replace that member: first Remove-EtcdMember {name}, then this command again, which brings it back.");
+    }
+
+    public static DrException EtcdHasQuorum(IEnumerable<string> healthy, IReadOnlyCollection<EtcdNodeFound> missing)
+    {
+        if (missing.Count == 0)
+        {
+            return EtcdHasQuorum(healthy, null, ", and no node is missing", "There is nothing to repair.");
+        }
+
+        var names = missing.Select(one => $"{one.Name} is missing ({one.Obstacle ?? "left out as requested"})");
+        return EtcdHasQuorum(
+            healthy, null, $"; {string.Join(", ", names)}", "New, empty hosts are rebuilt with "
+                + "Restore-DrSite. For others, run this command again when they can be brought back.");
+    }
+
+    public static DrException EtcdSurvivorUnclear(IEnumerable<EtcdEndpoint> endpoints) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        Tried,
+        $"no member answers: {string.Join("; ", endpoints.Select(one => $"{one.Name}: {one.Reason}"))}",
+        "Name the member with the newest data: Repair-EtcdQuorum -Survivor NAME. If no data is left, use "
+            + "Restore-EtcdSnapshot.");
+
+    public static DrException EtcdSurvivorNotFreshest(string survivor, EtcdEndpoint fresher) => DrException.Of(
+        DrErrorKind.Precondition,
+        survivor,
+        Tried,
+        $"{fresher.Name} has more of the log (raft index {fresher.RaftIndex})",
+        $"Use that member: -Survivor {fresher.Name}.");
+
+    public static DrException EtcdSurvivorHasNoData(string survivor, string path) => DrException.Of(
+        DrErrorKind.Precondition,
+        survivor,
+        Tried,
+        $"{path} is missing or empty",
+        "Name another survivor. If no data is left, use Restore-EtcdSnapshot.");
+
+    public static DrException EtcdMemberNotFenced(string member, string why) => DrException.Of(
+        DrErrorKind.Precondition,
+        member,
+        Tried,
+        $"the run cannot stop {member} ({why}), and -Fenced does not name it. "
+            + "If lost members return together, they are the old cluster with its quorum, beside the new one",
+        "Make sure that it stays off, or that nothing can reach its etcd: switch off its power, or use a firewall. "
+            + $"Then confirm it with -Fenced {member}.");
+
+    public static DrException FencedUnknown(string name, IEnumerable<string> known) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        Tried,
+        $"-Fenced {name} is neither a site nor a member",
+        $"Known names: {string.Join(", ", known)}.");
+
+    public static DrException EtcdMemberAnswers(string member, string seen) => DrException.Of(
+        DrErrorKind.Precondition,
+        member,
+        Tried,
+        $"-Fenced names {member}, but it is on: {seen}",
+        "Switch it off, or disconnect it from all other nodes. "
+            + "Or let this machine reach it, so that the run can stop its etcd.");
+
+    public static DrException EtcdSurvivorUnknown(string survivor, IEnumerable<string> known) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        Tried,
+        $"the topology has no node {survivor} with the role etcd",
+        $"It has: {string.Join(", ", known)}.");
+
+    public static DrException EtcdSurvivorUnreadable(EtcdNodeFound survivor) => DrException.Of(
+        DrErrorKind.Precondition,
+        survivor.Name,
+        Tried,
+        $"how etcd is started on the survivor is not known: {survivor.Obstacle}",
+        "Fix that, or name another survivor: -Survivor NAME.");
+
+    public static DrException EtcdRoomMissing(string node, string directory, long needed, long free) => DrException.Of(
+        DrErrorKind.DiskFull,
+        node,
+        $"Checking the free space in {directory}",
+        $"{ByteSize.ToText(free)} are free, and {ByteSize.ToText(needed)} are needed for a copy of the survivor's data",
+        "Free some space. Nothing was changed.");
+
+    public static DrException EtcdHasLeader(EtcdEndpoint member) => DrException.Of(
+        DrErrorKind.Precondition,
+        member.Name,
+        Tried,
+        "it still knows a leader. So a majority is up, although no member answered a read in time",
+        "etcd is overloaded, or its disk is slow: see its log. Nothing was changed.");
+
+    private static DrException EtcdHasQuorum(
+        IEnumerable<string> healthy, string? node, string beside, string advice) => DrException.Of(
+        DrErrorKind.Precondition,
+        node,
+        Tried,
+        $"etcd has a quorum: {string.Join(", ", healthy)} answered a linearizable read{beside}",
+        advice);
+}

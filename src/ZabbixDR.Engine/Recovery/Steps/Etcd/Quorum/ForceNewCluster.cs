@@ -1,0 +1,90 @@
+using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
+
+/// <summary>Starts the survivor once with force-new-cluster. It keeps its data, without the other members.</summary>
+internal sealed record ForceNewCluster : NodeStep
+{
+    private const string Flag = "force-new-cluster=true";
+    private static readonly string s_script = NodeScript.Read("force-new-cluster.sh");
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(300);
+
+    public required string Unit { get; init; }
+    public required string File { get; init; }
+    public required string Fence { get; init; }
+
+    /// <summary>The settings of the start; null in a plan that knows only variables.</summary>
+    public TemporarySettings? Settings { get; init; }
+
+    public static ForceNewCluster Plan(MemberToRejoin member, TimeSpan limit)
+    {
+        var (unit, file, fence) = (member.Unit, member.DropIn, UnitFence.PathFor(member.Unit));
+        var (data, copy) = (member.MemberPath, member.AsidePath);
+        var wal = member.Wal is { } own ? $" && rm -r {own.Path} && cp -a {own.Aside} {own.Path}" : "";
+        var settings = TemporarySettings.For(member, Flag);
+        return new ForceNewCluster
+        {
+            Id = $"force-new-cluster-{member.Node.Name}",
+            Node = member.Node.Name,
+            What = "Start etcd once as a cluster of one member, with its data",
+            Why = "A majority of the old members is lost for good. "
+                + "etcd keeps the keys, users and revision, and removes the other members.",
+            Commands =
+            [
+                .. settings.Describe(file),
+                $"rm -f {fence}",
+                "systemctl daemon-reload",
+                $"systemctl restart {unit}",
+                $"rm -f {file}",
+                "systemctl daemon-reload",
+            ],
+            Destructive = true,
+            Proof = "It answers, and lists one member.",
+            Undo = $"With {unit} stopped and {file} deleted: rm -r {data} && cp -a {copy} {data}{wal}",
+            TimeLimit = limit,
+            Unit = unit,
+            File = file,
+            Fence = fence,
+            Settings = settings,
+        };
+    }
+
+    public override IEnumerable<Prerequisite> Needs() => [new EtcdLoginNeeded(Node!), new UnitNeeded(Node!, Unit)];
+
+    public override IEnumerable<AwaitedService> Awaits() => [new(Node!, NodeRole.Etcd)];
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        var listing = () => Deployment.Etcd.ListMembersAsync(Node!, cancellation);
+        var (members, failure) = await DrException.TryAsync(listing).ConfigureAwait(false);
+        return members is null
+            ? StepState.NotDone(failure!.Message)
+            : new StepState(members.Count == 1, $"it lists {string.Join(", ", members.Select(member => member.Name))}");
+    }
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        // If the cluster has a majority again, for whatever reason, it must not lose its members.
+        var found = await Deployment.Etcd.LookAsync(Node!, cancellation).ConfigureAwait(false);
+        FreshState.RequireKnown([found]);
+        if (QuorumRules.IsProvenBy(found))
+        {
+            throw EtcdRepairErrors.EtcdHasQuorum([Node!]);
+        }
+
+        var settings = Settings ?? new($"/run/{Path.GetFileNameWithoutExtension(File)}.env", [Flag]);
+        await settings.WriteCopyAsync(Changed, cancellation).ConfigureAwait(false);
+        string[] arguments = [Unit, File, Fence, settings.File, settings.VariablesText(), settings.DropInText()];
+        var command = AsRoot("sh", ["-c", s_script, "zabbixdr", .. arguments]) with
+        {
+            Title = What,
+            TimeLimit = TimeLimit,
+        };
+        await Changed.RunAsync(command, cancellation).ConfigureAwait(false);
+
+        // Only with Type=notify does systemd wait until etcd answers.
+        await this.UntilDoneAsync(s_pause, cancellation).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,97 @@
+using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
+
+/// <summary>
+/// Waits until every member answers a linearizable read with the topology's login. Then verifies the users.
+/// </summary>
+internal sealed record WaitForEtcd : RunStep
+{
+    // An election takes about a second. A member with gigabytes of data first reads them, at the speed of its disk.
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(300);
+
+    public required IReadOnlyList<string> Members { get; init; }
+    public string? Users { get; init; }
+
+    /// <summary>Plans the step for members whose users have not changed.</summary>
+    public static WaitForEtcd Plan(IEnumerable<string> members) => new()
+    {
+        Id = "wait-etcd",
+        What = "Wait until every member of etcd is healthy",
+        Why = "Patroni needs a quorum. A login that works proves that the users are back.",
+        Commands = ["(etcd) authenticate, and a linearizable read at each member"],
+        Idempotent = true,
+        Proof = "Every member answers that read, and reports no alarm.",
+        Undo = "Nothing to undo: the step only reads.",
+        TimeLimit = s_limit,
+        Members = [.. members],
+    };
+
+    /// <summary>Plans the step for members whose users come from a snapshot.</summary>
+    /// <param name="members">The members' nodes.</param>
+    /// <param name="authEnabled">Whether authentication must be on.</param>
+    /// <param name="users">The users that must exist.</param>
+    public static WaitForEtcd Plan(IEnumerable<string> members, bool authEnabled, IEnumerable<string> users)
+    {
+        var step = Plan(members);
+        var wanted = Describe(authEnabled, users);
+        return step with
+        {
+            Commands = [.. step.Commands, "(etcd) auth status, user list"],
+            Proof = $"{step.Proof} The users are {wanted}.",
+            Users = wanted,
+        };
+    }
+
+    public override IEnumerable<AwaitedService> Awaits() =>
+        Members.Select(member => new AwaitedService(member, NodeRole.Etcd));
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        var looking = Members.Select(member => Deployment.Etcd.LookAsync(member, cancellation));
+        var found = await Task.WhenAll(looking).ConfigureAwait(false);
+        if (Array.Find(found, member => member.State != EtcdEndpointState.Healthy) is { } sick)
+        {
+            return StepState.NotDone($"{sick.Name} is {sick.State}: {sick.Reason}");
+        }
+
+        var leader = Array.Find(found, member => member.IsLeader is true)?.Name;
+        var revision = found.Max(member => member.Revision);
+        var users = await UsersAsync(cancellation).ConfigureAwait(false);
+        return StepState.Done($"{found.Length} healthy, leader {leader}, revision {revision}{users}");
+    }
+
+    public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
+        this.UntilDoneAsync(s_pause, cancellation);
+
+    private async Task<string> UsersAsync(CancellationToken cancellation)
+    {
+        if (Users is null)
+        {
+            return "";
+        }
+
+        var found = await Deployment.Etcd
+            .WithAsync(Members[0], connection => EtcdUsers.ReadAsync(connection, cancellation), cancellation)
+            .ConfigureAwait(false);
+        return found switch
+        {
+            null => "; the users could not be compared: the topology's login may not list them",
+            var (enabled, names) when Describe(enabled, names) == Users => $"; users {Users}",
+            var (enabled, names) => throw EtcdUsersDiffer(Describe(enabled, names)),
+        };
+    }
+
+    private static string Describe(bool authEnabled, IEnumerable<string> users) =>
+        $"{string.Join(", ", users.DefaultIfEmpty("none"))} (authentication {(authEnabled ? "on" : "off")})";
+
+    private DrException EtcdUsersDiffer(string found) => DrException.Of(
+        DrErrorKind.InvalidData,
+        Members[0],
+        "Comparing etcd's users with those of the snapshot",
+        $"they are {found}, and must be {Users}",
+        "Somebody may have changed them, or the restore went wrong: see etcdctl user list. "
+            + "Patroni is still frozen. Correct them, and continue with Resume-DrRun.");
+}

@@ -1,0 +1,75 @@
+using System.Globalization;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
+
+/// <summary>A member that does not answer, and that the operator has fenced.</summary>
+/// <param name="Name">The member's node, or its name in etcd if the topology has no such node.</param>
+/// <param name="Doors">The ports that would answer if its host were on: host and port of SSH, etcd and Patroni.</param>
+internal sealed record FencedMember(string Name, IReadOnlyList<string> Doors)
+{
+    private const int DefaultSshPort = 22;
+
+    // A reachable host answers within milliseconds, a host without power never. Bash opens the connections (bash(1),
+    // REDIRECTION, /dev/tcp).
+    private const string Script =
+        """
+        command -v bash >/dev/null && command -v timeout >/dev/null || exit 3
+        for door; do
+            { timeout 2 bash -c ': <>"/dev/tcp/$0/$1"' "${door%:*}" "${door##*:}" 2>/dev/null && echo "$door"; } &
+        done
+        wait
+        """;
+
+    /// <summary>Finds the member's ports, from the topology and, if it is known, from etcd's list of members.</summary>
+    public static FencedMember Of(DrTopology topology, DrTopologyNode? node, EtcdMember? member)
+    {
+        var urls = member is null ? [] : member.PeerUrls.Concat(member.ClientUrls).Where(url => url.IsAbsoluteUri);
+        var doors = urls.Select(url => Door(url.IdnHost, url.Port)).ToList();
+        if (node is not null)
+        {
+            doors.Add(Door(node.Address, node.SshPort ?? DefaultSshPort));
+            doors.Add(Door(node.Address, topology.Etcd!.ClientPort));
+            if (topology.Patroni is { } patroni && node.Roles.Contains(NodeRole.Postgres))
+            {
+                doors.Add(Door(node.Address, patroni.RestPort));
+            }
+        }
+
+        return new FencedMember(node?.Name ?? member!.Name ?? member.Id, [.. doors.Distinct(StringComparer.Ordinal)]);
+    }
+
+    /// <summary>Tries all ports from every other node that answers.</summary>
+    /// <returns>
+    /// The first member that accepts a connection, and which node reaches which port; null if none does.
+    /// </returns>
+    /// <exception cref="DrException"><c>CommandFailed</c> if a node has no bash or no timeout.</exception>
+    public static async Task<(string Member, string Seen)?> FindAnswerAsync(
+        DeploymentSession deployment, IReadOnlyCollection<FencedMember> members, CancellationToken cancellation)
+    {
+        var doors = members.SelectMany(member => member.Doors).Distinct(StringComparer.Ordinal);
+        var probe = new ObservingCommand("sh", ["-c", Script, "sh", .. doors]);
+        (string, string)? answer = null;
+        var others = deployment.Nodes.All.Where(node => members.All(member => member.Name != node.Name)).ToList();
+        var probes = others.ForEachAsync(
+            (node, stop) => node.RunAsync(probe, stop), NodeFanOut.DefaultThrottleLimit, cancellation);
+        await foreach (var outcome in probes.ConfigureAwait(false))
+        {
+            if (outcome.Failure is { Kind: not (DrErrorKind.Unreachable or DrErrorKind.Timeout) } failure)
+            {
+                throw failure;
+            }
+
+            if (outcome.Value?.Lines is [{ Length: > 0 } open, ..])
+            {
+                var found = members.First(member => member.Doors.Contains(open));
+                answer ??= (found.Name, $"{outcome.Node.Name} reaches {open}");
+            }
+        }
+
+        return answer;
+    }
+
+    private static string Door(string host, int port) => string.Create(CultureInfo.InvariantCulture, $"{host}:{port}");
+}

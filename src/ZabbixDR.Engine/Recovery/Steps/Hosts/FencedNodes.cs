@@ -1,0 +1,104 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
+
+/// <summary>
+/// The nodes that the operator has fenced: they are off, or disconnected, and stay so. Evidence against the operator's
+/// word is an error.
+/// </summary>
+internal static class FencedNodes
+{
+    /// <summary>Finds the nodes that the operator names, and verifies that none of them is on.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="fenced">The names of nodes and sites.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    /// <exception cref="DrException"><c>FencedUnknown</c>, <c>FencedNodeAnswers</c>.</exception>
+    public static async Task<IReadOnlyList<INode>> RequireOffAsync(
+        DeploymentSession deployment, IReadOnlyCollection<string> fenced, CancellationToken cancellation)
+    {
+        var nodes = Named(deployment, fenced);
+        if (nodes.Count == 0)
+        {
+            return nodes;
+        }
+
+        // This machine may reach a node that the others do not reach, and the other way round.
+        var probing = FencedMember.FindAnswerAsync(deployment, Members(deployment, nodes), cancellation);
+        var reached = await FindReachedAsync(nodes, cancellation).ConfigureAwait(false);
+        var answer = await probing.ConfigureAwait(false);
+        if (reached is not null)
+        {
+            throw FencedNodeAnswers(reached, "this machine reaches it");
+        }
+
+        return answer is var (name, seen) ? throw FencedNodeAnswers(name, seen) : nodes;
+    }
+
+    /// <summary>The nodes, with the ports that would answer if they were on.</summary>
+    public static IReadOnlyList<FencedMember> Members(DeploymentSession deployment, IEnumerable<INode> nodes) =>
+        [.. nodes.Select(node => FencedMember.Of(deployment.Topology, node.Definition, null))];
+
+    /// <summary>Whether a name is that of a site or a node.</summary>
+    public static bool IsKnown(DrTopology topology, string name) => Names(topology).Any(known => IsSame(known, name));
+
+    /// <exception cref="DrException"><c>FencedUnknown</c>.</exception>
+    public static void RequireKnown(DrTopology topology, IEnumerable<string> fenced)
+    {
+        if (fenced.FirstOrDefault(name => !IsKnown(topology, name)) is { } unknown)
+        {
+            throw FencedUnknown(unknown, Names(topology));
+        }
+    }
+
+    private static IEnumerable<string> Names(DrTopology topology) =>
+        topology.Sites.Select(site => site.Name).Concat(topology.Nodes.Select(node => node.Name));
+
+    private static List<INode> Named(DeploymentSession deployment, IReadOnlyCollection<string> fenced)
+    {
+        var all = deployment.Nodes.All;
+        RequireKnown(deployment.Topology, fenced);
+        return
+        [
+            .. all.Where(node => fenced.Any(name => IsSame(name, node.Name) || IsSame(name, node.Definition.Site))),
+        ];
+    }
+
+    private static async Task<string?> FindReachedAsync(IEnumerable<INode> nodes, CancellationToken cancellation)
+    {
+        var outcomes = nodes.ForEachAsync(
+            (node, stop) => node.RunAsync(new ObservingCommand("true"), stop),
+            NodeFanOut.DefaultThrottleLimit,
+            cancellation);
+        string? reached = null;
+        await foreach (var outcome in outcomes.ConfigureAwait(false))
+        {
+            // A node that refuses our login is on, too.
+            if (outcome.Failure is not { Kind: DrErrorKind.Unreachable or DrErrorKind.Timeout })
+            {
+                reached ??= outcome.Node.Name;
+            }
+        }
+
+        return reached;
+    }
+
+    private static bool IsSame(string one, string other) =>
+        string.Equals(one, other, StringComparison.OrdinalIgnoreCase);
+
+    private static DrException FencedUnknown(string name, IEnumerable<string> known) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        "Checking what is fenced",
+        $"-Fenced {name} is neither a site nor a node",
+        $"Known names: {string.Join(", ", known)}.");
+
+    /// <summary>The error for a node that is on although the operator has fenced it.</summary>
+    public static DrException FencedNodeAnswers(string node, string seen) => DrException.Of(
+        DrErrorKind.Precondition,
+        node,
+        "Checking what is fenced",
+        $"-Fenced names {node}, but it is on: {seen}",
+        "If the site is well, leave -Fenced out. If it is lost, switch off its hosts or disconnect them from all "
+            + "others. Nothing was changed.");
+}

@@ -1,0 +1,199 @@
+using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Zabbix;
+using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
+
+/// <summary>A host to rebuild, with the parts that are lost there. What works is left alone.</summary>
+/// <param name="Node">The node.</param>
+internal sealed record HostToRebuild(INode Node)
+{
+    // With other accounts, keys or addresses on the new host, these settings could lock everybody out.
+    private const string SshServer = "/etc/ssh/sshd_config";
+
+    /// <summary>The configuration files that differ from the archive; null if none does.</summary>
+    public NodeToRestore? Files { get; init; }
+
+    /// <summary>Its member of etcd; null if it has none, or if it works.</summary>
+    public MemberToRejoin? Member { get; init; }
+
+    /// <summary>Its PostgreSQL server; null if it has none, or if it works.</summary>
+    public ServerToRecover? Server { get; init; }
+
+    /// <summary>Whether that server's data directory has content, which must be moved aside.</summary>
+    public bool HasOldData { get; init; }
+
+    /// <summary>The unit of its Zabbix server; null if it has none, or if it works.</summary>
+    public string? ZabbixUnit { get; init; }
+
+    /// <summary>That server, as it will report; null if it has none, or if it works.</summary>
+    public StartedZabbix? Zabbix { get; init; }
+
+    /// <summary>
+    /// Other units that the administrator had written and enabled, such as the mount of the repository, and schedules.
+    /// </summary>
+    public IReadOnlyList<string> OwnUnits { get; init; } = [];
+
+    /// <summary>The other services of the old host to start, such as the pooler.</summary>
+    public IReadOnlyList<string> Services { get; init; } = [];
+
+    /// <summary>What the old host had and the rebuild does not bring back.</summary>
+    public IReadOnlyList<string> Left { get; init; } = [];
+
+    /// <summary>The services to rebuild.</summary>
+    public IReadOnlyList<string> Units =>
+        [.. new[] { Member?.Unit, Server?.Unit, ZabbixUnit }.OfType<string>()];
+
+    /// <summary>What is lost there, for the plan.</summary>
+    public string Describe() => string.Join(", ", Units.DefaultIfEmpty("configuration files"));
+
+    /// <summary>Finds what is lost on a host; null if everything there works.</summary>
+    /// <exception cref="DrException">
+    /// <c>ConfigurationOwnersMissing</c>, <c>EtcdConfigUnsupported</c>, <c>EtcdConfigIncomplete</c>,
+    /// <c>DataDirectoryUnfit</c>, <c>DataRoomMissing</c>, and those of the node.
+    /// </exception>
+    public static async Task<HostToRebuild?> FindAsync(
+        DeploymentSession deployment,
+        ArchivedNode archived,
+        NewHost host,
+        SurvivingServices services,
+        string run,
+        CancellationToken cancellation)
+    {
+        var (node, roles) = (host.Node, host.Node.Definition.Roles);
+        var hasMember = roles.Contains(NodeRole.Etcd) && !services.Voters.Any(voter => voter.Name == node.Name);
+        var server = roles.Contains(NodeRole.Postgres)
+            ? await FindLostServerAsync(deployment, node, services.Primary!, run, cancellation).ConfigureAwait(false)
+            : null;
+        var hasZabbix = roles.Contains(NodeRole.ZabbixServer)
+            && !await RunsZabbixAsync(host, services, cancellation).ConfigureAwait(false);
+        if (host.Units.Count > 0 && !hasMember && server is null && !hasZabbix)
+        {
+            return null;
+        }
+
+        var files = await FindFilesAsync(deployment, archived, host, cancellation).ConfigureAwait(false);
+        var hasOldData = server is not null
+            && await server.RequireFillableAsync(services.DatabaseSize, cancellation).ConfigureAwait(false);
+        var source = new RestoredFiles(deployment.Configuration, archived, node);
+        var rebuilt = new HostToRebuild(node)
+        {
+            Member = hasMember
+                ? await FindMemberAsync(source, host, run, cancellation).ConfigureAwait(false)
+                : null,
+            Server = server,
+            HasOldData = hasOldData,
+            ZabbixUnit = hasZabbix ? host.Paths.ZabbixServerUnit : null,
+            Zabbix = hasZabbix
+                ? await FindZabbixAsync(source, host, services, cancellation).ConfigureAwait(false)
+                : null,
+            OwnUnits = host.OwnUnits,
+            Left = await FindLeftAsync(deployment, archived, host, cancellation).ConfigureAwait(false),
+        };
+
+        // Beside a service that works, the pooler may be in use.
+        var isBare = rebuilt.Units.Count == host.Units.Count;
+        List<string> others = [.. isBare ? host.Services : host.Services.Except(host.Enabled)];
+        return files is null && rebuilt.Units.Count == 0
+            ? null
+            : rebuilt with { Files = files?.WithStart([.. rebuilt.Units, .. others]), Services = others };
+    }
+
+    /// <summary>Finds the configuration files that differ from the archive; null if none does.</summary>
+    /// <exception cref="DrException"><c>ConfigurationOwnersMissing</c>, and those of the node.</exception>
+    public static async Task<NodeToRestore?> FindFilesAsync(
+        DeploymentSession deployment,
+        ArchivedNode archived, NewHost host,
+        CancellationToken cancellation)
+    {
+        var paths = EntryDifference.ByPath(archived.Files.Entries).Keys.Where(Restores(deployment, archived, host))
+            .Select(path => SafeText.Of(path)).ToHashSet(StringComparer.Ordinal);
+        var files =
+            await NodeToRestore.LookAsync(deployment, host.Node, archived, paths, cancellation).ConfigureAwait(false);
+        return files is null ? null : files with { IsRebuilt = true };
+    }
+
+    /// <summary>Finds what the old host had and the rebuild does not bring back.</summary>
+    /// <exception cref="DrException">Those of the node.</exception>
+    public static async Task<IReadOnlyList<string>> FindLeftAsync(
+        DeploymentSession deployment, ArchivedNode archived, NewHost host, CancellationToken cancellation)
+    {
+        var isRestored = Restores(deployment, archived, host);
+        var left = archived.Files.Entries.Where(entry => entry.Type == ManifestEntryType.File)
+            .Where(entry => !isRestored(entry.Path)).ToList();
+        var source = new ConfigurationSource(
+            host.Node, "root", [.. left.Select(entry => new ConfigurationPath(entry.Path, Optional: true, ""))], []);
+        var live = await new LiveSource(source).ListAsync(cancellation).ConfigureAwait(false);
+        var different = left.Where(entry => live.GetValueOrDefault(entry.Path)?.Sha256 != entry.Sha256);
+        return [.. host.Differences, .. different.Select(entry => $"{entry.Path} (in the archive)")];
+    }
+
+    /// <summary>Reads a member whose unit and settings are not in place yet: those of the archive count.</summary>
+    public static async Task<MemberToRejoin> FindMemberAsync(
+        RestoredFiles source, NewHost host, string run, CancellationToken cancellation)
+    {
+        var (node, unit) = (host.Node, host.Paths.EtcdUnit);
+        var config = await EtcdMemberConfig.ReadAsync(
+            node, unit, source.Paths, path => source.ReadAsync(path, cancellation), cancellation).ConfigureAwait(false);
+        return new MemberToRejoin(node, unit, config, run);
+    }
+
+    private static Func<string, bool> Restores(DeploymentSession deployment, ArchivedNode archived, NewHost host)
+    {
+        var isCovered = ConfigurationRestorePlan.Covers(deployment.Topology, host.Node, archived.Files.References);
+        return path => isCovered(path) && !path.StartsWith(SshServer, StringComparison.Ordinal)
+            && !host.Unowned.Any(left => $"{path}/".StartsWith($"{left}/", StringComparison.Ordinal));
+    }
+
+    // A server that is starting may belong to the cluster. Its data must not be moved then.
+    private static async Task<ServerToRecover?> FindLostServerAsync(
+        DeploymentSession deployment, INode node, PrimaryNode primary, string run, CancellationToken cancellation)
+    {
+        var server = await ServerToRecover.LookAsync(deployment, node, run, cancellation).ConfigureAwait(false);
+
+        // A former primary that Patroni cannot rewind runs, or starts forever, and never follows.
+        var hasDiverged = server is { IsWritable: false, State.IsStopped: false }
+            && await StandbyDivergence.FindAsync(deployment, node, primary.Node, cancellation).ConfigureAwait(false)
+                is not null;
+        return server switch
+        {
+            _ when hasDiverged => server,
+            { State.IsStarting: true } => throw server.State.Failure!,
+            { Status: { } status } when status.SystemIdentifier == primary.SystemIdentifier => null,
+            _ => server,
+        };
+    }
+
+    // The package may have started the server with its own configuration. It then runs, but reports to no database.
+    private static async Task<bool> RunsZabbixAsync(
+        NewHost host, SurvivingServices services, CancellationToken cancellation)
+    {
+        var report = await UnitReport.ReadAsync(host.Node, host.Paths.ZabbixServerUnit, cancellation)
+            .ConfigureAwait(false);
+        var file = await ZabbixServerFile.ReadAsync(host.Node, host.Paths.ZabbixServerConfigFile, cancellation)
+            .ConfigureAwait(false);
+        var name = file?.HaName ?? "";
+        return report.IsUp && services.Zabbix.Any(server => server.Name == name && WaitForZabbix.IsRunning(server));
+    }
+
+    private static async Task<StartedZabbix> FindZabbixAsync(
+        RestoredFiles source, NewHost host, SurvivingServices services, CancellationToken cancellation)
+    {
+        var file = await ZabbixServerFile.ReadAsync(
+            host.Paths.ZabbixServerConfigFile,
+            path => source.ReadAsync(path, cancellation),
+            folder => source.ListAsync(folder, cancellation)).ConfigureAwait(false);
+        var name = file?.HaName ?? "";
+        var before = services.Zabbix.FirstOrDefault(server => server.Name == name);
+        return new StartedZabbix(host.Node.Name, name, before?.LastAccess ?? default);
+    }
+}

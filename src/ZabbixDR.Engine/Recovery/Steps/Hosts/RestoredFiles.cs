@@ -1,0 +1,49 @@
+using System.Text;
+using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
+
+/// <summary>The files that a host will have after the restore: those of the archive, and else its own.</summary>
+internal sealed class RestoredFiles(ConfigurationArchives archives, ArchivedNode? archived, INode node)
+{
+    private const int MostLinks = 40;
+
+    private readonly Dictionary<string, ManifestEntry> _entries = EntryDifference.ByPath(archived?.Files.Entries ?? []);
+
+    /// <summary>The paths of the archive's files and links.</summary>
+    public IEnumerable<string> Paths =>
+        _entries.Values.Where(entry => entry.Type != ManifestEntryType.Directory).Select(entry => entry.Path);
+
+    /// <summary>Reads a file; null if there will be none.</summary>
+    /// <exception cref="DrException">Those of <see cref="ArchiveReader"/> and <see cref="NodeFiles"/>.</exception>
+    public async Task<string?> ReadAsync(string path, CancellationToken cancellation)
+    {
+        for (var links = 0; links < MostLinks && _entries.GetValueOrDefault(path)?.Target is { } target; links++)
+        {
+            path = Path.GetFullPath(target, AsOwner.FolderOf(path));
+        }
+
+        if (_entries.GetValueOrDefault(path)?.Type != ManifestEntryType.File)
+        {
+            return await NodeFiles.ReadTextAsync(node, path, cancellation).ConfigureAwait(false);
+        }
+
+        var source = new ArchivedSource(archives, archived!.Archive.Path, archived.Files);
+        var contents = await source.ReadAsync(new HashSet<string> { path }, cancellation).ConfigureAwait(false);
+        return Encoding.UTF8.GetString(contents[path]);
+    }
+
+    /// <summary>The names of the files in a folder; null if the path is not a folder.</summary>
+    /// <exception cref="DrException">Those of <see cref="NodeFiles"/>.</exception>
+    public async Task<IReadOnlyList<string>?> ListAsync(string folder, CancellationToken cancellation)
+    {
+        var names = Paths.Where(path => AsOwner.FolderOf(path) == folder).Select(path => Path.GetFileName(path));
+        var isFolder = names.Any() || _entries.GetValueOrDefault(folder)?.Type == ManifestEntryType.Directory
+            || await NodeFiles.StatAsync(node, folder, cancellation).ConfigureAwait(false)
+                is { Kind: NodeFileKind.Directory };
+        return isFolder ? [.. names] : null;
+    }
+}

@@ -1,0 +1,68 @@
+using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
+
+/// <summary>The errors of planning a rebuild. Nothing was changed then.</summary>
+internal static class SiteErrors
+{
+    private const string Tried = "Preparing to rebuild nodes on new hosts";
+
+    /// <summary>Throws if any host lacks packages.</summary>
+    /// <exception cref="DrException"><c>HostsNotPrepared</c>.</exception>
+    public static void RequirePrepared(
+        IReadOnlyList<NewHost> hosts, IReadOnlyDictionary<string, ArchivedNode>? archived = null)
+    {
+        var unready = hosts.Where(host => host.Missing.Count > 0).ToList();
+        if (unready.Count > 0)
+        {
+            throw HostsNotPrepared(unready, archived);
+        }
+    }
+
+    public static DrException NothingToRebuild(IEnumerable<INode> nodes) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        Tried,
+        $"everything on {string.Join(", ", nodes.Select(node => node.Name))} works",
+        "There is nothing to rebuild. To rebuild a node all the same, stop its services first.");
+
+    public static DrException ClusterPaused() => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        Tried,
+        "Patroni is paused, and would build no replica",
+        "Run Resume-PatroniCluster first. Nothing was changed.");
+
+    public static DrException SiteUnknown(string site, DrTopology topology) => DrException.Of(
+        DrErrorKind.NotFound,
+        null,
+        $"Finding the nodes of site {site}",
+        "the topology has no node there",
+        $"Use one of these sites: {string.Join(", ", topology.Sites.Select(one => one.Name))}.");
+
+    /// <summary>The error for several hosts that do not answer, or that are not those of the topology.</summary>
+    public static DrException HostsNotPrepared(NodeFailures hosts, DrErrorKind kind) => DrException.Of(
+        kind, null, Tried, hosts.Findings, $"Nothing was changed. {hosts.Remedies}");
+
+    private static DrException HostsNotPrepared(
+        List<NewHost> hosts, IReadOnlyDictionary<string, ArchivedNode>? archived)
+    {
+        var found = hosts.Select(host => $"{host.Node.Name} lacks {string.Join(", ", host.Missing)}");
+        var packages = hosts.Select(host => (host.Node.Name, Packages: PackagesOf(archived?[host.Node.Name].Files)))
+            .Where(host => host.Packages.Length > 0)
+            .Select(host => $" The old {host.Name} had {host.Packages}.");
+        var folder = found.Any(line => line.Contains("the config_dir ", StringComparison.Ordinal))
+            ? " The archive has no config_dir: copy it from another server, or create it for PostgreSQL's user."
+            : "";
+        return DrException.Of(
+            DrErrorKind.Precondition,
+            hosts[0].Node.Name,
+            Tried,
+            string.Join("; ", found),
+            $"Nothing was changed. Install the packages, and run the command again.{folder}{string.Concat(packages)}");
+    }
+
+    private static string PackagesOf(ManifestNode? node) => string.Join(", ", HostSoftware.PackagesOf(node?.Facts));
+}

@@ -1,0 +1,41 @@
+using Npgsql;
+using ZabbixDR.Engine.Configuration.References;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
+
+/// <summary>The libraries that a replica needs: the preloaded ones, and those of the database's extensions.</summary>
+internal static class UsedLibraries
+{
+    // TimescaleDB has a library for each version, which only its functions name.
+    private const string Query = """
+        SELECT pg_catalog.concat_ws(',', pg_catalog.current_setting('shared_preload_libraries'), (
+            SELECT pg_catalog.string_agg(DISTINCT p.probin, ',')
+            FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_depend d ON d.objid = p.oid AND d.classid = p.tableoid
+            WHERE d.deptype = 'e'))
+        WHERE pg_catalog.current_setting('dynamic_library_path') = '$libdir'
+        """;
+
+    /// <summary>Asks the primary. There are none if it searches other folders than PostgreSQL's own.</summary>
+    /// <exception cref="DrException">Those of <see cref="PostgresErrors"/>.</exception>
+    public static async Task<IReadOnlyList<string>> ReadAsync(
+        PostgresClient postgres, INode primary, CancellationToken cancellation)
+    {
+        var session = await postgres.OpenAsync(primary, null, cancellation).ConfigureAwait(false);
+        await using (session.ConfigureAwait(false))
+        {
+            try
+            {
+                using var command = session.Connection.CreateCommand();
+                command.CommandText = Query;
+                var names = await command.ExecuteScalarAsync(cancellation).ConfigureAwait(false);
+                return PreloadedLibraries.Split(names as string ?? "");
+            }
+            catch (Exception error) when (error is NpgsqlException or TimeoutException)
+            {
+                throw PostgresErrors.From(primary, "Reading which libraries PostgreSQL uses", error);
+            }
+        }
+    }
+}

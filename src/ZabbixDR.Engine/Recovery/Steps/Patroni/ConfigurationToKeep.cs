@@ -1,0 +1,97 @@
+using System.Text.Json.Nodes;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Recovery.EtcdRestore;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
+
+/// <summary>Patroni's dynamic configuration, which must survive the recovery.</summary>
+/// <param name="Source">Where it was found.</param>
+/// <param name="Json">The configuration, normalized.</param>
+internal sealed record ConfigurationToKeep(string Source, string Json)
+{
+    /// <summary>The digest, which plans and journals hold instead of the configuration itself.</summary>
+    public string Digest => DynamicConfiguration.Digest(Json);
+
+    /// <summary>Whether Patroni is paused. A paused Patroni promotes no server.</summary>
+    public bool IsPaused =>
+        JsonNode.Parse(Json)?["pause"] is JsonValue pause && pause.TryGetValue<bool>(out var isPaused) && isPaused;
+
+    /// <summary>
+    /// Finds the configuration. First choice: etcd, if a member is healthy. Second: the copy that the next primary
+    /// wrote last (patroni/config.py, patroni.dynamic.json). Last: the snapshot, which is older.
+    /// </summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="healthy">A healthy etcd member; null if there is none.</param>
+    /// <param name="first">The server that will be the primary.</param>
+    /// <param name="snapshot">Reads the snapshot, and is called only if needed; null if there is no snapshot.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    /// <returns>The configuration; null if no source has it.</returns>
+    public static async Task<ConfigurationToKeep?> FindAsync(
+        DeploymentSession deployment,
+        string? healthy,
+        INode first,
+        Func<Task<EtcdSnapshotCheck>>? snapshot,
+        CancellationToken cancellation)
+    {
+        if (healthy is not null)
+        {
+            var json = await ReadAsync(deployment, healthy, cancellation).ConfigureAwait(false);
+            if (Of($"{Key(deployment)} in etcd", json) is { } live)
+            {
+                return live;
+            }
+        }
+
+        var platform = await NodePlatform.ReadAsync(first, cancellation).ConfigureAwait(false);
+        var paths = new Topology.NodePaths(deployment.Topology, platform);
+        var file = $"{paths.PostgresDataDirectory}/patroni.dynamic.json";
+
+        // Read as the owner of the data directory: the owner may have replaced the file by a link to somebody else's.
+        var owner = deployment.Topology.Postgres!.User;
+        var text = await NodeFiles.ReadTextAsync(first, file, cancellation, owner).ConfigureAwait(false);
+        if (Of($"{file} on {first.Name}", text) is { } written)
+        {
+            return written;
+        }
+
+        if (snapshot is null)
+        {
+            return null;
+        }
+
+        var folder = SnapshotFit.Folder(deployment.Patroni.Settings);
+        var content = await snapshot().ConfigureAwait(false);
+        return Of("the snapshot", content.Patroni.FirstOrDefault(scope => scope.Path == folder)?.Configuration);
+    }
+
+    /// <summary>The configuration's key in etcd.</summary>
+    public static string Key(DeploymentSession deployment) =>
+        $"{SnapshotFit.Folder(deployment.Patroni.Settings)}/config";
+
+    /// <summary>Reads the configuration from etcd; null if the key does not exist.</summary>
+    public static Task<string?> ReadAsync(
+        DeploymentSession deployment, string member, CancellationToken cancellation) =>
+        ReadAsync(deployment, member, Key(deployment), cancellation);
+
+    /// <summary>
+    /// Reads the system identifier of the database that the Patroni cluster was initialized with; null if etcd has
+    /// none.
+    /// </summary>
+    public static Task<string?> ReadDatabaseAsync(
+        DeploymentSession deployment, string member, CancellationToken cancellation) =>
+        ReadAsync(deployment, member, $"{SnapshotFit.Folder(deployment.Patroni.Settings)}/initialize", cancellation);
+
+    private static Task<string?> ReadAsync(
+        DeploymentSession deployment, string member, string key, CancellationToken cancellation) =>
+        deployment.Etcd.WithAsync(
+            member, connection => EtcdKeys.ReadAsync(connection, key, linearizable: true, cancellation), cancellation);
+
+    private static ConfigurationToKeep? Of(string source, string? json) =>
+        json is not null && DynamicConfiguration.Normalize(json) is { } normal
+            ? new ConfigurationToKeep(source, normal)
+            : null;
+}

@@ -1,0 +1,94 @@
+using System.Diagnostics;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
+
+/// <summary>
+/// Waits until each Patroni has found the repaired etcd, and restarts one that does not. Some versions keep a token
+/// that etcd has forgotten (<see cref="EtcdVersions.LocksOut"/>).
+/// </summary>
+/// <param name="deployment">The deployment.</param>
+/// <param name="nodes">The nodes of the run.</param>
+/// <param name="voter">A member of etcd that works.</param>
+/// <param name="messages">Receives the warnings.</param>
+internal sealed class PatroniLogins(
+    DeploymentSession deployment, RunNodes nodes, string voter, IProgress<OperationMessage>? messages)
+{
+    /// <summary>What it does, as a plan shows it.</summary>
+    public const string Command = "(Patroni, if dcs_last_seen stays old for 45 s) restart its unit";
+
+    // By default a loop starts every 10 s, and tries etcd for at most twice 10 s.
+    private static readonly TimeSpan s_loop = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Waits for those of the database servers that the run has reached, all at once.</summary>
+    public Task RenewAsync(IEnumerable<string> servers, CancellationToken cancellation) =>
+        Task.WhenAll(servers.Where(nodes.IsReached).Select(name => RenewAsync(nodes.Observe(name), cancellation)));
+
+    private async Task RenewAsync(INode node, CancellationToken cancellation)
+    {
+        if (await LastSeenAsync(node, cancellation).ConfigureAwait(false) is not { } seen)
+        {
+            return;
+        }
+
+        var clock = await NodeClock.ReadAsync(node, cancellation).ConfigureAwait(false);
+        if (DateTimeOffset.UtcNow + clock.Skew - seen < s_loop)
+        {
+            return;
+        }
+
+        messages?.Report(new OperationMessage(IsWarning: false, $"Patroni on {node.Name} last saw etcd at {seen:u}."));
+        for (var waited = Stopwatch.StartNew(); waited.Elapsed < s_patience;)
+        {
+            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            if (await LastSeenAsync(node, cancellation).ConfigureAwait(false) > seen)
+            {
+                return;
+            }
+        }
+
+        await RestartAsync(node, cancellation).ConfigureAwait(false);
+    }
+
+    private async Task RestartAsync(INode node, CancellationToken cancellation)
+    {
+        // A new process without a route to etcd would not start PostgreSQL, which failsafe mode may have kept running.
+        var member = deployment.Nodes.Get(voter).Definition;
+        var port = deployment.Topology.Etcd!.HttpPort ?? deployment.Topology.Etcd.ClientPort;
+        var address = member.IsLocal ? Environment.MachineName : member.Address;
+        var (route, failure) = await DrException
+            .TryAsync(() => SocketRelay.ConnectTcpAsync(node, address, port, cancellation)).ConfigureAwait(false);
+        if (route is null)
+        {
+            Warn($"{failure!.Finding}. Open that route, and restart Patroni there if it still does not.");
+            return;
+        }
+
+        await route.DisposeAsync().ConfigureAwait(false);
+        var layout = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+        var unit = new Topology.NodePaths(deployment.Topology, layout).PatroniUnit;
+        Warn($"Restarting {unit}, and PostgreSQL with it.");
+        var restart = new ChangingCommand("systemctl", "restart", unit)
+        {
+            User = "root",
+            TimeLimit = TimeSpan.FromMinutes(3),
+        };
+        await nodes.Change(node.Name).RunAsync(restart, cancellation).ConfigureAwait(false);
+        while (await LastSeenAsync(node, cancellation).ConfigureAwait(false) is null)
+        {
+            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+        }
+
+        void Warn(string text) => messages?.Report(
+            new OperationMessage(IsWarning: true, $"Patroni on {node.Name} has not logged in to etcd again. {text}"));
+    }
+
+    private async Task<DateTimeOffset?> LastSeenAsync(INode node, CancellationToken cancellation) =>
+        (await DrException.TryAsync(() => deployment.Patroni.GetStatusAsync(node, cancellation)).ConfigureAwait(false))
+        .Value?.DcsLastSeen;
+}

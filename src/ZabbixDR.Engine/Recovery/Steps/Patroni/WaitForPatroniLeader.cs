@@ -1,0 +1,150 @@
+using System.Diagnostics;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.EtcdRestore;
+using ZabbixDR.Engine.Recovery.Failover;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
+
+/// <summary>
+/// Waits until Patroni has a leader again, and commits there. Patroni may promote none of the servers that answer. The
+/// step then warns and ends: a server that is promoted against Patroni's decision may lack commits.
+/// </summary>
+internal sealed record WaitForPatroniLeader : RunStep
+{
+    // Patroni notices that etcd is back within loop_wait, 10 s by default. It promotes a server once the leader key's
+    // ttl is over, 30 s by default.
+    private static readonly TimeSpan s_usual = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+    private const string StillNone = $"Patroni still has no leader. {FailoverErrors.WhyNoLeader}";
+    private string? _end;
+
+    public required string Voter { get; init; }
+    public required string Sync { get; init; }
+    public required string User { get; init; }
+    public required IReadOnlyList<string> Write { get; init; }
+
+    /// <returns>The step; null for a deployment without Patroni.</returns>
+    public static WaitForPatroniLeader? Plan(DeploymentSession deployment, string voter, string run)
+    {
+        if (deployment.Topology.Patroni is null)
+        {
+            return null;
+        }
+
+        var postgres = deployment.Topology.Postgres!;
+        var write = CommitTestMessage.Arguments(postgres, run);
+        var syncKey = $"{SnapshotFit.Folder(deployment.Patroni.Settings)}/sync";
+        return new()
+        {
+            Id = "wait-leader",
+            What = "Wait until Patroni has a leader, if it may promote a server, and commit there",
+            Why = "Patroni decides by itself, from its last record of the synchronous standbys. "
+                + "This run promotes no server.",
+            Commands =
+            [
+                PatroniLogins.Command,
+                ArchiveBypass.Command,
+                $"(etcd) read {syncKey}",
+                "(Patroni) GET /patroni on each node",
+                $"(on the leader) {Psql.Command(postgres.User, write)}",
+            ],
+            Idempotent = true,
+            Proof = "psql on the server that Patroni reports as a running primary prints the position of the commit. "
+                + "Or /sync does not allow any server that answers to be promoted, which causes a warning.",
+            Undo = "Nothing to undo: the message is in the WAL only.",
+            TimeLimit = s_limit,
+            Voter = voter,
+            Sync = syncKey,
+            User = postgres.User,
+            Write = [.. write],
+        };
+    }
+
+    public override IEnumerable<AwaitedService> Awaits() => ServerNames().Where(RunNodes.IsReached)
+        .Select(server => new AwaitedService(server, NodeRole.Postgres, HasAlternative: true));
+
+    public override Task<StepState> LookAsync(CancellationToken cancellation) =>
+        Task.FromResult(_end is null ? StepState.NotDone("nothing was committed yet") : StepState.Done(_end));
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        await using var bypass = Begin(new(ServerNames()), messages);
+        await new PatroniLogins(Deployment, RunNodes, Voter, messages).RenewAsync(ServerNames(), cancellation)
+            .ConfigureAwait(false);
+        var sync = await Deployment.Etcd
+            .WithAsync(Voter, etcd => EtcdKeys.ReadAsync(etcd, Sync, linearizable: true, cancellation), cancellation)
+            .ConfigureAwait(false);
+        var named = PatroniSync.Parse(sync);
+        var (waited, isTold) = (Stopwatch.StartNew(), false);
+        while (true)
+        {
+            var (servers, silent) = await AskAsync(cancellation).ConfigureAwait(false);
+            if (servers.Find(server => server.Status.IsRunningPrimary) is { } leader)
+            {
+                _end = await CommitAsync(leader.Node, messages, cancellation).ConfigureAwait(false);
+                return;
+            }
+
+            if (named?.AgainstPromotion([.. servers.Select(server => server.Status.Name ?? server.Node)]) is { } reason)
+            {
+                var names = servers.Select(server => server.Node).DefaultIfEmpty("the servers, since none answers");
+                var failures = string.Concat(silent.Select(failure => $" {failure.Finding}."));
+                _end = $"Patroni will promote none of {string.Join(", ", names)}: {reason}.{failures}";
+                messages?.Report(new OperationMessage(IsWarning: true, _end));
+                return;
+            }
+
+            if (!isTold && waited.Elapsed > s_usual)
+            {
+                isTold = true;
+                messages?.Report(new OperationMessage(IsWarning: true, StillNone));
+            }
+
+            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private IEnumerable<string> ServerNames() => Deployment.Nodes.With(NodeRole.Postgres).Select(node => node.Name);
+
+    private async Task<(List<Server> Servers, List<DrException> Silent)> AskAsync(CancellationToken cancellation)
+    {
+        var asking = Deployment.Nodes.With(NodeRole.Postgres).Select(AskAsync);
+        var answers = await Task.WhenAll(asking).ConfigureAwait(false);
+        return (
+            [.. answers.Select(one => one.Server).OfType<Server>()],
+            [.. answers.Select(one => one.Failure).OfType<DrException>()]);
+
+        async Task<(Server? Server, DrException? Failure)> AskAsync(INode node)
+        {
+            var asking = () => Deployment.Patroni.GetStatusAsync(node, cancellation);
+            var (status, failure) = await DrException.TryAsync(asking).ConfigureAwait(false);
+            return (status is null ? null : new Server(node.Name, status), failure);
+        }
+    }
+
+    private async Task<string> CommitAsync(
+        string leader, IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        if (!RunNodes.IsReached(leader))
+        {
+            var unproven = $"{leader} is the leader. "
+                + "No commit was tried there, since the node could not be reached when the run began.";
+            messages?.Report(new OperationMessage(IsWarning: true, unproven));
+            return unproven;
+        }
+
+        var write = Psql.Command(User, Write) with { TimeLimit = s_limit };
+        var written = await RunNodes.Change(leader).RunAsync(write, cancellation).ConfigureAwait(false);
+        return $"{leader} is the leader, committed at {written.Output.Trim()}";
+    }
+
+    /// <summary>A server that answers, and its status in Patroni.</summary>
+    private sealed record Server(string Node, PatroniStatus Status);
+}

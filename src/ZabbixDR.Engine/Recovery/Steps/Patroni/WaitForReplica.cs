@@ -1,0 +1,159 @@
+using System.Diagnostics;
+using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
+
+/// <summary>
+/// Waits until a standby streams from the primary. Patroni leaves a diverged standby as it is if it cannot rewind it.
+/// The step then has it rebuilt.
+/// </summary>
+internal sealed record WaitForReplica : NodeStep
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
+
+    // Patroni begins a rewind within a few loops, once the primary has written a checkpoint.
+    private static readonly TimeSpan s_rewindBegins = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_betweenChecks = TimeSpan.FromSeconds(5);
+    private bool _isRebuilt;
+
+    public required string Primary { get; init; }
+
+    /// <param name="node">The standby's node.</param>
+    /// <param name="primary">The primary's node.</param>
+    /// <param name="size">The size of the cluster, in bytes.</param>
+    public static WaitForReplica Plan(INode node, INode primary, long size) => new()
+    {
+        Id = $"wait-replica-{node.Name}",
+        Node = node.Name,
+        What = $"Wait until it streams from {primary.Name}",
+        Why = "If it has diverged from the primary, Patroni rewinds it. If Patroni cannot, its data is deleted and "
+            + "copied again.",
+        Commands =
+        [
+            "(PostgreSQL) SELECT received_tli, status FROM pg_stat_wal_receiver",
+            "(Patroni, if it has diverged and cannot be rewound) POST /reinitialize",
+            $"(PostgreSQL on {primary.Name}, if pg_basebackup waits for one) CHECKPOINT",
+            ArchiveBypass.Command,
+        ],
+        Destructive = true,
+        Idempotent = true,
+        Proof = "PostgreSQL there receives a stream of the primary's timeline.",
+        Undo = "Not needed: a standby is a copy of the primary.",
+        // A rewind reads what both servers wrote since the fork. A rebuild copies the whole cluster.
+        TimeLimit = TimeSpan.FromMinutes(30) + TimeSpan.FromSeconds(size / (10 << 20)),
+        Primary = primary.Name,
+    };
+
+    public override IEnumerable<Prerequisite> Needs() => [new PatroniLoginNeeded(Node!) { IsOptional = true }];
+
+    public override IEnumerable<AwaitedService> Awaits() => [new(Node!, NodeRole.Postgres)];
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        var node = Deployment.Nodes.Get(Primary);
+        var primary = await Deployment.Postgres.GetStatusAsync(node, cancellation).ConfigureAwait(false);
+        var (receiver, failure) = await DrException.TryAsync(() => ReceiverAsync(cancellation)).ConfigureAwait(false);
+        if (receiver?.Stream is not { } stream)
+        {
+            return StepState.NotDone(failure?.Message ?? "it receives no stream");
+        }
+
+        return stream.Status == "streaming" && stream.Timeline == primary.Timeline
+            ? StepState.Done($"it streams timeline {stream.Timeline}")
+            : StepState.NotDone(
+                $"its stream is {stream.Status}, on timeline {stream.Timeline}; the primary is on {primary.Timeline}");
+    }
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        // A standby that catches up may fill the link to a repository that is well.
+        await using var bypass = Begin(new([Node!]) { Patience = TimeSpan.FromSeconds(30) }, messages);
+        var (waited, diverged, nextCheck) = (Stopwatch.StartNew(), new Stopwatch(), TimeSpan.Zero);
+        while (!(await LookAsync(cancellation).ConfigureAwait(false)).IsDone)
+        {
+            var (status, _) = await DrException.TryAsync(() => Deployment.Patroni.GetStatusAsync(Seen, cancellation))
+                .ConfigureAwait(false);
+            if (status is { State: PatroniState.CreatingReplica })
+            {
+                diverged.Reset();
+                var postgres = Deployment.Topology.Postgres!;
+                await BaseBackupCheckpoint.HurryAsync(RunNodes.Change(Primary), postgres, cancellation)
+                    .ConfigureAwait(false);
+            }
+            else if (status is { IsPrimary: false, Paused: false } && waited.Elapsed >= nextCheck)
+            {
+                await RebuildIfStuckAsync(diverged, messages, cancellation).ConfigureAwait(false);
+                nextCheck = waited.Elapsed + s_betweenChecks;
+            }
+
+            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private async Task RebuildIfStuckAsync(
+        Stopwatch diverged, IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        var finding = StandbyDivergence.FindAsync(Deployment, Seen, Deployment.Nodes.Get(Primary), cancellation);
+        if (await finding.ConfigureAwait(false) is not { } evidence)
+        {
+            diverged.Reset();
+            return;
+        }
+
+        diverged.Start();
+        var obstacle = _isRebuilt ? null : await FindObstacleAsync(cancellation).ConfigureAwait(false);
+        if (obstacle is null && diverged.Elapsed < s_rewindBegins)
+        {
+            return;
+        }
+
+        var patroni = _isRebuilt
+            ? throw StandbyStillDiverged(evidence)
+            : await RunNodes.ChangePatroniAsync(Node!, cancellation).ConfigureAwait(false);
+        try
+        {
+            // Without force, Patroni refuses while it rewinds.
+            await patroni.ReinitializeAsync(force: obstacle is not null, cancellation).ConfigureAwait(false);
+        }
+        catch (DrException refusal) when (refusal.Kind == DrErrorKind.Busy)
+        {
+            return;
+        }
+
+        _isRebuilt = true;
+        diverged.Reset();
+        var why = obstacle ?? "Patroni's log there says why";
+        messages?.Report(new OperationMessage(
+            IsWarning: true, $"Rebuilding {Node}: {evidence}, and Patroni cannot rewind it ({why})."));
+    }
+
+    private async Task<string?> FindObstacleAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            var cluster = await Deployment.Patroni.GetClusterAsync(cancellation).ConfigureAwait(false);
+            return cluster.Members.FirstOrDefault(member => member.Name == cluster.Leader) is { } leader
+                ? await RewindTrial.FindObstacleAsync(Deployment, Seen, leader, cancellation).ConfigureAwait(false)
+                : null;
+        }
+        catch (DrException)
+        {
+            // It is not known, so Patroni gets its time.
+            return null;
+        }
+    }
+
+    private DrException StandbyStillDiverged(string evidence) => DrException.Of(
+        DrErrorKind.Precondition,
+        Node,
+        What,
+        $"Patroni has rebuilt it, but {evidence}",
+        "Its create_replica_methods restore a backup of another timeline. Put basebackup first, and reload Patroni.");
+
+    private async Task<Received> ReceiverAsync(CancellationToken cancellation) =>
+        new(await Deployment.Postgres.GetReceiverAsync(Seen, cancellation).ConfigureAwait(false));
+
+    private sealed record Received(PgWalReceiver? Stream);
+}

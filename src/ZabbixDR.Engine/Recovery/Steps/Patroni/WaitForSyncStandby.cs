@@ -1,0 +1,57 @@
+using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
+
+/// <summary>Waits until the primary has a synchronous standby again.</summary>
+internal sealed record WaitForSyncStandby : RunStep
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+    private long? _lag;
+
+    public static WaitForSyncStandby Plan() => new()
+    {
+        Id = "wait-sync",
+        What = "Wait until the primary has a synchronous standby",
+        Why = "Until then, the loss of the primary loses data.",
+        Commands = ["(Patroni) GET /cluster"],
+        Idempotent = true,
+        Proof = "Patroni names a synchronous standby that runs, or their tags allow none.",
+        Undo = "Nothing to undo: the step only reads.",
+        // Patroni chooses it in its next loop after the replica has caught up.
+        TimeLimit = TimeSpan.FromMinutes(30),
+    };
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        var cluster = await Deployment.Patroni.GetClusterAsync(cancellation).ConfigureAwait(false);
+        _lag = cluster.Members.Where(member => !member.IsPrimary).Min(member => member.LagBytes);
+        var standby = cluster.Members.FirstOrDefault(member => cluster.SyncStandbys.Contains(member.Name)
+            && member is { IsAnswering: true, State: PatroniState.Streaming or PatroniState.Running });
+        var standbys = cluster.Members.Where(member => !member.IsPrimary).ToList();
+        if (standbys.Count > 0 && standbys.TrueForAll(one => one.IsAnswering && !PromotionRules.CanBeSynchronous(one)))
+        {
+            return StepState.Done("the tags of each standby keep it from being synchronous");
+        }
+
+        return standby is null
+            ? StepState.NotDone("there is none")
+            : StepState.Done($"{standby.Name} is a synchronous standby");
+    }
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        var least = long.MaxValue;
+        while (!(await LookAsync(cancellation).ConfigureAwait(false)).IsDone)
+        {
+            // The message counts as progress.
+            if (_lag is { } lag && lag < least)
+            {
+                least = lag;
+                messages?.Report(new OperationMessage(IsWarning: false, $"The standby is {lag} bytes behind."));
+            }
+
+            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+        }
+    }
+}

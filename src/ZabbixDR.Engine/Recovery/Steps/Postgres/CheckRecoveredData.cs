@@ -1,0 +1,111 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.PointInTime;
+using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+/// <summary>
+/// Checks the recovered database: whether it is Zabbix's, how much it holds, and how new its data is.
+/// </summary>
+internal sealed record CheckRecoveredData : StandaloneServerStep
+{
+    private const string NotChecked = "not checked by the backup";
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
+    private StepState _look = StepState.NotDone("the database was not checked yet");
+
+    public required RecoveryTarget Target { get; init; }
+
+    /// <summary>What the backup found about the page checksums, in words.</summary>
+    public string PageChecksums { get; init; } = NotChecked;
+
+    public static CheckRecoveredData Plan(
+        ServerToRecover server,
+        StandaloneServer standalone,
+        PointInTimeRequest request,
+        PgBackRestBackup set,
+        PostgresSettings postgres) => new()
+        {
+            Id = $"check-data-{server.Node.Name}",
+            Node = server.Node.Name,
+            What = "Read Zabbix's version, hosts, items and newest value from the recovered database",
+            Why = "This is the last check before Zabbix gets this data. Until here, an undo costs nothing.",
+            Commands = [Question(standalone, postgres).ToString()],
+            Idempotent = true,
+            Proof = "The database answers as Zabbix's. A value newer than the target causes a warning.",
+            Undo = "Nothing to undo: the step only reads.",
+            TimeLimit = 2 * s_limit,
+            Server = standalone,
+            Target = request.Target,
+            PageChecksums = set.HasPageErrors switch
+            {
+                true => "wrong in the backup",
+                false => "correct in the backup",
+                null => NotChecked,
+            },
+        };
+
+    public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(_look);
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        await EnsureAsync(cancellation).ConfigureAwait(false);
+        var database = Server.Settings.Database;
+        var (content, failure) = await DrException.TryAsync(() => ReadAsync(database, cancellation))
+            .ConfigureAwait(false);
+        if (failure is { Kind: DrErrorKind.Unreachable or DrErrorKind.Timeout })
+        {
+            throw failure;
+        }
+
+        // src/backend/utils/init/postinit.c, InitPostgres.
+        string[] lost = [$"database \"{database}\" does not exist", "cannot connect to invalid database"];
+        if (failure is not null && lost.Any(words => failure.Finding.Contains(words, StringComparison.Ordinal)))
+        {
+            throw PointInTimeErrors.DatabaseMissing(Node, What, database, failure);
+        }
+
+        // The data may be right even so. The copy cannot be changed, so nobody could mend the cause.
+        if (content is null)
+        {
+            var why = failure!.Finding.Contains(ZabbixContent.IsLocked, StringComparison.Ordinal)
+                ? "the transaction that is left out still locks one of Zabbix's tables, until the exchange"
+                : failure.Finding;
+            Warn($"The content of database {database} was not checked: {why}");
+        }
+
+        if (content?.WhyBeyond(Target) is { } beyond)
+        {
+            Warn(beyond);
+        }
+
+        // pgBackRest also reports "no errors" if there was nothing to check.
+        var setting = await Server.AskAsync(
+            Changed, Psql.MaintenanceDatabase, s_limit, cancellation, "SHOW data_checksums").ConfigureAwait(false);
+        var checksums = setting == "off" ? "not checked: the database has no checksums" : PageChecksums;
+        var facts = (content?.ByName ?? []).Append(new("page checksums", checksums)).ToList();
+        _look = StepState.Done(string.Join(", ", facts.Select(fact => $"{fact.Key} {fact.Value}"))) with
+        {
+            Facts = facts.ToDictionary(fact => PointInTimeFacts.Check + fact.Key, fact => fact.Value),
+        };
+
+        void Warn(string text) => messages?.Report(new OperationMessage(IsWarning: true, text));
+    }
+
+    private async Task<ZabbixContent> ReadAsync(string database, CancellationToken cancellation)
+    {
+        if (await FindSchemaAsync(s_limit, cancellation).ConfigureAwait(false) is not { Owner: { } owner } schema)
+        {
+            throw ZabbixContent.ZabbixTablesMissing(Seen, database);
+        }
+
+        var query = $"SET search_path = {schema.Quoted}; {ZabbixContent.Query}";
+        var answer = await Server.AskAsAsync(Changed, owner, database, s_limit, query, cancellation)
+            .ConfigureAwait(false);
+        return ZabbixContent.Parse(answer);
+    }
+
+    private static ChangingCommand Question(StandaloneServer standalone, PostgresSettings postgres) =>
+        Psql.Command(postgres.User, Psql.Arguments(standalone.Reached, postgres.Database, ZabbixContent.Query));
+}

@@ -1,0 +1,72 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+/// <summary>
+/// Commits a test message on the current primary. Patroni runs again by then and may have moved the leader, so the step
+/// looks for the primary itself. The message is in the WAL only and adds no row. With synchronous replication, the
+/// commit needs the standby too.
+/// </summary>
+internal sealed record CommitTestMessage : RunStep
+{
+    private string? _committed;
+
+    public required IReadOnlyList<string> Servers { get; init; }
+    public required string User { get; init; }
+    public required IReadOnlyList<string> Statement { get; init; }
+
+    /// <param name="servers">The servers, with the expected primary first.</param>
+    /// <param name="postgres">The connection settings.</param>
+    /// <param name="run">The run's id, which is the message.</param>
+    public static CommitTestMessage Plan(IEnumerable<INode> servers, PostgresSettings postgres, string run) => new()
+    {
+        Id = "test-commit",
+        What = "Commit a test message on the primary",
+        Why = "The run has succeeded when the primary can commit, with its synchronous standby if it has one.",
+        Commands = [Psql.Command(postgres.User, Arguments(postgres, run)).ToString()],
+        Idempotent = true,
+        Proof = "psql prints the WAL position of the commit.",
+        Undo = "Nothing to undo: the message is in the WAL only.",
+        TimeLimit = TimeSpan.FromMinutes(2),
+        Servers = [.. servers.Select(server => server.Name)],
+        User = postgres.User,
+        Statement = [.. Arguments(postgres, run)],
+    };
+
+    public override IEnumerable<Prerequisite> Needs() =>
+        Servers.Select(server => new PsqlLoginNeeded(server) { IsOptional = true });
+
+    public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(
+        _committed is null ? StepState.NotDone("nothing was committed yet") : StepState.Done(_committed));
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        var command = Psql.Command(User, Statement) with { TimeLimit = TimeLimit };
+        foreach (var server in Servers)
+        {
+            var node = RunNodes.Observe(server);
+            if ((await ServerState.ReadAsync(Deployment.Postgres, node, cancellation).ConfigureAwait(false)).IsWritable)
+            {
+                var committed = await RunNodes.Change(server).RunAsync(command, cancellation).ConfigureAwait(false);
+                _committed = $"{server} committed at {committed.Output.Trim()}";
+                return;
+            }
+        }
+
+        throw NoServerWrites();
+    }
+
+    /// <summary>The arguments of psql for a commit that adds no row.</summary>
+    public static string[] Arguments(PostgresSettings postgres, string run) =>
+        Psql.Arguments(
+            postgres, Psql.MaintenanceDatabase, $"SELECT pg_logical_emit_message(true, 'zabbixdr', '{run}')");
+
+    private DrException NoServerWrites() => DrException.Of(
+        DrErrorKind.Unreachable,
+        null,
+        What,
+        $"none of {string.Join(", ", Servers)} takes writes",
+        "Patroni may be about to change the leader. Check with Get-PatroniCluster.");
+}

@@ -1,0 +1,111 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Units;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+/// <summary>The errors of planning a point-in-time recovery.</summary>
+internal static class PointInTimeErrors
+{
+    private const string Tried = "Planning a point-in-time recovery";
+    private const string NothingChanged = "Nothing was changed.";
+
+    public static DrException DataDirectoryUnfit(ServerToRecover server, string why) => DrException.Of(
+        DrErrorKind.Precondition,
+        server.Node.Name,
+        $"Checking {server.DataDirectory}",
+        why,
+        "The recovery keeps the current data by renaming its directory. Here that is impossible, or would leave the "
+            + $"data incomplete. Recover on another node with -Node, or over the current data with -InPlace. "
+            + NothingChanged);
+
+    public static DrException DataDirectoryForeign(INode node, string data, string folder, string user) =>
+        DrException.Of(
+            DrErrorKind.Precondition,
+            node.Name,
+            $"Checking {data}",
+            $"a link on the way leads to {folder}, which does not belong to {user}",
+            $"Correct the link, or create the data directory there for {user}. {NothingChanged}");
+
+    public static DrException DataRoomMissing(ServerToRecover server, long needed, long free) => DrException.Of(
+        DrErrorKind.DiskFull,
+        server.Node.Name,
+        $"Checking the free space beside {server.DataDirectory}",
+        $"the restored data needs {ByteSize.ToText(needed)} beside what is there now, "
+            + $"and {ByteSize.ToText(free)} is free",
+        "Free some space there, recover on a node that has enough with -Node, "
+            + $"or recover over the current data with -InPlace. {NothingChanged}");
+
+    public static DrException DatabaseMissing(string? node, string what, string database, DrException failure) =>
+        DrException.Of(
+            failure.Kind,
+            node,
+            what,
+            $"the recovered server has no usable database {database}: {failure.Finding}",
+            "If that database was dropped: PostgreSQL deletes its files a moment before the commit. Run Undo-DrRun, "
+                + "find the transaction with Find-PgRecoveryTarget, and pipe it into Restore-PgPointInTime -Exclusive.",
+            failure);
+
+    public static DrException ExchangeDeclined(string? node, string what) =>
+        DrException.Of(
+            DrErrorKind.Precondition, node, what, "you have answered with no", "The service runs as before.");
+
+    public static DrException CopyTooLarge(string? node, string what, FreeSpace leaves) => DrException.Of(
+        DrErrorKind.DiskFull,
+        node,
+        what,
+        $"it was stopped, and its files removed: less than {ByteSize.ToText(leaves.Bytes)} was free in "
+            + $"{leaves.Folder}, which the running service needs",
+        "The service runs as before. Free some space there, recover on a node that has enough with -Node, "
+            + "or recover over the current data with -InPlace.");
+
+    public static DrException ServerNotFenced(DrException silent) => DrException.Of(
+        silent.Kind,
+        silent.Node,
+        Tried,
+        $"{silent.Finding}. It could still write, or come back with the data that must be undone",
+        "If its site is lost, switch off its host or disconnect it, and confirm this with -Fenced and its name "
+            + $"or site. The recovery then goes on without it. {NothingChanged}",
+        silent);
+
+    public static DrException PrimaryUnknown(IEnumerable<string> servers) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        Tried,
+        $"no server takes writes ({string.Join("; ", servers)}), so the server to recover is not known",
+        $"Name the node with -Node: the last primary, if its disk is sound. {NothingChanged}");
+
+    public static DrException SeveralServersWrite(IEnumerable<string> servers) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        Tried,
+        $"more than one server takes writes: {string.Join(", ", servers)}",
+        $"Fence all but the right one at once: their data diverges with every write. {NothingChanged}");
+
+    public static DrException ClusterPaused() => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        Tried,
+        "Patroni is paused, and would promote no server afterwards",
+        $"Run Resume-PatroniCluster first. {NothingChanged}");
+
+    public static DrException TargetInFuture(RecoveryTarget target) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        $"Finding a recovery path to {target}",
+        "that time is in the future",
+        $"Check the time and its offset. {NothingChanged}");
+
+    public static DrException OtherDatabase(PgBackRestBackup set, string node, string database) => DrException.Of(
+        DrErrorKind.InvalidData,
+        node,
+        $"Comparing the backup set {set.Label} with the cluster",
+        $"the set is of the database {set.SystemIdentifier}, and the cluster's is {database}",
+        $"Name a set of this cluster with -BackupSet (see SystemIdentifier in Get-PgBackRestBackup). {NothingChanged}");
+
+    public static DrException NotAServer(string node) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        node,
+        Tried,
+        "the node does not have the role postgres in the topology",
+        $"Name a node that has it. {NothingChanged}");
+}

@@ -1,0 +1,29 @@
+namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+/// <summary>The names of the facts that the steps of a point-in-time recovery record for its result.</summary>
+internal static class PointInTimeFacts
+{
+    /// <summary>The time of the last commit before the recovery, in UTC.</summary>
+    public const string LastCommit = "lastCommit";
+
+    /// <summary>The later time that the user has chosen after a look at the data.</summary>
+    public const string LaterTarget = "laterTarget";
+
+    /// <summary>Where PostgreSQL stopped, in the words of its log.</summary>
+    public const string Stop = "stop";
+
+    /// <summary>The commit time of the last replayed transaction, in UTC.</summary>
+    public const string ReachedTime = "reachedTime";
+
+    /// <summary>The position of the last replayed WAL record.</summary>
+    public const string ReachedLsn = "reachedLsn";
+
+    /// <summary>The new timeline: first that of the recovery, then the one that Patroni's promotion started.</summary>
+    public const string Timeline = "timeline";
+
+    /// <summary>The prefix of the facts about the content of the recovered database.</summary>
+    public const string Check = "check.";
+
+    /// <summary>The label of the full backup at the end.</summary>
+    public const string Backup = "backup";
+}

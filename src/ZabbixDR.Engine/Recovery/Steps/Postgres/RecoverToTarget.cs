@@ -1,0 +1,213 @@
+using System.Globalization;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.PointInTime;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+/// <summary>
+/// Starts PostgreSQL on the restored data without Patroni, and waits until its log says that it has recovered to the
+/// target. Patroni would remove the target and replay to the end of the archive (build_recovery_params in
+/// patroni/postgresql/config.py; patroni#1870).
+/// </summary>
+internal sealed record RecoverToTarget : StandaloneServerStep
+{
+    // One process replays the WAL, at 10 to 100 MB per second, or less from a slow archive. The limit is enough for a
+    // terabyte. The amount of WAL is not known, and grows while a plan waits. Each segment is reported meanwhile.
+    private static readonly TimeSpan s_limit = TimeSpan.FromHours(24);
+
+    public required RecoveryTarget Target { get; init; }
+
+    /// <param name="server">The server to recover.</param>
+    /// <param name="standalone">How PostgreSQL is started.</param>
+    /// <param name="request">The request with the target.</param>
+    public static RecoverToTarget Plan(
+        ServerToRecover server, StandaloneServer standalone, PointInTimeRequest request) => new()
+        {
+            Id = $"recover-{server.Node.Name}",
+            Node = server.Node.Name,
+            What = $"Start PostgreSQL without Patroni, and recover to {request.Target}",
+            Why = "Patroni would start it as a standby and replay to the end of the archive, "
+                + "with the changes that must be undone. PostgreSQL does not listen on the network.",
+            Commands =
+            [
+                $"install -d -m 0700 -o {standalone.Settings.User} {standalone.Folder}",
+                $"(write) {standalone.Folder}/hba.conf: local all all trust",
+                standalone.Shown(),
+            ],
+            Idempotent = true,
+            Proof = "PostgreSQL's log says that it stopped at the target, and that it accepts connections.",
+            Undo = $"{standalone.StopCommand()}",
+            TimeLimit = s_limit,
+            Server = standalone,
+            Target = request.Target,
+        };
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        var (reading, log) = await Server.LookAsync(Seen, cancellation).ConfigureAwait(false);
+        if (log.IsAtTarget && (log.IsPaused || log.IsComplete))
+        {
+            if (await FindMissingWalAsync(log, cancellation).ConfigureAwait(false) is { } missing)
+            {
+                throw LastWalMissing(missing);
+            }
+
+            return log.HasReached(Target)
+                ? StepState.Done(Describe(log)) with { Facts = Facts(log) }
+                : throw RecoveryMissed(log);
+        }
+
+        var detail = reading.State switch
+        {
+            UnitState.Running => log.LastSegment is { } segment
+                ? $"it recovers, {segment} was the last segment"
+                : "it recovers",
+            UnitState.Absent => "it has not been started",
+            var state => $"it has ended ({state})" + (log.Fatal is { } fatal ? $": {fatal}" : ""),
+        };
+        return StepState.NotDone(detail);
+    }
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        await Server.StartAsync(Changed, cancellation).ConfigureAwait(false);
+        var told = "";
+        var (reading, log) = await Server.UntilAsync(Seen, now => now.IsAtTarget, Tell, cancellation)
+            .ConfigureAwait(false);
+        if (!log.IsAtTarget)
+        {
+            var output = await NodeUnits.OutputAsync(Seen, Server.Unit, cancellation).ConfigureAwait(false);
+            throw RecoveryFailed(reading, log, output);
+        }
+
+        log = await Server.WithEarlierAsync(Seen, log, cancellation).ConfigureAwait(false);
+        if (!log.IsComplete && !log.IsPaused)
+        {
+            throw RecoveryUnproven();
+        }
+
+        if (log.WhyPerhapsEarly(Target) is { } why)
+        {
+            messages?.Report(new OperationMessage(IsWarning: true, why));
+        }
+
+        void Tell(RecoveryLog now)
+        {
+            if (now.LastSegment is { } segment && segment != told)
+            {
+                told = segment;
+                messages?.Report(new OperationMessage(IsWarning: false, $"Replaying {segment}."));
+            }
+        }
+    }
+
+    // The latest state is where the old primary ended. On a clean stop, the primary closes its last segment and
+    // archives it, and then writes the shutdown checkpoint.
+    private async Task<string?> FindMissingWalAsync(RecoveryLog log, CancellationToken cancellation)
+    {
+        if (Target.Kind != RecoveryTargetKind.Latest || log.RedoneTo is not { } end
+            || Server.Elsewhere is not { } old)
+        {
+            return null;
+        }
+
+        if (await NodeFiles.StatAsync(Seen, old, cancellation).ConfigureAwait(false) is null)
+        {
+            return null;
+        }
+
+        var command = new ObservingCommand($"{Server.BinDirectory}/pg_controldata", "-D", old) { User = "root" };
+        var control = ControlFile.Parse((await Seen.RunAsync(command, cancellation).ConfigureAwait(false)).Lines);
+        return control is { IsOfStoppedPrimary: true }
+            && end.Position / control.SegmentSize < (control.Checkpoint.Position / control.SegmentSize) - 1
+                ? $"the primary had written up to {control.Checkpoint}, and the archive ends at {end}"
+                : null;
+    }
+
+    private DrException LastWalMissing(string missing) => DrException.Of(
+        DrErrorKind.InvalidData,
+        Node,
+        What,
+        missing,
+        $"The last commits are in {Server.Elsewhere}/pg_wal only. "
+            + "Undo the run with Undo-DrRun. Then find out why archiving does not work (Get-PgArchiverStatus).");
+
+    private static string Describe(RecoveryLog log)
+    {
+        var stop = log.Stop is null ? "the end of the archive" : $"stopped {log.Stop}";
+        return log.LastTransactionAt is { } time
+            ? $"{stop}; the last transaction is of {time.UtcDateTime:yyyy-MM-dd HH:mm:ss.ffffff}Z"
+            : stop;
+    }
+
+    /// <summary>What the log tells of the recovery, for the run's result.</summary>
+    public static Dictionary<string, string> Facts(RecoveryLog log)
+    {
+        var facts = new Dictionary<string, string> { [PointInTimeFacts.Stop] = log.Stop ?? "" };
+        if (log.LastTransactionAt is { } time)
+        {
+            facts[PointInTimeFacts.ReachedTime] = time.ToString("O", CultureInfo.InvariantCulture);
+        }
+
+        if (log.RedoneTo is { } lsn)
+        {
+            facts[PointInTimeFacts.ReachedLsn] = lsn.ToString();
+        }
+
+        if (log.Timeline is { } timeline)
+        {
+            facts[PointInTimeFacts.Timeline] = timeline.ToString(CultureInfo.InvariantCulture);
+        }
+
+        return facts;
+    }
+
+    private DrException RecoveryFailed(UnitReading reading, RecoveryLog log, string output)
+    {
+        if (log.RanOutOfSpace)
+        {
+            return ServerEnded(reading.State, log);
+        }
+
+        var exitCode = reading.ExitCode is { } code ? $", exit code {code}" : "";
+        var old = Server.Elsewhere is null
+            ? $"{Server.DataDirectory} has the restored data. Fix the cause and resume the run, or see Undo-DrRun."
+            : "The data in use is kept: see Undo-DrRun.";
+        return DrException.Of(
+            DrErrorKind.InvalidData,
+            Node,
+            What,
+            $"PostgreSQL ended ({reading.State}{exitCode}): {log.Fatal ?? Tail(output)}",
+            log.Fatal == RecoveryLog.LimitTooLow
+                ? "A setting such as max_connections was higher at that time than it is now. Raise it on the cluster "
+                    + "(the log names it), and resume the run."
+                : $"{old} If the target was not reached, it is after the last commit in the archive.");
+    }
+
+    private DrException RecoveryMissed(RecoveryLog log) => DrException.Of(
+        DrErrorKind.InvalidData,
+        Node,
+        What,
+        log.Stop is null
+            ? "PostgreSQL recovered, and its log names no target where it stopped"
+            : $"PostgreSQL did not stop at the target: it stopped {log.Stop}",
+        "Do not use this data. Undo the run with Undo-DrRun.");
+
+    private DrException RecoveryUnproven() => DrException.Of(
+        DrErrorKind.InvalidData,
+        Node,
+        What,
+        "PostgreSQL accepts connections, and its log reports no recovery: "
+            + "the recovery had ended before, and the log with the stop position was lost when the node lost power",
+        "Do not use this data without that proof. Undo the run with Undo-DrRun. Then recover again.");
+
+    private static string Tail(string output)
+    {
+        const int Enough = 5;
+        return string.Join(" | ", output.Split('\n', StringSplitOptions.RemoveEmptyEntries).TakeLast(Enough));
+    }
+}

@@ -1,0 +1,132 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+/// <summary>Restores a backup set into an empty data directory, as a transient unit.</summary>
+internal sealed record RestoreBackupSet : UnitStep
+{
+    // An interrupted restore continues (--delta). The mark is written last, once all data is on disk.
+    private const string Script =
+        """
+        set -eu
+        data=$1 user=$2 mark=$3; shift 3
+        make_folder "$data" "$user" 0700
+        as_user "$user" "$@"
+        as_owner "$data" sync -f -- "$data"
+        mark "$mark"
+        """;
+
+    private const int MostSaid = 2000;
+
+    private static readonly string s_seed = NodeScript.Read("seed-copy.sh");
+
+    public required string Data { get; init; }
+    public required string User { get; init; }
+    public required string Mark { get; init; }
+    public required IReadOnlyList<string> Command { get; init; }
+
+    /// <summary>The data directory from which the restore may start; null to restore every file.</summary>
+    public string? Seed { get; init; }
+
+    /// <summary>Whether the restore gives way to all other work on the node.</summary>
+    public bool IsBackground { get; init; }
+
+    /// <summary>
+    /// The space that the restore must leave free. If it has used it up, it is ended, and its files removed.
+    /// </summary>
+    public FreeSpace? Leaves { get; init; }
+
+    /// <param name="server">The server to recover.</param>
+    /// <param name="data">The directory to restore into.</param>
+    /// <param name="user">The owner of the data directory.</param>
+    /// <param name="command">The program and arguments of pgBackRest.</param>
+    /// <param name="set">The backup set.</param>
+    public static RestoreBackupSet Plan(
+        ServerToRecover server, string data, string user, IReadOnlyList<string> command, PgBackRestBackup set) => new()
+        {
+            Id = IdOn(server.Node),
+            Node = server.Node.Name,
+            What = $"Restore {set.Label} ({ByteSize.ToText(set.DatabaseSize)}) into {data}",
+            Why = "The backup had stopped before the target. Patroni must not start PostgreSQL on it: "
+                + "it would remove the target and replay the changes that must be undone.",
+            Commands = [ShellQuoting.Quote(command)],
+            Idempotent = true,
+            Proof = $"{server.RestoredMark} exists. It is written last, when all data is on disk.",
+            Undo = "Nothing to undo: the restored data is not in use yet.",
+            // 2 MiB per second, as over a slow network to a busy server, and half an hour for the other work.
+            TimeLimit = TimeSpan.FromMinutes(30) + TimeSpan.FromSeconds(set.DatabaseSize / (2 << 20)),
+            Run = server.Run,
+            Data = data,
+            User = user,
+            Mark = server.RestoredMark,
+            Command = [.. command],
+        };
+
+    /// <summary>The step's id, which is also the name of its unit.</summary>
+    public static string IdOn(INode node) => $"restore-{node.Name}";
+
+    /// <summary>The step, for a copy beside the data in use.</summary>
+    public RestoreBackupSet SeededFrom(string used) => this with
+    {
+        Seed = used,
+        Commands = [$"(on XFS or Btrfs) cp -RP --reflink=always {used}/PG_VERSION {used}/base {Data}", .. Commands],
+    };
+
+    public override IEnumerable<Prerequisite> Needs() => [.. base.Needs(), new ProgramNeeded(Node!, User, Command[0])];
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
+        await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is null
+            ? StepState.NotDone($"{Data} is empty or incomplete")
+            : StepState.Done($"{Data} is complete");
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        if (Seed is not null)
+        {
+            await Changed.RunAsync(AsOwner.MakeFolder(Data, User, "0700"), cancellation).ConfigureAwait(false);
+            var seed = new ChangingCommand("sh", "-c", s_seed, "zabbixdr", Seed, Data)
+            {
+                User = User,
+                TimeLimit = TimeLimit,
+                Title = $"a script that clones the tables of {Seed}",
+            };
+            await Changed.RunAsync(seed, cancellation).ConfigureAwait(false);
+        }
+
+        var arguments = AsOwner.Arguments(Script, [Data, User, Mark, .. Command]);
+        var request = new UnitRequest(WorkUnit, "sh", arguments)
+        {
+            IsBackground = IsBackground,
+            Leaves = Leaves,
+            Afterwards = Leaves is null ? "" : FreeSpace.Clear(Data, Mark),
+        };
+        var (end, said) = await FollowAsync(request, cancellation).ConfigureAwait(false);
+        if (!end.Succeeded)
+        {
+            throw Leaves is not null && FreeSpace.RanOut(said)
+                ? PointInTimeErrors.CopyTooLarge(Node, What, Leaves)
+                : RestoreFailed(end, BackupConsole.ErrorIn(said));
+        }
+
+        await ForgetAsync(cancellation).ConfigureAwait(false);
+    }
+
+    private DrException RestoreFailed(UnitReading end, string said)
+    {
+        var exitCode = end.ExitCode is { } code ? $", exit code {code}" : "";
+        var error = PgBackRestErrors.Printable(said.Length > MostSaid ? said[^MostSaid..] : said);
+        return DrException.Of(
+            DrErrorKind.Remote,
+            Node,
+            What,
+            $"{end.State}{exitCode}: {error}",
+            PgBackRestErrors.IsGone(said)
+                ? "Files of the repository are missing. Check that its storage is mounted and complete. "
+                    + "The old data is kept, and a resumed restore continues where it stopped."
+                : "The old data is kept. Fix the cause. A resumed restore continues where it stopped.");
+    }
+}

@@ -1,0 +1,161 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+/// <summary>A server of the cluster to recover: its state, and the paths that the run uses there.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="Unit">Patroni's unit.</param>
+/// <param name="DataDirectory">The data directory.</param>
+/// <param name="BinDirectory">The directory of PostgreSQL's programs.</param>
+/// <param name="State">The state of PostgreSQL.</param>
+/// <param name="Run">The run.</param>
+internal sealed record ServerToRecover(
+    INode Node, string Unit, string DataDirectory, string BinDirectory, ServerState State, string Run)
+{
+    private const int Foreign = 3;
+
+    // A link stays, and the directory behind it is exchanged. Whoever may write in the folder of the link could point
+    // it at a directory of root's.
+    private const string FollowScript =
+        """
+        data=$1 user=$2
+        real=$(readlink -m -- "$data") || exit 1
+        at=$real
+        until [ -e "$at" ]; do at=${at%/*}; at=${at:-/}; done
+        [ "$real" = "$data" ] || [ "$(stat -c %U -- "$at")" = "$user" ] || { echo "$at"; exit 3; }
+        echo "$real"
+        """;
+
+    /// <summary>The folder of postgresql.conf; null for the data directory.</summary>
+    public string? ConfigDirectory { get; init; }
+
+    /// <summary>Where the backup is restored and recovered, beside the data in use.</summary>
+    public string CopyPath => $"{DataDirectory}.new-{Run}";
+
+    /// <summary>The new path of the old data.</summary>
+    public string AsidePath => $"{DataDirectory}.before-{Run}";
+
+    /// <summary>The file that says that the old data, if there was any, was moved aside.</summary>
+    public string AsideMark => $"{RunJournals.NodeFolder}/{Run}.data-aside";
+
+    /// <summary>The file that says that the backup set is restored.</summary>
+    public string RestoredMark => $"{RunJournals.NodeFolder}/{Run}.restored";
+
+    /// <summary>PostgreSQL's status; null if it is stopped or does not accept connections yet.</summary>
+    public PostgresStatus? Status => State.Status;
+
+    /// <summary>Whether PostgreSQL takes writes.</summary>
+    public bool IsWritable => State.IsWritable;
+
+    /// <summary>The server's state, as the plan shows it.</summary>
+    public string Found => ToReplace().Found;
+
+    /// <summary>The server, for the steps that check which server is the primary.</summary>
+    public PatroniToReplace ToReplace()
+    {
+        var (timeline, position) = (Status?.Timeline ?? 0, Status?.Lsn?.Position ?? 0);
+        return new(Node, Unit, IsWritable, timeline, position, Status?.SystemIdentifier) { Evidence = State.Evidence };
+    }
+
+    /// <summary>The server that recovers a restored set on this node, without Patroni.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="set">The set.</param>
+    /// <param name="data">The directory that it is restored into.</param>
+    /// <param name="isBeside">Whether the service runs meanwhile.</param>
+    /// <param name="settings">Further settings, from <see cref="StandaloneSettings"/>.</param>
+    public StandaloneServer Standalone(
+        DeploymentSession deployment, PgBackRestBackup set, string data, bool isBeside = false,
+        params IEnumerable<string> settings)
+    {
+        var folder = StandaloneServer.FolderOf(Run);
+        var fetch = isBeside
+            ? deployment.PgBackRest.FetchBesideCommand(Node, set.Repository, data, $"{folder}/lock")
+            : deployment.PgBackRest.FetchAheadCommand(Node, set.Repository, data, folder);
+        var elsewhere = data == DataDirectory ? null : DataDirectory;
+        return new StandaloneServer(Run, BinDirectory, data, elsewhere, deployment.Topology.Postgres!)
+        {
+            ConfigDirectory = ConfigDirectory,
+            Options = StandaloneSettings.Arguments(
+                [.. StandaloneSettings.ForService, $"restore_command={fetch}", .. settings]),
+        };
+    }
+
+    /// <summary>Reads the state of the server.</summary>
+    /// <exception cref="DrException">
+    /// <c>DataDirectoryForeign</c>; the node or the server did not answer, and the server may take writes.
+    /// </exception>
+    public static async Task<ServerToRecover> LookAsync(
+        DeploymentSession deployment, INode node, string run, CancellationToken cancellation)
+    {
+        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+        var paths = new Topology.NodePaths(deployment.Topology, platform);
+        var (data, bin) = (paths.PostgresDataDirectory!, paths.PostgresBinDirectory!);
+        var state = await ServerState.ReadAsync(deployment.Postgres, node, data, cancellation).ConfigureAwait(false);
+        if (state.Unknown is { } why)
+        {
+            throw why;
+        }
+
+        var user = deployment.Topology.Postgres!.User;
+        var real = await FollowAsync(node, data, user, cancellation).ConfigureAwait(false);
+        var config = await PostgresConfigDirectory.FindAsync(deployment.Topology, node, cancellation)
+            .ConfigureAwait(false);
+        return new ServerToRecover(node, paths.PatroniUnit, real, bin, state, run) { ConfigDirectory = config };
+    }
+
+    /// <summary>The path of a data directory without links.</summary>
+    /// <exception cref="DrException"><c>DataDirectoryForeign</c>.</exception>
+    internal static async Task<string> FollowAsync(
+        INode node, string data, string user, CancellationToken cancellation)
+    {
+        var follow = new ObservingCommand("sh", "-c", FollowScript, "sh", data, user)
+        {
+            User = "root",
+            AcceptedExitCodes = [0, Foreign],
+        };
+
+        // A monitoring account may not follow it.
+        var (said, _) = await DrException.TryAsync(() => node.RunAsync(follow, cancellation)).ConfigureAwait(false);
+        var path = said?.Output.Trim() ?? data;
+        return said?.ExitCode == Foreign ? throw PointInTimeErrors.DataDirectoryForeign(node, data, path, user) : path;
+    }
+
+    /// <summary>Throws if a new host has no room for the data, or old data that cannot be moved aside.</summary>
+    /// <param name="needed">The space that the data needs, in bytes.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    /// <returns>Whether the data directory has any content.</returns>
+    /// <exception cref="DrException"><c>DataDirectoryUnfit</c>, <c>DataRoomMissing</c>.</exception>
+    public async Task<bool> RequireFillableAsync(long needed, CancellationToken cancellation)
+    {
+        // ls exits with 2 if the directory does not exist.
+        var list = new ObservingCommand("ls", "-A", "--", DataDirectory) { User = "root", AcceptedExitCodes = [0, 2] };
+        var hasData = (await Node.RunAsync(list, cancellation).ConfigureAwait(false)).Output.Length > 0;
+
+        // An empty directory may have a file system of its own, and is filled in place.
+        var room = await DataRoom.ReadAsync(this, hasData ? Parent : DataDirectory, cancellation).ConfigureAwait(false);
+        room.Require(this, needed, isMoved: hasData);
+        return hasData;
+    }
+
+    /// <summary>Throws if the data directory cannot be replaced by one that is restored beside it.</summary>
+    /// <param name="needed">The space that the restored data needs, in bytes.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    /// <returns>The space that the restore must leave to the data in use.</returns>
+    /// <exception cref="DrException"><c>DataDirectoryUnfit</c>, <c>DataRoomMissing</c>.</exception>
+    public async Task<FreeSpace> RequireReplaceableAsync(long needed, CancellationToken cancellation)
+    {
+        var room = await DataRoom.ReadAsync(this, Parent, cancellation).ConfigureAwait(false);
+        var leaves = new FreeSpace(Parent, FreeSpace.Of(room.Size));
+
+        // The data may have grown since the backup, and the copy grows likewise while it recovers.
+        room.Require(this, Math.Max(needed, room.Used) + leaves.Bytes, isMoved: true);
+        return leaves;
+    }
+
+    private string Parent => DataDirectory[..DataDirectory.LastIndexOf('/')];
+}

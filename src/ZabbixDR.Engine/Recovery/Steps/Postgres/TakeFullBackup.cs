@@ -1,0 +1,142 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+/// <summary>
+/// Takes a full backup on the new timeline, as a transient unit. Nothing expires afterwards: a second recovery may need
+/// a set that retention would remove.
+/// </summary>
+internal sealed record TakeFullBackup : UnitStep
+{
+    /// <summary>The step's id, which is also the name of its unit.</summary>
+    public const string Name = "full-backup";
+
+    private StepState? _done;
+
+    public required string User { get; init; }
+    public required IReadOnlyList<string> Command { get; init; }
+    public required int Repository { get; init; }
+
+    /// <summary>Whether a failure is only a warning, since archiving failed before the recovery too.</summary>
+    public bool MayFail { get; init; }
+
+    /// <param name="node">The node where pgBackRest runs: the primary or the repository host.</param>
+    /// <param name="command">The backup command.</param>
+    /// <param name="repository">The repository's number.</param>
+    /// <param name="size">The size of the cluster, in bytes.</param>
+    /// <param name="run">The run.</param>
+    public static TakeFullBackup Plan(
+        INode node, ChangingCommand command, int repository, long size, string run) => new()
+        {
+            Id = Name,
+            Node = node.Name,
+            What = "Take a full backup, and expire nothing",
+            Why = "The older sets lead to the old timeline. "
+                + "The next recovery, and a replica that must be rebuilt, need a new set.",
+            Commands = [command.ToString()],
+            Idempotent = true,
+            Proof = "pgBackRest lists the new set, its WAL is archived, and it has no page errors.",
+            Undo = "The backup may stay: nothing depends on it.",
+            // 5 MiB per second, as into a slow repository.
+            TimeLimit = TimeSpan.FromHours(1) + TimeSpan.FromSeconds(size / (5 << 20)),
+            Run = run,
+            User = command.User!,
+            Command = [.. command.Arguments.Prepend(command.Program)],
+            Repository = repository,
+        };
+
+    public override IEnumerable<Prerequisite> Needs() => [.. base.Needs(), new ProgramNeeded(Node!, User, Command[0])];
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        if (_done is not null)
+        {
+            return _done;
+        }
+
+        var reading = await NodeUnits.FindAsync(Seen, WorkUnit, cancellation).ConfigureAwait(false);
+        if (reading.State == UnitState.Running)
+        {
+            return StepState.NotDone("it runs");
+        }
+
+        // The unit's files are deleted once the set is verified. After that, only the repository shows that the step is
+        // done.
+        var label = reading.Succeeded
+            ? Read(await NodeUnits.OutputAsync(Seen, WorkUnit, cancellation).ConfigureAwait(false)).NewLabel
+            : await FindAsync(cancellation).ConfigureAwait(false);
+        return label is null
+            ? StepState.NotDone("there is no such backup yet")
+            : await VerifyAsync(label, cancellation).ConfigureAwait(false);
+    }
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        string[] arguments = [.. Command.Skip(1)];
+        var request = new UnitRequest(WorkUnit, Command[0], arguments) { User = User };
+        var (end, said) = await FollowAsync(request, cancellation).ConfigureAwait(false);
+        var console = Read(said);
+        if (!end.Succeeded && MayFail)
+        {
+            var finding = BackupFailed(end, console.Error ?? "").Finding;
+            messages?.Report(new OperationMessage(
+                IsWarning: true,
+                $"{finding}. The recovered data has no backup. Repair archiving (Debug-DrDeployment), "
+                    + "then run Invoke-PgBackRestBackup Full."));
+            _done = StepState.Done("left out: archiving does not work");
+            await ForgetAsync(cancellation).ConfigureAwait(false);
+            return;
+        }
+
+        if (!end.Succeeded)
+        {
+            throw BackupFailed(end, console.Error ?? "");
+        }
+
+        var label = console.NewLabel ?? throw BackupFailed(end, "it named no new set");
+        _done = await VerifyAsync(label, cancellation).ConfigureAwait(false);
+        await ForgetAsync(cancellation).ConfigureAwait(false);
+    }
+
+    private async Task<string?> FindAsync(CancellationToken cancellation)
+    {
+        var content = await Deployment.PgBackRest.ReadAsync(Seen, Repository, cancellation).ConfigureAwait(false);
+        var own = content.Backups.Where(set => set.Annotations.GetValueOrDefault(BackupRequest.RunAnnotation) == Run);
+        return own.LastOrDefault()?.Label;
+    }
+
+    private async Task<StepState> VerifyAsync(string label, CancellationToken cancellation)
+    {
+        var set = await Deployment.PgBackRest.ProveAsync(Seen, label, Repository, cancellation).ConfigureAwait(false);
+        var detail = $"{set.Label}, {ByteSize.ToText(set.RepositoryBackupSize)} in repository {set.Repository}";
+        var facts = new Dictionary<string, string> { [PointInTimeFacts.Backup] = set.Label };
+        return StepState.Done(detail) with { Facts = facts };
+    }
+
+    private static BackupConsole Read(string output)
+    {
+        var console = new BackupConsole(null, null);
+        foreach (var line in output.Split('\n'))
+        {
+            console.Take(line);
+        }
+
+        console.Finish();
+        return console;
+    }
+
+    private DrException BackupFailed(UnitReading end, string said)
+    {
+        var exitCode = end.ExitCode is { } code ? $", exit code {code}" : "";
+        return DrException.Of(
+            DrErrorKind.Remote,
+            Node,
+            What,
+            $"{end.State}{exitCode}: {PgBackRestErrors.Printable(said)}",
+            "Zabbix runs on the recovered data. "
+                + "Until this backup succeeds, another recovery must start from an older set.");
+    }
+}

@@ -1,0 +1,42 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Systemd;
+
+/// <summary>Starts a service without waiting for it: an etcd member is up only once a majority is.</summary>
+internal sealed record StartUnit : NodeStep
+{
+    public required string Unit { get; init; }
+
+    public static StartUnit Plan(INode node, string unit, string why) => new()
+    {
+        Id = $"start-{node.Name}",
+        Node = node.Name,
+        What = $"Start {unit}",
+        Why = why,
+        Commands = [Start(unit).ToString()],
+        Idempotent = true,
+        Proof = "systemd reports the unit as active or activating.",
+        Undo = $"systemctl stop {unit}",
+        TimeLimit = TimeSpan.FromMinutes(1),
+        Unit = unit,
+    };
+
+    public override IEnumerable<Prerequisite> Needs() => [new UnitNeeded(Node!, Unit)];
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        var report = await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false);
+        return new StepState(report.IsUp, $"{Unit} is {report.ActiveState}");
+    }
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        // systemd does not start a unit that has failed too often, until its counter is reset.
+        var reset = AsRoot("systemctl", "reset-failed", Unit) with { AcceptedExitCodes = [0, 1] };
+        await Changed.RunAsync(reset, cancellation).ConfigureAwait(false);
+        await Changed.RunAsync(Start(Unit), cancellation).ConfigureAwait(false);
+    }
+
+    private static ChangingCommand Start(string unit) => AsRoot("systemctl", "start", "--no-block", unit);
+}

@@ -1,0 +1,84 @@
+using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Zabbix;
+
+/// <summary>
+/// Waits until a Zabbix server reports in the database that it is active, or until all servers that were started have
+/// reported.
+/// </summary>
+internal sealed record WaitForZabbix : RunStep
+{
+    // An active server reports every 5 s. The restored table still calls another node active, so the new one first
+    // waits for the failover delay, 60 s by default.
+    private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The servers that must report; empty if one active server is enough.</summary>
+    public IReadOnlyList<StartedZabbix> Servers { get; init; } = [];
+
+    /// <summary>Plans to wait for all of these servers, active or not.</summary>
+    public static WaitForZabbix Plan(IEnumerable<StartedZabbix> servers)
+    {
+        List<StartedZabbix> started = [.. servers];
+        var names = string.Join(" and ", started.Select(server => server.Node));
+        return Plan() with
+        {
+            What = $"Wait until the Zabbix server on {names} reports",
+            Why = "A server that reports can take over from the active one.",
+            Proof = $"Each one is active or a standby, and has reported since its start.",
+            Servers = started,
+        };
+    }
+
+    public static WaitForZabbix Plan() => new()
+    {
+        Id = "wait-zabbix",
+        What = "Wait until a Zabbix server is active",
+        Why = "Meanwhile, proxies buffer their values, for one hour by default (ProxyOfflineBuffer). "
+            + "A longer outage loses values.",
+        Commands = ["(PostgreSQL) SELECT name, status, lastaccess FROM ha_node"],
+        Idempotent = true,
+        Proof = $"One server is active, and has reported within {s_fresh.TotalSeconds:0} s by the database's clock.",
+        Undo = "Nothing to undo: the step only reads.",
+        TimeLimit = s_limit,
+    };
+
+    public override IEnumerable<AwaitedService> Awaits() =>
+        Servers.Count == 0
+            ? Deployment.Nodes.With(NodeRole.ZabbixServer)
+                .Select(node => new AwaitedService(node.Name, NodeRole.ZabbixServer, HasAlternative: true))
+            : Servers.Select(server => new AwaitedService(server.Node, NodeRole.ZabbixServer));
+
+    public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
+        this.UntilDoneAsync(s_pause, cancellation);
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        var (read, failure) = await DrException.TryAsync(() => ReadZabbixHaNodes.RunAsync(Deployment, cancellation))
+            .ConfigureAwait(false);
+        if (read is null)
+        {
+            return StepState.NotDone(failure!.Message);
+        }
+
+        var running = read.Nodes.Where(IsRunning).ToList();
+        var isDone = Servers.Count == 0
+            ? running.Exists(node => node.Status == ZabbixHaStatus.Active)
+            : Servers.All(server => running.Exists(
+                node => node.Name == server.HaName && node.LastAccess > server.LastReport));
+        var seen = (isDone ? running : read.Nodes).Select(Describe).DefaultIfEmpty("no server has reported");
+        return new StepState(isDone, string.Join("; ", seen));
+    }
+
+    private static string Describe(ZabbixHaNode node)
+    {
+        var name = node.Name.Length == 0 ? node.Address : node.Name;
+        return $"{name} is {node.Status}, reported {node.Age.TotalSeconds:0} s ago";
+    }
+
+    /// <summary>Whether a server runs, by its last report.</summary>
+    internal static bool IsRunning(ZabbixHaNode node) =>
+        node.Status is ZabbixHaStatus.Active or ZabbixHaStatus.Standby && node.Age <= s_fresh;
+}

@@ -1,0 +1,185 @@
+using System.Diagnostics;
+using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
+using ZabbixDR.Engine.Tests.Configuration;
+using ZabbixDR.Engine.Tests.Nodes;
+
+namespace ZabbixDR.Engine.Tests.Recovery.Steps.Configuration;
+
+/// <summary>The commands that exchange files, on real files of this machine.</summary>
+public sealed class ExchangeFilesTests
+{
+    private const string Run = "20260314-024512-abcd";
+
+    // Every program that the script starts. One of them dies, and the script with it.
+    private static readonly string[] s_programs = ["perl", "ln", "tar", "mkdir", "rmdir", "rm", "ls", "sync"];
+
+    [RootFact]
+    public async Task Files_come_back_with_their_attributes_and_go_back_again()
+    {
+        await using var here = new LocalConfiguration();
+        var archive = await FillAsync(here);
+        await DamageAsync(here);
+        var damaged = await StateAsync(here);
+
+        var folders = await PrepareAsync(here, archive);
+
+        Assert.Equal(damaged, await StateAsync(here));
+        await PutAsync(folders, "new", "old");
+        Assert.Empty(await DifferencesAsync(here, archive));
+        await PutAsync(folders.Reverse(), "old", "undone");
+        Assert.Equal(damaged, await StateAsync(here));
+    }
+
+    // Each point takes half a second. The campaign takes all of them.
+    private static readonly int s_step = Environment.GetEnvironmentVariable("ZABBIXDR_CAMPAIGN") == "1" ? 1 : 7;
+
+    [RootFact]
+    public async Task Broken_off_at_any_command_and_repeated_it_ends_as_if_nothing_had_happened()
+    {
+        var points = 0;
+        for (var isEnded = false; !isEnded; points += s_step)
+        {
+            await using var here = new LocalConfiguration();
+            var archive = await FillAsync(here);
+            await DamageAsync(here);
+            var damaged = await StateAsync(here);
+            var folders = await PrepareAsync(here, archive);
+
+            isEnded = !Kill(folders, "new", "old", points);
+            await PutAsync(folders, "new", "old");
+            Assert.Empty(await DifferencesAsync(here, archive));
+
+            Kill([.. folders.Reverse()], "old", "undone", points);
+            await PutAsync(folders.Reverse(), "old", "undone");
+            Assert.Equal(damaged, await StateAsync(here));
+        }
+
+        Assert.InRange(points, 20, 200);
+    }
+
+    [RootFact]
+    public async Task A_restore_that_was_broken_off_goes_back_from_any_command()
+    {
+        for (var (point, isEnded) = (0, false); !isEnded; point += s_step)
+        {
+            await using var here = new LocalConfiguration();
+            var archive = await FillAsync(here);
+            await DamageAsync(here);
+            var damaged = await StateAsync(here);
+            var folders = await PrepareAsync(here, archive);
+
+            isEnded = !Kill(folders, "new", "old", point);
+            await PutAsync(folders.Reverse(), "old", "undone");
+
+            Assert.Equal(damaged, await StateAsync(here));
+        }
+    }
+
+    // Owners, modes, names and types as they occur, in folders of two accounts.
+    private static async Task<string> FillAsync(LocalConfiguration here)
+    {
+        here.Write("config.yml", "ttl: 30\n");
+        here.Write("with 'quote' and blank", "x");
+        here.Write(".hidden", "x");
+        here.Write("pki/server.key", "key");
+        here.Write("pki/deep/er/file", "deep");
+        here.Write("becomes-folder", "file");
+        here.Write("becomes-file/x", "x");
+        await ShellAsync(here, """
+            ln config.yml hard; ln -s config.yml link; mkdir empty; chmod 0750 pki; chmod 4755 config.yml
+            echo root >pki/root.key; chown -R nobody:nogroup pki; chown root:root pki/root.key; touch -d 2001-02-03 config.yml
+            """);
+        return await here.BackUpAsync();
+    }
+
+    private static Task<string> DamageAsync(LocalConfiguration here) => ShellAsync(here, """
+        echo changed >config.yml; rm hard link .hidden; rm -r pki/deep pki/root.key; chmod 0700 pki; chmod 0600 pki/server.key
+        rm becomes-folder; mkdir becomes-folder; echo x >becomes-folder/new; rm -r becomes-file; echo x >becomes-file
+        rmdir empty; echo own >own; ln -s /nowhere link
+        """);
+
+    private static async Task<IReadOnlyList<FolderToRestore>> PrepareAsync(LocalConfiguration here, string archive)
+    {
+        await using var reader = await ArchiveReader.OpenAsync(here.Archives, archive, CancellationToken.None);
+        var entries = EntryDifference.ByPath(reader.Manifest.Nodes[0].Entries);
+        var source = ConfigurationSource.Of(here.Nodes.All[0], here.Topology, includeHostKeys: false);
+        var live = await new LiveSource(source).ListAsync(CancellationToken.None);
+        var paths = (await DifferencesAsync(here, archive)).Select(one => one.Path);
+        var covered = new PathPatterns([here.Folder]);
+        var folders = FolderToRestore.Sort(entries.Keys.Where(paths.Contains), entries, live, covered.Include);
+        var directory = Path.GetDirectoryName(archive)!;
+        await using var streams = await FolderStreams.ReadAsync(
+            reader, directory, "pg-a", folders, CancellationToken.None);
+        await using var node = LocalNode.Here();
+        foreach (var (folder, stream) in folders.Zip(streams.Streams))
+        {
+            stream.Position = 0;
+            await node.RunAsync(PrepareFiles.Receive(folder, Run, stream), CancellationToken.None);
+        }
+
+        return folders;
+    }
+
+    private static async Task PutAsync(IEnumerable<FolderToRestore> folders, string from, string kept)
+    {
+        await using var node = LocalNode.Here();
+        foreach (var folder in folders)
+        {
+            await node.RunAsync(ExchangeFiles.Put(folder, Run, from, kept), CancellationToken.None);
+        }
+    }
+
+    // Runs the script until the given command, and kills it there. False if it ended before.
+    private static bool Kill(IEnumerable<FolderToRestore> folders, string from, string kept, int point)
+    {
+        using var programs = new StandInPrograms();
+        var count = Path.Combine(programs.Folder, "count");
+        File.WriteAllText(count, "");
+        foreach (var program in s_programs)
+        {
+            // Half of the commands have their effect before the script dies.
+            programs.Add(program, $"""
+                PATH=/usr/sbin:/usr/bin:/sbin:/bin
+                printf x >>{count}
+                if [ "$(wc -c <{count})" = {point + 1} ]; then
+                    [ {point % 2} = 0 ] || {program} "$@"
+                    kill -KILL 0
+                fi
+                exec {program} "$@"
+                """);
+        }
+
+        return folders.Any(folder =>
+        {
+            var command = ExchangeFiles.Put(folder, Run, from, kept);
+            return programs.Run(["setsid", "--wait", command.Program, .. command.Arguments]).Code != 0;
+        });
+    }
+
+    private static async Task<IReadOnlyList<DrConfigurationDifference>> DifferencesAsync(
+        LocalConfiguration here, string archive)
+    {
+        var outcome = await here.Comparison.BeforeRestoreAsync(archive, [here.Nodes.All[0]], CancellationToken.None);
+        return [.. outcome.Differences.Where(one => one.Change != DrConfigurationChange.Removed)];
+    }
+
+    private static Task<string> StateAsync(LocalConfiguration here) => ShellAsync(here, $"""
+        find . -name '{WorkFolder.Pattern}' -prune -o -printf '%p %y %m %u:%g %l\0' | sort -z
+        find . -name '{WorkFolder.Pattern}' -prune -o -type f -print0 | sort -z | xargs -0 sha256sum
+        """);
+
+    private static async Task<string> ShellAsync(LocalConfiguration here, string script)
+    {
+        var start = new ProcessStartInfo("sh", ["-ec", script])
+        {
+            WorkingDirectory = here.Folder,
+            RedirectStandardOutput = true,
+        };
+        using var process = Process.Start(start)!;
+        var output = await process.StandardOutput.ReadToEndAsync();
+        await process.WaitForExitAsync();
+        Assert.Equal(0, process.ExitCode);
+        return output;
+    }
+}

@@ -1,0 +1,34 @@
+using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
+using ZabbixDR.Engine.Tests.Recovery.Simulation;
+
+namespace ZabbixDR.Engine.Tests.Recovery.Steps.Hosts;
+
+public sealed class OldUnitsTests
+{
+    [Theory]
+    [InlineData("/etc/pgbouncer", "nftables pgbouncer vip", "iscsid expire wg@0")]
+    [InlineData("/etc/patroni", "nftables vip", "iscsid pgbouncer expire wg@0")]
+    public void A_service_is_started_if_the_archive_has_its_settings_and_else_named(
+        string archived, string started, string named)
+    {
+        string[] enabled =
+        [
+            "getty@.service", "iscsid.service", "mnt-backup.mount", "patroni.service", "pgbouncer.service",
+            "vip.service", "nftables.service", "expire.timer", "wg@0.service",
+        ];
+        var entries = new[] { archived, "/etc/systemd/system/mnt-backup.mount", "/etc/systemd/system/vip.service" }
+            .Append("/etc/systemd/system/expire.timer")
+            .Select(path => new ManifestEntry(path, default, 0, "0644", "root", "root", 0, 0, default, null, null));
+        var old = new ManifestNode("pg-a", "A", [], true, [], [], [], [.. entries])
+        {
+            Facts = new NodeFacts("pg-a", "", enabled, [], [], []),
+        };
+
+        var units = OldUnits.Of(old, ["patroni.service"], new SimulatedDeployment(0).Session.Topology);
+
+        Assert.Equal(["mnt-backup.mount"], units.Own);
+        Assert.Equal(started, string.Join(' ', units.Services.Select(Path.GetFileNameWithoutExtension)));
+        Assert.Equal(named, string.Join(' ', units.Others.Select(Path.GetFileNameWithoutExtension)));
+    }
+}
