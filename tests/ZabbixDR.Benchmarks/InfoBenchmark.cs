@@ -2,8 +2,9 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Nodes.Streams;
+using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Lab;
 
 namespace ZabbixDR.Benchmarks;

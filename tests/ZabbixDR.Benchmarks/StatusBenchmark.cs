@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Snapshots;
 
 namespace ZabbixDR.Benchmarks;
 

@@ -1,7 +1,9 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.PgBackRest.Output;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Backups;
 

@@ -2,8 +2,10 @@ using System.Text;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.PgBackRest;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Backups;

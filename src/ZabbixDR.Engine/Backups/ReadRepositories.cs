@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Backups;

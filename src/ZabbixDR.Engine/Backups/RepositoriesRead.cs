@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Backups;

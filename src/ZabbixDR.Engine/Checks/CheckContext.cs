@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Schedules;
 

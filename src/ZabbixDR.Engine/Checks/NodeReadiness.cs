@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.Checks;
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Topology;
 

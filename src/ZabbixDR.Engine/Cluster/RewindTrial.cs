@@ -2,7 +2,8 @@ using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Cluster;

@@ -1,6 +1,8 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Cluster;
 

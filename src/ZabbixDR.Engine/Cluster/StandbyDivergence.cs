@@ -1,7 +1,8 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
 

@@ -1,7 +1,8 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Patroni;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Cluster;

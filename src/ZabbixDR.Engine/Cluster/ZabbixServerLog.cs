@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 

@@ -1,10 +1,14 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Paths;
+using ZabbixDR.Engine.Configuration.Tar;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Local;
 using ZabbixDR.Engine.Nodes.Secrets;
+using ZabbixDR.Engine.Nodes.Sudo;
 
 namespace ZabbixDR.Engine.Configuration;
 

@@ -1,5 +1,8 @@
 using System.Runtime.CompilerServices;
+using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.Scripted;
+using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;

@@ -1,7 +1,7 @@
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Transport;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Rest;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Deployment;

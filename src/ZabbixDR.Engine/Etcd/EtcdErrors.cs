@@ -1,6 +1,8 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Grpc.Core;
+using ZabbixDR.Engine.Etcd.Members;
+using ZabbixDR.Engine.Etcd.Transport;
 
 namespace ZabbixDR.Engine.Etcd;
 

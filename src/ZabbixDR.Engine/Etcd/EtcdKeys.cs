@@ -1,5 +1,6 @@
 using Etcdserverpb;
 using Google.Protobuf;
+using ZabbixDR.Engine.Etcd.Transport;
 
 namespace ZabbixDR.Engine.Etcd;
 

@@ -1,5 +1,6 @@
 using Etcdserverpb;
 using Grpc.Core;
+using ZabbixDR.Engine.Etcd.Transport;
 
 namespace ZabbixDR.Engine.Etcd;
 

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Nodes.Files;
+
 namespace ZabbixDR.Engine.Nodes;
 
 /// <summary>

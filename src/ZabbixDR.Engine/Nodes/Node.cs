@@ -1,4 +1,8 @@
 using System.Text;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Processes;
+using ZabbixDR.Engine.Nodes.Streams;
+using ZabbixDR.Engine.Nodes.Sudo;
 
 namespace ZabbixDR.Engine.Nodes;
 

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Nodes.Processes;
 using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Nodes;

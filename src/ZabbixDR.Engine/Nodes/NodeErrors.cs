@@ -1,4 +1,6 @@
 using System.Text.Json;
+using ZabbixDR.Engine.Nodes.Processes;
+using ZabbixDR.Engine.Nodes.Sudo;
 
 namespace ZabbixDR.Engine.Nodes;
 

@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Nodes.Local;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Ssh;
+using ZabbixDR.Engine.Nodes.Sudo;
 
 namespace ZabbixDR.Engine.Nodes;
 

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Nodes.Sudo;
+
 namespace ZabbixDR.Engine.Nodes;
 
 /// <summary>A command that changes nothing on the node. It also runs under <c>-WhatIf</c>.</summary>

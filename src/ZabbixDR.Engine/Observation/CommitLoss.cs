@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Observation;

@@ -1,4 +1,7 @@
 using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Documents;
+using ZabbixDR.Engine.Patroni.Promotion;
+using ZabbixDR.Engine.PgBackRest.Info;
 
 namespace ZabbixDR.Engine.Observation;
 
@@ -35,7 +38,7 @@ public sealed class DeploymentState
 
     internal IReadOnlyList<ServerReading> Servers => Readings.Servers;
 
-    internal Fact<PgBackRest.StanzaContent> Backups => Readings.Backups;
+    internal Fact<StanzaContent> Backups => Readings.Backups;
 
     internal EtcdClusters Etcd { get; }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.Patroni.Documents;
 
 namespace ZabbixDR.Engine.Observation;
 

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Observation;
 

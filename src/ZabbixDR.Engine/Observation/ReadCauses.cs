@@ -1,7 +1,9 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Streams;
 using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.PgBackRest.Wal;
 
 namespace ZabbixDR.Engine.Observation;
 

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Info;
 
 namespace ZabbixDR.Engine.Observation;
 

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Sudo;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Zabbix;

@@ -1,8 +1,9 @@
 using System.Globalization;
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation;

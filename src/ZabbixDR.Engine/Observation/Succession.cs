@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Observation;

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using ZabbixDR.Engine.Patroni.Documents;
+using ZabbixDR.Engine.Patroni.Promotion;
 
 namespace ZabbixDR.Engine.Patroni;
 

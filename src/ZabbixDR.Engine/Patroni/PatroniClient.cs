@@ -1,6 +1,9 @@
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
+using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.Patroni.Documents;
+using ZabbixDR.Engine.Patroni.Rest;
 
 namespace ZabbixDR.Engine.Patroni;
 

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Patroni.Documents;
+
 namespace ZabbixDR.Engine.Patroni;
 
 /// <summary>The answers of one node's Patroni.</summary>

@@ -1,5 +1,11 @@
 using System.Buffers;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Sudo;
+using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.PgBackRest.Output;
+using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.PgBackRest;

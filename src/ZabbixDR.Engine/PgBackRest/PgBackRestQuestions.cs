@@ -1,4 +1,6 @@
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Sudo;
+using ZabbixDR.Engine.PgBackRest.Wal;
 
 namespace ZabbixDR.Engine.PgBackRest;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest.Output;
 
 namespace ZabbixDR.Engine.PgBackRest;
 

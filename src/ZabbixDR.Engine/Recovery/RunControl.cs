@@ -4,8 +4,11 @@ using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Plans;
 using JournalCopy = (
-    string Run, string Place, System.Collections.Generic.IReadOnlyList<ZabbixDR.Engine.Runs.JournalLine> Lines);
+    string Run, string Place, System.Collections.Generic.IReadOnlyList<ZabbixDR.Engine.Runs.Journals.JournalLine> Lines);
 
 namespace ZabbixDR.Engine.Recovery;
 

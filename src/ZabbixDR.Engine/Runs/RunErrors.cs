@@ -1,3 +1,7 @@
+using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Plans;
+
 namespace ZabbixDR.Engine.Runs;
 
 /// <summary>The errors of a run that stopped. Each says how the nodes stand and what the user can do.</summary>

@@ -1,6 +1,10 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Runs;
 

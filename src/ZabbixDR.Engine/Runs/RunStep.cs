@@ -1,5 +1,8 @@
 using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Prerequisites;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Runs;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Runs.Prerequisites;
 
 namespace ZabbixDR.Engine.Runs;
 

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Schedules;
 

@@ -4,6 +4,8 @@ using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
 

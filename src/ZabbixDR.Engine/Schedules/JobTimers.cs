@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Schedules;
 

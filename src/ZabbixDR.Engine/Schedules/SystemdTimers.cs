@@ -1,7 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Schedules;
 

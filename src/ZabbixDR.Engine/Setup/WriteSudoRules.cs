@@ -1,9 +1,9 @@
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Etcd.Snapshots;
+using ZabbixDR.Engine.Nodes.Sudo;
+using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Setup;

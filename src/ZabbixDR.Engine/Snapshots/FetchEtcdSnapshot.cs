@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Snapshots;

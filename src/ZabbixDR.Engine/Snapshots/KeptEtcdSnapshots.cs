@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Snapshots;

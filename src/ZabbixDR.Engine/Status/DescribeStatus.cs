@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Promotion;
 
 namespace ZabbixDR.Engine.Status;
 

@@ -1,7 +1,7 @@
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Promotion;
 
 namespace ZabbixDR.Engine.Status;
 

@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Checks;
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Status;

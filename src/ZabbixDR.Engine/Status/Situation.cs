@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Promotion;
 
 namespace ZabbixDR.Engine.Status;
 

@@ -4,6 +4,7 @@ using System.Management.Automation.Host;
 using ZabbixDR.Engine;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Pipeline.Output;
 
 namespace ZabbixDR.Pipeline;
 

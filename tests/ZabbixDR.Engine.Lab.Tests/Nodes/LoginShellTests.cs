@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Streams;
 
 namespace ZabbixDR.Engine.Lab.Tests.Nodes;
 

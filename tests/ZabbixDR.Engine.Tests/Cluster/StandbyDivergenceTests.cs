@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Tests.Cluster;

@@ -1,6 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Paths;
+using ZabbixDR.Engine.Configuration.Store;
+using ZabbixDR.Engine.Configuration.Tar;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Tests.Nodes;
 

@@ -2,7 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
-using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Archive;
 
 namespace ZabbixDR.Engine.Tests.Configuration;
 

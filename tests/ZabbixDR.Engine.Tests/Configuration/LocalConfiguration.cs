@@ -1,8 +1,11 @@
 using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Compare;
+using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Local;
 using ZabbixDR.Engine.Nodes.Secrets;
+using ZabbixDR.Engine.Nodes.Sudo;
 
 namespace ZabbixDR.Engine.Tests.Configuration;
 

@@ -1,6 +1,8 @@
 using Etcdserverpb;
 using Grpc.Core;
 using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Health;
+using ZabbixDR.Engine.Etcd.Transport;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 

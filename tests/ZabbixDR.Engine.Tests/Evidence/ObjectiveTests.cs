@@ -2,7 +2,7 @@ using ZabbixDR.Engine.Evidence.Objectives;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Recovery.Switchback;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Tests.Observation;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 using ZabbixDR.Engine.Tests.Runs;

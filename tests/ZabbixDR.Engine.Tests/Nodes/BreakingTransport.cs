@@ -1,6 +1,6 @@
 using System.Text;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Local;
+using ZabbixDR.Engine.Nodes.Processes;
 
 namespace ZabbixDR.Engine.Tests.Nodes;
 

@@ -1,6 +1,7 @@
 using Renci.SshNet.Common;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Local;
+using ZabbixDR.Engine.Nodes.Processes;
 using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Tests.Nodes;

@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Local;
+using ZabbixDR.Engine.Nodes.Processes;
+using ZabbixDR.Engine.Nodes.Sudo;
 
 namespace ZabbixDR.Engine.Tests.Nodes;
 

@@ -1,5 +1,6 @@
 using System.Net;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.Patroni.Rest;
 using ZabbixDR.Engine.Tests.Nodes;
 
 namespace ZabbixDR.Engine.Tests.Patroni;

@@ -1,7 +1,8 @@
 using System.Net;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Local;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Nodes.Sudo;
+using ZabbixDR.Engine.Patroni.Rest;
 
 namespace ZabbixDR.Engine.Tests.Patroni;
 

@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Info;
 
 namespace ZabbixDR.Engine.Tests.PgBackRest;
 

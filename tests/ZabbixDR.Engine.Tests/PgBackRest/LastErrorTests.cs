@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Output;
 
 namespace ZabbixDR.Engine.Tests.PgBackRest;
 

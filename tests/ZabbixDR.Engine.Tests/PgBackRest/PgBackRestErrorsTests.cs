@@ -2,6 +2,8 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Output;
+using ZabbixDR.Engine.PgBackRest.Repository;
 
 namespace ZabbixDR.Engine.Tests.PgBackRest;
 

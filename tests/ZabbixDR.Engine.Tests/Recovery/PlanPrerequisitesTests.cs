@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Recovery;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Runs.Prerequisites;
 
 namespace ZabbixDR.Engine.Tests.Recovery;
 

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Tests.Runs;
 
 namespace ZabbixDR.Engine.Tests.Recovery;

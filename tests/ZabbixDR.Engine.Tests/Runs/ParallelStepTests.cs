@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Tests.Runs;
 

@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Observation;

@@ -1,7 +1,7 @@
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Observation;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;

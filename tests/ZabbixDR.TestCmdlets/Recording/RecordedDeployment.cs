@@ -1,11 +1,12 @@
 using Grpc.Core.Interceptors;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Transport;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Local;
 using ZabbixDR.Engine.Nodes.Ssh;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Nodes.Sudo;
+using ZabbixDR.Engine.Patroni.Rest;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
 

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.TestCmdlets.Recording;
 

@@ -1,7 +1,9 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
 

@@ -1,9 +1,9 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.PgBackRest;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Backups.Archiving;
 

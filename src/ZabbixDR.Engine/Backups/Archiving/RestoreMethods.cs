@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Backups.Archiving;
 

@@ -4,6 +4,7 @@ using Amazon.Runtime;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Streams;
 
 namespace ZabbixDR.Engine.Backups.Buckets;
 

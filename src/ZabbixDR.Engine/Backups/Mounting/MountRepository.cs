@@ -1,8 +1,8 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.PgBackRest;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Backups.Mounting;
 

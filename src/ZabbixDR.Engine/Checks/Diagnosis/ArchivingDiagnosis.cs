@@ -1,7 +1,9 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
 

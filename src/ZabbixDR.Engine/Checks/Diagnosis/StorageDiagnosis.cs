@@ -2,7 +2,7 @@ using System.Globalization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Repository;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Checks.Readiness;

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Snapshots;
 

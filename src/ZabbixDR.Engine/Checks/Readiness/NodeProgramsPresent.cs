@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 

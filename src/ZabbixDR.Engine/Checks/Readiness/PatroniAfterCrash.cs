@@ -1,6 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness;

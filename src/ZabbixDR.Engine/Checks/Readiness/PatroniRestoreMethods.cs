@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 

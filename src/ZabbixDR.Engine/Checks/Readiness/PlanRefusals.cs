@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Rest;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 

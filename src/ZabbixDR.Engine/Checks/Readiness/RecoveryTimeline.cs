@@ -1,6 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Checks.Readiness;

@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness;

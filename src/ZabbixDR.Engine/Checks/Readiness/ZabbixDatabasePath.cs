@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Checks.Settings;
 

@@ -2,8 +2,9 @@ using System.Globalization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Patroni;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Settings;

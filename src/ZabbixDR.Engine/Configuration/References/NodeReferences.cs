@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Configuration.Paths;
 
 namespace ZabbixDR.Engine.Configuration.References;
 

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Topology;

@@ -1,6 +1,9 @@
 using System.Buffers.Binary;
 using System.Formats.Tar;
 using System.IO.Compression;
+using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Paths;
+using ZabbixDR.Engine.Configuration.Tar;
 
 namespace ZabbixDR.Engine.Configuration.Scripted;
 

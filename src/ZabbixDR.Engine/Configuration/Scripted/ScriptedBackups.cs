@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Configuration.Scripted;

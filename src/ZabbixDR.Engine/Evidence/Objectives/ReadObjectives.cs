@@ -7,7 +7,8 @@ using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Switchback;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Evidence.Objectives;
 

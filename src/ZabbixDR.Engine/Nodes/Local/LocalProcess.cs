@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using ZabbixDR.Engine.Nodes.Processes;
 
 namespace ZabbixDR.Engine.Nodes.Local;
 

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using ZabbixDR.Engine.Nodes.Processes;
 
 namespace ZabbixDR.Engine.Nodes.Local;
 

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Renci.SshNet;
 using Renci.SshNet.Common;
+using ZabbixDR.Engine.Nodes.Processes;
 
 namespace ZabbixDR.Engine.Nodes.Ssh;
 

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Nodes.Streams;
+
 namespace ZabbixDR.Engine.Nodes.Units;
 
 /// <summary>Writes to another stream and counts the bytes. It does not close the other stream.</summary>

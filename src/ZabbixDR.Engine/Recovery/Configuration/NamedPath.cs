@@ -1,4 +1,6 @@
 using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Recovery.Configuration;

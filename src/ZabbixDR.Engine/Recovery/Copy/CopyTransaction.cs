@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Threading.Channels;
-using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Tar;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Streams;
 
 namespace ZabbixDR.Engine.Recovery.Copy;
 

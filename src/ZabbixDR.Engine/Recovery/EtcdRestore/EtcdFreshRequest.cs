@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 

@@ -6,7 +6,10 @@ using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 

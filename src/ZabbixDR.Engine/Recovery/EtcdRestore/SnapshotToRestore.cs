@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Etcd.Snapshots;
+using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 

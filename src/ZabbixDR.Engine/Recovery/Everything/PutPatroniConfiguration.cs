@@ -1,6 +1,6 @@
 using Etcdserverpb;
 using Google.Protobuf;
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;

@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Failover;

@@ -1,7 +1,8 @@
 using System.Globalization;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.ForeignTimeline;

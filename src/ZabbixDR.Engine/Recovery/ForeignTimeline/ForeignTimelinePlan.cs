@@ -2,7 +2,9 @@ using System.Globalization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.ForeignTimeline;

@@ -1,17 +1,18 @@
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
 

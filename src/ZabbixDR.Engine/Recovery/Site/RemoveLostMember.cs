@@ -1,5 +1,6 @@
 using System.Globalization;
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Members;
+using ZabbixDR.Engine.Etcd.Transport;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Runs;
 

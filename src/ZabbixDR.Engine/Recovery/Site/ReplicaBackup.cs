@@ -1,9 +1,9 @@
 using System.Globalization;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Site;

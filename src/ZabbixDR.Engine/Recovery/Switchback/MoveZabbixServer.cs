@@ -1,8 +1,10 @@
 using System.Globalization;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 

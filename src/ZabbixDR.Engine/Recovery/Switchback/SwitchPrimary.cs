@@ -1,6 +1,9 @@
 using System.Globalization;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Prerequisites;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Switchback;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Wal;
 
 namespace ZabbixDR.Engine.Recovery.Targets;
 

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.PgBackRest.Wal;
 
 namespace ZabbixDR.Engine.Recovery.Targets;
 

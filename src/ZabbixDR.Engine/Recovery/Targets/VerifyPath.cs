@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Wal;
 
 namespace ZabbixDR.Engine.Recovery.Targets;
 

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Patroni.Config;
+
 namespace ZabbixDR.Engine.Schedules.OldJobs;
 
 /// <summary>What must be known of a host to tell what its cron jobs do.</summary>
@@ -11,7 +13,7 @@ internal sealed record CronHost(
     /// <summary>Whether an endpoint, as a client on this host names it, is a member of the deployment's etcd.</summary>
     public bool IsOurEtcd(string endpoint)
     {
-        var (host, port) = Patroni.PatroniFile.HostAndPort(endpoint.TrimEnd('/'));
+        var (host, port) = PatroniFile.HostAndPort(endpoint.TrimEnd('/'));
         var name = host is "127.0.0.1" or "localhost" or "::1" ? Node.Address : host;
         return port == Topology.Etcd?.ClientPort && Topology.NodesWith(NodeRole.Etcd)
             .Any(member => member.Address == name || member.Name == name?.Split('.')[0]);

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.PgBackRest.Config;
 
 namespace ZabbixDR.Engine.Schedules.OldJobs;
 
@@ -212,7 +213,7 @@ internal sealed class CronWork(CronHost host)
             var (types, repository) = ((Option(words, "--type") ?? "incr").Split('\n'), Option(words, "--repo"));
             var backups = types.Select(type => type == "full" ? DrScheduledJob.FullBackup : DrScheduledJob.DiffBackup);
             Jobs.UnionWith(command == "verify" ? [DrScheduledJob.Verify] : backups);
-            var file = settings.ConfigFile ?? PgBackRest.PgBackRestSources.DefaultFile;
+            var file = settings.ConfigFile ?? PgBackRestSources.DefaultFile;
             var isElsewhere = (Option(words, "--config") ?? file) != file
                 || words.Any(word => word is ['-', '-', 'r', 'e', 'p', 'o', not '=', ..])
                 || (repository is not null && settings.Repositories.All(one => $"{one.Number}" != repository));

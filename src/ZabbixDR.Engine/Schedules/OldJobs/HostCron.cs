@@ -4,7 +4,8 @@ using System.Text;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Nodes.Sudo;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Schedules.OldJobs;
 

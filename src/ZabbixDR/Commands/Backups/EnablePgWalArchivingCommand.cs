@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Backups.Archiving;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Backups;
 

@@ -1,7 +1,8 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.PgBackRest;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Backups;
 

@@ -1,7 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Checks.Settings;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Checks;
 

@@ -3,7 +3,8 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Checks.Settings;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Checks;
 

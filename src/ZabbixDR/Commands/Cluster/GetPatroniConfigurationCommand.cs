@@ -1,5 +1,5 @@
 using System.Management.Automation;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Cluster;
 

@@ -1,5 +1,6 @@
 using System.Management.Automation;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Cluster;
 

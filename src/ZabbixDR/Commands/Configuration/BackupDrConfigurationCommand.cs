@@ -1,7 +1,8 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Configuration;
 

@@ -1,8 +1,9 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
-using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Scripted;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Engine.Configuration.Store;
+using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Configuration;
 

@@ -1,8 +1,10 @@
 using System.Management.Automation;
 using ZabbixDR.Engine;
 using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Configuration;
 

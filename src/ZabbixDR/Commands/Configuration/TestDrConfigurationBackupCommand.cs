@@ -2,7 +2,7 @@ using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine;
 using ZabbixDR.Engine.Configuration;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Configuration;
 

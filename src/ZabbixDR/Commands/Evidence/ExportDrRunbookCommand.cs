@@ -1,6 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Evidence.Runbook;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Evidence;
 

@@ -2,7 +2,8 @@ using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Recovery.Targets.Transactions;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 

@@ -2,7 +2,7 @@ using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine;
 using ZabbixDR.Engine.Recovery.PointInTime;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Recovery;
 

@@ -2,7 +2,7 @@ using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Snapshots;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Recovery;
 

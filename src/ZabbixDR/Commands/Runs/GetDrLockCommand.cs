@@ -1,7 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Runs;
 

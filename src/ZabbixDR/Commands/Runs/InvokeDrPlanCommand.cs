@@ -1,7 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Recovery;
-using ZabbixDR.Engine.Runs;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Runs;
 

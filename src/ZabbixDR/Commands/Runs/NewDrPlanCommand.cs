@@ -1,6 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Engine;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline;
 
 namespace ZabbixDR.Commands.Runs;

@@ -3,7 +3,7 @@ using ZabbixDR.Engine;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Schedules;
 using ZabbixDR.Engine.Schedules.OldJobs;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Schedules;
 

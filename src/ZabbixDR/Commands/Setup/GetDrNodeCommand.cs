@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Setup;
 

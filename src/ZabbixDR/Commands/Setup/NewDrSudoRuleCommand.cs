@@ -1,6 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Setup;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Setup;
 

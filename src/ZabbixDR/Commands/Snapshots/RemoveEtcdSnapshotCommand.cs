@@ -1,9 +1,10 @@
 using System.Management.Automation;
 using ZabbixDR.Engine;
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Snapshots;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Snapshots;
 

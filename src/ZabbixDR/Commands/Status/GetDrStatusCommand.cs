@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Status;
-using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Output;
 
 namespace ZabbixDR.Commands.Status;
 

@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Checks.Diagnosis;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Config;
 
 namespace ZabbixDR.Engine.Tests.Checks.Diagnosis;
 

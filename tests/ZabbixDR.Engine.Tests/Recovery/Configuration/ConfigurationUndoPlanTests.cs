@@ -1,7 +1,7 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 using ZabbixDR.Engine.Tests.Runs;
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Recovery.Configuration;
 using ZabbixDR.Engine.Tests.Configuration;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Recovery.Configuration;
 using ZabbixDR.Engine.Tests.Configuration;
 

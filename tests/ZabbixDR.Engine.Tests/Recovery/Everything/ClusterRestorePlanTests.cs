@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Everything;
@@ -7,7 +7,7 @@ using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Recovery.Targets;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 

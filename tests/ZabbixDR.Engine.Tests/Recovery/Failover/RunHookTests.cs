@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Failover;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Failover;

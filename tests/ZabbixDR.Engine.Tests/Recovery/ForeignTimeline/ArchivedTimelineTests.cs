@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.ForeignTimeline;
 

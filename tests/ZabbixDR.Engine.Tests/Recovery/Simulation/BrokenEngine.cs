@@ -2,6 +2,8 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 

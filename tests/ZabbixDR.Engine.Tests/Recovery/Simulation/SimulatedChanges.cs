@@ -1,7 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Etcd.Transport;
+using ZabbixDR.Engine.Patroni.Rest;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;

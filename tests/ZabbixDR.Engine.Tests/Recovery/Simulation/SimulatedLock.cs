@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 

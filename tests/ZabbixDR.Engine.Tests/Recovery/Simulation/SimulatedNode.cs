@@ -1,5 +1,7 @@
 using System.Text;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Processes;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 

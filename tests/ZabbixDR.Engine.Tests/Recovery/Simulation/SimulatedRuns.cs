@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 

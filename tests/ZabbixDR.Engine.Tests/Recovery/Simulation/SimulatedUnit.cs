@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Fences;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 

@@ -1,7 +1,8 @@
 using System.Globalization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
 

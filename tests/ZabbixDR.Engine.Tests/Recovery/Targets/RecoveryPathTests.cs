@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 using static ZabbixDR.Engine.Tests.Recovery.Targets.ArchivedCluster;
 
@@ -149,8 +149,8 @@ public sealed class RecoveryPathTests
     [Fact]
     public void A_path_without_its_history_parts_from_a_later_one_at_the_fork()
     {
-        var first = Engine.PgBackRest.TimelinePath.Alone(2);
-        var later = Engine.PgBackRest.TimelinePath.Parse("1\t0/3000000\n2\t0/9000000\n", 3)!;
+        var first = TimelinePath.Alone(2);
+        var later = TimelinePath.Parse("1\t0/3000000\n2\t0/9000000\n", 3)!;
 
         Assert.Equal(PgLsn.Parse("0/9000000"), first.PartsFrom(later));
         Assert.Equal(PgLsn.Parse("0/9000000"), later.PartsFrom(first));

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Copy.Drill;

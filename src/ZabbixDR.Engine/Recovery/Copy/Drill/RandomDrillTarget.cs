@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Recovery.Targets;
 
 namespace ZabbixDR.Engine.Recovery.Copy.Drill;

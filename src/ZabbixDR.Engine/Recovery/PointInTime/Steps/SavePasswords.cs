@@ -3,6 +3,8 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
 

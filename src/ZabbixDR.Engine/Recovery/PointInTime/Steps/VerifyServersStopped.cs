@@ -2,6 +2,9 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
 

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Archive;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Deployment;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;

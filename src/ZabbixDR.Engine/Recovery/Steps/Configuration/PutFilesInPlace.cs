@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 

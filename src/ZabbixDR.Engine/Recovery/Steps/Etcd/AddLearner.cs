@@ -1,5 +1,6 @@
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Transport;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Prerequisites;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Transport;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 

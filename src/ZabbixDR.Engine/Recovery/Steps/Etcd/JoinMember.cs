@@ -1,4 +1,6 @@
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 

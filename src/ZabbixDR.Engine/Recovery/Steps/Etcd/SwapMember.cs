@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Runs;

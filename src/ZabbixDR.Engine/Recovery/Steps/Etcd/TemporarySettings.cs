@@ -1,5 +1,5 @@
 using System.Text;
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;

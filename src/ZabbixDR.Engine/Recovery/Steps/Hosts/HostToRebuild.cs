@@ -1,14 +1,17 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Compare;
+using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;

@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Members;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 

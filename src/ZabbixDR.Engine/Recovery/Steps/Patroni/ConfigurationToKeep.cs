@@ -3,7 +3,8 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Patroni;

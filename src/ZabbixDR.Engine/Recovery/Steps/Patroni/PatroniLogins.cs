@@ -2,7 +2,9 @@ using System.Diagnostics;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Nodes.Streams;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 

@@ -2,6 +2,9 @@ using System.Diagnostics;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Prerequisites;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 

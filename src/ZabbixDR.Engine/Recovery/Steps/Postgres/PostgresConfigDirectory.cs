@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 

@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Prerequisites;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Systemd;
 

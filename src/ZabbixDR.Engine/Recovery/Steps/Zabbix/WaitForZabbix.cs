@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Zabbix;
 

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.PgBackRest.Wal;
 
 namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 

@@ -1,5 +1,8 @@
 using System.Diagnostics;
 using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Compare;
+using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Tests.Configuration;
 using ZabbixDR.Engine.Tests.Nodes;

@@ -1,4 +1,6 @@
-using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Compare;
+using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Steps.Configuration;

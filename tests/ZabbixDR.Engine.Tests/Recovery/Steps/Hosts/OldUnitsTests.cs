@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 

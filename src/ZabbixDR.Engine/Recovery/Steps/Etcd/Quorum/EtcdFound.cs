@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Etcd.Members;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 

@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 

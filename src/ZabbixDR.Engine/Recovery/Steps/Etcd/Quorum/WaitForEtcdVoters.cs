@@ -1,5 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 

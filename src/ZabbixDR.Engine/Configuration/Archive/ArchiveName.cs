@@ -1,0 +1,60 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace ZabbixDR.Engine.Configuration.Archive;
+
+/// <summary>
+/// The names of archives: <c>zabbix-config-DEPLOYMENT-20260314T030000Z.tar.gz</c>, with <c>-2</c> and so on where the
+/// name exists already, and with <c>.enc</c> at the end of an encrypted one. Several deployments may use one directory.
+/// </summary>
+internal sealed partial class ArchiveName
+{
+    /// <summary>The end of the name of an archive.</summary>
+    public const string Extension = ".tar.gz";
+
+    /// <summary>The end of the name of an encrypted archive.</summary>
+    public const string SealedExtension = Extension + ".enc";
+
+    private const string Time = "yyyyMMdd'T'HHmmss'Z'";
+    private readonly string _prefix;
+
+    /// <summary>The names of a deployment's archives.</summary>
+    public ArchiveName(string deployment) => _prefix = $"zabbix-config-{Unfit().Replace(deployment, "_")}-";
+
+    /// <summary>The name for a time, without its extension.</summary>
+    public string Stem(DateTimeOffset time) => _prefix + time.UtcDateTime.ToString(Time, CultureInfo.InvariantCulture);
+
+    /// <summary>The time in a name; null if it is not the name of an archive of this deployment.</summary>
+    public DateTimeOffset? TimeOf(string name) =>
+        name.StartsWith(_prefix, StringComparison.Ordinal)
+        && Rest().Match(name[_prefix.Length..]) is { Success: true } match
+        && DateTimeOffset.TryParseExact(
+            match.Groups[1].Value, Time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            ? time
+            : null;
+
+    /// <summary>
+    /// Sorts archives by the time in their names. Nothing else is known of a copy on a node. A time that is still to
+    /// come is that of a wrong clock: such an archive is the last one, or it would be the newest one for years.
+    /// </summary>
+    /// <param name="archives">The archives.</param>
+    /// <param name="nameOf">Returns the name of an archive.</param>
+    public IOrderedEnumerable<T> NewestFirst<T>(IEnumerable<T> archives, Func<T, string> nameOf)
+    {
+        // Another machine that makes archives may be a little ahead.
+        var latest = DateTimeOffset.UtcNow.AddDays(1);
+        return archives.OrderBy(archive => TimeOf(nameOf(archive)) > latest)
+            .ThenByDescending(archive => TimeOf(nameOf(archive)))
+            .ThenByDescending(archive => nameOf(archive).Length)
+            .ThenByDescending(nameOf, StringComparer.Ordinal);
+    }
+
+    /// <summary>Whether a name is that of an encrypted archive.</summary>
+    public static bool IsSealed(string name) => name.EndsWith(SealedExtension, StringComparison.Ordinal);
+
+    [GeneratedRegex("[^A-Za-z0-9._-]", RegexOptions.CultureInvariant)]
+    private static partial Regex Unfit();
+
+    [GeneratedRegex(@"\A(\d{8}T\d{6}Z)(-\d+)?\.tar\.gz(\.enc)?\z", RegexOptions.CultureInvariant)]
+    private static partial Regex Rest();
+}

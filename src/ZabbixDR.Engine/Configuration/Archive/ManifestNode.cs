@@ -1,0 +1,34 @@
+using System.Text.Json.Serialization;
+using ZabbixDR.Engine.Configuration.References;
+
+namespace ZabbixDR.Engine.Configuration.Archive;
+
+/// <summary>One node in the manifest.</summary>
+/// <param name="Name">The node's name. Its files are in the archive under <c>NAME/</c>.</param>
+/// <param name="Site">Its site.</param>
+/// <param name="Roles">Its roles. They determine the paths.</param>
+/// <param name="Read">False if the archive has no file of it.</param>
+/// <param name="Asked">The paths to back up. They may have wildcards.</param>
+/// <param name="Absent">The optional paths that do not exist.</param>
+/// <param name="Errors">What is missing or doubtful, one sentence each; empty if there is no error.</param>
+/// <param name="Entries">Its entries, in the order of the archive.</param>
+internal sealed record ManifestNode(
+    string Name,
+    string Site,
+    IReadOnlyList<NodeRole> Roles,
+    bool Read,
+    IReadOnlyList<string> Asked,
+    IReadOnlyList<string> Absent,
+    IReadOnlyList<string> Errors,
+    IReadOnlyList<ManifestEntry> Entries)
+{
+    /// <summary>What a rebuild needs beside the files; null if it could not be read.</summary>
+    public NodeFacts? Facts { get; init; }
+
+    /// <summary>What its units, jobs and configuration files name. Null in older archives.</summary>
+    public NodeReferences? References { get; init; }
+
+    /// <summary>Whether the files, from an archive without a manifest, may as well be another node's.</summary>
+    [JsonIgnore]
+    public bool IsGuessed { get; init; }
+}

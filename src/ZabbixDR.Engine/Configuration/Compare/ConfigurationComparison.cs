@@ -1,0 +1,159 @@
+using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Paths;
+using ZabbixDR.Engine.Nodes;
+
+namespace ZabbixDR.Engine.Configuration.Compare;
+
+/// <summary>
+/// Compares configuration files: those in an archive with those on the nodes or in another archive, or those on a node
+/// with those on its twin. It compares hashes first, and reads only the files that differ.
+/// </summary>
+public sealed class ConfigurationComparison
+{
+    private readonly ConfigurationArchives _archives;
+
+    /// <summary>Prepares the comparison.</summary>
+    public ConfigurationComparison(ConfigurationArchives archives) => _archives = archives;
+
+    /// <summary>Compares an archive with the files on the nodes, or with another archive.</summary>
+    /// <param name="archive">The path of the archive.</param>
+    /// <param name="other">The path of the other archive, which counts as the newer one; null for the nodes.</param>
+    /// <param name="nodes">The nodes.</param>
+    /// <param name="throttleLimit">The number of nodes that are read at once.</param>
+    /// <param name="cancellation">Ends it.</param>
+    /// <exception cref="DrException">
+    /// <c>ConfigurationOfOtherDeployment</c>, and those of <see cref="ArchiveReader"/>.
+    /// </exception>
+    public async Task<ConfigurationComparisonOutcome> WithArchiveAsync(
+        string archive,
+        string? other,
+        IReadOnlyList<INode> nodes,
+        int throttleLimit,
+        CancellationToken cancellation)
+    {
+        var before = await _archives.ReadManifestAsync(archive, cancellation).ConfigureAwait(false);
+        var after = other is null
+            ? null
+            : await _archives.ReadManifestAsync(other, cancellation).ConfigureAwait(false);
+        return await CollectAsync(nodes, CompareAsync, throttleLimit, cancellation).ConfigureAwait(false);
+
+        Task<IReadOnlyList<DrConfigurationDifference>> CompareAsync(INode node, CancellationToken stop)
+        {
+            var old = Find(before, archive, node);
+            IConfigurationSource now = after is null
+                ? Live(node, old.Asked)
+                : new ArchivedSource(_archives, other!, Find(after, other!, node));
+            var pair = new ConfigurationPair(new ArchivedSource(_archives, archive, old), now);
+            return pair.CompareAsync(Found(node) with { ArchivePath = archive }, stop);
+        }
+    }
+
+    /// <summary>
+    /// Tells what a restore would change on the nodes: Added and Changed paths would get the state in the archive, and
+    /// Removed ones would stay as they are.
+    /// </summary>
+    /// <param name="archive">The path of the archive.</param>
+    /// <param name="nodes">The nodes.</param>
+    /// <param name="cancellation">Ends it.</param>
+    /// <exception cref="DrException">
+    /// <c>ConfigurationOfOtherDeployment</c>, and those of <see cref="ArchiveReader"/>.
+    /// </exception>
+    public async Task<ConfigurationComparisonOutcome> BeforeRestoreAsync(
+        string archive, IReadOnlyList<INode> nodes, CancellationToken cancellation)
+    {
+        var manifest = await _archives.ReadManifestAsync(archive, cancellation).ConfigureAwait(false);
+        return await CollectAsync(nodes, CompareAsync, NodeFanOut.DefaultThrottleLimit, cancellation)
+            .ConfigureAwait(false);
+
+        Task<IReadOnlyList<DrConfigurationDifference>> CompareAsync(INode node, CancellationToken stop)
+        {
+            var old = Find(manifest, archive, node);
+            var pair = new ConfigurationPair(Live(node, old.Asked), new ArchivedSource(_archives, archive, old));
+            return pair.CompareAsync(
+                Found(node) with { ArchivePath = archive }, stop);
+        }
+    }
+
+    /// <summary>
+    /// Compares each node with its twin: the node at another site that has the same roles and the same place among the
+    /// nodes of its site with these roles. Own names and addresses do not count as a difference.
+    /// </summary>
+    /// <param name="nodes">The nodes. One whose twin is also among them is compared only once.</param>
+    /// <param name="throttleLimit">The number of pairs that are read at once.</param>
+    /// <param name="cancellation">Ends it.</param>
+    public Task<ConfigurationComparisonOutcome> WithTwinsAsync(
+        IReadOnlyList<INode> nodes, int throttleLimit, CancellationToken cancellation)
+    {
+        var twins = nodes.Select(node => (node, Twin: TwinOf(node.Definition)))
+            .Where(pair => pair.Twin is not null)
+            .DistinctBy(pair => string.Join('/', new[] { pair.node.Name, pair.Twin!.Name }.Order()))
+            .ToDictionary(pair => pair.node.Name, pair => pair.Twin!, StringComparer.Ordinal);
+        var first = nodes.Where(node => twins.ContainsKey(node.Name));
+        return CollectAsync(first, CompareAsync, throttleLimit, cancellation);
+
+        Task<IReadOnlyList<DrConfigurationDifference>> CompareAsync(INode node, CancellationToken stop)
+        {
+            var (own, other) = (node.Definition, twins[node.Name]);
+            // The twin takes the place of the archive: what only the node has is Added.
+            var pair = new ConfigurationPair(Live(_archives.Nodes.Get(other.Name)), Live(node))
+            {
+                Before = content => TwinText.Of(content, other, own),
+                After = content => TwinText.Of(content, own, other),
+            };
+            return pair.CompareAsync(Found(node) with { Twin = other.Name }, stop);
+        }
+    }
+
+    private static async Task<ConfigurationComparisonOutcome> CollectAsync(
+        IEnumerable<INode> nodes,
+        Func<INode, CancellationToken, Task<IReadOnlyList<DrConfigurationDifference>>> work,
+        int throttleLimit,
+        CancellationToken cancellation)
+    {
+        var (found, failures) = (new List<DrConfigurationDifference>(), new List<DrException>());
+        await foreach (var outcome in nodes.ForEachAsync(work, throttleLimit, cancellation).ConfigureAwait(false))
+        {
+            found.AddRange(outcome.Value ?? []);
+            if (outcome.Failure is { } failure)
+            {
+                failures.Add(failure);
+            }
+        }
+
+        return new ConfigurationComparisonOutcome(found, failures);
+    }
+
+    // The comparison fills in the rest.
+    private static DrConfigurationDifference Found(INode node) =>
+        new() { Node = node.Name, Path = "", Change = DrConfigurationChange.Changed, What = [] };
+
+    private LiveSource Live(INode node) =>
+        new(ConfigurationSource.Of(node, _archives.Topology, includeHostKeys: false));
+
+    // The paths that a backup has read.
+    private LiveSource Live(INode node, IEnumerable<string> asked)
+    {
+        var paths = asked.Select(path => new ConfigurationPath(path, Optional: true, ""));
+        var source = ConfigurationSource.Of(node, _archives.Topology, includeHostKeys: false);
+        return new LiveSource(source with { Paths = [.. paths] });
+    }
+
+    private DrTopologyNode? TwinOf(DrTopologyNode node)
+    {
+        static string Roles(DrTopologyNode one) => string.Join(',', one.Roles.Order());
+        var alike = _archives.Topology.Nodes.Where(one => Roles(one) == Roles(node)).GroupBy(one => one.Site).ToList();
+        var place = alike.First(site => site.Key == node.Site).ToList().IndexOf(node);
+        return alike.Find(site => site.Key != node.Site)?.ElementAtOrDefault(place);
+    }
+
+    internal static ManifestNode Find(ConfigurationManifest manifest, string archive, INode node) =>
+        manifest.Find(node.Name) ?? throw ConfigurationNotArchived(archive, node);
+
+    private static DrException ConfigurationNotArchived(string archive, INode node) => DrException.Of(
+        DrErrorKind.NotFound,
+        node.Name,
+        $"Looking for its configuration in {archive}",
+        "the archive has no file of this node",
+        "It may have been off when the backup was made. Without -ArchivePath, the newest archive that has its files "
+            + "is used. If there is none, run Backup-DrConfiguration while the node is on.");
+}

@@ -1,0 +1,71 @@
+using System.Globalization;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+
+namespace ZabbixDR.Engine.Configuration.Paths;
+
+/// <summary>Which of the wanted paths exist on a node.</summary>
+/// <param name="Roots">The existing paths and the targets of links. None is below another one.</param>
+/// <param name="Absent">The optional paths that do not exist.</param>
+/// <param name="Errors">The required paths that do not exist, and links to nothing, one sentence each.</param>
+internal sealed record PathProbe(
+    IReadOnlyList<string> Roots, IReadOnlyList<string> Absent, IReadOnlyList<string> Errors)
+{
+    private const string Dangling = "dangling";
+    private static readonly string s_script = NodeScript.Read("find-paths.sh");
+    private static readonly string[] s_kinds = ["present", "link", "target", Dangling];
+
+    /// <summary>Checks the paths, as root where possible: other users may not enter every directory.</summary>
+    /// <exception cref="DrException">Those of <see cref="INode"/>, and <c>ConfigurationProbeGarbled</c>.</exception>
+    public static async Task<PathProbe> RunAsync(ConfigurationSource source, CancellationToken cancellation)
+    {
+        var asked = source.Paths;
+        string[] arguments = ["-c", s_script, "zabbixdr", .. asked.Select(path => path.Path)];
+        var command = new ObservingCommand("sh", arguments)
+        {
+            User = source.User,
+            Title = "a script that looks for configuration files",
+        };
+        var lines = (await source.Node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines;
+        var found = lines.Select(line => Read(source.Node, line, asked.Count)).ToList();
+        var missing = asked.Where((_, index) => !found.Exists(path => path.Number == index + 1)).ToList();
+        var links = found.Where(path => path.Kind == Dangling).Select(path => $"{path.Path} is a link to nothing");
+        return new PathProbe(
+            TopMost([.. found.Select(path => path.Path).Distinct(StringComparer.Ordinal)]),
+            [.. missing.Where(path => path.Optional).Select(path => path.Path)],
+            [
+                .. missing.Where(path => !path.Optional)
+                    .Select(path => $"{path.Path} does not exist, and this node should have it"),
+                .. links,
+            ]);
+    }
+
+    /// <summary>The same with further paths that exist.</summary>
+    public PathProbe With(IEnumerable<ConfigurationPath> paths) =>
+        this with { Roots = TopMost([.. Roots.Union(paths.Select(path => path.Path))]) };
+
+    // tar would store a path below another one twice.
+    internal static List<string> TopMost(List<string> paths)
+    {
+        bool IsBelowOther(string path) =>
+            paths.Exists(other => path.StartsWith(other + "/", StringComparison.Ordinal));
+        return [.. paths.Where(path => !IsBelowOther(path))];
+    }
+
+    private static (int Number, string Kind, string Path) Read(INode node, string line, int asked)
+    {
+        var parts = line.Split(' ', 3);
+        var isFinding = parts.Length == 3 && parts[2].StartsWith('/') && s_kinds.Contains(parts[1]);
+        return int.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            && isFinding && number <= asked
+            ? (number, parts[1], parts[2])
+            : throw ConfigurationProbeGarbled(node, $"the shell printed an unexpected line, '{line}'");
+    }
+
+    private static DrException ConfigurationProbeGarbled(INode node, string reason) => DrException.Of(
+        DrErrorKind.InvalidData,
+        node.Name,
+        "Looking for configuration files",
+        reason,
+        "Check whether the shell there prints other text, such as a banner from root's start-up files.");
+}

@@ -1,0 +1,106 @@
+using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Paths;
+using ZabbixDR.Engine.Configuration.References;
+using ZabbixDR.Engine.Files;
+
+namespace ZabbixDR.Engine.Configuration.Tar;
+
+/// <summary>
+/// The files of one node for the archive, compressed, in a nameless file on this machine. If the stream breaks or the
+/// node goes down, only this spool is lost, not the archive.
+/// </summary>
+internal sealed class NodeSpool : IAsyncDisposable
+{
+    private NodeSpool(FileStream stream) => Stream = stream;
+
+    /// <summary>The members of its tar stream; empty if none of the paths exists.</summary>
+    public FileStream Stream { get; }
+
+    /// <summary>The optional paths that do not exist.</summary>
+    public required IReadOnlyList<string> Absent { get; init; }
+
+    /// <summary>What is missing or doubtful, one sentence each.</summary>
+    public required IReadOnlyList<string> Errors { get; init; }
+
+    /// <summary>Its files, directories and links.</summary>
+    public required IReadOnlyList<ManifestEntry> Entries { get; init; }
+
+    /// <summary>What a rebuild needs beside the files; null if it could not be read.</summary>
+    public required NodeFacts? Facts { get; init; }
+
+    /// <summary>What the node's files name; null if it could not be read.</summary>
+    public required NodeReferences? References { get; init; }
+
+    /// <summary>Reads the files of a node.</summary>
+    /// <param name="source">The node and its paths.</param>
+    /// <param name="topology">The topology.</param>
+    /// <param name="directory">The directory whose file system holds the spool.</param>
+    /// <param name="limit">How many bytes the files may have together.</param>
+    /// <param name="cancellation">Ends it.</param>
+    /// <exception cref="DrException">
+    /// Those of <see cref="PathProbe"/>, <see cref="NodeTar"/> and <see cref="FileErrors"/>.
+    /// </exception>
+    public static async Task<NodeSpool> ReadAsync(
+        ConfigurationSource source, DrTopology topology, string directory, long limit, CancellationToken cancellation)
+    {
+        var found = await PathProbe.RunAsync(source, cancellation).ConfigureAwait(false);
+
+        // A named path may be on storage that hangs. The usual files are worth a backup all the same.
+        var search = new ReferenceSearch(source, topology);
+        var (references, unfollowed) =
+            await DrException.TryAsync(() => search.RunAsync(cancellation)).ConfigureAwait(false);
+        found = found.With(references?.Paths ?? []);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var asking = DrException.TryAsync(() => NodeFacts.ReadAsync(source.Node, over.Token));
+        FileStream? stream = null;
+        try
+        {
+            stream = NamelessFile.Create(directory);
+            var (entries, complaints) = await NodeTar.StoreAsync(source, found.Roots, stream, limit, cancellation)
+                .ConfigureAwait(false);
+            await stream.FlushAsync(cancellation).ConfigureAwait(false);
+            var (facts, failure) = await asking.ConfigureAwait(false);
+            var failures = new[] { failure?.Finding, unfollowed?.Message }.OfType<string>();
+            var spool = new NodeSpool(stream)
+            {
+                Absent = found.Absent,
+                Errors = [.. found.Errors, .. complaints, .. failures, .. search.Gaps],
+                Entries = entries,
+                Facts = facts,
+                References = references,
+            };
+            stream = null;
+            return spool;
+        }
+        catch (Exception error) when (FileErrors.Knows(error))
+        {
+            throw FileErrors.From($"Storing the files of {source.Node.Name} for the archive", directory, error);
+        }
+        finally
+        {
+            // A node that hangs would not answer this question either.
+            await over.CancelAsync().ConfigureAwait(false);
+            await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (stream is not null)
+            {
+                await DiscardAsync(stream).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => DiscardAsync(Stream);
+
+    // On a full disk, the last write of the buffer fails too. That failure was already reported.
+    private static async ValueTask DiscardAsync(FileStream stream)
+    {
+        try
+        {
+            await stream.DisposeAsync().ConfigureAwait(false);
+        }
+        catch (IOException)
+        {
+            stream.SafeFileHandle.Dispose();
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using System.Diagnostics;
+using System.Globalization;
+
+namespace ZabbixDR.Engine.Nodes.Probes;
+
+/// <summary>The difference between a node's clock and this machine's.</summary>
+/// <param name="Skew">How far the node's clock is ahead; negative if it is behind.</param>
+/// <param name="Uncertainty">The possible error of the skew in both directions: half the time of the request.</param>
+public sealed record NodeClock(TimeSpan Skew, TimeSpan Uncertainty)
+{
+    /// <summary>The minimum difference between the clocks.</summary>
+    public TimeSpan AtLeast => Skew.Duration() > Uncertainty ? Skew.Duration() - Uncertainty : TimeSpan.Zero;
+
+    /// <summary>Reads the node's time.</summary>
+    /// <exception cref="DrException"><c>ClockUnreadable</c>, and those of <see cref="INode"/>.</exception>
+    public static async Task<NodeClock> ReadAsync(INode node, CancellationToken cancellation)
+    {
+        var asked = DateTimeOffset.UtcNow;
+        var watch = Stopwatch.StartNew();
+        var result = await node.RunAsync(new ObservingCommand("date", "+%s.%N"), cancellation).ConfigureAwait(false);
+        var answer = result.Output.Trim();
+        var half = watch.Elapsed / 2;
+        if (!decimal.TryParse(answer, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds))
+        {
+            throw ClockUnreadable(node, answer);
+        }
+
+        var time = DateTimeOffset.UnixEpoch.AddTicks((long)(seconds * TimeSpan.TicksPerSecond));
+        return new NodeClock(time - (asked + half), half);
+    }
+
+    private static DrException ClockUnreadable(INode node, string answer) => DrException.Of(
+        DrErrorKind.InvalidData,
+        node.Name,
+        "Reading the clock",
+        $"date printed '{answer}'",
+        "Check that date on the node is the one of GNU coreutils.");
+}

@@ -1,0 +1,18 @@
+namespace ZabbixDR.Engine.Nodes.Processes;
+
+/// <summary>Starts programs on a node. Users, time limits and errors are the caller's task.</summary>
+internal interface INodeTransport : IAsyncDisposable
+{
+    /// <summary>The user that programs run as.</summary>
+    /// <exception cref="DrException">ssh_config, which may name the user, is invalid.</exception>
+    string LoginUser { get; }
+
+    /// <summary>What the login shell printed before the last program; empty if nothing, or without a login.</summary>
+    string LoginOutput => "";
+
+    /// <summary>Starts a program. Its standard input stays open until we close it or the connection ends.</summary>
+    /// <param name="arguments">The program and its arguments.</param>
+    /// <param name="use">What the channel is used for.</param>
+    /// <param name="cancellation">Ends the wait for the connection.</param>
+    Task<INodeProcess> StartAsync(IReadOnlyList<string> arguments, ChannelUse use, CancellationToken cancellation);
+}

@@ -1,0 +1,58 @@
+namespace ZabbixDR.Engine.Nodes.Processes;
+
+/// <summary>
+/// The <see cref="Lifeline"/> for a command under sudo whose sudo rule names it word by word. The login user may not
+/// send signals to sudo, but the kernel can: sudo gets a terminal of its own, which is hung up to end it. The output
+/// does not go through that terminal.
+/// </summary>
+/// <remarks>
+/// With use_pty (sudo's default since 1.9.14, Debian's since 12) this also ends a program that traps SIGHUP and
+/// SIGTERM: sudo notices that its terminal is gone and kills the program two seconds later (measured with 1.9.16p2).
+/// Without script(1) from util-linux, the command has no lifeline and must limit itself.
+/// </remarks>
+internal static class TerminalLifeline
+{
+    /// <summary>
+    /// Runs a shell's first argument, a command line that begins with sudo, on a terminal of its own. Its outputs go to
+    /// the descriptors 4 and 5.
+    /// </summary>
+    public const string OnTerminal =
+        """exec script -qec "exec $1 </dev/null >&4 2>&5 4>&- 5>&-" /dev/null >/dev/null 2>&1""";
+
+    private const string Script =
+        $"""
+        command -v script >/dev/null || exec sh -c "exec $1 </dev/null"
+        exec 3<&0 4>&1 5>&2 </dev/null
+        ((trap '' HUP INT TERM
+        while read -r line; do :; done
+        exec </dev/null
+        [ -e /proc/$$ ] || exit
+        kill -s TERM $$; sleep 5; kill -s KILL $$) <&3 >/dev/null 2>&1 3<&- 4>&- 5>&- &)
+        export SHELL=/bin/sh
+        {OnTerminal} 3<&-
+        """;
+
+    // For a program that reads the caller's input and ends with it. Some hosts allow sudo only on a terminal
+    // (requiretty).
+    private const string ConversationScript =
+        """
+        command -v script >/dev/null || exec sh -c "exec $1"
+        exec 3<&0 4>&1 5>&2
+        export SHELL=/bin/sh
+        exec script -qec "exec $1 <&3 >&4 2>&5 3<&- 4>&- 5>&-" /dev/null </dev/null >/dev/null 2>&1
+        """;
+
+    /// <summary>
+    /// The vector that runs <paramref name="arguments"/>, which contain sudo, on a terminal but with the caller's
+    /// standard input.
+    /// </summary>
+    public static IReadOnlyList<string> RunOnTerminal(IReadOnlyList<string> arguments) =>
+        ["sh", "-c", ConversationScript, "zabbixdr", ShellQuoting.Quote(arguments)];
+
+    /// <summary>
+    /// The vector that runs <paramref name="arguments"/>, which begin with sudo, for as long as standard input stays
+    /// open.
+    /// </summary>
+    public static IReadOnlyList<string> Attach(IReadOnlyList<string> arguments) =>
+        ["sh", "-c", Script, "zabbixdr", ShellQuoting.Quote(arguments)];
+}

@@ -1,0 +1,143 @@
+using System.Text;
+using ZabbixDR.Engine.Files;
+
+namespace ZabbixDR.Engine.Nodes.Streams;
+
+/// <summary>
+/// Connects to a socket that only the node itself can reach. A small relay program on the node passes the data through
+/// the command channel. It needs python3, which is present wherever Patroni runs. For a TCP port, bash will do.
+/// </summary>
+public static class SocketRelay
+{
+    /// <summary>The error id if the node was reached but nothing listens at the socket.</summary>
+    public const string RefusedId = nameof(SocketRefused);
+
+    /// <summary>The error id if the node was reached but cannot connect for another reason.</summary>
+    public const string FailedId = nameof(SocketFailed);
+
+    // The relay first answers with one line: "ok" or the reason of its failure. Then the conversation begins.
+    private static readonly string s_script = EmbeddedText.Read("socket-relay.py").TrimEnd('\n');
+
+    // ECONNREFUSED and ENOENT (connect(2)). Other errors, such as a full queue, do not prove that no service runs.
+    private static readonly string[] s_nobodyListens = ["Connection refused", "No such file or directory"];
+
+    // The relay's own limit of 10 s for a TCP connection, plus the start of python3 on a slow node.
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(15);
+
+    /// <summary>Connects to a Unix socket on the node.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="path">The path of the socket on the node.</param>
+    /// <param name="user">The user for peer authentication; null for the login user.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    /// <exception cref="DrException">
+    /// <c>SocketRefused</c>, <c>SocketForbidden</c>, <c>SocketFailed</c>, <c>SocketTimedOut</c>, and those of
+    /// <see cref="INode"/>.
+    /// </exception>
+    public static Task<Stream> ConnectUnixAsync(
+        INode node, string path, string? user, CancellationToken cancellation) =>
+        ConnectAsync(node, path, user, cancellation, "python3", "-ISc", s_script, path);
+
+    /// <summary>Connects to a TCP port from the node.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="host">The host, as the node resolves it.</param>
+    /// <param name="port">The port.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    /// <exception cref="DrException">
+    /// <c>SocketRefused</c>, <c>SocketForbidden</c>, <c>SocketFailed</c>, <c>SocketTimedOut</c>, and those of
+    /// <see cref="INode"/>.
+    /// </exception>
+    public static async Task<Stream> ConnectTcpAsync(INode node, string host, int port, CancellationToken cancellation)
+    {
+        try
+        {
+            return await ByAsync("python3", "-ISc", s_script).ConfigureAwait(false);
+        }
+        catch (DrException failure) when (failure.Id == "ProgramMissing")
+        {
+            return await ByAsync("bash", "--norc", "-c", EmbeddedText.Read("tcp-relay.sh"), "zabbixdr")
+                .ConfigureAwait(false);
+        }
+
+        Task<Stream> ByAsync(params string[] relay) =>
+            ConnectAsync(node, $"{host} port {port}", null, cancellation, [.. relay, host, $"{port}"]);
+    }
+
+    private static async Task<Stream> ConnectAsync(
+        INode node, string target, string? user, CancellationToken cancellation, params string[] vector)
+    {
+        var stream = await node.ConverseAsync(Relay(target, user, vector), cancellation).ConfigureAwait(false);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(AnswerLimit);
+        try
+        {
+            using var abort = limit.Token.Register(stream.Dispose);
+            var answer = await ReadLineAsync(stream, limit.Token).ConfigureAwait(false);
+            cancellation.ThrowIfCancellationRequested();
+            return answer switch
+            {
+                "ok" => stream,
+                "Permission denied" => throw SocketForbidden(node, target, answer, user),
+                _ when s_nobodyListens.Contains(answer) => throw SocketRefused(node, target, answer),
+                _ => throw SocketFailed(node, target, answer),
+            };
+        }
+        catch (Exception error) when (limit.IsCancellationRequested && !cancellation.IsCancellationRequested)
+        {
+            await stream.DisposeAsync().ConfigureAwait(false);
+            throw SocketTimedOut(node, target, error);
+        }
+        catch
+        {
+            await stream.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private static ObservingCommand Relay(string target, string? user, string[] vector) =>
+        new(vector[0], vector[1..]) { User = user, Title = $"a relay to {target} ({vector[0]})" };
+
+    // Reads byte by byte: the bytes after the line belong to the conversation.
+    private static async Task<string> ReadLineAsync(Stream stream, CancellationToken cancellation)
+    {
+        var line = new StringBuilder();
+        var one = new byte[1];
+        while (line.Length < 512
+            && await stream.ReadAsync(one, cancellation).ConfigureAwait(false) == 1
+            && one[0] != '\n')
+        {
+            line.Append((char)one[0]);
+        }
+
+        return line.ToString();
+    }
+
+    private static DrException SocketRefused(INode node, string target, string answer) => DrException.Of(
+        DrErrorKind.Unreachable,
+        node.Name,
+        $"Connecting to {target}",
+        answer,
+        "Check that the service runs and listens there.");
+
+    private static DrException SocketFailed(INode node, string target, string answer) => DrException.Of(
+        DrErrorKind.Unreachable,
+        node.Name,
+        $"Connecting to {target}",
+        answer.Length > 0 ? answer : "the relay on the node ended without an answer",
+        "This does not show whether the service runs. Check it on the node.");
+
+    private static DrException SocketForbidden(
+        INode node, string target, string answer, string? user) => DrException.Of(
+        DrErrorKind.Permission,
+        node.Name,
+        $"Connecting to {target} as {user ?? "the login user"}",
+        answer,
+        "Give that user access to the socket: check the permissions of its directory.");
+
+    private static DrException SocketTimedOut(INode node, string target, Exception cause) => DrException.Of(
+        DrErrorKind.Timeout,
+        node.Name,
+        $"Connecting to {target}",
+        $"there was no answer within {AnswerLimit.TotalSeconds:0} s",
+        "Check on the node what it waits for: a hanging service, a firewall that drops packets, or a lack of memory.",
+        cause);
+}

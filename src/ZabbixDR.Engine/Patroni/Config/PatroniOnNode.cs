@@ -1,0 +1,131 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Nodes.Secrets;
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Patroni.Config;
+
+/// <summary>Patroni's own configuration on a node, from all sources that Patroni reads there.</summary>
+internal sealed class PatroniOnNode
+{
+    private readonly PatroniLayers _layers;
+
+    private PatroniOnNode(string path, PatroniLayers layers)
+    {
+        _layers = layers;
+        Path = path;
+        File = PatroniFile.Of(layers);
+    }
+
+    /// <summary>The file, or the directory of files.</summary>
+    public string Path { get; }
+
+    /// <summary>The settings in it, with the environment of the unit.</summary>
+    public PatroniFile File { get; }
+
+    /// <summary>The scalar under these keys; null where there is none.</summary>
+    public string? Text(params string[] keys) => _layers.Text(keys);
+
+    /// <summary>The list under these keys, or the parts of a text with commas.</summary>
+    public IReadOnlyList<string> List(params string[] keys) => PatroniFile.Items(_layers.Find(keys)?.Node);
+
+    /// <summary>Whether there is anything under these keys.</summary>
+    public bool Has(params string[] keys) => _layers.Find(keys) is not null;
+
+    /// <summary>The password of the etcd user, to create that user again; null where there is none.</summary>
+    public Secret? EtcdPassword() =>
+        _layers.Text("etcd3", "password") is { Length: > 0 } password ? new Secret(password) : null;
+
+    /// <summary>The REST login as user:password; null where there is none.</summary>
+    public Secret? RestLogin()
+    {
+        // The variables PATRONI_RESTAPI_USERNAME and _PASSWORD come first.
+        string? Part(string key) => Text("restapi", key) ?? Text("restapi", "authentication", key);
+        var login = Part("username") is { } user ? $"{user}:{Part("password")}" : Text("restapi", "auth");
+        return login is null ? null : new Secret(login);
+    }
+
+    /// <summary>Reads it where the topology, the node's platform and Patroni's unit place it.</summary>
+    /// <returns>Null where there is none.</returns>
+    /// <exception cref="DrException">
+    /// <c>PatroniFileUnreadable</c>, <c>PlatformUnknown</c>, those of <see cref="NodeFiles"/>.
+    /// </exception>
+    public static async Task<PatroniOnNode?> ReadAsync(
+        DrTopology topology, INode node, CancellationToken cancellation)
+    {
+        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
+        var unit = await PatroniUnit.ReadAsync(node, paths.PatroniUnit, cancellation).ConfigureAwait(false);
+        return await ReadAsync(node, unit, paths.PatroniConfigFile, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Reads it where Patroni's unit places it.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="unit">Patroni's unit there.</param>
+    /// <param name="usual">The default file, for a unit that names none.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    /// <returns>Null where there is none.</returns>
+    /// <exception cref="DrException"><c>PatroniFileUnreadable</c>, those of <see cref="NodeFiles"/>.</exception>
+    public static async Task<PatroniOnNode?> ReadAsync(
+        INode node, PatroniUnit unit, string usual, CancellationToken cancellation)
+    {
+        var path = (unit.ConfigFile ?? usual).TrimEnd('/');
+        var texts = new List<(string Path, string Text)>();
+        foreach (var file in await FilesAsync(node, path, unit.User, cancellation).ConfigureAwait(false))
+        {
+            if (await NodeFiles.ReadTextAsync(node, file, cancellation, unit.User).ConfigureAwait(false) is { } text)
+            {
+                texts.Add((file, text));
+            }
+        }
+
+        if (texts.Count == 0)
+        {
+            return null;
+        }
+
+        var variables = await VariablesAsync(node, unit, cancellation).ConfigureAwait(false);
+        return new PatroniOnNode(path, PatroniLayers.Of(node.Name, texts, variables));
+    }
+
+    // In a directory, Patroni reads the YAML files by name.
+    private static async Task<IReadOnlyList<string>> FilesAsync(
+        INode node, string path, string user, CancellationToken cancellation)
+    {
+        if (IsYaml(path) || await NodeFiles.StatAsync(node, path, cancellation, user).ConfigureAwait(false)
+            is not { Kind: NodeFileKind.Directory })
+        {
+            return [path];
+        }
+
+        var names = await NodeFiles.NamesAsync(node, path, cancellation, user).ConfigureAwait(false);
+        return [.. names.Where(IsYaml).Order(StringComparer.Ordinal).Select(name => $"{path}/{name}")];
+    }
+
+    private static bool IsYaml(string path) =>
+        path.EndsWith(".yml", StringComparison.Ordinal) || path.EndsWith(".yaml", StringComparison.Ordinal);
+
+    // systemd reads these files as root. Their variables override those of the unit itself.
+    private static async Task<Dictionary<string, string>> VariablesAsync(
+        INode node, PatroniUnit unit, CancellationToken cancellation)
+    {
+        var variables = new Dictionary<string, string>(unit.Variables, StringComparer.Ordinal);
+        foreach (var file in unit.VariableFiles)
+        {
+            // Most units name a file that does not exist. Any user can find that out.
+            if (await NodeFiles.StatAsync(node, file, cancellation, user: null).ConfigureAwait(false) is null)
+            {
+                continue;
+            }
+
+            var text = await NodeFiles.ReadTextAsync(node, file, cancellation).ConfigureAwait(false) ?? "";
+            foreach (var (name, value) in UnitVariables.OfFile(text))
+            {
+                variables[name] = value;
+            }
+        }
+
+        return variables;
+    }
+}

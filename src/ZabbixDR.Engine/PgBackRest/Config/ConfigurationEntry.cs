@@ -1,0 +1,25 @@
+namespace ZabbixDR.Engine.PgBackRest.Config;
+
+/// <summary>An option that pgbackrest.conf must have.</summary>
+/// <param name="Section">Its section.</param>
+/// <param name="Name">Its name.</param>
+/// <param name="Value">Its value.</param>
+/// <param name="Key">The key of the topology file that it comes from.</param>
+/// <param name="IsDefault">
+/// True if the topology does not set it. A different value in the file is then accepted.
+/// </param>
+internal sealed record ConfigurationEntry(string Section, string Name, string Value, string Key, bool IsDefault)
+{
+    /// <summary>Whether pgBackRest uses this value if the option is not set.</summary>
+    public bool IsImplied { get; init; }
+
+    /// <summary>Whether the file's value is acceptable.</summary>
+    /// <param name="value">The value in the file; null if the option is not set.</param>
+    public bool IsMetBy(string? value) => value == Value || (value is null ? IsImplied : IsDefault);
+
+    /// <summary>Whether the value must not be shown.</summary>
+    public bool IsSecret => PgBackRestFile.IsSecret(Name);
+
+    // The generated ToString of a record would print the secret.
+    public override string ToString() => $"[{Section}] {Name}={(IsSecret ? "(secret)" : Value)}";
+}

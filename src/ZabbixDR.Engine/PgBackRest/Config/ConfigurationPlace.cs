@@ -1,0 +1,23 @@
+namespace ZabbixDR.Engine.PgBackRest.Config;
+
+/// <summary>The repositories and servers that pgBackRest on one node uses, as its pgbackrest.conf names them.</summary>
+/// <param name="Own">The repositories that the node accesses directly.</param>
+/// <param name="Hosted">The repositories that it accesses through a repository host.</param>
+/// <param name="Servers">The PostgreSQL servers, ordered by number.</param>
+internal sealed record ConfigurationPlace(
+    IReadOnlyList<RepositorySettings> Own,
+    IReadOnlyList<ConfigurationPlace.HostedRepository> Hosted,
+    IReadOnlyList<ConfigurationPlace.Server> Servers)
+{
+    /// <summary>A repository on another node.</summary>
+    /// <param name="Repository">The repository.</param>
+    /// <param name="Host">The repository host.</param>
+    /// <param name="User">The user that pgBackRest runs as on that host.</param>
+    public sealed record HostedRepository(RepositorySettings Repository, DrTopologyNode Host, string User);
+
+    /// <summary>A PostgreSQL server.</summary>
+    /// <param name="Host">The node that it runs on; null for this node.</param>
+    /// <param name="User">The user that pgBackRest runs as on that node; null for this node.</param>
+    /// <param name="DataDirectory">Its data directory.</param>
+    public sealed record Server(DrTopologyNode? Host, string? User, string DataDirectory);
+}

@@ -1,0 +1,202 @@
+using System.Globalization;
+
+namespace ZabbixDR.Engine.PgBackRest.Config;
+
+/// <summary>
+/// The settings of a node's pgbackrest.conf for its stanzas and one repository. Where stanzas differ, those of
+/// one stanza count. Only the options listed here are read. The passphrase and keys are never kept, only whether
+/// they are set.
+/// </summary>
+public sealed record PgBackRestFile
+{
+    private const string Global = "global";
+    private const string DefaultPath = "/var/lib/pgbackrest";
+
+    /// <summary>The stanzas in the file.</summary>
+    public IReadOnlyList<string> Stanzas { get; init; } = [];
+
+    /// <summary>The repository host (repo-host); null if the node accesses the repository directly.</summary>
+    public string? RepositoryHost { get; init; }
+
+    /// <summary>The user on the repository host; null for the default.</summary>
+    public string? RepositoryHostUser { get; init; }
+
+    /// <summary>The numbers of all repositories, in order.</summary>
+    public IReadOnlyList<int> Repositories { get; init; } = [];
+
+    /// <summary>The port of the S3 endpoint; null for the default.</summary>
+    public int? StoragePort { get; init; }
+
+    /// <summary>The CA file for the S3 endpoint; null for the system's.</summary>
+    public string? StorageCaFile { get; init; }
+
+    /// <summary>Whether a backup fails without a standby (backup-standby=y).</summary>
+    public bool BacksUpFromStandby { get; init; }
+
+    /// <summary>The repository's type. Default: posix.</summary>
+    public string RepositoryType { get; init; } = "posix";
+
+    /// <summary>The repository's path.</summary>
+    public string RepositoryPath { get; init; } = DefaultPath;
+
+    /// <summary>The number of full backups to keep.</summary>
+    public int? RetentionFull { get; init; }
+
+    /// <summary>Whether <see cref="RetentionFull"/> counts days instead.</summary>
+    public bool RetainsByTime { get; init; }
+
+    /// <summary>The number of differential backups to keep.</summary>
+    public int? RetentionDiff { get; init; }
+
+    /// <summary>Whether the repository is encrypted.</summary>
+    public bool IsEncrypted { get; init; }
+
+    /// <summary>The S3 endpoint.</summary>
+    public string? Endpoint { get; init; }
+
+    /// <summary>The S3 bucket.</summary>
+    public string? Bucket { get; init; }
+
+    /// <summary>The S3 region.</summary>
+    public string? Region { get; init; }
+
+    /// <summary>The S3 key type.</summary>
+    public string? KeyType { get; init; }
+
+    /// <summary>The S3 URI style.</summary>
+    public string? UriStyle { get; init; }
+
+    /// <summary>
+    /// The amount of WAL in bytes that may wait to be pushed before it is dropped (archive-push-queue-max); null if not
+    /// set.
+    /// </summary>
+    public long? ArchivePushQueueMax { get; init; }
+
+    /// <summary>Whether a backup removes sets beyond retention (expire-auto). Default: yes.</summary>
+    public bool ExpiresAfterBackup { get; init; } = true;
+
+    /// <summary>The lowest repository number. A backup goes to this repository if none is named.</summary>
+    public int FirstRepository { get; init; } = 1;
+
+    /// <summary>The paths of the repositories that are directories of the node, by repository number.</summary>
+    public IReadOnlyDictionary<int, string> LocalRepositories { get; init; } = new Dictionary<int, string>();
+
+    /// <summary>The data directory of each stanza.</summary>
+    public IReadOnlyDictionary<string, string> DataDirectories { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>
+    /// Reads the file's text, which is in pgBackRest's INI format. Options in section global apply to all stanzas.
+    /// </summary>
+    /// <param name="text">The text.</param>
+    /// <param name="stanza">The stanza whose options count; null for the first one.</param>
+    /// <param name="repository">The number of the repository to describe.</param>
+    public static PgBackRestFile Parse(string text, string? stanza = null, int repository = 1)
+    {
+        var options = Options(SafeText.Of(text));
+        var stanzas = options.Keys.Select(key => key.Section).Where(IsStanza).Distinct().ToList();
+        stanza ??= stanzas.FirstOrDefault() ?? "";
+        string? In(string section, string name) => options.GetValueOrDefault((section, name));
+        string? Of(string name) => In(stanza, name) ?? In(Global, name);
+        string? OfRepository(string name) => Of($"repo{repository}-{name}");
+
+        // The order of precedence in pgBackRest's user guide, configuration.
+        string? OfCommand(string command, string name) =>
+            In($"{stanza}:{command}", name) ?? In(stanza, name) ?? In($"{Global}:{command}", name) ?? In(Global, name);
+
+        var numbers = options.Keys.Select(key => NumberOf(key.Name)).OfType<int>().Distinct()
+            .DefaultIfEmpty(1).ToList();
+        bool IsLocal(int number) =>
+            Of($"repo{number}-type") is null or "posix" or "cifs" && Of($"repo{number}-host") is null;
+        return new PgBackRestFile
+        {
+            Stanzas = stanzas,
+            RepositoryHost = OfRepository("host"),
+            RepositoryHostUser = OfRepository("host-user"),
+            RetainsByTime = OfRepository("retention-full-type") == "time",
+            Repositories = [.. numbers.Order()],
+            StoragePort = Number(OfRepository("storage-port")),
+            StorageCaFile = OfRepository("storage-ca-file"),
+            BacksUpFromStandby = OfCommand("backup", "backup-standby") == "y",
+            RepositoryType = OfRepository("type") ?? "posix",
+            RepositoryPath = OfRepository("path") ?? DefaultPath,
+            RetentionFull = Number(OfRepository("retention-full")),
+            RetentionDiff = Number(OfRepository("retention-diff")),
+            IsEncrypted = OfRepository("cipher-type") is not (null or "none"),
+            Endpoint = OfRepository("s3-endpoint"),
+            Bucket = OfRepository("s3-bucket"),
+            Region = OfRepository("s3-region"),
+            KeyType = OfRepository("s3-key-type"),
+            UriStyle = OfRepository("s3-uri-style"),
+            ArchivePushQueueMax = Size(OfCommand("archive-push", "archive-push-queue-max")),
+            ExpiresAfterBackup = OfCommand("backup", "expire-auto") != "n",
+            FirstRepository = numbers.Min(),
+            LocalRepositories = numbers.Where(IsLocal)
+                .ToDictionary(number => number, number => Of($"repo{number}-path") ?? DefaultPath),
+            DataDirectories = options.Where(option => option.Key.Name == "pg1-path")
+                .ToDictionary(option => option.Key.Section, option => option.Value, StringComparer.Ordinal),
+        };
+    }
+
+    // [main:archive-push] holds options of one command for stanza main.
+    private static bool IsStanza(string section) =>
+        section != Global && !section.Contains(':', StringComparison.Ordinal);
+
+    private static Dictionary<(string Section, string Name), string> Options(string text)
+    {
+        var options = new Dictionary<(string, string), string>();
+        var section = "";
+        var lines = text.Split('\n').Select(line => line.Trim()).Where(line => line is [not ('#' or ';'), ..]);
+        foreach (var line in lines)
+        {
+            if (line is ['[', .. var name, ']'])
+            {
+                section = name;
+            }
+            else if (line.Split('=', 2) is [var key, var value] && !IsSecret(key.Trim()))
+            {
+                options[(section, WithNumber(key.Trim()))] = value.Trim();
+            }
+        }
+
+        return options;
+    }
+
+    private static int? NumberOf(string name)
+    {
+        var dash = name.IndexOf('-', StringComparison.Ordinal);
+        return dash > 4 && name.StartsWith("repo", StringComparison.Ordinal) ? Number(name[4..dash]) : null;
+    }
+
+    // Older versions have options without a number: "repo-path" is repo1-path, and "pg-path" is pg1-path.
+    private static string WithNumber(string key) => key switch
+    {
+        _ when key.StartsWith("repo-", StringComparison.Ordinal) => $"repo1-{key[5..]}",
+        _ when key.StartsWith("pg-", StringComparison.Ordinal) => $"pg1-{key[3..]}",
+        _ => key,
+    };
+
+    /// <summary>Whether an option's value must not be shown: passphrases, keys and tokens of any storage.</summary>
+    internal static bool IsSecret(string name) =>
+        name.Contains("pass", StringComparison.Ordinal)
+        || name.Contains("secret", StringComparison.Ordinal)
+        || name.Contains("token", StringComparison.Ordinal)
+        || name.EndsWith("-key", StringComparison.Ordinal);
+
+    // "4GiB", "1024MB", "1t": only the first letter of the unit counts, and all units are powers of 1024 (pgBackRest's
+    // reference, size).
+    private static long? Size(string? text)
+    {
+        var digits = text?.TakeWhile(char.IsAsciiDigit).Count() ?? 0;
+        if (text is null
+            || !long.TryParse(text[..digits], NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+        {
+            return null;
+        }
+
+        var unit = digits < text.Length ? char.ToLowerInvariant(text[digits]) : 'b';
+        return number << (10 * Math.Max(0, "bkmgtp".IndexOf(unit)));
+    }
+
+    private static int? Number(string? text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+}

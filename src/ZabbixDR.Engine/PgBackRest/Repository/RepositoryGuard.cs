@@ -1,0 +1,147 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Probes;
+
+namespace ZabbixDR.Engine.PgBackRest.Repository;
+
+/// <summary>
+/// Checks that a node writes to the repository and not to the empty directory below its mount point. It reads only the
+/// kernel's mount table, which does not block if a file server hangs.
+/// </summary>
+public static class RepositoryGuard
+{
+    private static readonly string[] s_nfs = ["nfs", "nfs4"];
+
+    private static ObservingCommand ReadMounts => new("cat", "/proc/self/mountinfo");
+
+    /// <summary>Checks that the topology's file system is mounted on the node and can be written.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="repository">The repository. Nothing is checked if it has no mount, such as a bucket.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    /// <exception cref="DrException">
+    /// <c>RepositoryNotMounted</c>, <c>RepositoryMountDiffers</c>, <c>RepositoryReadOnly</c>, and those of
+    /// <see cref="INode"/>.
+    /// </exception>
+    public static async Task DemandAsync(INode node, RepositorySettings repository, CancellationToken cancellation)
+    {
+        if (repository.Mount is null)
+        {
+            return;
+        }
+
+        var table = await node.RunAsync(ReadMounts, cancellation).ConfigureAwait(false);
+        Judge(node.Name, repository, table.Output);
+    }
+
+    /// <summary>The file system that is mounted on a directory of a node; null if there is none.</summary>
+    /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
+    internal static async Task<MountedFileSystem?> FindAsync(
+        INode node, string directory, CancellationToken cancellation) =>
+        Find((await node.RunAsync(ReadMounts, cancellation).ConfigureAwait(false)).Output, directory);
+
+    /// <summary>The mounts that a path is on, the visible one first. There are two with an automount.</summary>
+    /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
+    internal static async Task<IReadOnlyList<MountedFileSystem>> FindAboveAsync(
+        INode node, string path, CancellationToken cancellation)
+    {
+        var table = (await node.RunAsync(ReadMounts, cancellation).ConfigureAwait(false)).Lines;
+        var above = table.Select(Read).OfType<MountedFileSystem>().Reverse()
+            .Where(one => NodeRoom.IsOn(path, one.Directory)).ToList();
+        var nearest = above.MaxBy(one => one.Directory.Length)?.Directory;
+        return above.FindAll(one => one.Directory == nearest);
+    }
+
+    /// <summary>A repository's mount point without a trailing slash.</summary>
+    internal static string DirectoryOf(RepositorySettings repository) =>
+        repository.Mount!.Length > 1 ? repository.Mount.TrimEnd('/') : repository.Mount;
+
+    /// <summary>Checks a mount table in the format of <c>/proc/PID/mountinfo</c> (proc(5)).</summary>
+    internal static void Judge(string node, RepositorySettings repository, string table)
+    {
+        var directory = DirectoryOf(repository);
+        var mount = Find(table, directory) ?? throw RepositoryNotMounted(node, repository, directory);
+        DemandSame(node, repository, mount);
+        if (mount.Options.Contains("ro"))
+        {
+            throw RepositoryReadOnly(node, repository, mount);
+        }
+    }
+
+    /// <summary>Checks that the mounted file system is the one in the topology.</summary>
+    /// <exception cref="DrException"><c>RepositoryMountDiffers</c>.</exception>
+    internal static void DemandSame(string node, RepositorySettings repository, MountedFileSystem mount)
+    {
+        var source = $"{repository.Server}:{repository.Export}";
+        if (repository.Type == RepositoryType.Nfs && !s_nfs.Contains(mount.Type))
+        {
+            throw RepositoryMountDiffers(node, repository, $"NFS, {source}", mount);
+        }
+
+        if (repository.Type == RepositoryType.Nfs && mount.Source.TrimEnd('/') != source.TrimEnd('/'))
+        {
+            throw RepositoryMountDiffers(node, repository, source, mount);
+        }
+
+        if (repository.FileSystem is { } type && mount.Type != type)
+        {
+            throw RepositoryMountDiffers(node, repository, type, mount);
+        }
+    }
+
+    // If several file systems are mounted on one directory, the last one is visible.
+    private static MountedFileSystem? Find(string table, string directory) =>
+        table.Split('\n').Select(Read).LastOrDefault(one => one?.Directory == directory);
+
+    // proc(5): id, parent, device, root, directory, options, optional fields up to a single -, then type, source and
+    // the options of the file system.
+    private static MountedFileSystem? Read(string line)
+    {
+        var fields = line.Split(' ');
+        var dash = Array.IndexOf(fields, "-");
+        if (dash < 6 || fields.Length < dash + 4)
+        {
+            return null;
+        }
+
+        return new MountedFileSystem(
+            FileSystemEntry.Unescaped(fields[4]),
+            fields[dash + 1],
+            FileSystemEntry.Unescaped(fields[dash + 2]),
+            [.. fields[5].Split(','), .. fields[dash + 3].Split(',')]);
+    }
+
+    private static string Checking(RepositorySettings repository) =>
+        $"Checking the mount of repository {repository.Number}";
+
+    private static DrException RepositoryNotMounted(string node, RepositorySettings repository, string directory) =>
+        DrException.Of(
+            DrErrorKind.Precondition,
+            node,
+            Checking(repository),
+            $"nothing is mounted at {directory}: "
+                + "backups would fill the node's own disk and be missing when they are needed",
+            repository.Type == RepositoryType.Nfs
+                ? "Mount it with Mount-PgBackRestRepository. "
+                    + $"If that fails, check the connection to {repository.Server} (TCP 2049)."
+                : $"Mount it: mount {directory}. "
+                    + "If nothing should be mounted there, remove pgbackrest.repository.mount from the topology file.");
+
+    private static DrException RepositoryMountDiffers(
+        string node, RepositorySettings repository, string expected, MountedFileSystem found) =>
+        DrException.Of(
+            DrErrorKind.Precondition,
+            node,
+            Checking(repository),
+            $"{found.Source} ({found.Type}) is mounted at {found.Directory}, but the topology expects {expected}",
+            "Mount the file system that the topology expects, or correct the topology file.");
+
+    private static DrException RepositoryReadOnly(
+        string node, RepositorySettings repository, MountedFileSystem found) =>
+        DrException.Of(
+            DrErrorKind.Precondition,
+            node,
+            Checking(repository),
+            $"{found.Source} is mounted read-only at {found.Directory}",
+            "Mount it read-write. A file system that became read-only by itself had an error: "
+                + "check the node's kernel log first.");
+}

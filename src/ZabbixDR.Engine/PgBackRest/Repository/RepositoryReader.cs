@@ -1,0 +1,95 @@
+using System.Text;
+using System.Text.Json;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest.Output;
+using ZabbixDR.Engine.PgBackRest.Wal;
+
+namespace ZabbixDR.Engine.PgBackRest.Repository;
+
+/// <summary>
+/// Reads a repository's listings and the history files of its timelines, but neither the content of backup sets nor
+/// WAL.
+/// </summary>
+internal sealed class RepositoryReader(PgBackRestCommands commands, INode node)
+{
+    /// <summary>Reads one repository.</summary>
+    /// <param name="repository">The repository's number.</param>
+    /// <param name="backups">Its backup sets, as reported by info.</param>
+    /// <param name="timeLimit">The time limit of one listing, which grows with the number of files.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    /// <exception cref="DrException">
+    /// <c>ListingUnreadable</c>, those of <see cref="PgBackRestErrors.From"/> and of <see cref="INode"/>.
+    /// </exception>
+    public async Task<RepositoryContent> ReadAsync(
+        int repository, IReadOnlyList<PgBackRestBackup> backups, TimeSpan timeLimit, CancellationToken cancellation)
+    {
+        var listing = ListAsync(commands.ListManifests(repository, timeLimit), cancellation);
+        var archived = ListAsync(commands.ListArchive(repository, timeLimit), cancellation);
+        await Task.WhenAll(listing, archived).ConfigureAwait(false);
+        var manifests = await listing.ConfigureAwait(false);
+        var archives = WalArchive.Of(await archived.ConfigureAwait(false), backups);
+        var withWays = new List<WalArchive>();
+        foreach (var archive in archives)
+        {
+            var ways = await WaysAsync(repository, archive, backups, cancellation).ConfigureAwait(false);
+            withWays.Add(archive with { Ways = ways });
+        }
+
+        var byPath = manifests.ToDictionary(file => file.Path, StringComparer.Ordinal);
+        return new RepositoryContent(repository, node.Name, backups, withWays, byPath);
+    }
+
+    /// <summary>The names of the complete WAL segments in one folder of the archive.</summary>
+    /// <exception cref="DrException">
+    /// <c>ListingUnreadable</c>, those of <see cref="PgBackRestErrors.From"/> and of <see cref="INode"/>.
+    /// </exception>
+    public async Task<IReadOnlySet<string>> SegmentsAsync(
+        int repository, string archive, string folder, CancellationToken cancellation)
+    {
+        var command = commands.ListSegments(repository, archive, folder);
+        var files = await ListAsync(command, cancellation).ConfigureAwait(false);
+        return files.Select(file => WalArchive.SegmentIn(file.Path)).OfType<string>().ToHashSet(StringComparer.Ordinal);
+    }
+
+    private async Task<Dictionary<int, TimelinePath>> WaysAsync(
+        int repository, WalArchive archive, IReadOnlyList<PgBackRestBackup> backups, CancellationToken cancellation)
+    {
+        var ofSets = backups.Where(backup => backup.DatabaseId == archive.DatabaseId).Select(backup => backup.Timeline);
+        var ways = archive.Segments.Keys.Select(segment => segment.Timeline).Concat(ofSets.OfType<int>())
+            .Distinct().ToDictionary(timeline => timeline, TimelinePath.Alone);
+        foreach (var timeline in archive.Histories)
+        {
+            var command = commands.ReadHistory(repository, archive.Id, timeline);
+            var result = await RunAsync(command, cancellation).ConfigureAwait(false);
+            ways[timeline] = TimelinePath.Parse(result.Output, timeline) ?? TimelinePath.Alone(timeline);
+        }
+
+        return ways;
+    }
+
+    private async Task<IEnumerable<RepositoryFile>> ListAsync(ObservingCommand command, CancellationToken cancellation)
+    {
+        var result = await RunAsync(command, cancellation).ConfigureAwait(false);
+        try
+        {
+            return RepositoryListing.Files(result.Output);
+        }
+        catch (Exception error) when (error
+            is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
+        {
+            throw PgBackRestErrors.ListingUnreadable(node.Name, command, error);
+        }
+    }
+
+    private async Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation)
+    {
+        var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+        if (result.ExitCode != 0)
+        {
+            throw PgBackRestErrors.From(node.Name, command, result.ExitCode, BackupConsole.ErrorIn(result.Error));
+        }
+
+        var answer = Encoding.UTF8.GetString(ConsoleLine.Split(result.Bytes).Answer);
+        return result with { Output = SafeText.OfJson(answer) };
+    }
+}

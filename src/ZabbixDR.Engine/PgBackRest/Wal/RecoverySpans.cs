@@ -1,0 +1,140 @@
+namespace ZabbixDR.Engine.PgBackRest.Wal;
+
+/// <summary>
+/// Finds the spans in which an archive and its backup sets allow recovery. It can also treat files as missing or
+/// present.
+/// </summary>
+internal sealed class RecoverySpans
+{
+    private readonly WalArchive _archive;
+    private readonly List<PgBackRestBackup> _backups;
+    private readonly Dictionary<int, long> _newest;
+
+    /// <param name="archive">The archive, with its <see cref="WalArchive.Ways"/>.</param>
+    /// <param name="backups">The repository's backup sets. Those of other databases are ignored.</param>
+    public RecoverySpans(WalArchive archive, IEnumerable<PgBackRestBackup> backups)
+    {
+        _archive = archive;
+        _backups = [.. backups.Where(backup =>
+            backup.DatabaseId == archive.DatabaseId
+            && backup.LsnStop is not null
+            && archive.NeededBy(backup) is not null)];
+        _newest = archive.Segments.Keys.GroupBy(segment => segment.Timeline)
+            .ToDictionary(timeline => timeline.Key, timeline => timeline.Max(segment => segment.Number));
+    }
+
+    /// <summary>
+    /// The spans of each path, oldest first. An abandoned timeline has spans of its own only if it has WAL of its own.
+    /// </summary>
+    /// <param name="damage">Files to treat as missing or present; null for the archive as it is.</param>
+    /// <param name="own">
+    /// The cluster's timeline. All its spans are returned. On other timelines, a span that ends at a gap is left out if
+    /// another timeline branched off after the gap.
+    /// </param>
+    public IReadOnlyList<RecoverySpan> Find(HypotheticalDamage? damage = null, int? own = null)
+    {
+        bool Present(WalSegment segment)
+        {
+            var isArchived = _archive.Segments.ContainsKey(segment);
+            return damage is null
+                ? isArchived
+                : (isArchived || damage.Restored.Contains(segment)) && !damage.Segments.Contains(segment);
+        }
+
+        var usable = _backups
+            .Where(backup => damage?.Sets.Contains(backup.Label) is not true && IsConsistent(backup, Present))
+            .ToList();
+        return
+        [
+            .. _archive.Ways.Values.OrderBy(way => way.Timeline).SelectMany(way =>
+                Along(way, usable, Present).Where(span => way.Timeline == own || !ChildCovers(span))),
+        ];
+    }
+
+    /// <summary>The missing segments that a set needs to be consistent.</summary>
+    public IEnumerable<WalSegment> MissingFor(PgBackRestBackup backup)
+    {
+        var (first, last) = _archive.NeededBy(backup)!.Value;
+        for (var number = first.Number; number <= last.Number; number++)
+        {
+            var segment = first with { Number = number };
+            if (!_archive.Segments.ContainsKey(segment))
+            {
+                yield return segment;
+            }
+        }
+    }
+
+    /// <summary>The backup sets of the archive's database for which the needed WAL is known.</summary>
+    public IReadOnlyList<PgBackRestBackup> Backups => _backups;
+
+    private bool IsConsistent(PgBackRestBackup backup, Func<WalSegment, bool> present)
+    {
+        var (first, last) = _archive.NeededBy(backup)!.Value;
+        for (var number = first.Number; number <= last.Number; number++)
+        {
+            if (!present(first with { Number = number }))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private IEnumerable<RecoverySpan> Along(
+        TimelinePath way, IEnumerable<PgBackRestBackup> usable, Func<WalSegment, bool> present)
+    {
+        RecoverySpan? span = null;
+        var newest = way.Timelines.Max(timeline => _newest.GetValueOrDefault(timeline, -1));
+        static PgLsn StopOf(PgBackRestBackup backup) => PgLsn.Parse(backup.LsnStop!);
+        var onWay = usable.Where(backup => way.Passes(backup.Timeline!.Value, StopOf(backup))).OrderBy(StopOf);
+        foreach (var backup in onWay)
+        {
+            var stop = _archive.NeededBy(backup)!.Value.Last.Number;
+            if (span is not null && stop <= span.Last.Number)
+            {
+                ((List<PgBackRestBackup>)span.Backups).Add(backup);
+                continue;
+            }
+
+            if (span is not null)
+            {
+                yield return span;
+            }
+
+            var last = stop;
+            while (present(way.At(last + 1, _archive.SegmentSize)))
+            {
+                last++;
+            }
+
+            var end = way.At(last, _archive.SegmentSize);
+            span = new RecoverySpan(way, new List<PgBackRestBackup> { backup }, end, HoleAfter(way, last, newest));
+        }
+
+        if (span is not null)
+        {
+            yield return span;
+        }
+    }
+
+    private WalSegment? HoleAfter(TimelinePath way, long last, long newest)
+    {
+        for (var number = last + 2; number <= newest; number++)
+        {
+            if (_archive.Segments.ContainsKey(way.At(number, _archive.SegmentSize)))
+            {
+                return way.At(last + 1, _archive.SegmentSize);
+            }
+        }
+
+        return null;
+    }
+
+    // The part of a timeline before a fork also belongs to the path of the new timeline.
+    private bool ChildCovers(RecoverySpan span) => _archive.Ways.Values.Any(way =>
+        way.Fork is { } fork
+        && fork.Parent == span.Way.Timeline
+        && fork.At.Position / _archive.SegmentSize > span.Last.Number);
+}

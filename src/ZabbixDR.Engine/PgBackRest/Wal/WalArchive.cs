@@ -1,0 +1,135 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using ZabbixDR.Engine.PgBackRest.Repository;
+
+namespace ZabbixDR.Engine.PgBackRest.Wal;
+
+/// <summary>
+/// The archived WAL of one database of a stanza in one repository: the folder <c>archive/STANZA/VERSION-ID</c>.
+/// </summary>
+internal sealed partial record WalArchive
+{
+    private const string Temporary = ".pgbackrest.tmp";
+
+    /// <summary>The folder's name, such as <c>17-1</c>.</summary>
+    public required string Id { get; init; }
+
+    /// <summary>The database's number in the stanza's history.</summary>
+    public required int DatabaseId { get; init; }
+
+    /// <summary>The size of a segment in bytes.</summary>
+    public required long SegmentSize { get; init; }
+
+    /// <summary>The segments that are complete according to the listing, with their files.</summary>
+    public required IReadOnlyDictionary<WalSegment, RepositoryFile> Segments { get; init; }
+
+    /// <summary>The segments that are being written at this moment.</summary>
+    public required IReadOnlySet<WalSegment> Uploading { get; init; }
+
+    /// <summary>The timelines that have a history file.</summary>
+    public required IReadOnlySet<int> Histories { get; init; }
+
+    /// <summary>The path to each timeline that has WAL, a history file or a backup set here.</summary>
+    public IReadOnlyDictionary<int, TimelinePath> Ways { get; init; } = new Dictionary<int, TimelinePath>();
+
+    /// <summary>The archives in a listing of <c>archive/STANZA</c>.</summary>
+    /// <param name="files">The files.</param>
+    /// <param name="backups">The repository's backup sets, from which the size of a segment is known.</param>
+    public static IReadOnlyList<WalArchive> Of(
+        IEnumerable<RepositoryFile> files, IReadOnlyList<PgBackRestBackup> backups) =>
+    [
+        .. files.Select(file => (File: file, Match: Folder().Match(file.Path))).Where(entry => entry.Match.Success)
+            .GroupBy(entry => entry.Match.Groups["id"].Value)
+            .Select(folder => Read(folder.Key, [.. folder.Select(entry => entry.File)], backups))
+            .OrderBy(archive => archive.DatabaseId),
+    ];
+
+    /// <summary>
+    /// The path of a segment's file within the repository; for a missing segment, the beginning of that path.
+    /// </summary>
+    public string PathOf(WalSegment segment, string stanza)
+    {
+        var name = segment.Name(SegmentSize);
+        var path = Segments.TryGetValue(segment, out var file) ? file.Path : $"{Id}/{name[..16]}/{name}";
+        return $"archive/{stanza}/{path}";
+    }
+
+    /// <summary>The first and the last segment that a set needs to be consistent; null for an offline backup.</summary>
+    public (WalSegment First, WalSegment Last)? NeededBy(PgBackRestBackup backup) =>
+        WalSegment.Parse(backup.WalStart, SegmentSize) is { } first
+        && WalSegment.Parse(backup.WalStop, SegmentSize) is { } last
+            ? (first, last)
+            : null;
+
+    /// <summary>The segment in a file of the archive; null if the file has no segment or is not complete.</summary>
+    /// <param name="name">The file's name.</param>
+    public static string? SegmentIn(string name) =>
+        Archived().IsMatch(name) && !name.EndsWith(Temporary, StringComparison.Ordinal)
+            ? name[..WalSegment.NameLength]
+            : null;
+
+    private static WalArchive Read(
+        string id, IReadOnlyList<RepositoryFile> files, IReadOnlyList<PgBackRestBackup> backups)
+    {
+        var number = id.AsSpan(id.IndexOf('-', StringComparison.Ordinal) + 1);
+        var database = int.Parse(number, NumberStyles.None, CultureInfo.InvariantCulture);
+        var size = backups
+            .Where(backup => backup is { WalStart: not null, LsnStart: not null } && backup.DatabaseId == database)
+            .Select(backup => WalSegment.SizeFrom(backup.WalStart!, PgLsn.Parse(backup.LsnStart!)))
+            .FirstOrDefault(found => found is not null) ?? WalSegment.DefaultSize;
+        var segments = new Dictionary<WalSegment, RepositoryFile>();
+        var uploading = new HashSet<WalSegment>();
+        var histories = new HashSet<int>();
+        foreach (var file in files)
+        {
+            var name = file.Path.AsSpan(file.Path.LastIndexOf('/') + 1);
+            if (HistoryIn(name) is { } timeline)
+            {
+                histories.Add(timeline);
+            }
+            else if (Archived().IsMatch(name) && WalSegment.Parse(name[..WalSegment.NameLength], size) is { } segment)
+            {
+                if (name.EndsWith(Temporary))
+                {
+                    uploading.Add(segment);
+                }
+                else if (!IsCutShort(name, file.Size, size))
+                {
+                    segments.TryAdd(segment, file);
+                }
+            }
+        }
+
+        return new WalArchive
+        {
+            Id = id,
+            DatabaseId = database,
+            SegmentSize = size,
+            Segments = segments,
+            Uploading = uploading,
+            Histories = histories,
+        };
+    }
+
+    private static int? HistoryIn(ReadOnlySpan<char> name)
+    {
+        const string Extension = ".history";
+        var digits = name.EndsWith(Extension) ? name[..^Extension.Length] : default;
+        return int.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var timeline)
+            ? timeline
+            : null;
+    }
+
+    // A repository host that lost power leaves short files. A file without an extension is not compressed, so it must
+    // be as long as the segment.
+    private static bool IsCutShort(ReadOnlySpan<char> name, long length, long segmentSize) =>
+        length == 0 || (!name.Contains('.') && length < segmentSize);
+
+    [GeneratedRegex(@"^(?<id>\d+(\.\d+)?-\d{1,9})/")]
+    private static partial Regex Folder();
+
+    // The segment's name, a dash and the SHA-1 of its content. The last, partial segment of an abandoned timeline has
+    // more text in between.
+    [GeneratedRegex("^[0-9A-F]{24}-[0-9a-f]{40}")]
+    private static partial Regex Archived();
+}

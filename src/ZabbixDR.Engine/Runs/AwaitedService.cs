@@ -1,7 +1,0 @@
-namespace ZabbixDR.Engine.Runs;
-
-/// <summary>A service that must work before a wait can end.</summary>
-/// <param name="Node">Its node.</param>
-/// <param name="Role">The role that it has there.</param>
-/// <param name="HasAlternative">Whether another service of the wait may work instead.</param>
-internal sealed record AwaitedService(string Node, NodeRole Role, bool HasAlternative = false);

@@ -1,0 +1,97 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Runs.Waits;
+
+namespace ZabbixDR.Engine.Runs.Fences;
+
+/// <summary>
+/// Stops a service and fences it: neither a reboot nor a person can start it until the fence is removed.
+/// </summary>
+internal sealed record FenceUnit : NodeStep
+{
+    // systemd kills a service 90 s after the stop, by default.
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(3);
+
+    /// <summary>
+    /// Whether the service is killed if it does not stop within seconds. Only for a service whose data survives this.
+    /// </summary>
+    public bool IsKilled { get; init; }
+
+    public required string Unit { get; init; }
+    public required string Run { get; init; }
+    public required string Reason { get; init; }
+
+    /// <param name="node">The node.</param>
+    /// <param name="unit">The service.</param>
+    /// <param name="run">The run's id.</param>
+    /// <param name="why">The reason for this step in the plan.</param>
+    /// <param name="reason">The reason that the fence file shows to a person who finds it.</param>
+    /// <param name="undo">When the service may be started again.</param>
+    public static FenceUnit Plan(INode node, string unit, string run, string why, string reason, string undo) => new()
+    {
+        Id = Named("fence", node, unit),
+        Node = node.Name,
+        What = $"Stop {unit} and fence it",
+        Why = why,
+        Commands =
+        [
+            .. UnitFence.SetCommands(unit),
+            Stop(unit).ToString(),
+            .. node.Definition.Roles.Contains(NodeRole.Postgres) ? [ArchiveBypass.Command] : Array.Empty<string>(),
+        ],
+        Destructive = true,
+        Idempotent = true,
+        Proof = "The fence exists, systemd has loaded it, and the unit has no main process.",
+        Undo = $"rm {UnitFence.PathFor(unit)} && systemctl daemon-reload; {undo}",
+        TimeLimit = s_limit,
+        Unit = unit,
+        Run = run,
+        Reason = reason,
+    };
+
+    /// <summary>The services that a run has fenced on a node, and not started again.</summary>
+    /// <param name="steps">The plan's steps on the node, each with its status.</param>
+    public static IReadOnlyList<string> FencedBy(IReadOnlyList<(DrPlanStep Step, DrStepStatus Status)> steps)
+    {
+        var fenced = steps.Where(one => one.Status != DrStepStatus.Waiting).Select(one => one.Step).OfType<FenceUnit>();
+        var freed = steps.Where(one => one.Status is DrStepStatus.Done or DrStepStatus.AlreadyDone)
+            .Select(one => one.Step).OfType<UnfenceUnit>();
+        return [.. fenced.Select(step => step.Unit).Except(freed.Select(step => step.Unit))];
+    }
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        if (!(await UnitFence.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).Holds)
+        {
+            return StepState.NotDone($"{UnitFence.PathFor(Unit)} does not exist, or systemd has not loaded it");
+        }
+
+        var report = await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false);
+        return new StepState(report.IsDown, $"{Unit} is fenced and {report.ActiveState}");
+    }
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        await using var bypass = Begin(new([Node!]) { ReloadsSystemd = true }, messages);
+        await UnitFence.SetAsync(Changed, Unit, Run, Reason, cancellation).ConfigureAwait(false);
+        var stop = Stop(Unit) with { Title = What, TimeLimit = s_limit };
+        try
+        {
+            var first = IsKilled ? stop with { TimeLimit = s_grace } : stop;
+            await Changed.RunAsync(first, cancellation).ConfigureAwait(false);
+        }
+        catch (DrException slow) when (IsKilled && slow.Kind == DrErrorKind.Timeout)
+        {
+            await Changed.RunAsync(Kill(Unit), cancellation).ConfigureAwait(false);
+            await Changed.RunAsync(stop, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The step, for a service whose data survives a kill.</summary>
+    public FenceUnit OrKill() => this with { IsKilled = true, Commands = [.. Commands, $"(if it hangs) {Kill(Unit)}"] };
+
+    private static ChangingCommand Kill(string unit) => AsRoot("systemctl", "kill", "--signal=KILL", unit);
+
+    private static ChangingCommand Stop(string unit) => AsRoot("systemctl", "stop", unit);
+}

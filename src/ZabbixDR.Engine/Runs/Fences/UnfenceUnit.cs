@@ -1,0 +1,46 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Runs.Prerequisites;
+using ZabbixDR.Engine.Runs.Waits;
+
+namespace ZabbixDR.Engine.Runs.Fences;
+
+/// <summary>Removes the fence of a service, and starts the service on its own data.</summary>
+internal sealed record UnfenceUnit : NodeStep
+{
+    public required string Unit { get; init; }
+
+    public static UnfenceUnit Plan(INode node, string unit, string why) => new()
+    {
+        Id = Named("unfence", node, unit),
+        Node = node.Name,
+        What = $"Remove the fence of {unit} and start it",
+        Why = why,
+        Commands = [.. UnitFence.LiftCommands(unit), Start(unit).ToString()],
+        Idempotent = true,
+        Proof = "The fence does not exist, and systemd reports the unit as active or activating.",
+        Undo = $"systemctl stop {unit}",
+        TimeLimit = TimeSpan.FromMinutes(1),
+        Unit = unit,
+    };
+
+    public override IEnumerable<Prerequisite> Needs() => [new UnitNeeded(Node!, Unit)];
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        if (!(await UnitFence.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsLifted)
+        {
+            return StepState.NotDone($"{UnitFence.PathFor(Unit)} exists, or systemd still applies it");
+        }
+
+        var report = await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false);
+        return new StepState(report.IsUp, $"{Unit} is {report.ActiveState}");
+    }
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        await UnitFence.LiftAsync(Changed, Unit, cancellation).ConfigureAwait(false);
+        await Changed.RunAsync(Start(Unit), cancellation).ConfigureAwait(false);
+    }
+
+    private static ChangingCommand Start(string unit) => AsRoot("systemctl", "start", "--no-block", unit);
+}

@@ -1,0 +1,93 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+
+namespace ZabbixDR.Engine.Runs.Fences;
+
+/// <summary>
+/// Prevents the start of a service by a reboot, by systemd or by a person. A running service is not affected. The fence
+/// is a drop-in of the unit, which asserts that the drop-in itself does not exist (systemd.unit(5), AssertPathExists=).
+/// A mask would hide how the unit starts its program, which a later run must read. systemd also refuses to mask a unit
+/// file under /etc/systemd/system.
+/// </summary>
+internal static class UnitFence
+{
+    private const string Reload = "systemctl daemon-reload";
+
+    // Replaces the file atomically, like AtomicFile, so that systemd never reads an incomplete one.
+    private const string SetScript =
+        """
+        set -eu
+        fence=$1 text=$2
+        umask 022
+        mkdir -p -- "${fence%/*}"
+        printf '%s' "$text" >"$fence.part"
+        sync -- "$fence.part"
+        mv -fT -- "$fence.part" "$fence"
+        sync -- "${fence%/*}"
+        exec systemctl daemon-reload
+        """;
+
+    private const string LiftScript =
+        """
+        set -eu
+        rm -f -- "$1" "$1.part"
+        exec systemctl daemon-reload
+        """;
+
+    /// <summary>The path of a unit's fence.</summary>
+    public static string PathFor(string unit) => $"{FolderFor(unit)}/zabbixdr-fence.conf";
+
+    /// <summary>The commands that set the fence, for a plan.</summary>
+    public static IEnumerable<string> SetCommands(string unit) =>
+        [$"(write) {PathFor(unit)}: AssertPathExists=!{PathFor(unit)}", Reload];
+
+    /// <summary>The commands that remove the fence, for a plan.</summary>
+    public static IEnumerable<string> LiftCommands(string unit) => [$"rm -f -- {PathFor(unit)}", Reload];
+
+    /// <summary>Reads the state of the fence.</summary>
+    public static async Task<UnitFenceState> LookAsync(INode node, string unit, CancellationToken cancellation)
+    {
+        // Every user can read the directories of systemd's units.
+        var file = NodeFiles.StatAsync(node, PathFor(unit), cancellation, user: null);
+        var show = new ObservingCommand("systemctl", "show", "--property=NeedDaemonReload", unit);
+        var shown = node.RunAsync(show, cancellation);
+        await Task.WhenAll(file, shown).ConfigureAwait(false);
+        var isThere = await file.ConfigureAwait(false) is not null;
+        var output = (await shown.ConfigureAwait(false)).Output;
+        return new UnitFenceState(isThere, !output.Contains("NeedDaemonReload=yes", StringComparison.Ordinal));
+    }
+
+    /// <summary>Sets the fence, and makes systemd load it.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="unit">The service.</param>
+    /// <param name="run">The run's id.</param>
+    /// <param name="why">The reason, for a person who finds the file. It must be one line.</param>
+    /// <param name="cancellation">Cancels the command.</param>
+    public static Task SetAsync(IChangingNode node, string unit, string run, string why, CancellationToken cancellation)
+    {
+        var path = PathFor(unit);
+        var text = $"# Fenced by run {run} of ZabbixDR: {why}\n[Unit]\nAssertPathExists=!{path}\n";
+        return node.RunAsync(Script($"the fence of {unit}", SetScript, path, text), cancellation);
+    }
+
+    /// <summary>Removes the fence if it exists, and makes systemd reload the unit.</summary>
+    public static Task LiftAsync(IChangingNode node, string unit, CancellationToken cancellation) =>
+        node.RunAsync(Script($"the removal of the fence of {unit}", LiftScript, PathFor(unit)), cancellation);
+
+    private static ChangingCommand Script(string title, string script, params string[] arguments) =>
+        new("sh", ["-c", script, "zabbixdr", .. arguments]) { User = "root", Title = title };
+
+    private static string FolderFor(string unit) => $"/etc/systemd/system/{unit}.d";
+}
+
+/// <summary>The state of a unit's fence.</summary>
+/// <param name="IsThere">Whether the file exists.</param>
+/// <param name="IsRead">Whether systemd has loaded the current files of the unit.</param>
+internal sealed record UnitFenceState(bool IsThere, bool IsRead)
+{
+    /// <summary>Whether the fence prevents the start of the unit.</summary>
+    public bool Holds => IsThere && IsRead;
+
+    /// <summary>Whether the unit can start again.</summary>
+    public bool IsLifted => !IsThere && IsRead;
+}

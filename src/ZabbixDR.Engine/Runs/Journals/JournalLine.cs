@@ -1,0 +1,78 @@
+using System.Text.Json;
+
+namespace ZabbixDR.Engine.Runs.Journals;
+
+/// <summary>
+/// A line of a run's journal: one JSON object. It contains no secret, because steps have no secret arguments.
+/// </summary>
+internal sealed record JournalLine
+{
+    /// <summary>The run's id.</summary>
+    public required string Run { get; init; }
+
+    /// <summary>The line's number, from 1. It is used to merge the copies from several nodes.</summary>
+    public required int Number { get; init; }
+
+    /// <summary>The time in UTC, by the clock of the operator's machine.</summary>
+    public required DateTimeOffset At { get; init; }
+
+    /// <summary>The event.</summary>
+    public required JournalEvent Event { get; init; }
+
+    /// <summary>The operator: user and host.</summary>
+    public required string Operator { get; init; }
+
+    /// <summary>The step's id; null for an event of the whole run.</summary>
+    public string? Step { get; init; }
+
+    /// <summary>The step's status after the event.</summary>
+    public DrStepStatus? Status { get; init; }
+
+    /// <summary>The observed state, or the failure.</summary>
+    public string? Detail { get; init; }
+
+    /// <summary>Observed values by name; null if there are none.</summary>
+    public IReadOnlyDictionary<string, string>? Facts { get; init; }
+
+    /// <summary>The step's duration.</summary>
+    public TimeSpan? Elapsed { get; init; }
+
+    /// <summary>The run's fencing number.</summary>
+    public long? Fence { get; init; }
+
+    /// <summary>The run's final status.</summary>
+    public DrRunStatus? Outcome { get; init; }
+
+    /// <summary>The plan; only in the first line.</summary>
+    public DrPlan? Plan { get; init; }
+
+    /// <summary>The line as JSON, without a line break.</summary>
+    public string ToJson() => JsonSerializer.Serialize(this, RunJson.Line);
+
+    /// <summary>
+    /// Parses a journal. An incomplete last line is ignored: the event that it announces has not happened yet.
+    /// </summary>
+    /// <exception cref="InvalidDataException">A line before the last one is not a journal line.</exception>
+    public static IReadOnlyList<JournalLine> ReadAll(string text)
+    {
+        var lines = text.Split('\n');
+        var read = new List<JournalLine>();
+        for (var index = 0; index < lines.Length - 1; index++)
+        {
+            try
+            {
+                read.Add(JsonSerializer.Deserialize<JournalLine>(lines[index], RunJson.Line)
+                    ?? throw new JsonException("it is null"));
+            }
+            catch (JsonException) when (lines[index].Length == 0 || index == lines.Length - 2)
+            {
+            }
+            catch (JsonException error)
+            {
+                throw new InvalidDataException($"line {index + 1} is not a journal line ({error.Message})", error);
+            }
+        }
+
+        return read;
+    }
+}

@@ -1,0 +1,192 @@
+using System.Text.Json;
+using ZabbixDR.Engine.Runs.Plans;
+
+namespace ZabbixDR.Engine.Runs.Journals;
+
+/// <summary>The history of a run, merged from the copies of its journal.</summary>
+internal sealed class RunHistory
+{
+    /// <summary>The name of this machine's own copy.</summary>
+    public const string Here = "here";
+
+    // A new list for each line: several steps read and add lines at the same time.
+    private readonly object _adding = new();
+    private volatile List<JournalLine> _lines;
+    private readonly bool _isOurs;
+
+    private RunHistory(
+        DrPlan plan, List<JournalLine> lines, IReadOnlyList<string> foundAt, IReadOnlyList<string> disputedBy,
+        bool isOurs)
+    {
+        _isOurs = isOurs;
+        Plan = plan;
+        _lines = lines;
+        FoundAt = foundAt;
+        DisputedBy = disputedBy;
+    }
+
+    public DrPlan Plan { get; }
+
+    /// <summary>The places with a copy of the journal.</summary>
+    public IReadOnlyList<string> FoundAt { get; }
+
+    /// <summary>The nodes whose copy has another plan under the run's id. Their lines are ignored.</summary>
+    public IReadOnlyList<string> DisputedBy { get; }
+
+    public IReadOnlyList<JournalLine> Lines => _lines;
+
+    /// <summary>The number of the last line; 0 for a new run.</summary>
+    public int LastNumber => _lines.Count == 0 ? 0 : _lines[^1].Number;
+
+    public bool HasSucceeded => _lines.Exists(line => line.Outcome == DrRunStatus.Succeeded);
+
+    /// <summary>The run that undoes or has undone this one; null if there is none.</summary>
+    public string? UndoneBy { get; private set; }
+
+    /// <summary>The step that passed the point of no return; null while the run can be undone.</summary>
+    public DrPlanStep? PastReturn => Plan.Steps.FirstOrDefault(step => step.PointOfNoReturn && Last(step) is not null);
+
+    private JournalLine? LastOfRun => _lines.FindLast(line => line.Event is JournalEvent.Taken or JournalEvent.Closed);
+
+    /// <summary>The empty history of a new run.</summary>
+    public static RunHistory Begin(DrPlan plan) => new(plan, [], [], [], isOurs: true);
+
+    /// <summary>
+    /// Merges the copies of a run's journal: each line once, in order. The plan is that of this machine's own copy.
+    /// Without one, it is the plan that most nodes have, because a single node must not decide what the run does on the
+    /// others.
+    /// </summary>
+    /// <returns>The history; null if no copy contains the plan.</returns>
+    public static RunHistory? Merge(IEnumerable<(string Place, IReadOnlyList<JournalLine> Lines)> copies)
+    {
+        var all = copies.Where(copy => copy.Lines.Count > 0).ToList();
+        var plans = (from copy in all
+                     let plan = copy.Lines.Select(line => line.Plan).FirstOrDefault(one => one is not null)
+                     where plan is not null
+                     group copy.Place by JsonSerializer.Serialize(plan, RunJson.Line) into holders
+                     orderby holders.Contains(Here) descending, holders.Count() descending
+                     select holders).ToList();
+        HashSet<string> disputing = [.. plans.Skip(1).SelectMany(holders => holders)];
+        var found = all.Where(copy => !disputing.Contains(copy.Place)).ToList();
+
+        // Copies repeat the same line. Different lines with one number come from two operators who did not see each
+        // other: both count.
+        var lines = found.SelectMany(copy => copy.Lines)
+            .DistinctBy(line => (line.Number, line.At, line.Operator, line.Event, line.Step))
+            .OrderBy(line => line.Number)
+            .ThenBy(line => line.At)
+            .ToList();
+        List<string> places = [.. found.Select(copy => copy.Place)];
+        return lines.Find(line => line.Plan is not null)?.Plan is { } chosen
+            ? new RunHistory(chosen, lines, places, [.. disputing], isOurs: plans[0].Contains(Here))
+            : null;
+    }
+
+    /// <summary>
+    /// Sets <see cref="UndoneBy"/> of each run. If an undo was given up and another one started, the last one counts.
+    /// An undo that never took the lock does not count.
+    /// </summary>
+    public static void Relate(IReadOnlyCollection<RunHistory> histories)
+    {
+        var undos = histories.Where(one => one.Plan.Undoes is not null)
+            .Where(one => one.Lines.Any(line => line.Event == JournalEvent.Taken));
+        foreach (var group in undos.GroupBy(one => one.Plan.Undoes, StringComparer.Ordinal))
+        {
+            var last = group.OrderBy(undo => undo.Lines[0].At).Last();
+            var undone = histories.Where(one => one.Plan.Id == group.Key).Concat(group.Where(undo => undo != last));
+            foreach (var history in undone)
+            {
+                history.UndoneBy = last.Plan.Id;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Refuses to resume or undo the run if it would change a node that has no copy of the plan: an attacker who
+    /// controls one node could have written the plan. This machine's own journal is trusted.
+    /// </summary>
+    /// <param name="nodes">The nodes that would be changed.</param>
+    /// <exception cref="DrException"><c>PlanUnconfirmed</c>.</exception>
+    public void RequireKnownTo(IEnumerable<string> nodes)
+    {
+        if (!_isOurs && nodes.Where(node => !FoundAt.Contains(node)).Distinct().ToList() is { Count: > 0 } strangers)
+        {
+            throw PlanUnconfirmed(strangers);
+        }
+    }
+
+    /// <summary>The last line about a step; null if the step never began.</summary>
+    public JournalLine? Last(DrPlanStep step) => _lines.FindLast(line => line.Step == step.Id);
+
+    /// <summary>Whether the work of a step has begun. A step that was only checked has changed nothing.</summary>
+    public bool HasBegun(DrPlanStep step) =>
+        _lines.Exists(line => line.Event == JournalEvent.Begun && line.Step == step.Id);
+
+    /// <summary>
+    /// Whether a step of a type has begun on a node, and may have changed it. A missing result does not prove the
+    /// opposite.
+    /// </summary>
+    public bool HasTouched<TStep>(string node)
+        where TStep : DrPlanStep =>
+        Plan.Steps.OfType<TStep>().Where(step => step.Node == node)
+            .Any(step => Last(step)?.Status is DrStepStatus.Begun or DrStepStatus.Done or DrStepStatus.Failed);
+
+    public void Add(JournalLine line)
+    {
+        lock (_adding)
+        {
+            _lines = [.. _lines, line];
+        }
+    }
+
+    /// <summary>The run for the user.</summary>
+    public DrRun Describe() => new()
+    {
+        Id = Plan.Id,
+        Runbook = Plan.Runbook,
+        Title = Plan.Title,
+        Undoes = Plan.Undoes,
+        UndoneBy = UndoneBy,
+        Status = UndoneBy is not null ? DrRunStatus.Undone : LastOfRun?.Outcome ?? DrRunStatus.Unfinished,
+        StartedAt = _lines.Count == 0 ? Plan.CreatedAt : _lines[0].At,
+        EndedAt = LastOfRun is { Event: JournalEvent.Closed } closed ? closed.At : null,
+        Operator = _lines.Count == 0 ? Plan.CreatedBy : _lines[^1].Operator,
+        Steps = [.. Plan.Steps.Select(Result)],
+        FoundAt = FoundAt,
+    };
+
+    /// <summary>The current result of a step.</summary>
+    public DrStepResult Result(DrPlanStep step)
+    {
+        var line = Last(step);
+        var index = Plan.Steps.TakeWhile(other => other.Id != step.Id).Count();
+        return new DrStepResult
+        {
+            Run = Plan.Id,
+            Number = index + 1,
+            Remaining = (Plan with { Steps = [.. Plan.Steps.Skip(index)] }).Expected,
+            Of = Plan.Steps.Count,
+            Step = step.Id,
+            Node = step.Node,
+            What = step.What,
+            Status = line is null ? DrStepStatus.Waiting : line.Status ?? DrStepStatus.Begun,
+            Detail = line?.Detail,
+            Facts = line?.Facts ?? new Dictionary<string, string>(),
+            Elapsed = line?.Elapsed,
+        };
+    }
+
+    private DrException PlanUnconfirmed(List<string> strangers)
+    {
+        var remedy = _lines.Exists(line => line.Event == JournalEvent.Begun)
+            ? "If that machine is lost, read the plan in a copy. If it is correct, put the copy on the other nodes too."
+            : "The run has not begun any step: Remove-DrLock gives it up.";
+        return DrException.Of(
+            DrErrorKind.Precondition,
+            strangers[0],
+            $"Loading run {Plan.Id} from the copies on the nodes",
+            $"the run would change nodes without a copy of its plan ({string.Join(", ", strangers)}); "
+                + $"the plan was found on {string.Join(", ", FoundAt)}",
+            $"Continue on the machine where the run began ({Plan.CreatedBy}). Its own journal is trusted. {remedy}");
+    }
+}

@@ -1,0 +1,121 @@
+using System.Text;
+using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Runs.Locks;
+
+namespace ZabbixDR.Engine.Runs.Journals;
+
+/// <summary>Reads and writes journals, on this machine and on nodes. Each run has one file.</summary>
+internal static class RunJournals
+{
+    private const string Extension = ".jsonl";
+
+    // A journal has a few KiB for each step. A file of this size is not a journal.
+    private const int Largest = 16 * 1024 * 1024;
+
+    // Readable for everybody: a journal contains no secrets, and commands of any user check the lock in the same
+    // directory.
+    private static readonly FileAttributesOnNode s_readable = new(
+        "root", "root",
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
+
+    /// <summary>The directory on a node. It is created when a run takes the node's lock.</summary>
+    public static string NodeFolder => $"{NodeLock.Folder}/runs";
+
+    /// <summary>Appends a line to the journal on this machine, and flushes it to disk.</summary>
+    /// <exception cref="DrException"><c>JournalUnwritable</c>.</exception>
+    public static void AppendHere(ILineFiles journals, JournalLine line)
+    {
+        try
+        {
+            journals.Append(line.Run, line.ToJson());
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw JournalUnwritable(journals.PathOf(line.Run), error);
+        }
+    }
+
+    /// <summary>Writes the whole journal to a node, so that a copy which missed a line is complete again.</summary>
+    public static Task WriteOnAsync(IChangingNode node, string run, string journal, CancellationToken cancellation)
+    {
+        var path = $"{NodeFolder}/{run}{Extension}";
+        return NodeFiles.WriteAsync(node, path, Encoding.UTF8.GetBytes(journal), s_readable, cancellation);
+    }
+
+    /// <summary>Reads all journals of the current user on this machine, by run.</summary>
+    /// <param name="journals">The journals.</param>
+    /// <param name="failures">
+    /// Takes the failure of each unreadable journal. A newer version of the module may have written it. It must not
+    /// keep the others from being resumed.
+    /// </param>
+    public static IReadOnlyList<(string Run, IReadOnlyList<JournalLine> Lines)> ReadHere(
+        ILineFiles journals, ICollection<DrException> failures)
+    {
+        var read = new List<(string, IReadOnlyList<JournalLine>)>();
+        foreach (var (name, text) in journals.Read())
+        {
+            try
+            {
+                read.Add((name, Parse(journals.PathOf(name), text)));
+            }
+            catch (DrException failure)
+            {
+                failures.Add(failure);
+            }
+        }
+
+        return read;
+    }
+
+    /// <summary>Reads all journals on a node, by run.</summary>
+    public static async Task<IReadOnlyList<(string Run, IReadOnlyList<JournalLine> Lines)>> ReadOnAsync(
+        INode node, CancellationToken cancellation)
+    {
+        if (await NodeFiles.StatAsync(node, NodeFolder, cancellation, user: null).ConfigureAwait(false) is null)
+        {
+            return [];
+        }
+
+        var read = new List<(string, IReadOnlyList<JournalLine>)>();
+        var files = await NodeFiles.ListAsync(node, NodeFolder, cancellation, user: null).ConfigureAwait(false);
+        foreach (var file in files.Where(file => file.Path.EndsWith(Extension, StringComparison.Ordinal)))
+        {
+            var content = await NodeFiles.ReadAsync(node, file.Path, Largest, cancellation, user: null)
+                .ConfigureAwait(false);
+            var lines = Parse($"{node.Name}:{file.Path}", Encoding.UTF8.GetString(content));
+            read.Add((Path.GetFileNameWithoutExtension(file.Path), lines));
+        }
+
+        return read;
+    }
+
+    private static IReadOnlyList<JournalLine> Parse(string place, string text)
+    {
+        try
+        {
+            return JournalLine.ReadAll(text);
+        }
+        catch (InvalidDataException error)
+        {
+            throw JournalUnreadable(place, error);
+        }
+    }
+
+    private static DrException JournalUnwritable(string file, Exception cause) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Writing the journal {file}",
+        $"{cause.Message}; the step was not started",
+        "Free some space, or grant write access to the file. A step starts only after it is written to the journal.",
+        cause);
+
+    private static DrException JournalUnreadable(string place, Exception cause) => DrException.Of(
+        DrErrorKind.InvalidData,
+        null,
+        $"Reading the journal {place}",
+        cause.Message,
+        "Keep the file, but move it away. Then check the other copies of the run.",
+        cause);
+}

@@ -1,0 +1,15 @@
+namespace ZabbixDR.Engine.Runs.Locks;
+
+/// <summary>The error of a run that cannot take the deployment's lock.</summary>
+internal static class LockErrors
+{
+    public const string Tried = "Taking the deployment's lock";
+
+    public static DrException LockHeld(DrLock held) => DrException.Of(
+        DrErrorKind.Busy,
+        held.Node,
+        Tried,
+        $"run {held.Run} holds it, taken by {held.Owner} at {held.Since:yyyy-MM-dd HH:mm:ss} UTC",
+        $"Wait until that run ends. Get-DrRun {held.Run} shows its progress. If it was interrupted, continue it with "
+            + "Resume-DrRun, or give it up with Remove-DrLock.");
+}

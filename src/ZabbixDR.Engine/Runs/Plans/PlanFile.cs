@@ -1,0 +1,90 @@
+using System.Text.Json;
+using ZabbixDR.Engine.Files;
+
+namespace ZabbixDR.Engine.Runs.Plans;
+
+/// <summary>Stores plans as readable JSON files.</summary>
+public static class PlanFile
+{
+    // A plan has about 1 KiB for each step.
+    private const int Largest = 4 * 1024 * 1024;
+
+    /// <summary>Writes a plan, and reads it back.</summary>
+    /// <param name="plan">The plan.</param>
+    /// <param name="path">The absolute path of the file.</param>
+    /// <param name="replace">Whether to replace an existing file.</param>
+    /// <exception cref="DrException">
+    /// <c>PlanFileExists</c>, <c>PlanFileInvalid</c>, and those of the file system.
+    /// </exception>
+    public static DrPlan Save(DrPlan plan, string path, bool replace)
+    {
+        RequireFree(path, replace);
+        Write(path, JsonSerializer.SerializeToUtf8Bytes(plan, RunJson.Readable), replace);
+        return Read(path);
+    }
+
+    /// <summary>Throws if the file exists and must not be replaced.</summary>
+    /// <exception cref="DrException"><c>PlanFileExists</c>.</exception>
+    public static void RequireFree(string path, bool replace)
+    {
+        if (!replace && File.Exists(path))
+        {
+            throw PlanFileExists(path);
+        }
+    }
+
+    /// <summary>Reads a plan.</summary>
+    /// <param name="path">The absolute path of the file.</param>
+    /// <exception cref="DrException"><c>PlanFileInvalid</c>, and those of the file system.</exception>
+    public static DrPlan Read(string path)
+    {
+        try
+        {
+            using var stream = File.OpenRead(path);
+            if (stream.Length > Largest)
+            {
+                throw new JsonException("the file is larger than any plan");
+            }
+
+            return JsonSerializer.Deserialize<DrPlan>(stream, RunJson.Readable)
+                ?? throw new JsonException("the file contains no plan");
+        }
+        catch (JsonException error)
+        {
+            throw PlanFileInvalid(path, error);
+        }
+        catch (Exception error) when (FileErrors.Knows(error))
+        {
+            throw FileErrors.From("Reading the plan", path, error);
+        }
+    }
+
+    private static void Write(string path, byte[] content, bool replace)
+    {
+        try
+        {
+            WholeFile.Write(path, content, replace);
+        }
+        catch (Exception error) when (FileErrors.Knows(error))
+        {
+            throw !replace && File.Exists(path)
+                ? PlanFileExists(path)
+                : FileErrors.From("Writing the plan", path, error);
+        }
+    }
+
+    private static DrException PlanFileExists(string path) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Writing the plan {path}",
+        "the file exists",
+        "Specify another file, or replace this one with -Force.");
+
+    private static DrException PlanFileInvalid(string path, Exception cause) => DrException.Of(
+        DrErrorKind.InvalidData,
+        null,
+        $"Reading the plan {path}",
+        cause.Message,
+        "Create a new plan with New-DrPlan.",
+        cause);
+}

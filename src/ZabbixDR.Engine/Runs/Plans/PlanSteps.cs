@@ -1,0 +1,13 @@
+namespace ZabbixDR.Engine.Runs.Plans;
+
+/// <summary>Finds a plan's steps by their type, and puts them together.</summary>
+internal static class PlanSteps
+{
+    /// <summary>The first step of a type. The plan must have one.</summary>
+    public static TStep Step<TStep>(this DrPlan plan)
+        where TStep : RunStep => plan.Steps.OfType<TStep>().First();
+
+    /// <summary>Lets the nodes work at the same time. Each node does its steps in the given order.</summary>
+    public static IEnumerable<DrPlanStep> InParallel(IEnumerable<DrPlanStep?> steps) =>
+        steps.OfType<DrPlanStep>().Select((step, index) => step with { Parallel = index > 0 });
+}

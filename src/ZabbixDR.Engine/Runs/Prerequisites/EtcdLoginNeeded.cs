@@ -1,0 +1,27 @@
+using ZabbixDR.Engine.Deployment;
+
+namespace ZabbixDR.Engine.Runs.Prerequisites;
+
+/// <summary>
+/// An etcd member accepts the topology's certificate and login. Without a quorum, etcd verifies no password: it is then
+/// only read.
+/// </summary>
+internal sealed record EtcdLoginNeeded(string Node) : Prerequisite(Node)
+{
+    public override async Task TryAsync(DeploymentSession deployment, CancellationToken cancellation)
+    {
+        _ = deployment.Etcd.Password(cancellation);
+        var member = await deployment.Etcd.LookAsync(Node!, cancellation).ConfigureAwait(false);
+        if (member.State == EtcdEndpointState.Refused)
+        {
+            throw EtcdRefusesUs(member.Reason);
+        }
+    }
+
+    private DrException EtcdRefusesUs(string? reason) => DrException.Of(
+        DrErrorKind.Authentication,
+        Node,
+        "Logging in to etcd",
+        reason ?? "it refuses the login",
+        "Correct the section etcd of the topology file. Nothing was changed.");
+}

@@ -1,0 +1,25 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+
+namespace ZabbixDR.Engine.Runs.Prerequisites;
+
+/// <summary>systemd can start a unit: it exists, is valid, and is not masked.</summary>
+internal sealed record UnitNeeded(string Node, string Unit) : Prerequisite(Node)
+{
+    public override async Task TryAsync(DeploymentSession deployment, CancellationToken cancellation)
+    {
+        var show = new ObservingCommand("systemctl", "show", "--property=LoadState", "--value", "--", Unit);
+        var shown = await deployment.Nodes.Get(Node!).RunAsync(show, cancellation).ConfigureAwait(false);
+        if (shown.Output.Trim() is not "loaded" and var state)
+        {
+            throw UnitCannotStart(state);
+        }
+    }
+
+    private DrException UnitCannotStart(string state) => DrException.Of(
+        DrErrorKind.Precondition,
+        Node,
+        $"Checking {Unit}",
+        $"systemd reports it as {state}, and a step of the plan starts it",
+        "Install or unmask the unit, or correct its name in the topology file. Nothing was changed.");
+}

@@ -1,0 +1,27 @@
+namespace ZabbixDR.Engine.Runs.Waits;
+
+/// <summary>
+/// Gets servers past a dead repository while a step waits for them. It acts only where something is late and the
+/// repository does not answer a question of its own: it detaches the mount, if there is one, and ends the calls of
+/// pgBackRest. restore_command cannot be changed instead: patroni.yml may have it, and a call that waits does not see
+/// the change.
+/// </summary>
+/// <param name="Servers">The nodes to watch. Those without PostgreSQL are left out.</param>
+internal sealed record ArchiveBypass(IEnumerable<string> Servers)
+{
+    /// <summary>What it may do, for the commands of a step.</summary>
+    public const string Command =
+        "(if PostgreSQL waits for a dead repository) umount -f -l its mount; end the calls of pgBackRest";
+
+    /// <summary>What the user must know if a server goes on without its archive.</summary>
+    public string? Consequence { get; init; }
+
+    /// <summary>The time after which a repository counts as dead.</summary>
+    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(6);
+
+    /// <summary>Whether a late step is reason enough to ask: systemd's reload looks at each mount of fstab.</summary>
+    public bool ReloadsSystemd { get; init; }
+
+    /// <summary>Whether the step waits for WAL to arrive, so that archive-push is ended only at a dead mount.</summary>
+    public bool NeedsPush { get; init; }
+}

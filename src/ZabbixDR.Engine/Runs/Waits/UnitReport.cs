@@ -1,0 +1,41 @@
+using System.Globalization;
+using ZabbixDR.Engine.Nodes;
+
+namespace ZabbixDR.Engine.Runs.Waits;
+
+/// <summary>The state of a service and of its main process.</summary>
+/// <param name="ActiveState">systemd's ActiveState: active, activating, inactive, failed and so on.</param>
+/// <param name="MainPid">The main process; 0 for none.</param>
+/// <param name="IsFrozen">Whether a signal has stopped that process.</param>
+internal sealed record UnitReport(string ActiveState, int MainPid, bool IsFrozen)
+{
+    /// <summary>Whether the service runs or is starting.</summary>
+    public bool IsUp => ActiveState is "active" or "activating" or "reloading";
+
+    /// <summary>Whether no process of the service runs.</summary>
+    public bool IsDown => ActiveState is "inactive" or "failed" && MainPid == 0;
+
+    public static async Task<UnitReport> ReadAsync(INode node, string unit, CancellationToken cancellation)
+    {
+        var show = new ObservingCommand("systemctl", "show", "--property=ActiveState,MainPID", unit);
+        var shown = await node.RunAsync(show, cancellation).ConfigureAwait(false);
+        var values = shown.Lines.Select(line => line.Split('=', 2))
+            .Where(parts => parts.Length == 2)
+            .ToLookup(parts => parts[0], parts => parts[1]);
+        var text = values["MainPID"].FirstOrDefault();
+        var pid = int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
+        var isFrozen = pid > 0 && await IsFrozenAsync(node, pid, cancellation).ConfigureAwait(false);
+        return new UnitReport(values["ActiveState"].FirstOrDefault() ?? "", pid, isFrozen);
+    }
+
+    private static async Task<bool> IsFrozenAsync(INode node, int pid, CancellationToken cancellation)
+    {
+        // ps exits with 1 if the process does not exist.
+        var command = new ObservingCommand("ps", "-o", "stat=", "-p", pid.ToString(CultureInfo.InvariantCulture))
+        {
+            AcceptedExitCodes = [0, 1],
+        };
+        var state = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+        return state.Output.StartsWith('T');
+    }
+}

@@ -1,0 +1,134 @@
+using System.Diagnostics;
+
+namespace ZabbixDR.Engine.Runs.Waits;
+
+/// <summary>
+/// Watches work from the outside. Without progress, it warns with the state and the errors of the services. It ends the
+/// work if an error is permanent, or if there was no progress within the limit.
+/// </summary>
+/// <param name="what">The work, for messages.</param>
+/// <param name="node">Its node; null if it has several.</param>
+/// <param name="messages">Receives the warnings, and the messages of the work.</param>
+internal sealed class WaitWatch(string what, string? node, IProgress<OperationMessage>? messages)
+    : IProgress<OperationMessage>
+{
+    // An unchanged warning is repeated after so many readings, which is a minute.
+    private const int Reminder = 8;
+    private static readonly TimeSpan s_answer = TimeSpan.FromSeconds(20);
+    private volatile string? _lastMessage;
+
+    /// <summary>The time without progress before the first warning.</summary>
+    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>The longest time without progress. Default: no limit.</summary>
+    public TimeSpan Limit { get; init; } = Timeout.InfiniteTimeSpan;
+
+    /// <summary>Reads the services; null for work that waits for the user, which only has a limit.</summary>
+    public required Func<CancellationToken, Task<WaitReport>>? ReadServices { get; init; }
+
+    /// <summary>Reads what the work waits for; null if its name says that.</summary>
+    public Func<CancellationToken, Task<string>>? ReadState { get; init; }
+
+    /// <summary>The last reading of the services.</summary>
+    public WaitReport Last { get; private set; } = WaitReport.Nothing;
+
+    /// <summary>Passes a message of the work on. A new one counts as progress.</summary>
+    public void Report(OperationMessage value)
+    {
+        _lastMessage = value.Text;
+        messages?.Report(value);
+    }
+
+    /// <summary>Runs the work.</summary>
+    /// <exception cref="DrException"><c>ServiceKeepsFailing</c>, and those of the work.</exception>
+    /// <exception cref="OperationCanceledException">It was cancelled, or the limit has passed.</exception>
+    public async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> work, CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(limit.Token);
+        limit.CancelAfter(Limit);
+        var watching = ReadServices is null ? Task.CompletedTask : WatchAsync(limit, over.Token);
+        try
+        {
+            return await work(limit.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (Last.IsHopeless && !cancellation.IsCancellationRequested)
+        {
+            throw ServiceKeepsFailing();
+        }
+        finally
+        {
+            // A failure of the watch must not fail the work.
+            await over.CancelAsync().ConfigureAwait(false);
+            await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task WatchAsync(CancellationTokenSource limit, CancellationToken over)
+    {
+        var idle = Stopwatch.StartNew();
+        var (message, told, readings) = (_lastMessage, "", 0);
+        while (true)
+        {
+            // Progress is the difference between two readings.
+            await Task.Delay(Patience / 2, over).ConfigureAwait(false);
+            Last = await AskAsync(ReadServices, over).ConfigureAwait(false) ?? WaitReport.Nothing;
+            if (Last.IsHopeless)
+            {
+                await limit.CancelAsync().ConfigureAwait(false);
+                return;
+            }
+
+            // Times and process ids do not make an error a new one.
+            var errors = string.Concat(string.Concat(Last.Errors).Where(char.IsLetter));
+            if (Last.HasProgress || message != _lastMessage)
+            {
+                (message, readings) = (_lastMessage, 0);
+                idle.Restart();
+                limit.CancelAfter(Limit);
+            }
+            else if (++readings % Reminder == 2 || (readings > 2 && errors != told))
+            {
+                told = errors;
+                await WarnAsync(idle.Elapsed, over).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task WarnAsync(TimeSpan idle, CancellationToken over)
+    {
+        var state = await AskAsync(ReadState, over).ConfigureAwait(false);
+        string?[] lines =
+        [
+            $"No progress for {idle.TotalSeconds:0} s{(node is null ? "" : $" on {node}")}: {what}.",
+            state is null ? null : $"State: {state}",
+            .. Last.Errors,
+        ];
+        over.ThrowIfCancellationRequested();
+        messages?.Report(new OperationMessage(IsWarning: true, string.Join("\n  ", lines.OfType<string>())));
+    }
+
+    // What hangs the work may hang the question too.
+    private static async Task<T?> AskAsync<T>(Func<CancellationToken, Task<T>>? ask, CancellationToken over)
+        where T : class
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(over);
+        limit.CancelAfter(s_answer);
+        try
+        {
+            return ask is null ? null : await ask(limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is DrException or OperationCanceledException)
+        {
+            over.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
+    private DrException ServiceKeepsFailing() => DrException.Of(
+        DrErrorKind.Precondition,
+        node,
+        what,
+        string.Join("; ", Last.Errors),
+        "Waiting does not fix this error. Fix it on that node, and start the service if it has stopped.");
+}

@@ -1,0 +1,71 @@
+using ZabbixDR.Engine.Configuration.Store;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
+
+namespace ZabbixDR.Pipeline.Cmdlets;
+
+/// <summary>A cmdlet that reads configuration archives.</summary>
+public abstract class ArchiveCmdlet : DeploymentCmdlet
+{
+    private DirectoryInfo? _temporary;
+
+    /// <summary>
+    /// Finds the archives that have the files of some nodes. Warns if it takes others than the newest one, and if one
+    /// lacks something. Fetches a copy from a node.
+    /// </summary>
+    /// <param name="path">The path of the archive, or NODE:PATH of a copy; null for the newest ones here.</param>
+    /// <param name="nodes">The nodes.</param>
+    /// <param name="cancellation">Ends the search.</param>
+    /// <param name="needsAll">False to leave out the nodes that a named archive of a script is not of.</param>
+    /// <returns>The archives with their nodes.</returns>
+    protected async Task<IReadOnlyList<ArchiveOfNodes>> FindArchivesAsync(
+        string? path, IReadOnlyList<INode> nodes, CancellationToken cancellation, bool needsAll = true)
+    {
+        var own = Deployment.Configuration;
+        var archives = path is null
+            ? await own.FindNewestAsync(nodes, cancellation)
+            : [await own.ChooseAsync(await FetchAsync(path, cancellation), nodes, needsAll, cancellation)];
+        foreach (var archive in archives)
+        {
+            foreach (var notice in await own.DescribeAsync(archive, cancellation))
+            {
+                WriteWarning(notice);
+            }
+        }
+
+        return archives;
+    }
+
+    /// <summary>Warns of what the old hosts had and the plan of a rebuild does not bring back.</summary>
+    protected void WarnOfWhatIsLeft(DrPlan plan)
+    {
+        foreach (var notice in RebuildNotices.Of(plan))
+        {
+            WriteWarning(notice);
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override Task CleanAsync()
+    {
+        _temporary?.Delete(recursive: true);
+        return base.CleanAsync();
+    }
+
+    private async Task<string> FetchAsync(string path, CancellationToken cancellation)
+    {
+        var own = Deployment.Configuration;
+        if (FetchConfigurationBackup.NodeOf(own, path) is null)
+        {
+            return FileSystemPath(path);
+        }
+
+        using var progress = Progress($"Fetching {path}");
+        return await FetchConfigurationBackup.RunAsync(own, path, Directory(), progress, cancellation);
+    }
+
+    // -WhatIf leaves nothing behind, but shows what is in the archive. A saved plan needs the file when it is run.
+    private string Directory() => Confirmation.IsWhatIf(MyInvocation, GetVariableValue) && !PlansOnly.IsOn
+        ? (_temporary ??= System.IO.Directory.CreateTempSubdirectory("zabbixdr-")).FullName
+        : Deployment.Configuration.Directory();
+}

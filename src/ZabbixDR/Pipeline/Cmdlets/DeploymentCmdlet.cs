@@ -1,0 +1,62 @@
+using System.Collections;
+using System.Management.Automation;
+using ZabbixDR.Engine;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Pipeline.Parameters;
+using ZabbixDR.Sessions;
+
+namespace ZabbixDR.Pipeline.Cmdlets;
+
+/// <summary>A cmdlet that works on a deployment: the one of the session, or the one in <c>-Topology</c>.</summary>
+public abstract class DeploymentCmdlet : AsyncCmdlet
+{
+    private DeploymentSession? _own;
+
+    /// <summary>
+    /// Path of a topology file, or what Connect-DrDeployment or Get-DrTopology returned. Default: the deployment of
+    /// Connect-DrDeployment.
+    /// </summary>
+    [Parameter]
+    [TargetName(TargetKind.Topology)]
+    [ValidateNotNullOrEmpty]
+    public string? Topology { get; set; }
+
+    /// <summary>The deployment.</summary>
+    /// <exception cref="DrException"><c>NotConnected</c>, and those of reading the topology.</exception>
+    protected DeploymentSession Deployment => Topology is null
+        ? DeploymentStore.Current ?? throw NotConnected()
+        : _own ??= DeploymentSession.Open(FileSystemPath(Topology), Login.With(null, acceptNewHostKey: false));
+
+    /// <summary>Writes a result, and remembers its name for completion.</summary>
+    /// <param name="result">The result.</param>
+    /// <param name="enumerateCollection">True to write the items of a collection one by one.</param>
+    protected new void WriteObject(object? result, bool enumerateCollection = false)
+    {
+        foreach (var one in enumerateCollection && result is IEnumerable several ? several : new[] { result })
+        {
+            SeenNames.Add(Deployment.Topology, one);
+        }
+
+        base.WriteObject(result, enumerateCollection);
+    }
+
+    /// <inheritdoc/>
+    protected sealed override IEnumerable<string> Notices() =>
+        (Topology is null ? DeploymentStore.Current : _own)?.Notices.Take() ?? [];
+
+    /// <inheritdoc/>
+    protected override async Task CleanAsync()
+    {
+        if (_own is not null)
+        {
+            await _own.DisposeAsync();
+        }
+    }
+
+    private static DrException NotConnected() => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        "Finding the deployment",
+        "this session is not connected to a deployment",
+        "Run Connect-DrDeployment with the topology file first, or give -Topology.");
+}

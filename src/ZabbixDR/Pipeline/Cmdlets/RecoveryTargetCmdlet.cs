@@ -1,0 +1,126 @@
+using System.Management.Automation;
+using ZabbixDR.Completers;
+using ZabbixDR.Engine;
+using ZabbixDR.Pipeline.Parameters;
+
+namespace ZabbixDR.Pipeline.Cmdlets;
+
+/// <summary>A cmdlet that recovers PostgreSQL to a target.</summary>
+public abstract class RecoveryTargetCmdlet : RunCmdlet
+{
+    /// <summary>
+    /// Time to recover to, with its offset: 2026-03-14 02:40:00+00. Everything committed up to this time is kept.
+    /// </summary>
+    [Parameter(Mandatory = true, Position = 1, ParameterSetName = "Time")]
+    [Moment]
+    [ValidateNotNullOrEmpty]
+    public string TargetTime { get; set; } = "";
+
+    /// <summary>Time zone of -TargetTime if it has no offset, such as Europe/Berlin.</summary>
+    [Parameter(ParameterSetName = "Time")]
+    [ArgumentCompleter(typeof(TimeZoneCompleter))]
+    [ValidateNotNullOrEmpty]
+    public string? TimeZone { get; set; }
+
+    /// <summary>WAL position to recover to, as PostgreSQL writes it: 0/1F000028.</summary>
+    [Parameter(Mandatory = true, ParameterSetName = "Lsn")]
+    [Form(TextForm.WalPosition)]
+    public string TargetLsn { get; set; } = "";
+
+    /// <summary>
+    /// Number of the last transaction to keep, 3 or higher. With -Exclusive: the first transaction to leave out.
+    /// </summary>
+    [Parameter(
+        Mandatory = true, ParameterSetName = "Xid", ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [Alias("Xid")]
+    [ValidateRange(3u, uint.MaxValue)]
+    public uint TargetXid { get; set; }
+
+    /// <summary>
+    /// Restore point to recover to, by the name given to pg_create_restore_point(). Up to 63 characters.
+    /// </summary>
+    [Parameter(Mandatory = true, ParameterSetName = "Name")]
+    [ValidateLength(1, RecoveryTarget.LongestName)]
+    [Form(TextForm.OneLine)]
+    public string TargetName { get; set; } = "";
+
+    /// <summary>Recovers to the end of the backup, where the set is consistent for the first time.</summary>
+    [Parameter(Mandatory = true, ParameterSetName = "Immediate")]
+    public SwitchParameter Immediate { get; set; }
+
+    /// <summary>
+    /// Recovers to the end of the archived WAL. Use it if data is damaged and nothing must be undone.
+    /// </summary>
+    [Parameter(Mandatory = true, ParameterSetName = "Latest")]
+    public SwitchParameter Latest { get; set; }
+
+    /// <summary>Leaves the target itself out: the recovery stops just before it.</summary>
+    [Parameter(ParameterSetName = "Time")]
+    [Parameter(ParameterSetName = "Lsn")]
+    [Parameter(ParameterSetName = "Xid")]
+    public SwitchParameter Exclusive { get; set; }
+
+    /// <summary>
+    /// Label of the backup set to restore. Default: the last one that was complete at the target. A drill without a
+    /// target picks a random one.
+    /// </summary>
+    [Parameter(ValueFromPipelineByPropertyName = true)]
+    [Alias("Label")]
+    [ArgumentCompleter(typeof(SeenCompleter<PgBackRestBackup>))]
+    [Form(TextForm.BackupLabel)]
+    public string? BackupSet { get; set; }
+
+    /// <summary>Number of the repository to use. Default: any repository.</summary>
+    [Parameter(ValueFromPipelineByPropertyName = true)]
+    public int? Repository { get; set; }
+
+    /// <summary>Timeline to follow. Default: the one that the cluster is on.</summary>
+    [Parameter(ValueFromPipelineByPropertyName = true)]
+    [ValidateRange(1, int.MaxValue)]
+    public int? TargetTimeline { get; set; }
+
+    /// <inheritdoc/>
+    protected sealed override Task ProcessAsync(CancellationToken cancellation)
+    {
+        if (ParameterSetName == "Xid" && MyInvocation.ExpectingInput && BackupSet is null && !Exclusive)
+        {
+            throw ExclusiveMissing(TargetXid);
+        }
+
+        // Many objects have a Repository, such as a recovery window. That alone names neither a set nor a target.
+        var isNamed = !MyInvocation.ExpectingInput || BackupSet is not null || ParameterSetName is "Xid" or "Target";
+        return isNamed ? RecoverAsync(cancellation) : throw TargetUnset();
+    }
+
+    /// <summary>The error for a transaction from the pipeline without <c>-Exclusive</c>.</summary>
+    internal static DrException ExclusiveMissing(uint transaction) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        $"Reading the recovery target, transaction {transaction}",
+        "a recovery to this transaction would keep its changes",
+        $"Add -Exclusive to go to the moment before it. To keep them, use -TargetXid {transaction}.");
+
+    /// <summary>Recovers to the target.</summary>
+    protected abstract Task RecoverAsync(CancellationToken cancellation);
+
+    /// <summary>The target from the parameters.</summary>
+    protected RecoveryTarget GivenTarget() => ParameterSetName switch
+    {
+        "Time" => RecoveryTarget.To(Engine.Recovery.Targets.TargetTime.Parse(TargetTime, TimeZone), Exclusive),
+        "Lsn" => RecoveryTarget.To(PgLsn.Parse(TargetLsn), Exclusive),
+        "Xid" => RecoveryTarget.ToTransaction(TargetXid, Exclusive),
+        "Name" => RecoveryTarget.ToName(TargetName),
+        "Immediate" => new RecoveryTarget(RecoveryTargetKind.Immediate, null, IsExclusive: false),
+        "Latest" => RecoveryTarget.Latest,
+        _ => throw TargetUnset(),
+    };
+
+    // PowerShell can convert any property bag to our types, even an empty one.
+    private static DrException TargetUnset() => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        "Reading the recovery target",
+        "the piped object names neither a target nor a backup set",
+        "Nothing was changed. Pipe the result of Get-PgBackRestBackup, Find-PgRecoveryTarget or "
+        + "Test-PgRecoveryTarget.");
+}

@@ -1,0 +1,62 @@
+using System.Globalization;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery;
+
+namespace ZabbixDR.Pipeline.Cmdlets;
+
+/// <summary>A cmdlet that runs a recovery. It shows each step when the step has ended.</summary>
+public abstract class RunCmdlet : ArchiveCmdlet
+{
+    /// <summary>
+    /// Creates a sink for steps. It shows the total progress, and a line for each step that has ended. The host shows
+    /// these lines, and <c>6></c> redirects them.
+    /// </summary>
+    protected Action<DrStepResult> Steps(IProgress<Engine.OperationProgress> progress)
+    {
+        var pipeline = SynchronizationContext.Current!;
+        return step =>
+        {
+            var node = step.Node is null ? "" : $" on {step.Node}";
+            var status = $"{step.Number}/{step.Of} {step.What}{node}";
+            progress.Report(new Engine.OperationProgress(status, (step.Number - 1.0) / step.Of, step.Remaining));
+            if (step.Status != DrStepStatus.Begun)
+            {
+                pipeline.Post(_ => Say(Line(step), step.Run), null);
+            }
+        };
+    }
+
+    /// <summary>Shows a plan, asks, and runs it. Writes the run.</summary>
+    /// <param name="plan">The plan.</param>
+    /// <param name="details">What is shown above the plan; null for nothing.</param>
+    /// <param name="cancellation">Stops the run.</param>
+    /// <returns>False after a no, and with -WhatIf.</returns>
+    protected async Task<bool> RunPlanAsync(DrPlan plan, string? details, CancellationToken cancellation)
+    {
+        if (await TryAndAskAsync(plan, details, cancellation) is not { } permit)
+        {
+            return false;
+        }
+
+        using var progress = Progress(plan.Title);
+        WriteObject(await RunControl.StartAsync(Deployment, plan, permit, Steps(progress), Messages(), cancellation));
+        return true;
+    }
+
+    /// <summary>Tries the logins and programs that a new plan needs. Then shows the plan, and asks.</summary>
+    /// <returns>Null after a no, and with -WhatIf.</returns>
+    protected async Task<ChangePermit?> TryAndAskAsync(DrPlan plan, string? details, CancellationToken cancellation)
+    {
+        await PlanPrerequisites.TryAsync(Deployment, plan, Messages(), cancellation);
+        return AskToRun(plan, details);
+    }
+
+    private static string Line(DrStepResult step)
+    {
+        var mark = step.Status switch { DrStepStatus.Failed => "✗", DrStepStatus.AlreadyDone => "=", _ => "✓" };
+        var detail = step.Status == DrStepStatus.Failed ? "failed" : step.Detail?.ReplaceLineEndings(" ");
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{step.Number,3}/{step.Of} {mark} {step.Step,-30} {step.Elapsed?.TotalSeconds,6:0.0} s  {detail}");
+    }
+}

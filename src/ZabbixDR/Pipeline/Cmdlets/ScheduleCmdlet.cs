@@ -1,0 +1,98 @@
+using System.Management.Automation;
+using ZabbixDR.Completers;
+using ZabbixDR.Engine;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Schedules;
+using ZabbixDR.Pipeline.Parameters;
+
+namespace ZabbixDR.Pipeline.Cmdlets;
+
+/// <summary>A cmdlet that changes the schedules of hosts, one after the other.</summary>
+public abstract class ScheduleCmdlet : NodesCmdlet
+{
+    private readonly HashSet<(string Node, DrScheduledJob Job)> _piped = [];
+
+    /// <summary>
+    /// Names of the nodes. Wildcards are permitted. Default: all nodes on which the command can work.
+    /// </summary>
+    [Parameter(Position = 0, ValueFromPipeline = true, ParameterSetName = "Node")]
+    [TargetName(TargetKind.Node, LeavesOthers = true)]
+    [ArgumentCompleter(typeof(NodeCompleter))]
+    [SupportsWildcards]
+    [Alias("Name")]
+    [ValidateNotNullOrEmpty]
+    public string[]? Node { get; set; }
+
+    /// <summary>Jobs from Get-DrSchedule. The command changes these jobs and no others.</summary>
+    [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = "Job")]
+    [ValidateNotNullOrEmpty]
+    public DrSchedule[] InputObject { get; set; } = [];
+
+    /// <inheritdoc/>
+    protected sealed override string[]? Given =>
+        InputObject.Length > 0 ? [.. InputObject.Select(job => job.Node)] : Node;
+
+    /// <summary>Whether -WhatIf or its preference variable is set.</summary>
+    protected bool IsWhatIf => LanguagePrimitives.IsTrue(
+        MyInvocation.BoundParameters.GetValueOrDefault("WhatIf") ?? GetVariableValue("WhatIfPreference"));
+
+    /// <summary>Ends the command before it changes any node.</summary>
+    protected sealed override void TellUnknown(DrException failure) => throw failure;
+
+    /// <inheritdoc/>
+    protected sealed override Task ProcessAsync(CancellationToken cancellation)
+    {
+        _piped.UnionWith(InputObject.Select(job => (job.Node, job.Job)));
+        return base.ProcessAsync(cancellation);
+    }
+
+    /// <inheritdoc/>
+    protected sealed override async Task EndAsync(CancellationToken cancellation)
+    {
+        var hosts = ChosenHosts();
+        HostSchedule.RequireJobs(
+            Deployment, hosts.Where(host => Names.Literals.Contains(host.Name, StringComparer.OrdinalIgnoreCase)));
+        await foreach (var outcome in HostSchedule.ReadAsync(Deployment, hosts, cancellation))
+        {
+            try
+            {
+                foreach (var schedule in outcome.Failure is { } failure ? throw failure : outcome.Value!)
+                {
+                    await WorkAsync(schedule, cancellation);
+                }
+            }
+            catch (DrException failure) when (failure.Node is not null)
+            {
+                WriteFailure(failure);
+            }
+        }
+
+        await FinishAsync(hosts, cancellation);
+    }
+
+    /// <summary>Runs after the schedules of all hosts.</summary>
+    protected virtual Task FinishAsync(IReadOnlyList<INode> hosts, CancellationToken cancellation) =>
+        Task.CompletedTask;
+
+    /// <summary>Changes the schedule of one host.</summary>
+    protected abstract Task WorkAsync(HostSchedule schedule, CancellationToken cancellation);
+
+    /// <summary>Tells whether to change a job of a host: one that was piped, or any.</summary>
+    protected Func<DrScheduledJob, bool> ChosenOn(HostSchedule schedule)
+    {
+        ArgumentNullException.ThrowIfNull(schedule);
+        return job => _piped.Count == 0 || _piped.Contains((schedule.Node.Name, job));
+    }
+
+    /// <summary>The changes, one a line, for the question to the user.</summary>
+    protected string ActionOf(string title, HostSchedule schedule)
+    {
+        ArgumentNullException.ThrowIfNull(schedule);
+        foreach (var (path, text) in schedule.Written)
+        {
+            WriteVerbose($"{schedule.Node.Name}:{path}\n{text}");
+        }
+
+        return title + string.Concat(schedule.Changes.Select(change => $"\n  {change}")) + "\n";
+    }
+}

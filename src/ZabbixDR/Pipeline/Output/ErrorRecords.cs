@@ -1,0 +1,35 @@
+using System.Management.Automation;
+using ZabbixDR.Engine;
+using ZabbixDR.Engine.Cluster;
+
+namespace ZabbixDR.Pipeline.Output;
+
+/// <summary>Converts failures of the engine to PowerShell errors.</summary>
+internal static class ErrorRecords
+{
+    /// <summary>The error record. It has the id of the failure, and the node as its target.</summary>
+    public static ErrorRecord From(DrException failure) =>
+        new(failure, failure.Id, CategoryOf(failure.Kind), failure.Node);
+
+    /// <summary>
+    /// True if nothing could be tried and nothing was changed: the input or a precondition is wrong, or no primary is
+    /// known.
+    /// </summary>
+    public static bool EndsThePipeline(DrException failure) =>
+        failure.Kind is DrErrorKind.InvalidInput or DrErrorKind.Precondition || failure.Id == FindPrimary.NoneId;
+
+    private static ErrorCategory CategoryOf(DrErrorKind kind) => kind switch
+    {
+        DrErrorKind.InvalidInput => ErrorCategory.InvalidArgument,
+        DrErrorKind.Precondition => ErrorCategory.InvalidOperation,
+        DrErrorKind.NotFound => ErrorCategory.ObjectNotFound,
+        DrErrorKind.Unreachable => ErrorCategory.ConnectionError,
+        DrErrorKind.Timeout => ErrorCategory.OperationTimeout,
+        DrErrorKind.Authentication => ErrorCategory.AuthenticationError,
+        DrErrorKind.Permission => ErrorCategory.PermissionDenied,
+        DrErrorKind.Busy => ErrorCategory.ResourceBusy,
+        DrErrorKind.DiskFull => ErrorCategory.ResourceUnavailable,
+        DrErrorKind.InvalidData => ErrorCategory.InvalidData,
+        _ => ErrorCategory.NotSpecified,
+    };
+}

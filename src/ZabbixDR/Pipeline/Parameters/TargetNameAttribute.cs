@@ -1,0 +1,106 @@
+using System.Collections;
+using System.Management.Automation;
+
+namespace ZabbixDR.Pipeline.Parameters;
+
+/// <summary>
+/// Accepts a target by name, or as an object that is such a target. Refuses any other object, because PowerShell would
+/// use its text or its Name property as the name. A file with the name of a node is not a node, and the node of a
+/// snapshot is not a member to be removed.
+/// </summary>
+public sealed class TargetNameAttribute : ArgumentTransformationAttribute
+{
+    private const string Own = "ZabbixDR.";
+    private const string SitePrefix = "site ";
+    private const string Bag = "System.Management.Automation.PSCustomObject";
+
+    // The types whose objects are such targets, each with its name property. * stands for any type of the module.
+    private static readonly string[] s_nodes = ["DrNode.Name", "DrTopologyNode.Name"];
+    private static readonly Dictionary<TargetKind, (string InWords, string[] Objects)> s_kinds = new()
+    {
+        [TargetKind.Node] = ("a node", [.. s_nodes, "PatroniMember.Name"]),
+        [TargetKind.NodeOfAnything] = ("a node", ["*.Node", "*.Name"]),
+        [TargetKind.EtcdNode] = ("a node with role etcd", [.. s_nodes, "EtcdMember.Node", "EtcdEndpoint.Name"]),
+        [TargetKind.EtcdMember] = ("a member of etcd", [.. s_nodes, "EtcdMember.Id", "EtcdEndpoint.Name"]),
+        [TargetKind.PatroniMember] =
+            ("a member of Patroni", [.. s_nodes, "PatroniMember.Name", "PatroniPendingRestart.Member"]),
+        [TargetKind.PatroniCluster] = ("a Patroni cluster", ["PatroniCluster.Scope", "PatroniConfiguration.Scope"]),
+        [TargetKind.LockedNode] = ("a lock or a node", [.. s_nodes, "DrLock.Node"]),
+        [TargetKind.Run] = ("a run", ["DrRun.Id"]),
+        [TargetKind.EtcdSnapshot] = ("an etcd snapshot", ["EtcdSnapshotFile.Path", "EtcdSnapshot.Path"]),
+        [TargetKind.ConfigurationBackup] = ("a configuration archive", ["DrConfigurationBackup.Path"]),
+        [TargetKind.BackupSet] = ("a backup set", ["PgBackRestBackup.Label"]),
+        [TargetKind.ZabbixNode] = ("a node of Zabbix's cluster", [.. s_nodes, "ZabbixHaNode.Name"]),
+        [TargetKind.Loss] = ("a site, a link or a node", [.. s_nodes, "DrSurvival.Lost"]),
+        [TargetKind.Site] = ("a site", ["DrSurvival.Lost"]),
+        [TargetKind.Topology] = ("a topology file", ["DrDeployment.Path", "DrTopology.Path"]),
+    };
+
+    private readonly TargetKind _kind;
+
+    /// <param name="kind">What is named.</param>
+    public TargetNameAttribute(TargetKind kind) => _kind = kind;
+
+    /// <summary>
+    /// True if another parameter takes a property of an object that is no such target. Only PowerShell knows whether
+    /// one does, so it reports the objects that fit no parameter.
+    /// </summary>
+    public bool LeavesOthers { get; set; }
+
+    /// <inheritdoc/>
+    public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
+    {
+        var given = inputData is PSObject wrapped ? wrapped.BaseObject : inputData;
+        return given switch
+        {
+            string text when _kind == TargetKind.Site => NameOfSite(text),
+            null or string => given,
+            IList several => several.Cast<object?>().Select(one => Transform(engineIntrinsics, one)).ToArray(),
+
+            // An id that consists of digits: converted to text, it is what the user typed.
+            _ when given.GetType().IsPrimitive => LanguagePrimitives.ConvertTo<string>(inputData),
+            FileInfo file when _kind == TargetKind.Topology => file.FullName,
+            _ when _kind == TargetKind.Site => NameOfSite(NameOf(PSObject.AsPSObject(inputData))),
+            _ => NameOf(PSObject.AsPSObject(inputData)),
+        };
+    }
+
+    private static string NameOfSite(string text) =>
+        text.StartsWith(SitePrefix, StringComparison.OrdinalIgnoreCase) ? text[SitePrefix.Length..] : text;
+
+    private string NameOf(PSObject target)
+    {
+        var (inWords, objects) = s_kinds[_kind];
+        var type = OriginalType(target);
+        foreach (var (wanted, property) in objects.Select(one => (one.Split('.')[0], one.Split('.')[1])))
+        {
+            var fits = type == Bag || type == Own + wanted
+                || (wanted == "*" && type.StartsWith(Own, StringComparison.Ordinal));
+            if (fits && target.Properties[property]?.Value?.ToString() is { Length: > 0 } name)
+            {
+                return name;
+            }
+        }
+
+        var accepted = objects.Select(one => one.Split('.')).Select(
+            one => one[0] == "*" ? $"any of this module with a {one[1]}" : one[0]).Distinct();
+        var message = $"An object of type {type} does not name {inWords}. "
+            + $"Give a name, or an object of one of these types: {string.Join(", ", accepted)}.";
+
+        // After a failed conversion, PowerShell tries the other parameters. Any other error ends the binding.
+        throw new ArgumentTransformationMetadataException(
+            message, LeavesOthers ? new PSInvalidCastException(message) : null);
+    }
+
+    // Select-Object, jobs and files of Export-Clixml return a property bag that knows its original type.
+    private static string OriginalType(PSObject target)
+    {
+        var type = target.TypeNames.FirstOrDefault() ?? Bag;
+        while (type.Split('.')[0] is "Selected" or "Deserialized")
+        {
+            type = type[(type.IndexOf('.', StringComparison.Ordinal) + 1)..];
+        }
+
+        return type;
+    }
+}

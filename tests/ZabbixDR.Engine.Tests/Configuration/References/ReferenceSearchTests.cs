@@ -1,0 +1,66 @@
+using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Recovery.Configuration;
+
+namespace ZabbixDR.Engine.Tests.Configuration.References;
+
+public sealed class ReferenceSearchTests
+{
+    [RootFact]
+    public async Task What_the_configuration_names_is_archived_and_may_be_restored_but_no_data_or_log()
+    {
+        // References to /tmp are not followed.
+        await using var here = new LocalConfiguration("/var/cache");
+        var home = Path.GetDirectoryName(here.Folder)!;
+        here.Write("patroni.yml", $"""
+            restapi:
+              certfile: {home}/live/rest.crt
+              cafile: /etc/passwd
+            postgresql:
+              data_dir: {home}/pg/data
+              config_dir: {home}/conf
+              callbacks:
+                on_start: {home}/bin/start.sh
+            """);
+        Directory.CreateDirectory($"{home}/live");
+        File.CreateSymbolicLink($"{home}/live/rest.crt", here.Write($"{home}/issued/1.crt", "x"));
+        here.Write("../bin/start.sh", $". {home}/bin/vip.env\ncat {home}/state/count >>{home}/logs/start\n");
+        here.Write("../bin/vip.env", $"AGAIN={home}/bin/start.sh");
+        here.Write("../state/count", "1");
+        here.Write("../logs/start", "x");
+        here.Write("../conf/postgresql.base.conf", "shared_preload_libraries = 'old'");
+        here.Write("../conf/postgresql.conf", "shared_preload_libraries = 'timescaledb, $libdir/pg_cron'");
+        here.Write("../pg/data/postgresql.auto.conf", "include 'own.conf'");
+        here.Write("../pg/data/own.conf", $"ssl_key_file = '{here.Write($"{home}/pg/our key", "x")}'");
+
+        var archive = await here.BackUpAsync("pg-a");
+
+        var node = (await here.Archives.ReadManifestAsync(archive, default)).Find("pg-a")!;
+        var files = node.Entries.Where(entry => entry.Type != ManifestEntryType.Directory).Select(entry => entry.Path);
+        Assert.Equal(
+            [
+                "bin/start.sh", "bin/vip.env", "conf/postgresql.base.conf", "conf/postgresql.conf", "etc/patroni.yml",
+                "issued/1.crt", "live/rest.crt", "pg/our key",
+            ],
+            Below(files));
+        Assert.DoesNotContain("/etc/passwd", files);
+        Assert.Equal(
+            ["bin", "issued", "live", "logs", "pg", "state"], Below(node.References!.Folders.Select(one => one.Path)));
+        Assert.Equal(["timescaledb", "pg_cron"], node.References.Libraries);
+        var obstacle = ConfigurationRestorePlan.ObstacleOn(here.Nodes.Get("pg-a"), here.Topology, node.References);
+        Assert.All(files, path => Assert.Null(obstacle(path)));
+
+        var shared = node.References with { Folders = [new($"{home}/bin", "root", "staff", "2775")] };
+        Assert.False(ConfigurationRestorePlan.Covers(here.Topology, here.Nodes.All[0], shared)($"{home}/bin/vip.env"));
+        Assert.Contains($"{home}/etc/patroni.yml", node.References.WithOrigins([$"{home}/bin/vip.env"]));
+
+        here.Write("../issued/1.crt", "renewed");
+        here.Write("../conf/postgresql.conf", "primary_conninfo = 'host=b'");
+        here.Write("../conf/postgresql.conf.backup", "primary_conninfo = 'host=a'");
+        var found = await here.Comparison.WithArchiveAsync(archive, null, [here.Nodes.Get("pg-a")], 1, default);
+        Assert.Equal(["issued/1.crt"], Below(found.Differences.Select(one => one.Path)));
+
+        IEnumerable<string> Below(IEnumerable<string> paths) =>
+            paths.Where(path => path.StartsWith(home + "/", StringComparison.Ordinal))
+                .Select(path => path[(home.Length + 1)..]).Order(StringComparer.Ordinal);
+    }
+}

@@ -1,0 +1,97 @@
+using ZabbixDR.Engine.Configuration.Store;
+
+namespace ZabbixDR.Engine.Tests.Configuration.Store;
+
+public sealed class ConfigurationRetentionTests
+{
+    private static readonly DateTimeOffset s_now = new(2026, 3, 14, 3, 0, 0, TimeSpan.Zero);
+    private readonly List<string> _tested = [];
+
+    [Fact]
+    public async Task The_newest_complete_archive_stays_whatever_its_age_and_so_does_the_newest_usable_one()
+    {
+        var result = await ChooseAsync(
+            30, null, "40 Damaged", "41 Partial", "50 Partial", "60 Complete", "70 Complete");
+
+        Assert.Equal(["40", "50", "70"], Names(result.Removable));
+        Assert.Equal(["41", "60"], Names(result.Spared));
+        Assert.Empty(result.Failures);
+    }
+
+    [Fact]
+    public async Task Only_as_many_are_read_as_are_needed()
+    {
+        await ChooseAsync(30, null, "0 Complete", "40 Complete", "41 Complete");
+
+        Assert.Equal(["0"], _tested);
+    }
+
+    [Fact]
+    public async Task Where_none_can_be_used_all_stay()
+    {
+        var result = await ChooseAsync(30, null, "1 Damaged", "40 Damaged");
+
+        Assert.Empty(result.Removable);
+        Assert.Equal("ConfigurationBackupNoneUsable", Assert.Single(result.Failures).Id);
+    }
+
+    [Fact]
+    public async Task Damaged_ones_do_not_count_among_those_to_keep()
+    {
+        var result = await ChooseAsync(0, 2, "1 Complete", "2 Damaged", "3 Complete", "4 Complete", "5 Damaged");
+
+        Assert.Equal(["4", "5"], Names(result.Removable));
+    }
+
+    [Fact]
+    public async Task One_from_the_future_is_the_last_one_and_makes_no_newer_one_removable()
+    {
+        var result = await ChooseAsync(0, 3, "1 Complete", "2 Complete", "-3000 Complete");
+
+        Assert.Empty(result.Removable);
+    }
+
+    [Fact]
+    public async Task Each_place_keeps_its_own()
+    {
+        var kept = new[] { Backup("1 Complete"), Backup("40 Complete") with { Node = "etcd-1" } };
+
+        var result = await Rules().ChooseAsync(kept, null, s_now.AddDays(-30), null, CancellationToken.None);
+
+        Assert.Empty(result.Removable);
+        Assert.Equal("etcd-1", Assert.Single(result.Spared).Node);
+    }
+
+    [Fact]
+    public async Task A_needed_archive_stays_in_every_place()
+    {
+        var kept = new[] { Backup("1 Complete"), Backup("40 Complete"), Backup("41 Complete") };
+        kept = [.. kept, .. kept.Select(backup => backup with { Node = "etcd-1" })];
+
+        var result = await Rules("40").ChooseAsync(kept, null, s_now.AddDays(-30), null, CancellationToken.None);
+
+        Assert.Equal(["40", "40"], Names(result.Spared));
+        Assert.Equal(["41", "41"], Names(result.Removable));
+    }
+
+    private static IEnumerable<string> Names(IEnumerable<DrConfigurationBackup> backups) =>
+        backups.Select(backup => backup.Path);
+
+    private static DrConfigurationBackup Backup(string text) => new()
+    {
+        Path = text.Split(' ')[0],
+        CreatedAt = s_now.AddDays(-int.Parse(text.Split(' ')[0], System.Globalization.CultureInfo.InvariantCulture)),
+        Size = 1,
+        Status = Enum.Parse<DrConfigurationBackupStatus>(text.Split(' ')[1]),
+    };
+
+    private ConfigurationRetention Rules(params string[] needed) => new(needed, (backup, _) =>
+    {
+        _tested.Add(backup.Path);
+        return Task.FromResult(backup);
+    });
+
+    private Task<ConfigurationRetentionResult> ChooseAsync(int days, int? keepLast, params string[] backups) =>
+        Rules().ChooseAsync(
+            [.. backups.Select(Backup)], null, s_now.AddDays(-days), keepLast, CancellationToken.None);
+}

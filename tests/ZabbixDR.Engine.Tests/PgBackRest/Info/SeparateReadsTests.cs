@@ -1,0 +1,50 @@
+using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.PgBackRest.Wal;
+
+namespace ZabbixDR.Engine.Tests.PgBackRest.Info;
+
+public sealed class SeparateReadsTests
+{
+    [Fact]
+    public async Task A_repository_that_hangs_is_unknown_and_hides_no_other()
+    {
+        var content = await Reads(hanging: 1).RunAsync(TimeSpan.Zero, default);
+
+        Assert.Equal([2], content.Repositories);
+        Assert.Contains("repository 1", Assert.Single(content.Failures).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Repositories_that_all_answer_are_read_with_one_question()
+    {
+        var content = await Reads(hanging: 3).RunAsync(null, default);
+
+        Assert.Equal([1, 2], content.Repositories);
+        Assert.Empty(content.Failures);
+    }
+
+    [Fact]
+    public void Only_the_late_calls_of_the_stanza_that_no_recovery_has_made_count()
+    {
+        string[] processes =
+        [
+            "     71 /usr/bin/pgbackrest --stanza zabbix archive-get 00000005.history pg_wal/RECOVERYHISTORY",
+            "      1 pgbackrest --stanza=zabbix archive-push pg_wal/000000040000000000000009",
+            "     90 pgbackrest --stanza=zabbix2 archive-push pg_wal/000000040000000000000009",
+            "     90 pgbackrest --stanza=zabbix --repo=2 --delta restore",
+        ];
+
+        Assert.Equal([ArchiveCalls.Get], ArchiveCalls.Late(processes, "zabbix"));
+    }
+
+    private static SeparateReads Reads(int hanging) => new(
+        [1, 2],
+        async (asked, stop) =>
+        {
+            int[] repositories = asked is { } one ? [one] : [1, 2];
+            await Task.Delay(repositories.Contains(hanging) ? Timeout.Infinite : 0, stop);
+            return new StanzaContent([], []) { Repositories = repositories };
+        },
+        (repository, waited) => PgBackRestErrors.RepositoryLate("pg-siteA", "zabbix", repository, waited));
+}

@@ -1,0 +1,109 @@
+using System.Globalization;
+using System.IO.Compression;
+using System.Text.RegularExpressions;
+using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Wal;
+
+namespace ZabbixDR.Engine.Tests.PgBackRest.Wal;
+
+/// <summary>The command that looks into a WAL segment, with a pgbackrest that hands out a recorded one.</summary>
+public sealed partial class WalAnswerTests : IDisposable
+{
+    // The recorded segment has nothing behind this but zeros.
+    private const int Written = 64 * 1024;
+    private static readonly byte[] s_segment = Segment();
+    private readonly StandInPrograms _programs = new();
+
+    public WalAnswerTests() => _programs.Add("pgbackrest", """cat "${0%/*}/segment" """);
+
+    public void Dispose() => _programs.Dispose();
+
+    [Fact]
+    public void Every_commit_that_pg_waldump_finds_in_a_segment_is_found_with_its_place_and_time()
+    {
+        var expected = Recording.Lines("2.55.1", "pg_waldump.txt").Select(line => Line().Match(line))
+            .Where(match => match.Success).Select(match => new WalCommit(
+                PgLsn.Parse(match.Groups["lsn"].Value),
+                uint.Parse(match.Groups["tx"].ValueSpan, CultureInfo.InvariantCulture),
+                DateTimeOffset.ParseExact(
+                    match.Groups["time"].Value,
+                    "yyyy-MM-dd HH:mm:ss.ffffff",
+                    CultureInfo.InvariantCulture,
+                    DateTimeStyles.AssumeUniversal)))
+                .ToList();
+
+        Assert.NotEmpty(expected);
+        Assert.Equal([expected.MaxBy(commit => commit.Time)!], Ask(s_segment, WalQuestion.LastCommit)!.Commits);
+        Assert.Equal(expected, Ask(s_segment, WalQuestion.Commits)!.Commits);
+        Assert.All(
+            expected,
+            commit => Assert.Equal([commit], Ask(s_segment, WalQuestion.CommitOf(commit.Transaction))!.Commits));
+        Assert.Empty(Ask(s_segment, WalQuestion.CommitOf(1))!.Commits);
+        Assert.Empty(Ask(s_segment, WalQuestion.RestorePoints)!.RestorePoints);
+    }
+
+    [Fact]
+    public void A_transaction_that_drops_a_database_tells_where_it_begins()
+    {
+        // Transaction 1046 has its records from 0/F000060 on. One of them becomes one of the resource manager Database.
+        const int Record = 0x1B8, ResourceManager = 17, Database = 4;
+        var dropping = s_segment.ToArray();
+        dropping[Record + ResourceManager] = Database;
+
+        var answer = Ask(dropping, WalQuestion.CommitOf(1046))!;
+        Assert.True(answer.ChangesDatabase);
+        Assert.Equal(PgLsn.Parse("0/F000060"), answer.Begins);
+        Assert.False(Ask(s_segment, WalQuestion.CommitOf(1046))!.ChangesDatabase);
+        Assert.False(Ask(dropping, WalQuestion.CommitOf(1047))!.ChangesDatabase);
+    }
+
+    [Fact]
+    public void What_is_no_WAL_is_told_from_WAL_without_a_commit()
+    {
+        Assert.Null(Ask([], WalQuestion.LastCommit));
+        Assert.Null(Ask(
+            "ERROR: it is something else, and longer than the header of a page"u8.ToArray(), WalQuestion.LastCommit));
+        Assert.Empty(Ask(s_segment[..8192], WalQuestion.CommitOf(1))!.Commits);
+    }
+
+    [Fact]
+    public void No_damage_makes_an_answer_that_cannot_be_read()
+    {
+        var random = new Random(1);
+        for (var round = 0; round < 50; round++)
+        {
+            var damaged = s_segment[..random.Next(Written)];
+            for (var hit = 0; hit < 20 && damaged.Length > 0; hit++)
+            {
+                damaged[random.Next(damaged.Length)] = (byte)random.Next(256);
+            }
+
+            _ = Ask(damaged, WalQuestion.LastCommit);
+            _ = Ask(damaged, WalQuestion.RestorePoints);
+        }
+    }
+
+    private WalAnswer? Ask(byte[] segment, WalQuestion wanted)
+    {
+        File.WriteAllBytes(Path.Combine(_programs.Folder, "segment"), segment);
+        var command = new PgBackRestCommands("zabbix", "postgres", null).FindInSegment(
+            1, "00000002000000000000000F", wanted, TimeSpan.Zero);
+        return WalAnswer.Parse(_programs.Run([command.Program, .. command.Arguments]).Output
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries));
+    }
+
+    private static byte[] Segment()
+    {
+        using var file = File.OpenRead(
+            Path.Combine(AppContext.BaseDirectory, "PgBackRest", "Recorded", "2.55.1", "00000002000000000000000F.gz"));
+        using var unpacked = new GZipStream(file, CompressionMode.Decompress);
+        var content = new byte[Written];
+        unpacked.ReadExactly(content);
+        return content;
+    }
+
+    [GeneratedRegex(
+        @"tx: +(?<tx>\d+), lsn: (?<lsn>[0-9A-F]+/[0-9A-F]+),.*desc: "
+            + @"(?:COMMIT|ABORT)\S* (?<time>\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6}) UTC")]
+    private static partial Regex Line();
+}
