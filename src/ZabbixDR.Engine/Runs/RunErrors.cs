@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Journals;
-using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs;
 

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
-using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Runs;

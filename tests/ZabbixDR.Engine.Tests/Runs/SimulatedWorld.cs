@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
-using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Tests.Runs;
 

@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Runs.Journals;
-using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Tests.Runs;
 

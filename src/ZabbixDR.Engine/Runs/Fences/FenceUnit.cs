@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Runs.Fences;

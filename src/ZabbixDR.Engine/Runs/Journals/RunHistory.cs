@@ -1,5 +1,4 @@
 using System.Text.Json;
-using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs.Journals;
 
