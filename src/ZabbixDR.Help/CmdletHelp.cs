@@ -8,7 +8,7 @@ namespace ZabbixDR.Help;
 /// <param name="Parameters">All parameters, by name.</param>
 /// <param name="Outputs">The types that the cmdlet writes.</param>
 /// <param name="Examples">The examples.</param>
-/// <param name="Related">The cmdlets in the seealso elements.</param>
+/// <param name="Related">The cmdlets and about topics in the seealso elements.</param>
 public sealed record CmdletHelp(
     string Name,
     Prose Synopsis,

@@ -37,8 +37,12 @@ public sealed class CmdletReader
             [.. byName],
             [.. cmdlet.OutputType.Where(output => output.Type is not null).Select(output => Output(output.Type))],
             [.. (written?.Elements("example") ?? []).Select(Example)],
-            [.. related.Select(see => _prose.NameOf((string?)see.Attribute("cref") ?? ""))]);
+            [.. related.Select(Link)]);
     }
+
+    // A cmdlet by its class, or an about topic by its name.
+    private string Link(XElement see) =>
+        (string?)see.Attribute("href") ?? _prose.NameOf((string?)see.Attribute("cref") ?? "");
 
     // The order of Get-Command -Syntax: by position, then mandatory parameters, then the others.
     private static IEnumerable<ParameterHelp> InSyntaxOrder(IEnumerable<ParameterHelp> parameters) => parameters

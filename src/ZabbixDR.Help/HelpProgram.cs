@@ -3,8 +3,9 @@ using System.Text;
 namespace ZabbixDR.Help;
 
 /// <summary>
-/// Writes the help of a staged module from the documentation comments in the code: the MAML file for Get-Help, and one
-/// page for each cmdlet. Also writes the description of the module's package, from the manifest.
+/// Writes the help of a staged module from the documentation comments in the code: the MAML file for Get-Help, one
+/// page for each cmdlet, and the pages of the check ids and error ids. Also writes the description of the module's
+/// package, from the manifest.
 /// </summary>
 public static class HelpProgram
 {
@@ -12,7 +13,7 @@ public static class HelpProgram
 
     /// <summary>Runs the tool.</summary>
     /// <param name="arguments">
-    /// The staged manifest, the folder with the compiler's documentation files, and the output folder.
+    /// The staged manifest, the folder with the compiler's assemblies and documentation files, and the output folder.
     /// </param>
     /// <param name="errors">Receives a line for each missing part. MSBuild shows it as a build error.</param>
     /// <returns>0 after success; 1 if a text is missing (nothing is written then); 2 for wrong arguments.</returns>
@@ -25,7 +26,8 @@ public static class HelpProgram
             return 2;
         }
 
-        var cmdlets = StagedModule.Read(manifest, XmlDocumentation.Load(documentation));
+        var comments = XmlDocumentation.Load(documentation);
+        var cmdlets = StagedModule.Read(manifest, comments);
         var gaps = cmdlets.SelectMany(HelpGaps.Of).ToList();
         foreach (var gap in gaps)
         {
@@ -34,6 +36,10 @@ public static class HelpProgram
 
         if (gaps.Count == 0)
         {
+            var checks = CheckReader.Read(Path.Combine(documentation, "ZabbixDR.Engine.dll"), comments);
+            Directory.CreateDirectory(output);
+            File.WriteAllText(Path.Combine(output, "checks.md"), ChecksPage.Of(checks), Utf8);
+            File.WriteAllText(Path.Combine(output, "errors.md"), ErrorsPage.Of(comments), Utf8);
             Write(cmdlets, output);
             Nuspec.Of(manifest).Save(Path.Combine(output, "ZabbixDR.nuspec"));
         }

@@ -45,12 +45,16 @@ public static class MarkdownPage
 
         if (cmdlet.Related.Count > 0)
         {
-            var links = string.Join(", ", cmdlet.Related.Select(name => $"[{name}]({name}.md)"));
+            var links = string.Join(", ", cmdlet.Related.Select(name => $"[{name}]({FileOf(name)})"));
             page.Append(CultureInfo.InvariantCulture, $"\n## See also\n\n{links}\n");
         }
 
         return page.ToString();
     }
+
+    private static string FileOf(string name) => name.StartsWith("about_", StringComparison.Ordinal)
+        ? $"../../src/ZabbixDR/en-US/{name}.help.txt"
+        : $"{name}.md";
 
     private static void AppendProperties(StringBuilder page, IReadOnlyList<OutputProperty> properties)
     {

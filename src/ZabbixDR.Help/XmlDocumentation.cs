@@ -45,6 +45,10 @@ public sealed class XmlDocumentation
                 .FirstOrDefault(element => (string?)element.Attribute("name") == property.Name);
     }
 
+    /// <summary>All elements with a name, each with the documentation id of its type or member.</summary>
+    public IEnumerable<(string Member, XElement Element)> Elements(string name) =>
+        _members.SelectMany(member => member.Value.Elements(name).Select(element => (member.Key, element)));
+
     private static string IdOf(Type type) =>
         (type.IsGenericType ? type.GetGenericTypeDefinition() : type).FullName!.Replace('+', '.');
 }

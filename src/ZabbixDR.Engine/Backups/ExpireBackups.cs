@@ -118,6 +118,7 @@ public sealed class ExpireBackups
     }
 
     /// <summary>The error for a set of another stanza.</summary>
+    /// <error>The backup set belongs to another stanza than that of the deployment.</error>
     public static DrException StanzaDiffers(PgBackRestBackup set, string stanza) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -160,6 +161,7 @@ public sealed class ExpireBackups
     private static IEnumerable<(int Repository, string Label)> Keys(StanzaContent content) =>
         content.Backups.Select(set => (set.Repository, set.Label));
 
+    /// <error>Several repositories have a backup set with this label.</error>
     private static DrException BackupAmbiguous(string label, IReadOnlyList<PgBackRestBackup> found) => DrException.Of(
         DrErrorKind.InvalidData,
         null,
@@ -167,6 +169,7 @@ public sealed class ExpireBackups
         $"repositories {string.Join(" and ", found.Select(set => set.Repository))} each have a set with this label",
         "Name the repository with -Repository.");
 
+    /// <error>The repositories are on different hosts, so expiry needs -Repository.</error>
     private static DrException RepositoryUnnamed() => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -174,6 +177,7 @@ public sealed class ExpireBackups
         "the repositories are on different hosts, and a host expires only its own repositories",
         "Run the command once for each repository, with -Repository.");
 
+    /// <error>The set is the only full backup of the database in its repository.</error>
     private static DrException LastFullBackup(INode node, PgBackRestBackup set) => DrException.Of(
         DrErrorKind.Busy,
         node.Name,
@@ -181,6 +185,7 @@ public sealed class ExpireBackups
         "it is the only full set of this database there; without it, nothing could be restored from that repository",
         "Take another full backup first: Invoke-PgBackRestBackup Full.");
 
+    /// <error>Nothing was removed, to keep the backup sets without page errors.</error>
     private static DrException SoundBackupsNeeded(INode node, string tried, string why) => DrException.Of(
         DrErrorKind.Busy,
         node.Name,
@@ -189,6 +194,7 @@ public sealed class ExpireBackups
         "Repair the damaged relations (Get-PgBackRestBackup -Label lists the files). "
         + "Then take a full backup without page errors: Invoke-PgBackRestBackup Full.");
 
+    /// <error>The sets to remove changed after the confirmation.</error>
     private DrException ExpiryChanged(ExpireReport now) => DrException.Of(
         DrErrorKind.Busy,
         _node.Name,
@@ -196,6 +202,7 @@ public sealed class ExpireBackups
         $"the sets to remove changed after the confirmation (now: {Named(now.Sets)}); nothing was removed",
         "Another process is working on the repository. Try again.");
 
+    /// <error>It could not be verified that pgBackRest removed exactly the listed sets.</error>
     private DrException ExpiryUnproven(List<(int, string)> gone, IReadOnlyList<DrException> failures) =>
         DrException.Of(
             DrErrorKind.InvalidData,

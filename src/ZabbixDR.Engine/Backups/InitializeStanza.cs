@@ -176,6 +176,7 @@ public sealed class InitializeStanza
         _deployment.Topology.PgBackRest!.Repositories
             .All(repository => stanzas.Any(stanza => stanza.Repository == repository.Number));
 
+    /// <error>pg1-path in pgBackRest's configuration is not the data directory of the server.</error>
     private static DrException DataDirectoryDiffers(
         INode node, string file, string stanza, string configured, string actual) =>
         DrException.Of(
@@ -186,6 +187,7 @@ public sealed class InitializeStanza
             "Correct postgres.dataDirectory in the topology file if it is wrong. "
             + "Then run Install-PgBackRestConfiguration.");
 
+    /// <error>The stanza belongs to a database with another system identifier.</error>
     private DrException StanzaOfOtherDatabase(PgBackRestStanza stanza) => DrException.Of(
         DrErrorKind.InvalidData,
         Leader.Name,
@@ -195,6 +197,7 @@ public sealed class InitializeStanza
         "The repository holds the backups of another cluster. Use another stanza or another repository path. "
         + "Only if that cluster and its backups are no longer needed, run pgbackrest stop and stanza-delete by hand.");
 
+    /// <error>The stanza belongs to another major version of PostgreSQL.</error>
     private DrException StanzaOfOtherVersion(PgBackRestStanza stanza) => DrException.Of(
         DrErrorKind.Precondition,
         Leader.Name,
@@ -203,6 +206,7 @@ public sealed class InitializeStanza
         "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade on the upgraded cluster, "
         + "then take a full backup. If there was no upgrade, the stanza belongs to another cluster.");
 
+    /// <error>After its creation, the stanza is not listed in every repository of the topology.</error>
     private DrException StanzaUnproven(IReadOnlyList<PgBackRestStanza> made)
     {
         var expected = string.Join(", ", _deployment.Topology.PgBackRest!.Repositories.Select(one => one.Number));

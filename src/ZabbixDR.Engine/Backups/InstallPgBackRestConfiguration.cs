@@ -237,6 +237,7 @@ public sealed class InstallPgBackRestConfiguration
         return NodeFiles.WriteAsync(node, path, Encoding.UTF8.GetBytes(_new.ToString()), attributes, cancellation);
     }
 
+    /// <error>Another pgBackRest configuration file sets an option to a different value.</error>
     private static DrException ConfigurationElsewhere(INode node, string path, ConfigurationEntry entry) =>
         DrException.Of(
             DrErrorKind.Precondition,
@@ -247,6 +248,7 @@ public sealed class InstallPgBackRestConfiguration
             $"Change it there to {entry}, remove it there, or correct {entry.Key} in the topology file. "
             + "Nothing was changed.");
 
+    /// <error>pgBackRest rejected the new configuration file. The old one was restored.</error>
     private DrException ConfigurationNotTaken(DrException failure) => DrException.Of(
         DrErrorKind.Precondition,
         Node.Name,
@@ -255,6 +257,7 @@ public sealed class InstallPgBackRestConfiguration
         "The old file was restored. Remove the options that are also set elsewhere.",
         failure);
 
+    /// <error>The passphrase or the keys of the topology do not open the repository.</error>
     private DrException RepositoryNotOpened(RepositoryTrial trial) => DrException.Of(
         DrErrorKind.Authentication,
         Node.Name,
@@ -263,6 +266,7 @@ public sealed class InstallPgBackRestConfiguration
         "Give the passphrase that the repository was created with (a new one needs a new repository), "
         + "and keys that the object store accepts. With others, no backup in it could be read.");
 
+    /// <error>A repository could not be read with the new configuration.</error>
     private DrException RepositoryUnproven(DrException failure) => DrException.Of(
         failure.Kind,
         Node.Name,

@@ -65,6 +65,7 @@ public static class JudgeStanza
         }
     }
 
+    /// <error>pg1-port in pgBackRest's configuration is not the port of the server.</error>
     private static DrException PortDiffers(InitializeStanza stanza, string configured, string actual) => DrException.Of(
         DrErrorKind.Precondition,
         stanza.Leader.Name,
@@ -72,6 +73,7 @@ public static class JudgeStanza
         $"pg1-port is {configured}, and the server listens on {actual}",
         "Run Install-PgBackRestConfiguration.");
 
+    /// <error>archive_mode is off, or the last attempt to archive WAL failed.</error>
     private static DrException ArchivingStopped(PgArchiver archiver)
     {
         var isOff = archiver.ArchiveMode == PgArchiveMode.Off;
@@ -85,6 +87,7 @@ public static class JudgeStanza
             isOff ? "Turn it on: Enable-PgWalArchiving." : "Find the cause: Debug-DrDeployment -Subject Archiving.");
     }
 
+    /// <error>A repository does not have the stanza.</error>
     private static DrException StanzaNotMade(InitializeStanza stanza, int repository) => DrException.Of(
         DrErrorKind.NotFound,
         stanza.Leader.Name,
@@ -93,6 +96,7 @@ public static class JudgeStanza
         "If the stanza was created before, the wrong storage is mounted: check the mount. "
         + "Otherwise create it: Initialize-PgBackRestStanza.");
 
+    /// <error>The repository lacks the last WAL segment that PostgreSQL reports as archived.</error>
     private static DrException WalElsewhere(InitializeStanza stanza, int repository, string expected, string? last) =>
         DrException.Of(
             DrErrorKind.InvalidData,

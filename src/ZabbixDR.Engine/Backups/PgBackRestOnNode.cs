@@ -28,6 +28,7 @@ internal sealed record PgBackRestOnNode(string Path, ConfigurationText Text, PgB
         return new PgBackRestOnNode(path, ConfigurationText.Parse(text), file);
     }
 
+    /// <error>The node has no pgBackRest configuration file.</error>
     private static DrException ConfigurationMissing(INode node, IReadOnlyList<string> paths) => DrException.Of(
         DrErrorKind.NotFound,
         node.Name,

@@ -101,6 +101,7 @@ public static class ReadBackups
         RecoverySpan.SurelyStopped(backup) <= moment;
 
     /// <summary>The error for a stanza that the repositories do not hold.</summary>
+    /// <error>The repositories do not have the stanza.</error>
     public static DrException StanzaMissing(string stanza, IReadOnlyList<string> others) => DrException.Of(
         DrErrorKind.NotFound,
         null,
@@ -109,6 +110,7 @@ public static class ReadBackups
         "Name one of these, or * for all.");
 
     /// <summary>The error for a label that no set has.</summary>
+    /// <error>No repository that was read has a backup set with this label.</error>
     public static DrException BackupMissing(string? node, string label) => DrException.Of(
         DrErrorKind.NotFound,
         node,

@@ -67,6 +67,7 @@ internal static class RepositoryHost
         ];
     }
 
+    /// <error>The topology has no repository with this number.</error>
     private static DrException RepositoryUnknown(DrTopology topology, int number)
     {
         var numbers = topology.PgBackRest!.Repositories.Select(repository => repository.Number);

@@ -11,6 +11,12 @@ namespace ZabbixDR.Engine.Backups;
 /// <param name="waiting">The WAL that the primary has not archived yet; null where no primary could be asked.</param>
 /// <param name="archiveDelay">The longest time that finished WAL may wait.</param>
 /// <param name="now">The time.</param>
+/// <checks commands="Test-PgBackRestRepository">
+/// <check id="repository.info">pgBackRest can read the stanza, and reports no fault.</check>
+/// <check id="repository.manifest">Each backup set has its manifests.</check>
+/// <check id="repository.wal">The archive has no WAL gap within or after the backup sets.</check>
+/// <check id="repository.content">With -Full: every file matches its checksum.</check>
+/// </checks>
 internal sealed class RepositoryJudge(
     string stanza,
     RepositoryContent content,

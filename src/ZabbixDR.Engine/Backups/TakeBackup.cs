@@ -193,6 +193,7 @@ public sealed class TakeBackup
         }
     }
 
+    /// <error>The new backup set is of another database than the cluster's.</error>
     private DrException OtherDatabaseBackedUp(PgBackRestBackup backup) => DrException.Of(
         DrErrorKind.InvalidData,
         Node.Name,

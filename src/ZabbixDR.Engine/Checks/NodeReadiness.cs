@@ -14,6 +14,10 @@ public static class NodeReadiness
     private const string ReachableTitle = "The node can be reached";
     private const string Reachable = "reachable";
 
+    /// <summary>All checks with what they verify, for the manual.</summary>
+    public static IEnumerable<(string Id, string Title)> Titles => With(Enum.GetValues<DrRightsProfile>())
+        .Select(check => (check.Id, check.Title)).Prepend((ReachableId, ReachableTitle));
+
     /// <summary>Runs all checks on the nodes. The results have the order of the nodes.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="nodes">The nodes.</param>
@@ -30,15 +34,7 @@ public static class NodeReadiness
         [EnumeratorCancellation] CancellationToken cancellation)
     {
         var context = new CheckContext(deployment, thresholds, cancellation);
-        NodeCheck[] checks =
-        [
-            new NodeLogin(),
-            new NodeMachine(),
-            new NodeClockSkew(),
-            new NodeProgramsPresent(),
-            new NodeFreeRoom(),
-            .. profiles.Select(profile => new NodeRights(profile)),
-        ];
+        var checks = With(profiles);
         var outcomes = nodes.ForEachAsync(
             (node, stop) => CheckAsync(context, node, checks, stop), throttleLimit, cancellation);
         await foreach (var outcome in outcomes.ConfigureAwait(false))
@@ -50,6 +46,16 @@ public static class NodeReadiness
             }
         }
     }
+
+    private static NodeCheck[] With(IEnumerable<DrRightsProfile> profiles) =>
+    [
+        new NodeLogin(),
+        new NodeMachine(),
+        new NodeClockSkew(),
+        new NodeProgramsPresent(),
+        new NodeFreeRoom(),
+        .. profiles.Select(profile => new NodeRights(profile)),
+    ];
 
     private static async Task<IReadOnlyList<DrCheck>> CheckAsync(
         CheckContext context, INode node, IReadOnlyList<NodeCheck> checks, CancellationToken cancellation)

@@ -61,6 +61,9 @@ public static class ReadinessChecks
     /// <summary>The ids of all checks.</summary>
     public static IReadOnlyList<string> Ids { get; } = [.. s_all.Select(check => check.Id)];
 
+    /// <summary>All checks with what they verify, for the manual.</summary>
+    public static IEnumerable<(string Id, string Title)> Titles => s_all.Select(check => (check.Id, check.Title));
+
     /// <summary>The ids that a pattern selects. If it selects none, a gate would pass without any check.</summary>
     /// <exception cref="DrException"><c>ReadinessCheckUnknown</c>.</exception>
     public static IReadOnlyList<string> Matching(string pattern, Func<string, bool> isMatch) =>
@@ -70,6 +73,7 @@ public static class ReadinessChecks
     internal static IEnumerable<ICheck> With(IReadOnlyCollection<string> ids) =>
         s_all.Where(check => ids.Contains(check.Id));
 
+    /// <error>No readiness check has this id.</error>
     private static DrException ReadinessCheckUnknown(string id) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

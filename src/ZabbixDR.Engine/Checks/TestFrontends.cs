@@ -92,6 +92,7 @@ public static class TestFrontends
         };
     }
 
+    /// <error>The topology names no Zabbix frontend, and -Uri is missing.</error>
     private static DrException FrontendsUnknown(string file) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -99,6 +100,7 @@ public static class TestFrontends
         $"{file} names none",
         "Set sites.SITE.frontend in the topology file, or give -Uri.");
 
+    /// <error>There is neither a credential nor an API token for the frontend.</error>
     private static DrException FrontendLoginMissing() => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -106,6 +108,7 @@ public static class TestFrontends
         "there is neither a credential nor an API token",
         "Give -Credential, or set zabbix.apiToken in the topology file.");
 
+    /// <error>The frontend's URL is not https, so the login was not sent.</error>
     private static DrException FrontendWithoutTls(Uri frontend) => DrException.Of(
         DrErrorKind.Precondition,
         null,

@@ -76,6 +76,7 @@ public sealed class ConfigurePatroni
         }
     }
 
+    /// <error>Patroni accepted a change, but its configuration does not have it.</error>
     private DrException PatroniConfigurationNotKept(IEnumerable<string> missing) => DrException.Of(
         DrErrorKind.Remote,
         _found.Node.Name,

@@ -85,6 +85,7 @@ public static class FindPrimary
     private static PrimaryNode PrimaryOn(INode node, PostgresStatus status) =>
         new(node, status.Timeline, status.Lsn!.Value, status.SystemIdentifier);
 
+    /// <error>No node is a running primary.</error>
     private static DrException NoPrimary(IReadOnlyList<NodeOutcome<PrimaryCheck>> outcomes, DrErrorKind kind)
     {
         var findings = outcomes.Select(
@@ -101,6 +102,7 @@ public static class FindPrimary
             remedy.TrimStart());
     }
 
+    /// <error>Split brain: more than one server accepts writes.</error>
     private static DrException SeveralPrimaries(IEnumerable<string> findings) => DrException.Of(
         DrErrorKind.Precondition,
         null,

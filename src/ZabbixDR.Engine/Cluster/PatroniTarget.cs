@@ -69,6 +69,7 @@ public sealed record PatroniTarget(PatroniMember Member, INode Node)
     }
 
     /// <summary>The error for a name that no member has.</summary>
+    /// <error>No member with this name is in both the Patroni cluster and the topology.</error>
     public static DrException PatroniMemberUnknown(PatroniCluster cluster, string name) => DrException.Of(
         DrErrorKind.NotFound,
         null,

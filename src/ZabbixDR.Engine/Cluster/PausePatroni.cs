@@ -74,6 +74,7 @@ public sealed class PausePatroni
         }
     }
 
+    /// <error>No Patroni member can read the DCS.</error>
     private static DrException ClusterUnread(PatroniCluster cluster) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -81,6 +82,7 @@ public sealed class PausePatroni
         $"no member can read the DCS ({cluster.Reason})",
         "Patroni keeps the mode in the DCS: wait until Test-EtcdEndpoint shows etcd healthy. Nothing was changed.");
 
+    /// <error>A member did not report the pause or the resume in time.</error>
     private DrException PauseUnseen(IEnumerable<string> unaware, TimeSpan limit) => DrException.Of(
         DrErrorKind.Timeout,
         null,

@@ -71,6 +71,7 @@ public static class ReadReplication
     private sealed record ReceiverAnswer(PgWalReceiver? Receiver);
 
     /// <summary>The error for a name that no standby has.</summary>
+    /// <error>No standby and no PostgreSQL node has this name.</error>
     public static DrException StandbyUnknown(string name) => DrException.Of(
         DrErrorKind.NotFound,
         null,

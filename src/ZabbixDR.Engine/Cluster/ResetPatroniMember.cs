@@ -140,6 +140,7 @@ public sealed class ResetPatroniMember
         return [.. (await _target.Node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines];
     }
 
+    /// <error>The member is the leader, which cannot be reinitialized.</error>
     private static DrException LeaderNotReset(PatroniTarget target) => DrException.Of(
         DrErrorKind.Precondition,
         target.Node.Name,
@@ -147,6 +148,7 @@ public sealed class ResetPatroniMember
         $"{target.Member.Name} is the leader, and the replicas are copied from its data; nothing was changed",
         "Name a replica, or switch over to another member first (Invoke-PatroniSwitchover).");
 
+    /// <error>The cluster has no leader from which to reinitialize the replica.</error>
     private static DrException NoLeaderToCopy(PatroniTarget target) => DrException.Of(
         DrErrorKind.Precondition,
         target.Node.Name,
@@ -154,6 +156,7 @@ public sealed class ResetPatroniMember
         "the cluster has no leader to copy from, and this replica may have the only data left; nothing was changed",
         "Wait until Get-PatroniCluster shows a leader, or recover one first.");
 
+    /// <error>The reinitialized replica did not stream in time.</error>
     private DrException ReplicaNotRebuilt(TimeSpan limit, IReadOnlyList<string> log) => DrException.Of(
         DrErrorKind.Timeout,
         _target.Node.Name,

@@ -132,6 +132,7 @@ public sealed class RestartPatroniMember
     };
 
     /// <summary>The error for a command without a member.</summary>
+    /// <error>No member to restart was named, and -Pending is missing.</error>
     public static DrException MemberUnset() => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -139,6 +140,7 @@ public sealed class RestartPatroniMember
         "no member is named",
         "Name the members, or use -Pending for all that wait for a restart. Nothing was changed.");
 
+    /// <error>The leader was not restarted, because -IncludeLeader is missing.</error>
     private static DrException LeaderSpared(PatroniTarget target) => DrException.Of(
         DrErrorKind.Busy,
         target.Node.Name,
@@ -147,6 +149,7 @@ public sealed class RestartPatroniMember
         "Switch over to another member first (Invoke-PatroniSwitchover), or add -IncludeLeader.");
 
     /// <summary>The error for a leader that is not restarted because a replica before it did not come back.</summary>
+    /// <error>The leader was not restarted, because another member did not come back.</error>
     public DrException LeaderKept() => DrException.Of(
         DrErrorKind.Busy,
         _target.Node.Name,
@@ -154,6 +157,7 @@ public sealed class RestartPatroniMember
         "a member restarted before it did not come back, and the leader may be the only one left; it was not restarted",
         "Check Get-PatroniCluster, and restart the leader once the others stream.");
 
+    /// <error>After its restart, the member is neither the leader nor a streaming replica.</error>
     private DrException MemberNotBack() => DrException.Of(
         DrErrorKind.Timeout,
         _target.Node.Name,

@@ -82,6 +82,7 @@ internal static partial class RewindTrial
     [GeneratedRegex("pg_hba|authentication failed|no password supplied|FATAL: .*(not exist|not permitted|denied)")]
     private static partial Regex Refusal();
 
+    /// <error>The login for pg_rewind could not be tested.</error>
     private static DrException RewindUntried(INode node, string why) => DrException.Of(
         DrErrorKind.Remote,
         node.Name,

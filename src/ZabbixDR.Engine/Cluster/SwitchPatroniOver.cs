@@ -255,6 +255,7 @@ public sealed class SwitchPatroniOver
         _ => null,
     };
 
+    /// <error>The named member cannot take over in a switchover.</error>
     private static DrException CandidateUnfit(PatroniTarget target, string reason) => DrException.Of(
         DrErrorKind.Precondition,
         target.Node.Name,
@@ -265,6 +266,7 @@ public sealed class SwitchPatroniOver
             : "Wait until Get-PatroniCluster shows it streaming, in synchronous mode as SyncStandby, or name another "
                 + "-Candidate.");
 
+    /// <error>The candidate lacks software that Zabbix's database needs.</error>
     private static DrException CandidateCannotServe(PatroniTarget target, string reason) => DrException.Of(
         DrErrorKind.Precondition,
         target.Node.Name,
@@ -272,6 +274,7 @@ public sealed class SwitchPatroniOver
         $"Zabbix could not work there: {reason}; nothing was changed",
         "Install the primary's packages there, in the same version and edition, and restart PostgreSQL.");
 
+    /// <error>No member can take over in a switchover.</error>
     private static DrException NoCandidate(PatroniCluster cluster)
     {
         var reasons = cluster.Members.Select(member => $"{member.Name}: {Unfitness(cluster, member)}");
@@ -283,6 +286,7 @@ public sealed class SwitchPatroniOver
             "Wait until Get-PatroniCluster shows a standby that streams, in synchronous mode a synchronous one.");
     }
 
+    /// <error>The leader key in the DCS does not name the server that is the primary.</error>
     private static DrException LeaderUnclear(PatroniCluster cluster, PrimaryNode primary) => DrException.Of(
         DrErrorKind.Precondition,
         primary.Node.Name,
@@ -291,6 +295,7 @@ public sealed class SwitchPatroniOver
         + "nothing was changed",
         "Wait until Get-PatroniCluster shows one leader. Check etcd with Get-EtcdMember.");
 
+    /// <error>Patroni reports a new leader, but PostgreSQL does not confirm it as the primary.</error>
     private DrException NewPrimaryUnproven(TimeSpan limit, DrException? last) => DrException.Of(
         DrErrorKind.Timeout,
         _candidate.Node.Name,
@@ -299,6 +304,7 @@ public sealed class SwitchPatroniOver
         + $"({last?.Message ?? "another node is the primary"})",
         "Check Get-PatroniCluster and PostgreSQL's log on that node.");
 
+    /// <error>After the switchover, the old leader did not stream from the new one in time.</error>
     private DrException OldLeaderNotBack(TimeSpan limit) => DrException.Of(
         DrErrorKind.Timeout,
         _leader.Node.Name,

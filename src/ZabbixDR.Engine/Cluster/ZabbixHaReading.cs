@@ -8,6 +8,7 @@ namespace ZabbixDR.Engine.Cluster;
 public sealed record ZabbixHaReading(IReadOnlyList<ZabbixHaNode> Nodes, string? Caveat)
 {
     /// <summary>The error for a name that no node has.</summary>
+    /// <error>Zabbix's HA cluster has no node with this name.</error>
     public DrException ZabbixHaNodeUnknown(string name) => DrException.Of(
         DrErrorKind.NotFound,
         null,

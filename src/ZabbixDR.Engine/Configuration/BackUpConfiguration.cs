@@ -217,6 +217,7 @@ public static class BackUpConfiguration
     private static string ModuleVersion() =>
         typeof(BackUpConfiguration).Assembly.GetName().Version?.ToString(3) ?? "";
 
+    /// <error>Some configuration files of a node could not be read. The archive lacks them.</error>
     private static DrException? ConfigurationIncomplete(NodeOutcome<NodeSpool> outcome) =>
         outcome.Value is null or { Errors.Count: 0 }
             ? null
@@ -227,6 +228,7 @@ public static class BackUpConfiguration
                 string.Join("; ", outcome.Value.Errors),
                 "The archive has the node's other files. Correct these and back up again.");
 
+    /// <error>There is not enough disk space for the configuration archive.</error>
     private static DrException ConfigurationDiskFull(string directory, long free, long needed) => DrException.Of(
         DrErrorKind.DiskFull,
         null,

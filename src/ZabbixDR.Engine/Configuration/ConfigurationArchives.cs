@@ -250,6 +250,7 @@ public sealed class ConfigurationArchives
         return left.Count == 0 ? found : throw ConfigurationArchiveMissing(directory);
     }
 
+    /// <error>The configuration archive belongs to another deployment.</error>
     private static DrException ConfigurationOfOtherDeployment(string deployment, string archived, string path) =>
         DrException.Of(
             DrErrorKind.Precondition,
@@ -259,6 +260,7 @@ public sealed class ConfigurationArchives
             "Nothing was changed. Choose an archive of this deployment (Get-DrConfigurationBackup). "
                 + "If the deployment was renamed, first set its old name in the topology file.");
 
+    /// <error>The directory has no configuration archive of this deployment.</error>
     private static DrException ConfigurationArchiveMissing(string directory) => DrException.Of(
         DrErrorKind.NotFound,
         null,
@@ -267,6 +269,7 @@ public sealed class ConfigurationArchives
         "Make one with Backup-DrConfiguration, or name another one with -ArchivePath. "
         + "If a node has a copy: Get-DrConfigurationBackup | Select-Object -First 1 | Restore-DrConfiguration");
 
+    /// <error>Neither configuration.directory nor -Directory is set.</error>
     private static DrException ConfigurationDirectoryUnknown() => DrException.Of(
         DrErrorKind.Precondition,
         null,

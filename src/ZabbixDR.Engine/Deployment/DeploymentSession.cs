@@ -129,6 +129,7 @@ public sealed class DeploymentSession : IAsyncDisposable
     private T Require<T>(T? settings, string section)
         where T : class => settings ?? throw SectionMissing(section);
 
+    /// <error>The topology lacks a section that the command needs.</error>
     private DrException SectionMissing(string section) => DrException.Of(
         DrErrorKind.Precondition,
         null,

@@ -80,6 +80,7 @@ public sealed class EtcdCluster
     }
 
     /// <summary>The error for a name that no node with role etcd has.</summary>
+    /// <error>The topology has no node with this name and the role etcd.</error>
     public DrException EtcdMemberNotInTopology(string member) => DrException.Of(
         DrErrorKind.NotFound,
         null,

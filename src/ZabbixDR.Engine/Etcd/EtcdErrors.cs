@@ -62,6 +62,7 @@ internal static class EtcdErrors
             : null;
     }
 
+    /// <error>The member's TLS settings, needed to connect through SSH, cannot be read.</error>
     private static DrException EtcdViaSshUnavailable(EtcdTarget target, DrException cause) => DrException.Of(
         DrErrorKind.Permission,
         target.Name,
@@ -107,6 +108,7 @@ internal static class EtcdErrors
         && (LacksLogin(error)
             || (!hasToken && (error.StatusCode == StatusCode.PermissionDenied || Says(error, UserUnknown))));
 
+    /// <error>etcd has no quorum, and a login by password needs one.</error>
     public static DrException EtcdLoginNeedsQuorum(
         EtcdTarget target, string tried, string cameBack, Exception cause) => DrException.Of(
         DrErrorKind.Remote,
@@ -117,6 +119,7 @@ internal static class EtcdErrors
         + "etcd.keyFile.",
         cause);
 
+    /// <error>The etcd member answers, but has no quorum.</error>
     public static DrException EtcdQuorumLost(
         EtcdTarget target, string tried, string cameBack, Exception? cause) => DrException.Of(
         DrErrorKind.Remote,
@@ -126,6 +129,7 @@ internal static class EtcdErrors
         "Find the missing members with Test-EtcdEndpoint, and start them.",
         cause);
 
+    /// <error>No etcd member is healthy.</error>
     public static DrException EtcdHasNoHealthyMember(string tried, IEnumerable<EtcdEndpoint> endpoints, string remedy)
     {
         var reasons = endpoints.Select(endpoint => $"{endpoint.Name} {endpoint.State}: {endpoint.Reason}");
@@ -133,6 +137,7 @@ internal static class EtcdErrors
             DrErrorKind.Unreachable, null, tried, $"no member is healthy: {string.Join("; ", reasons)}", remedy);
     }
 
+    /// <error>The etcd cluster has no member with this id, name or node.</error>
     public static DrException EtcdMemberUnknown(string member, IEnumerable<EtcdMember> members) => DrException.Of(
         DrErrorKind.NotFound,
         null,
@@ -140,6 +145,7 @@ internal static class EtcdErrors
         "the cluster has no member with that id, name or node",
         $"It has: {string.Join(", ", members.Select(one => $"{QuorumRules.Show(one)} ({one.Id})"))}.");
 
+    /// <error>More than one of the etcd members to remove is a healthy voter.</error>
     public static DrException EtcdVotersHealthy(IEnumerable<EtcdMember> members) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -147,6 +153,7 @@ internal static class EtcdErrors
         $"several of them are healthy voters: {string.Join(", ", members.Select(QuorumRules.Show))}",
         "Nothing was changed. Remove one healthy voter at a time, and run Test-EtcdEndpoint in between.");
 
+    /// <error>The node is a voter of the etcd cluster already.</error>
     public static DrException EtcdMemberExists(string node, EtcdMember member) => DrException.Of(
         DrErrorKind.Precondition,
         node,
@@ -155,6 +162,7 @@ internal static class EtcdErrors
         "If its data is lost, remove the member with Remove-EtcdMember first: a member that comes back with its old id "
         + "and without data endangers the cluster.");
 
+    /// <error>etcd would lose its quorum without this member.</error>
     public static DrException EtcdRemovalCostsQuorum(EtcdMember member, string reason) => DrException.Of(
         DrErrorKind.Precondition,
         member.Node,
@@ -163,6 +171,7 @@ internal static class EtcdErrors
         "Start the members that are not healthy, or remove them first. -Force does not help: without a quorum, etcd "
         + "accepts no further change, not even one that adds this member again.");
 
+    /// <error>The etcd member was removed in the meantime.</error>
     public static DrException EtcdMemberGone(EtcdTarget target, string node) => DrException.Of(
         DrErrorKind.NotFound,
         target.Name,
@@ -170,6 +179,7 @@ internal static class EtcdErrors
         "it is not a member any more",
         "Somebody has removed it meanwhile. Check Get-EtcdMember.");
 
+    /// <error>etcd refuses to change its members while a voter is not steadily connected.</error>
     public static DrException EtcdMembersUnsettled(EtcdTarget target, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Busy,
         target.Name,
@@ -179,6 +189,7 @@ internal static class EtcdErrors
         + "(Remove-EtcdMember).",
         cause);
 
+    /// <error>The etcd learner has not started or caught up, and stays a learner.</error>
     public static DrException EtcdLearnerBehind(EtcdTarget target, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Timeout,
         target.Name,
@@ -187,6 +198,7 @@ internal static class EtcdErrors
         "Check etcd's log on its node, and run Add-EtcdMember again: it continues with the promotion.",
         cause);
 
+    /// <error>The client certificate for etcd has expired.</error>
     public static DrException EtcdClientCertificateExpired(
         EtcdTarget target, string file, DateTime expired) => DrException.Of(
         DrErrorKind.Authentication,
@@ -195,6 +207,7 @@ internal static class EtcdErrors
         $"the client certificate {file} expired on {expired:u}",
         "Issue a new one from the same CA, or name another one in etcd.certFile and etcd.keyFile.");
 
+    /// <error>A certificate or key file for etcd cannot be read.</error>
     public static DrException EtcdCertificateUnreadable(
         EtcdTarget target, string file, Exception cause) => DrException.Of(
         DrErrorKind.Precondition,
@@ -204,6 +217,7 @@ internal static class EtcdErrors
         "Check etcd.caFile, etcd.certFile and etcd.keyFile in the topology file.",
         cause);
 
+    /// <error>etcd's password was not sent, because the connection has no TLS.</error>
     public static DrException EtcdPasswordUnprotected(EtcdTarget target) => DrException.Of(
         DrErrorKind.Precondition,
         target.Name,
@@ -211,6 +225,7 @@ internal static class EtcdErrors
         "the password would cross the network unencrypted; it was not sent",
         "Turn on TLS for etcd's clients, and name its CA in etcd.caFile of the topology file.");
 
+    /// <error>The certificate of the etcd member is not trusted.</error>
     private static DrException EtcdServerCertificateUntrusted(
         EtcdTarget target, string refusal, Exception cause) => DrException.Of(
         DrErrorKind.Authentication,
@@ -221,6 +236,7 @@ internal static class EtcdErrors
         + "CA. Or this address belongs to another server.",
         cause);
 
+    /// <error>The TLS handshake with the etcd member failed.</error>
     private static DrException EtcdHandshakeFailed(EtcdTarget target, Exception cause) => DrException.Of(
         DrErrorKind.Authentication,
         target.Name,
@@ -230,6 +246,7 @@ internal static class EtcdErrors
         + "that the member uses TLS on this port.",
         cause);
 
+    /// <error>etcd refused the user or the password.</error>
     private static DrException EtcdPasswordWrong(EtcdTarget target, Exception cause) => DrException.Of(
         DrErrorKind.Authentication,
         target.Name,
@@ -238,6 +255,7 @@ internal static class EtcdErrors
         $"Check etcd.user, and the secret at {target.Settings.Password}.",
         cause);
 
+    /// <error>etcd requires authentication, and the topology has no login.</error>
     private static DrException EtcdLoginMissing(EtcdTarget target, string tried, RpcException cause) => DrException.Of(
         DrErrorKind.Authentication,
         target.Name,
@@ -247,6 +265,7 @@ internal static class EtcdErrors
         + "an etcd user.",
         cause);
 
+    /// <error>The etcd user lacks the permission for the request.</error>
     private static DrException EtcdPermissionDenied(
         EtcdTarget target, string tried, RpcException cause) => DrException.Of(
         DrErrorKind.Permission,
@@ -257,6 +276,7 @@ internal static class EtcdErrors
         + $"{target.Settings.User ?? "the certificate's user"}, or name another user in etcd.user.",
         cause);
 
+    /// <error>The etcd member did not answer in time.</error>
     public static DrException EtcdMemberTimedOut(EtcdTarget target, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Timeout,
         target.Name,
@@ -265,6 +285,7 @@ internal static class EtcdErrors
         "Check that the host is up, that the firewall permits the port, and that the member has a quorum.",
         cause);
 
+    /// <error>The connection to the etcd member failed.</error>
     private static DrException EtcdMemberUnreachable(EtcdTarget target, string cameBack) => DrException.Of(
         DrErrorKind.Unreachable,
         target.Name,
@@ -273,6 +294,7 @@ internal static class EtcdErrors
         "Check that the host is up, that etcd runs there (systemctl status etcd), and that no firewall blocks the "
         + "port.");
 
+    /// <error>etcd answered a request with an error.</error>
     private static DrException EtcdRequestFailed(
         EtcdTarget target, string tried, RpcException cause) => DrException.Of(
         DrErrorKind.Remote,

@@ -25,6 +25,7 @@ internal static class FileErrors
         _ => FileFailed(tried, path, error),
     };
 
+    /// <error>No disk space is left on the management host.</error>
     private static DrException DiskFull(string tried, string path, Exception error) => DrException.Of(
         DrErrorKind.DiskFull,
         null,
@@ -33,6 +34,7 @@ internal static class FileErrors
         "Free some space or choose another directory. The incomplete file was removed.",
         error);
 
+    /// <error>Access to a file on the management host was denied.</error>
     private static DrException FileAccessDenied(string tried, string path, Exception error) => DrException.Of(
         DrErrorKind.Permission,
         null,
@@ -41,6 +43,7 @@ internal static class FileErrors
         $"Give {Environment.UserName} access to it, or choose another directory.",
         error);
 
+    /// <error>A file operation on the management host failed.</error>
     private static DrException FileFailed(string tried, string path, Exception error) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

@@ -45,6 +45,7 @@ public static class FirstAnswer
         }
     }
 
+    /// <error>A node did not answer soon after another one had.</error>
     private static DrException NodeLate(INode node, TimeSpan grace, Exception cause) => DrException.Of(
         DrErrorKind.Timeout,
         node.Name,

@@ -42,6 +42,7 @@ internal static class NodeErrors
         error is FormatException or OverflowException or ArgumentException or IndexOutOfRangeException or JsonException;
 
     /// <summary>What a node answers wrongly must not end the work on the others.</summary>
+    /// <error>The output of a program on a node does not have the expected form.</error>
     public static DrException AnswerUnreadable(string? node, Exception cause) => DrException.Of(
         DrErrorKind.InvalidData,
         node,
@@ -50,6 +51,7 @@ internal static class NodeErrors
         "Check the programs on that node, such as df and psql, and who controls it.",
         cause);
 
+    /// <error>A command on a node did not end within its time limit.</error>
     public static DrException CommandTimedOut(string node, NodeCommand command, Exception cause) => DrException.Of(
         DrErrorKind.Timeout,
         node,
@@ -58,6 +60,7 @@ internal static class NodeErrors
         "Check on the node what it waits for: hanging storage, a lock, or a service that does not answer.",
         cause);
 
+    /// <error>The connection to a node broke before the result of a command was known.</error>
     public static DrException ConnectionLost(string node, NodeCommand command, Exception? cause) => DrException.Of(
         DrErrorKind.Unreachable,
         node,
@@ -75,6 +78,7 @@ internal static class NodeErrors
     /// <summary>True if the command had started and its result is unknown.</summary>
     public static bool IsCutOff(DrException failure) => failure.Id is nameof(ConnectionLost) or nameof(CommandTimedOut);
 
+    /// <error>A command on a node printed more than the limit.</error>
     public static DrException OutputTooLarge(string node, NodeCommand command, int limit) => DrException.Of(
         DrErrorKind.InvalidData,
         node,
@@ -82,6 +86,7 @@ internal static class NodeErrors
         $"it printed more than {limit / (1024 * 1024)} MiB",
         "Run it by hand and look at its output.");
 
+    /// <error>A command must run as another user, and access.becomeMethod is none.</error>
     public static DrException BecomeImpossible(
         string node, NodeCommand command, string user, string loginUser) => DrException.Of(
         DrErrorKind.Precondition,
@@ -102,6 +107,7 @@ internal static class NodeErrors
             : BecomeRefused(node, command, tail);
     }
 
+    /// <error>sudo refused to run a command.</error>
     private static DrException BecomeRefused(string node, NodeCommand command, string tail) => DrException.Of(
         DrErrorKind.Permission,
         node,
@@ -110,6 +116,7 @@ internal static class NodeErrors
         $"Add a sudo rule that lets the login user run this command as {command.User}"
             + " (New-DrSudoRule prints the rules), or set access.becomePassword in the topology file.");
 
+    /// <error>sudo requires a terminal, and the program script is not installed.</error>
     private static DrException SudoNeedsTerminal(
         string node, NodeCommand command, string tail, string loginUser) => DrException.Of(
         DrErrorKind.Permission,
@@ -119,6 +126,7 @@ internal static class NodeErrors
         "Install script on the node (package bsdutils, util-linux or util-linux-script): it gives sudo a terminal."
             + $" Or write \"Defaults:{loginUser} !requiretty\" with visudo -f /etc/sudoers.d/zabbixdr-tty.");
 
+    /// <error>A program is not installed on the node.</error>
     private static DrException ProgramMissing(string node, NodeCommand command, string tail) => DrException.Of(
         DrErrorKind.NotFound,
         node,
@@ -128,6 +136,7 @@ internal static class NodeErrors
             ? "Install the program that New-DrSudoRule -Profile Observe writes."
             : $"Install {command.Program} on the node, or correct its path.");
 
+    /// <error>A command on a node ended with an error.</error>
     private static DrException CommandFailed(string node, NodeCommand command, ProcessEnd end, string tail)
     {
         var signal = end.Signal ?? Signals.Behind(end.ExitCode);

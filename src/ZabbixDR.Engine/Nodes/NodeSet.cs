@@ -46,6 +46,7 @@ public sealed class NodeSet : IAsyncDisposable
     }
 
     /// <summary>The error for an unknown node name.</summary>
+    /// <error>The topology has no node with this name.</error>
     public DrException NodeNotInTopology(string name) => DrException.Of(
         DrErrorKind.NotFound,
         null,

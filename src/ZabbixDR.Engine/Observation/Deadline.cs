@@ -112,6 +112,7 @@ internal sealed class Deadline : IDisposable
 
     public void Dispose() => _late.Dispose();
 
+    /// <error>A part of the deployment did not answer within -Timeout.</error>
     private DrException AnswerLate(string? node, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Timeout,
         node,

@@ -219,6 +219,7 @@ public sealed class PatroniClient : IDisposable
         return new ConfigurationAnswer(document, failure, PatroniConfigurationReading.Pending(node.Name, status));
     }
 
+    /// <error>No node returned Patroni's dynamic configuration.</error>
     private DrException PatroniConfigurationUnread(NodeFailures failures) => DrException.Of(
         DrErrorKind.Unreachable,
         null,
@@ -226,6 +227,7 @@ public sealed class PatroniClient : IDisposable
         $"no node returned it ({failures.Findings})",
         $"{failures.Remedies} Check the members with Get-PatroniCluster, and etcd with Test-EtcdEndpoint.");
 
+    /// <error>The Patroni on the node belongs to another cluster.</error>
     private DrException PatroniScopeDiffers(INode node, string scope) => DrException.Of(
         DrErrorKind.InvalidData,
         node.Name,
@@ -233,6 +235,7 @@ public sealed class PatroniClient : IDisposable
         $"the Patroni on this node belongs to {scope}",
         "Correct the node's address or patroni.scope in the topology file.");
 
+    /// <error>No Patroni answered.</error>
     private DrException PatroniSilent(NodeFailures failures) => DrException.Of(
         DrErrorKind.Unreachable,
         null,

@@ -57,15 +57,18 @@ internal static partial class PgBackRestErrors
         _ => PgBackRestFailed(node, command, code, text),
     };
 
+    /// <error>pgBackRest's configuration file cannot be read.</error>
     public static DrException ConfigurationUnreadable(string node, string path, string text) => DrException.Of(
         DrErrorKind.Permission, node, $"Reading {path}", text,
         "pgBackRest cannot read it either. Run Install-PgBackRestConfiguration, "
             + "or make the database's user the owner of the file, with mode 0640.");
 
+    /// <error>Another pgBackRest process works on the stanza.</error>
     public static DrException LockHeld(string node, NodeCommand command, string text, string holder) => DrException.Of(
         DrErrorKind.Busy, node, Running(command), $"{Back(50, text)}. The lock {holder}",
         "Wait until that run ends, or end it if it hangs, and try again.");
 
+    /// <error>Another pgBackRest process works on the stanza.</error>
     public static DrException LockHeld(string tried, RunningBackRest other, TimeSpan? waited)
     {
         var stillRunning = waited is { } time ? $", and still is after a wait of {time}" : "";
@@ -74,16 +77,19 @@ internal static partial class PgBackRestErrors
             "Wait until that run ends (-Wait), or end it if it hangs, and try again.");
     }
 
+    /// <error>The repository has too little disk space for the estimated size of the backup.</error>
     public static DrException BackupRoomMissing(string node, string stanza, string found) => DrException.Of(
         DrErrorKind.DiskFull, node, $"Backing up the stanza {stanza}", found,
         "Free space with Remove-PgBackRestBackup or a smaller retention, or enlarge the storage. "
             + "WAL archiving needs the same space. -SkipSpaceCheck backs up anyway.");
 
+    /// <error>pgBackRest ran out of disk space.</error>
     public static DrException NoSpaceLeft(string node, NodeCommand command, int code, string text) => DrException.Of(
         DrErrorKind.DiskFull, node, Running(command), Back(code, text),
         "Free space in the repository: run pgbackrest expire with a smaller retention, or enlarge the storage. "
             + "WAL archiving needs the same space.");
 
+    /// <error>The repositories do not have the stanza.</error>
     public static DrException StanzaMissing(
         string node, string stanza, int? repository, IReadOnlyList<string> existing) =>
         DrException.Of(
@@ -91,18 +97,21 @@ internal static partial class PgBackRestErrors
             $"{Named(repository)} does not have it. It has: {string.Join(", ", existing)}",
             "Correct pgbackrest.stanza in the topology file, or create the stanza with pgbackrest stanza-create.");
 
+    /// <error>The repository's directory is missing or empty.</error>
     public static DrException RepositoryMissing(string node, string stanza, int? repository) => DrException.Of(
         DrErrorKind.NotFound, node, $"Looking for the stanza {stanza}",
         $"{Named(repository)} is empty: its directory is missing or has no files",
         "If it should have backups, this is the wrong storage: check that the right one is mounted. "
             + "Run pgbackrest stanza-create only in a new repository.");
 
+    /// <error>The stanza has no readable backup.info.</error>
     public static DrException StanzaIncomplete(string node, string stanza, int repository, string message) =>
         DrException.Of(
             DrErrorKind.InvalidData, node, $"Reading the stanza {stanza} in {Named(repository)}", message,
             "The stanza's folder has no readable backup.info. "
                 + "Either stanza-create was interrupted, or files were lost.");
 
+    /// <error>pgBackRest cannot read the stanza in a repository.</error>
     public static DrException RepositoryUnreadable(string node, string stanza, int repository, string message)
     {
         var (kind, remedy) = message switch
@@ -120,39 +129,47 @@ internal static partial class PgBackRestErrors
             kind, node, $"Reading the stanza {stanza} in {Named(repository)}", Printable(message), remedy);
     }
 
+    /// <error>A repository did not answer in time, while another one did.</error>
     public static DrException RepositoryLate(string node, string stanza, int repository, TimeSpan waited) =>
         DrException.Of(
             DrErrorKind.Timeout, node, $"Reading the stanza {stanza} in {Named(repository)}",
             $"its content is unknown: it did not answer within {waited.TotalSeconds:0} s, and another one did",
             $"Debug-DrDeployment finds the cause. With -Repository {repository}, a command waits longer for it.");
 
+    /// <error>The repositories disagree about the stanza: one missed a stanza-upgrade.</error>
     public static DrException RepositoriesDisagree(string node, string stanza, string message) => DrException.Of(
         DrErrorKind.InvalidData, node, $"Reading the stanza {stanza}", message,
         "One repository missed a stanza-upgrade. Run pgbackrest stanza-upgrade, "
             + "and check each repository with -Repository.");
 
+    /// <error>The output of pgbackrest info does not have the expected form.</error>
     public static DrException InfoUnreadable(string node, string found, Exception? cause) => DrException.Of(
         DrErrorKind.InvalidData, node, "Reading the output of pgbackrest info", found,
         "Run pgbackrest info --output=json on that node and check its output.", cause);
 
+    /// <error>The listing of the repository does not have the expected form.</error>
     public static DrException ListingUnreadable(string node, NodeCommand command, Exception cause) => DrException.Of(
         DrErrorKind.InvalidData, node, "Listing the repository",
         $"the output of {command} is not the expected JSON ({cause.Message})",
         "Run the command on that node and check its output.", cause);
 
+    /// <error>An archived WAL segment cannot be read.</error>
     public static DrException SegmentUnreadable(string node, NodeCommand command, string text) => DrException.Of(
         DrErrorKind.Remote, node, Running(command), text.Length > 0 ? Printable(text) : "there was no output",
         "The segment may have expired in the meantime. "
             + "Or the node has no data directory, from which pgBackRest learns which archive to use.");
 
+    /// <error>pgbackrest verify ended without a result.</error>
     public static DrException VerifyBroke(string node, NodeCommand command, int code, string text) => DrException.Of(
         DrErrorKind.Remote, node, Running(command), $"it reported no result: {Back(code, text)}",
         "The state of the repository is unknown. The message is from pgBackRest.");
 
+    /// <error>The new backup could not be verified in the repository.</error>
     public static DrException BackupUnproven(string node, string found) => DrException.Of(
         DrErrorKind.InvalidData, node, "Checking the new backup", found,
         "Do not rely on this backup. Check pgbackrest info and take another one.");
 
+    /// <error>The backup is complete, but the database has pages with wrong checksums.</error>
     public static DrException BackupHasPageErrors(string node, string label, IReadOnlyList<string> files)
     {
         var named = files.Count > 0 ? string.Join(", ", files.Take(10)) : "the database's files";
@@ -165,6 +182,7 @@ internal static partial class PgBackRestErrors
                 + "Check the storage, and repair those relations.");
     }
 
+    /// <error>The backup is complete, but expiring old sets failed.</error>
     public static DrException ExpireFailed(string node, NodeCommand command, string label, DrException failure) =>
         DrException.Of(
             DrErrorKind.Remote, node, Running(command),
@@ -173,47 +191,57 @@ internal static partial class PgBackRestErrors
                 + "until Remove-PgBackRestBackup succeeds without a label.",
             failure);
 
+    /// <error>pgBackRest was denied access to a path.</error>
     private static DrException FileAccessRefused(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Permission, node, Running(command), Back(code, text),
             $"Give {command.User} access to that path. "
                 + "If root once wrote to a repository, some of its files belong to root.");
 
+    /// <error>pgBackRest found no primary.</error>
     private static DrException NotOnPrimary(string node, NodeCommand command, int code, string text) => DrException.Of(
         DrErrorKind.Precondition, node, Running(command), Back(code, text),
         "pgBackRest finds no primary there: the leader has just changed, or PostgreSQL is not running. "
             + "Try again: the leader is then looked up again.");
 
+    /// <error>pgBackRest rejects its configuration.</error>
     private static DrException ConfigurationRefused(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Precondition, node, Running(command), Back(code, text),
             "Correct pgBackRest's configuration on the node. "
                 + "It needs a section with the stanza's name from the topology, and pg1-path in it.");
 
+    /// <error>pgBackRest reports that the stanza belongs to another database or version.</error>
     private static DrException StanzaMismatch(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Precondition, node, Running(command), Back(code, text),
             "The stanza belongs to another database cluster or version. After a major upgrade, "
                 + "run pgbackrest stanza-upgrade. Otherwise correct the stanza or the repository.");
 
+    /// <error>pgBackRest cannot reach the repository host or the object store.</error>
     private static DrException RepositoryUnreachable(string node, NodeCommand command, int code, string text) =>
         DrException.Of(DrErrorKind.Unreachable, node, Running(command), Back(code, text), CheckConnection);
 
+    /// <error>The object store rejects pgBackRest's keys.</error>
     private static DrException RepositoryRefused(string node, NodeCommand command, int code, string text) =>
         DrException.Of(DrErrorKind.Authentication, node, Running(command), Back(code, text), CheckKeys);
 
+    /// <error>pgBackRest's TLS connection to the repository failed.</error>
     private static DrException RepositoryTlsFailed(string node, NodeCommand command, int code, string text) =>
         DrException.Of(DrErrorKind.Remote, node, Running(command), Back(code, text), CheckCertificates);
 
+    /// <error>pgBackRest cannot connect to PostgreSQL.</error>
     private static DrException DatabaseNotReached(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Unreachable, node, Running(command), Back(code, text),
             "Check that PostgreSQL runs there, and check pg1-port and pg1-socket-path in pgBackRest's configuration.");
 
+    /// <error>pgbackrest stop is in effect on the node.</error>
     private static DrException StanzaStopped(string node, NodeCommand command, int code, string text) => DrException.Of(
         DrErrorKind.Precondition, node, Running(command), Back(code, text),
         "Somebody ran pgbackrest stop there. When the reason no longer exists, run pgbackrest start.");
 
+    /// <error>pgBackRest was stopped on the node.</error>
     private static DrException BackRestTerminated(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Remote, node, Running(command),
@@ -221,20 +249,24 @@ internal static partial class PgBackRestErrors
             "Somebody stopped it on the node with pgbackrest stop or kill. "
                 + "There is no new set: take the backup again.");
 
+    /// <error>WAL did not reach the repository in time.</error>
     private static DrException ArchiveTimedOut(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Timeout, node, Running(command), Back(code, text),
             "WAL does not reach the repository, so no backup can complete. "
                 + "Check pg_stat_archiver, and archive-push in PostgreSQL's log.");
 
+    /// <error>pgBackRest reports that WAL archiving is not set up.</error>
     private static DrException ArchivingDisabled(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Precondition, node, Running(command), Back(code, text),
             "Set archive_mode and archive_command in Patroni's dynamic configuration and restart the members.");
 
+    /// <error>The passphrase in pgBackRest's configuration does not open the repository.</error>
     private static DrException CipherPassRefused(string node, NodeCommand command, int code, string text) =>
         DrException.Of(DrErrorKind.Authentication, node, Running(command), Back(code, text), CheckPassphrase);
 
+    /// <error>pgBackRest ended with an error that has no id of its own.</error>
     private static DrException PgBackRestFailed(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Remote, node, Running(command), Back(code, text),

@@ -33,26 +33,31 @@ internal static class PostgresErrors
         _ => PostgresQueryFailed(node, tried, error),
     };
 
+    /// <error>Nothing listens at PostgreSQL's socket.</error>
     public static DrException PostgresNotRunning(INode node, string socket, Exception cause) => DrException.Of(
         DrErrorKind.Unreachable, node.Name, $"Connecting to PostgreSQL at {socket}", "nothing listens at that socket",
         "Check that PostgreSQL runs there (its state in Get-PatroniCluster). "
             + "Check postgres.socketDirectory and postgres.port in the topology file.",
         cause);
 
+    /// <error>The database that the topology names does not exist.</error>
     private static DrException DatabaseMissing(INode node, string tried, Exception cause) => DrException.Of(
         DrErrorKind.NotFound, node.Name, tried, Answer(cause),
         "Correct postgres.database in the topology file, or restore the database.", cause);
 
+    /// <error>PostgreSQL is starting, stopping or recovering, and accepts no connection.</error>
     private static DrException PostgresNotAccepting(INode node, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Busy, node.Name, tried, Answer(cause),
         "The server is starting, stopping or recovering. Try again when it accepts connections. "
             + "Its log shows the progress.",
         cause);
 
+    /// <error>PostgreSQL ended the connection, as at a stop, restart or demotion.</error>
     private static DrException PostgresEndedConnection(INode node, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Unreachable, node.Name, tried, Answer(cause),
         "The server was stopped, restarted or demoted in the meantime. Check Get-PatroniCluster and try again.", cause);
 
+    /// <error>PostgreSQL refused the login.</error>
     private static DrException PostgresLoginRefused(INode node, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Authentication, node.Name, tried, Answer(cause),
         "pg_hba.conf must allow peer authentication for the operating-system user in postgres.user: "
@@ -60,23 +65,28 @@ internal static class PostgresErrors
             + "above any that asks for a password.",
         cause);
 
+    /// <error>The database role lacks a privilege.</error>
     private static DrException PostgresPermissionDenied(INode node, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Permission, node.Name, tried, Answer(cause),
         "postgres.user must be a superuser of the database server.", cause);
 
+    /// <error>PostgreSQL has no free connection.</error>
     private static DrException PostgresConnectionsExhausted(INode node, string tried, Exception cause) =>
         DrException.Of(
             DrErrorKind.Busy, node.Name, tried, Answer(cause),
             "Check in pg_stat_activity who uses the connections, and whether max_connections is high enough.", cause);
 
+    /// <error>PostgreSQL did not answer in time.</error>
     private static DrException PostgresTimedOut(INode node, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Timeout, node.Name, tried, Answer(cause),
         "Check on the node what the server waits for: storage that hangs, a lock, or an overloaded host.", cause);
 
+    /// <error>The connection to PostgreSQL broke.</error>
     private static DrException PostgresConnectionLost(INode node, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Unreachable, node.Name, tried, $"the connection broke ({Answer(cause)})",
         "Check that PostgreSQL and the host still run, and try again.", cause);
 
+    /// <error>PostgreSQL answered a query with an error.</error>
     private static DrException PostgresQueryFailed(INode node, string tried, Exception cause) => DrException.Of(
         DrErrorKind.Remote, node.Name, tried, Answer(cause), "The message is from PostgreSQL.", cause);
 

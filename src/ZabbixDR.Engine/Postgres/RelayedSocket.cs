@@ -149,6 +149,7 @@ internal sealed class RelayedSocket : IAsyncDisposable
         }
     }
 
+    /// <error>The path in TMPDIR is too long for a socket.</error>
     private static DrException TemporaryPathTooLong(string path) => DrException.Of(
         DrErrorKind.Precondition,
         null,

@@ -48,6 +48,7 @@ internal static partial class RolePasswords
         .Where(one => one.At > 0)
         .ToDictionary(one => one.Line[..one.At], one => one.Line[(one.At + Word.Length)..], StringComparer.Ordinal);
 
+    /// <error>The primary returned something that is not a password hash.</error>
     // Another node has sent it, and a superuser runs the statement.
     private static DrException HashUnreadable(string role) => DrException.Of(
         DrErrorKind.InvalidData,

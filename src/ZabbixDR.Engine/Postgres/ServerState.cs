@@ -85,6 +85,7 @@ internal sealed class ServerState
             : state;
     }
 
+    /// <error>PostgreSQL runs on the data directory, but not at the socket in the topology.</error>
     private static DrException ServerHidden(
         INode node, string dataDirectory, IReadOnlyList<string> processes) =>
         DrException.Of(

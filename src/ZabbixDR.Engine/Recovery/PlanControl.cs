@@ -55,6 +55,7 @@ public static class PlanControl
         DeploymentSession deployment, DrPlan plan, CancellationToken cancellation) =>
         (plan.Request as RecoveryRequest ?? throw PlanOutdated(plan)).PlanAsync(deployment, plan.Id, cancellation);
 
+    /// <error>The plan belongs to another deployment.</error>
     private static DrException PlanOfAnotherDeployment(
         string plan, DeploymentIdentity planned, DeploymentIdentity current) => DrException.Of(
         DrErrorKind.Precondition,
@@ -64,6 +65,7 @@ public static class PlanControl
         "Connect to that deployment, or make a plan for this one with New-DrPlan.");
 
     /// <summary>The error for a plan with steps that this version does not know.</summary>
+    /// <error>The plan has a format that this version cannot run.</error>
     internal static DrException PlanOutdated(DrPlan plan) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -71,6 +73,7 @@ public static class PlanControl
         $"version {plan.ModuleVersion} of the module wrote it, in a format that this version cannot run",
         "Run it with that version, or make a new plan.");
 
+    /// <error>The plan has run already.</error>
     private static DrException PlanWasRun(DrPlan plan) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -79,6 +82,7 @@ public static class PlanControl
         $"See that run with Get-DrRun {plan.Id}. If it stopped early, continue it with Resume-DrRun {plan.Id}. "
             + "To repeat the work, make a new plan with New-DrPlan.");
 
+    /// <error>The deployment changed after the plan was made.</error>
     private static DrException PlanDrifted(DrPlan plan, IReadOnlyList<string> drift) => DrException.Of(
         DrErrorKind.Precondition,
         null,

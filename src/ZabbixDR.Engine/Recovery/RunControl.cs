@@ -273,6 +273,7 @@ public static class RunControl
             .Where(history => DeploymentIdentity.Of(history.Plan).IsSameAs(deployment));
     }
 
+    /// <error>A copy of the journal has another plan than the other copies, and was ignored.</error>
     private static DrException JournalDisputed(RunHistory history, string node) => DrException.Of(
         DrErrorKind.InvalidData,
         node,
@@ -281,6 +282,7 @@ public static class RunControl
         "The copy was ignored. The module never changes a plan: check who can write files on that node.");
 
     /// <summary>The error for an id that no run has.</summary>
+    /// <error>Neither the management host nor a node that answers has the run's journal.</error>
     public static DrException RunNotFound(string run) => DrException.Of(
         DrErrorKind.NotFound,
         null,
@@ -288,6 +290,7 @@ public static class RunControl
         "neither this machine nor a node that answers has its journal",
         "Get-DrRun lists the known runs.");
 
+    /// <error>Another run rolls this run back, or has done so.</error>
     internal static DrException RunUndone(string run, string undo) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -296,6 +299,7 @@ public static class RunControl
         $"See Get-DrRun {undo}. If that run stopped early, continue it with Resume-DrRun {undo}. "
             + "Or give it up with Remove-DrLock, and start a new undo.");
 
+    /// <error>The run ended before it changed anything in use, so there is nothing to resume.</error>
     private static DrException RunNeverBegan(string run) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -303,6 +307,7 @@ public static class RunControl
         "it ended before it changed anything in use, and has released the lock",
         "Start again with the original command. It makes a new plan from the current state.");
 
+    /// <error>The run has succeeded, so there is nothing to resume.</error>
     private static DrException RunHasSucceeded(string run) => DrException.Of(
         DrErrorKind.Precondition,
         null,

@@ -48,6 +48,7 @@ public static class UndoPlan
         return plan;
     }
 
+    /// <error>This kind of recovery cannot be rolled back.</error>
     private static DrException UndoUnknown(DrPlan plan) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -56,6 +57,7 @@ public static class UndoPlan
         $"Continue the run with Resume-DrRun {plan.Id}. {ByHand}");
 
     /// <summary>The error for a run that is past its point of no return.</summary>
+    /// <error>The run cannot be rolled back: its old data is gone, or it passed the point of no return.</error>
     private static DrException NothingToGoBackTo(DrPlan undone, DrPlanStep begun) => DrException.Of(
         DrErrorKind.Precondition,
         begun.Node,

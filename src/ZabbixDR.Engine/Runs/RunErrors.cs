@@ -8,6 +8,7 @@ internal sealed class RunErrors(RunHistory history)
 {
     private DrPlan Plan => history.Plan;
 
+    /// <error>A step failed. The run keeps its lock and can be resumed.</error>
     public DrException StepFailed(DrPlanStep? step, DrException failure) => DrException.Of(
         failure.Kind,
         step?.Node ?? failure.Node,
@@ -29,6 +30,7 @@ internal sealed class RunErrors(RunHistory history)
             : $" Or undo the run with: Undo-DrRun {Plan.Id}.";
     }
 
+    /// <error>Another operator has taken over or abandoned the run.</error>
     public DrException RunTakenOver(DrException failure) => DrException.Of(
         DrErrorKind.Busy,
         failure.Node,
@@ -37,6 +39,7 @@ internal sealed class RunErrors(RunHistory history)
         $"Do nothing here. Get-DrRun {Plan.Id} and Get-DrLock show who works on it, and its progress.",
         failure);
 
+    /// <error>The run failed before it changed anything in use.</error>
     public DrException NothingBegun(DrPlanStep? step, DrException failure, string? kept)
     {
         var release = kept is null
@@ -83,6 +86,7 @@ internal sealed class RunErrors(RunHistory history)
 
     private static bool IsDone(DrStepStatus status) => status is DrStepStatus.Done or DrStepStatus.AlreadyDone;
 
+    /// <error>The commands of a step succeeded, but its postcondition is not met.</error>
     public static DrException StepUnproven(DrPlanStep step, StepState state) => DrException.Of(
         DrErrorKind.InvalidData,
         step.Node,
@@ -90,6 +94,7 @@ internal sealed class RunErrors(RunHistory history)
         $"its commands reported no failure, but the step is not done: {state.Detail}",
         $"The step is done when this is true: {step.Proof}");
 
+    /// <error>A step made no progress within its time limit.</error>
     public static DrException StepTimedOut(DrPlanStep step, string lastState, Exception cause) => DrException.Of(
         DrErrorKind.Timeout,
         step.Node,
@@ -98,6 +103,7 @@ internal sealed class RunErrors(RunHistory history)
         "Check the node: the work may still be in progress.",
         cause);
 
+    /// <error>The user interrupted the run.</error>
     public DrException StepStopped(DrPlanStep? step, Exception? cause) => DrException.Of(
         DrErrorKind.Precondition,
         step?.Node,

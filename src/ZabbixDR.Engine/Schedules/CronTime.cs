@@ -72,6 +72,7 @@ internal sealed partial record CronTime
         return Enumerable.Range(ends[0], count).Select(day => day % s_days.Length);
     }
 
+    /// <error>The host has no systemd, and cron cannot express a time of the schedule.</error>
     private static DrException ScheduleTimeNotForCron(string calendar) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

@@ -66,6 +66,7 @@ internal sealed class CronTimers(string deployment) : JobTimers(deployment)
         return new JobRun(run?.Started, DrScheduleResult.Missed, $"it did not run at {due:u}: {reason}");
     }
 
+    /// <error>Neither systemd nor cron runs on the host.</error>
     private static DrException SchedulerMissing(INode node) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,

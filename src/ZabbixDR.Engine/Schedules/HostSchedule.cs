@@ -263,6 +263,7 @@ public sealed class HostSchedule
         }
     }
 
+    /// <error>The node has no scheduled jobs.</error>
     private static DrException NodeWithoutJobs(
         DeploymentSession deployment, INode idle, IEnumerable<INode> others) => DrException.Of(
         DrErrorKind.InvalidInput,
@@ -272,6 +273,7 @@ public sealed class HostSchedule
         $"Nothing was changed. These hosts have jobs: {string.Join(", ", others.Select(node => node.Name))}. Jobs that "
             + $"need the module run on the machine where you install them, now {deployment.Nodes.Here.Name}.");
 
+    /// <error>The deployment's name cannot be part of a systemd unit's name.</error>
     private static DrException DeploymentNameUnfit(DrTopology topology) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

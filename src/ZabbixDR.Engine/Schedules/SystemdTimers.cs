@@ -127,6 +127,7 @@ internal sealed class SystemdTimers(string deployment) : JobTimers(deployment)
 
         """;
 
+    /// <error>systemd rejects a time of the schedule.</error>
     private static DrException ScheduleTimeInvalid(INode node, string time, string said) => DrException.Of(
         DrErrorKind.InvalidInput,
         node.Name,

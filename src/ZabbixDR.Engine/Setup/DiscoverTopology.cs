@@ -79,6 +79,7 @@ public static class DiscoverTopology
         });
     }
 
+    /// <error>The node has no Patroni configuration.</error>
     private static DrException PatroniNotFound(INode node, string file) => DrException.Of(
         DrErrorKind.NotFound,
         node.Name,

@@ -63,6 +63,7 @@ public static class SaveTopology
         }
     }
 
+    /// <error>The topology file exists, and -Force is missing.</error>
     private static DrException TopologyFileExists(string path) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -70,6 +71,7 @@ public static class SaveTopology
         "the file exists",
         "Choose another file, or replace this one with -Force.");
 
+    /// <error>The folder of the new topology file does not exist.</error>
     private static DrException TopologyFolderMissing(string path) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

@@ -117,6 +117,7 @@ public static class WriteSudoRules
         && user[0] != '-'
         && user.All(letter => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter is '_' or '-');
 
+    /// <error>Neither access.user nor -User names the login user.</error>
     private static DrException LoginUserUnnamed() => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -124,6 +125,7 @@ public static class WriteSudoRules
         "the topology file has no login user (access.user), and -User is missing",
         "Name the user with -User.");
 
+    /// <error>The name of the login user is not valid for sudo rules.</error>
     private static DrException LoginUserUnfit(string user) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

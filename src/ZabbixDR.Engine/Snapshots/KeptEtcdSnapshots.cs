@@ -45,6 +45,7 @@ public static class KeptEtcdSnapshots
     }
 
     /// <summary>The error for an object from the pipeline that is not a snapshot.</summary>
+    /// <error>The piped object names no etcd snapshot.</error>
     public static DrException EtcdSnapshotUnnamed() => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -53,6 +54,7 @@ public static class KeptEtcdSnapshots
         "Nothing was changed. Pipe the output of Get-EtcdSnapshot or Get-ChildItem.");
 
     /// <summary>The error for a name that no snapshot has.</summary>
+    /// <error>No place that was read has an etcd snapshot with this name.</error>
     public static DrException EtcdSnapshotMissing(string name) => DrException.Of(
         DrErrorKind.NotFound,
         null,

@@ -35,6 +35,7 @@ public static class RemoveEtcdSnapshot
         }
     }
 
+    /// <error>The etcd snapshot could not be deleted.</error>
     private static DrException SnapshotNotRemoved(EtcdSnapshotFile file, Exception cause) => DrException.Of(
         DrErrorKind.Permission,
         null,

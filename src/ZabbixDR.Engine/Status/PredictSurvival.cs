@@ -11,6 +11,11 @@ namespace ZabbixDR.Engine.Status;
 /// Predicts what happens if a site, a link between sites or a node is lost: from the place of each node, its present
 /// state and the settings that are in force.
 /// </summary>
+/// <checks commands="Test-DrSurvival">
+/// <check id="site.SITE">The service survives the loss of this site.</check>
+/// <check id="link.SITE-SITE">The service survives the loss of the network link between two sites.</check>
+/// <check id="node.NODE">The service survives the loss of this node.</check>
+/// </checks>
 public static class PredictSurvival
 {
     private const string AskScenario = "See Get-DrScenario, and repeat the test when the service runs again.";
@@ -65,6 +70,7 @@ public static class PredictSurvival
         [.. Predict(state).Select(one => one.Survival)];
 
     /// <summary>The error for a name that is no site, link or node.</summary>
+    /// <error>The topology has no such site, link or node.</error>
     public static DrException LossUnknown(string name, IEnumerable<DrSurvival> known) => DrException.Of(
         DrErrorKind.NotFound,
         null,

@@ -11,6 +11,13 @@ namespace ZabbixDR.Engine.Status;
 /// Rehearses the loss of a site while the service runs: computes what would happen, plans the failover, looks for the
 /// hooks, and restores the newest backup at another site.
 /// </summary>
+/// <checks commands="Invoke-DrDrill">
+/// <check id="drill.survival">The service would survive the loss of the site without an operator.</check>
+/// <check id="drill.plan">The failover can be planned.</check>
+/// <check id="drill.hook-fence">The program of hooks.fence is on the management host.</check>
+/// <check id="drill.hook-dnsupdate">The program of hooks.dnsUpdate is on the management host.</check>
+/// <check id="drill.hook-notify">The program of hooks.notify is on the management host.</check>
+/// </checks>
 public sealed class RehearseSiteLoss
 {
     // Longer than for a look in an emergency: the sites are there, and a slow answer must not fail the rehearsal.
@@ -96,6 +103,7 @@ public sealed class RehearseSiteLoss
     }
 
     /// <summary>The error for a rehearsal that did not pass.</summary>
+    /// <error>A part of the site-loss drill failed.</error>
     public static DrException DrillFailed(DrDrill drill)
     {
         var failed = drill.Checks.Where(check => check.Status is CheckStatus.Fail or CheckStatus.Error);
@@ -154,6 +162,7 @@ public sealed class RehearseSiteLoss
             : left.Count == repositories.Count ? null : left[0].Number;
     }
 
+    /// <error>All repositories are on hosts of the site whose loss is rehearsed.</error>
     private static DrException BackupsLostToo(string site, List<RepositorySettings> repositories) => DrException.Of(
         DrErrorKind.Precondition,
         null,

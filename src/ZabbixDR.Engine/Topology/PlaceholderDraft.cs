@@ -170,6 +170,7 @@ public static class PlaceholderDraft
             : throw PlaceholderInvalid(name, "not a whole number above 0");
     }
 
+    /// <error>There is no placeholder with this name.</error>
     private static DrException PlaceholderUnknown(string name)
     {
         var hint = Nearest.Hint(name, Placeholders.Keys.Keys);
@@ -181,6 +182,7 @@ public static class PlaceholderDraft
             $"{hint} Use one of these names: {string.Join(", ", Placeholders.Keys.Keys)}.".TrimStart());
     }
 
+    /// <error>The value of a placeholder is invalid.</error>
     // The message does not contain the value, which may be a secret under a wrong name.
     private static DrException PlaceholderInvalid(string name, string reason) => DrException.Of(
         DrErrorKind.InvalidInput,

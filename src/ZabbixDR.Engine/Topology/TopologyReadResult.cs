@@ -10,6 +10,7 @@ public sealed record TopologyReadResult(DrTopology? Topology, IReadOnlyList<Topo
     public DrTopology Require() => Topology
         ?? throw TopologyInvalid([.. Diagnostics.Where(finding => finding.Severity == DiagnosticSeverity.Error)]);
 
+    /// <error>The topology file has errors. The message lists them with their positions.</error>
     private static DrException TopologyInvalid(IReadOnlyList<TopologyDiagnostic> errors)
     {
         var count = errors.Count == 1 ? "1 error" : $"{errors.Count} errors";

@@ -91,6 +91,7 @@ public static class TopologyReader
             : new StreamReader(new MemoryStream(buffer, 0, length)).ReadToEnd();
     }
 
+    /// <error>All users can write to the topology file.</error>
     private static DrException TopologyExposed(string file) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -98,6 +99,7 @@ public static class TopologyReader
         "all users can write to it, and it decides where passwords are sent and what runs as root",
         $"Check its content, then run chmod o-w {file}.");
 
+    /// <error>The topology file cannot be read.</error>
     private static DrException TopologyUnreadable(string file, string reason, Exception? cause) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

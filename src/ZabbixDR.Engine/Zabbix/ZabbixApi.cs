@@ -118,6 +118,7 @@ internal sealed class ZabbixApi : IDisposable
             : answer?["result"] ?? throw FrontendFailed("its answer has no result", null);
     }
 
+    /// <error>A request to the API of a Zabbix frontend failed.</error>
     private DrException FrontendFailed(string reason, Exception? cause) => DrException.Of(
         DrErrorKind.Remote,
         null,

@@ -68,6 +68,7 @@ internal sealed record ZabbixContent(string Version, string Hosts, string Items,
     /// <summary>The error for a database without Zabbix's tables.</summary>
     /// <param name="node">The node of the server.</param>
     /// <param name="database">The database.</param>
+    /// <error>The database has none of Zabbix's tables, or their owner may not log in.</error>
     public static DrException ZabbixTablesMissing(INode node, string database) => DrException.Of(
         DrErrorKind.InvalidData,
         node.Name,
@@ -75,6 +76,7 @@ internal sealed record ZabbixContent(string Version, string Hosts, string Items,
         $"it {NotThere}",
         "Check postgres.database in the topology file. Nothing was changed.");
 
+    /// <error>Zabbix's tables do not have the expected form.</error>
     // The tables' owner could put views in their place.
     private static DrException ContentUnreadable() => DrException.Of(
         DrErrorKind.InvalidData,

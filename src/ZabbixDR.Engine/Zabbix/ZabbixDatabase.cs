@@ -174,6 +174,7 @@ public static class ZabbixDatabase
 
     private static string? StateOf(Exception error) => (error.InnerException as DbException)?.SqlState;
 
+    /// <error>The database is not that of Zabbix 6.0 or later.</error>
     private static DrException ZabbixSchemaMissing(string node, string database, Exception? cause) => DrException.Of(
         DrErrorKind.InvalidData,
         node,
@@ -183,6 +184,7 @@ public static class ZabbixDatabase
             + "Correct postgres.database in the topology file, or restore the database.",
         cause);
 
+    /// <error>Zabbix's HA nodes cannot be read from the database.</error>
     private static DrException ZabbixUnreadable(
         string node, string database, string cameBack, Exception? cause) =>
         DrException.Of(

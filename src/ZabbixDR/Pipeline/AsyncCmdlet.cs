@@ -216,6 +216,7 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
         }
     }
 
+    /// <error>The command needs a confirmation, and the session cannot ask for one.</error>
     private static DrException NobodyToAnswer(string reason, Exception? cause, string answer = "-Confirm:$false") =>
         DrException.Of(
             DrErrorKind.Precondition,
@@ -228,6 +229,7 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     private object?[] BoundValues() =>
         [.. MyInvocation.BoundParameters.Keys.Select(name => GetType().GetProperty(name)?.GetValue(this))];
 
+    /// <error>The pipeline has several objects, and the command accepts one.</error>
     private static DrException SeveralInputs() => DrException.Of(
         DrErrorKind.Precondition,
         null,

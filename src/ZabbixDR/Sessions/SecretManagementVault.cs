@@ -75,6 +75,7 @@ internal sealed class SecretManagementVault : ISecretVault
         _ => null,
     };
 
+    /// <error>A secret refers to a vault, and the SecretManagement module cannot be imported.</error>
     private static DrException SecretVaultModuleMissing(
         SecretReference reference, string purpose, RuntimeException cause) => DrException.Of(
         DrErrorKind.Precondition,
@@ -86,6 +87,7 @@ internal sealed class SecretManagementVault : ISecretVault
         + "or name another place for the secret in the topology file (env:NAME, file:PATH).",
         cause);
 
+    /// <error>Get-Secret failed.</error>
     // Do not pass the cause on: an error record of a vault can contain the parameters of the call.
     private static DrException SecretVaultRefused(
         SecretReference reference, string purpose, RuntimeException cause) => DrException.Of(
@@ -96,6 +98,7 @@ internal sealed class SecretManagementVault : ISecretVault
         $"Try Get-Secret {reference.Name} in this session. Get-SecretInfo lists the names. "
         + "Unlock a locked vault with its own command (Unlock-SecretStore).");
 
+    /// <error>The secret in the vault is empty or is not text.</error>
     private static DrException SecretVaultUnfit(SecretReference reference, string purpose) => DrException.Of(
         DrErrorKind.Precondition,
         null,

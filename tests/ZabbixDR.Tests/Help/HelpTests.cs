@@ -36,6 +36,30 @@ public sealed class HelpTests
     }
 
     [Fact]
+    public void Every_cmdlet_has_related_links_that_lead_to_other_help()
+    {
+        const string Script =
+            """
+            $module = Get-Module ZabbixDR
+            $topics = [IO.Directory]::GetFiles("$($module.ModuleBase)/en-US", '*.help.txt') -replace '.*[/\\]|\.help\.txt$'
+            $known = @($module.ExportedCmdlets.Keys) + $topics
+            foreach ($name in $module.ExportedCmdlets.Keys) {
+                $links = (Get-Help $name).relatedLinks.navigationLink.linkText
+                if (-not $links) { "$name has no related link: write a <seealso> on its class." }
+                foreach ($link in $links) { if ($link -notin $known -or $link -eq $name) { "$name links to $link." } }
+            }
+            """;
+        using var session = ModuleSession.Open();
+
+        Assert.Empty(session.Run(Script).Require().Output);
+    }
+
+    [Fact]
+    public void The_help_names_no_page_that_the_package_lacks() => Assert.All(
+        Directory.GetFiles(Path.Combine(Path.GetDirectoryName(ModuleSession.Manifest)!, "en-US")),
+        file => Assert.DoesNotMatch(@"docs/\S+\.md", File.ReadAllText(file)));
+
+    [Fact]
     public void The_committed_pages_are_those_that_the_code_gives()
     {
         var generated = Pages(Path.Combine(ModuleSession.RepositoryRoot, "out", "help", "cmdlets"));

@@ -86,6 +86,7 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
 
     private static string Show(string key, string value) => $"{key}: {ShownValue.Of(key, value)}";
 
+    /// <error>A setting in patroni.yml or from ALTER SYSTEM overrides Patroni's archiving settings.</error>
     private static DrException ArchivingOverridden(string node, string finding, string remedy) => DrException.Of(
         DrErrorKind.Precondition,
         node,

@@ -315,6 +315,7 @@ public sealed class EnableWalArchiving
         };
     }
 
+    /// <error>The repository does not accept WAL yet, so archiving was not turned on.</error>
     private static DrException RepositoryUnready(DrException failure) => DrException.Of(
         DrErrorKind.Precondition,
         failure.Node,
@@ -324,6 +325,7 @@ public sealed class EnableWalArchiving
         + "With archiving on and no stanza, WAL accumulates on the primary.",
         failure);
 
+    /// <error>A node does not answer or overrides the settings, so archiving was not turned on.</error>
     private static DrException ArchivingUnprepared(List<DrException> failures) => DrException.Of(
         DrErrorKind.Precondition,
         failures.Count == 1 ? failures[0].Node : null,
@@ -331,6 +333,7 @@ public sealed class EnableWalArchiving
         string.Join("; ", failures.Select(failure => failure.Message.TrimEnd('.'))),
         "Nothing was changed on any node. Correct this, then run the command again.");
 
+    /// <error>An archiving setting did not take effect, and no restart is pending.</error>
     private static DrException ArchivingNotInEffect(string node, string finding, TimeSpan limit) => DrException.Of(
         DrErrorKind.Timeout,
         node,

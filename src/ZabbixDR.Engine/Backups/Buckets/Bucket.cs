@@ -126,6 +126,7 @@ internal sealed class Bucket : IDisposable
         }
     }
 
+    /// <error>The topology has no key with which the module can open the bucket.</error>
     private static DrException BucketKeyMissing(RepositorySettings repository) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -133,6 +134,7 @@ internal sealed class Bucket : IDisposable
         $"the topology has no key for it, and keyType {repository.KeyType} works for pgBackRest only",
         "Add key and keySecret to the repository in the topology file.");
 
+    /// <error>The object store refused a request to the bucket.</error>
     private DrException BucketRefused(AmazonServiceException refusal) => DrException.Of(
         refusal.ErrorCode == "AccessDenied" ? DrErrorKind.Permission : DrErrorKind.Remote,
         _node,
@@ -140,6 +142,7 @@ internal sealed class Bucket : IDisposable
         $"{refusal.ErrorCode}: {refusal.Message}",
         refusal.ErrorCode == "AccessDenied" ? Rights : "Debug-DrDeployment S3 finds the cause.");
 
+    /// <error>The object store could not be reached.</error>
     private DrException BucketUnreachable(Exception error) => DrException.Of(
         DrErrorKind.Unreachable,
         _node,

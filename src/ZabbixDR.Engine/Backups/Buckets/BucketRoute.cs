@@ -64,6 +64,7 @@ internal sealed class BucketRoute : HttpClientFactory, IDisposable
 
     public void Dispose() => _handler.Dispose();
 
+    /// <error>The CA file of the object store is missing or has no certificate.</error>
     private static DrException BucketCaMissing(INode node, string file) => DrException.Of(
         DrErrorKind.NotFound,
         node.Name,

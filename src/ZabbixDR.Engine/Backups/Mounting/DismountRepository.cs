@@ -130,6 +130,7 @@ public sealed class DismountRepository
         return now.Describe(changes);
     }
 
+    /// <error>The repository could not be unmounted.</error>
     private DrException DismountFailed(DrException? cause) => DrException.Of(
         cause?.Kind ?? DrErrorKind.Remote,
         _place.Node.Name,

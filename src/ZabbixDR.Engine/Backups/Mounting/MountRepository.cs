@@ -244,6 +244,7 @@ public sealed class MountRepository
         }
     }
 
+    /// <error>The program that mounts NFS is not installed.</error>
     private static DrException PackageMissing(INode node) => DrException.Of(
         DrErrorKind.NotFound,
         node.Name,
@@ -251,6 +252,7 @@ public sealed class MountRepository
         $"{NfsHelper} does not exist",
         "Install it: apt-get install nfs-common on Debian, dnf install nfs-utils on RHEL.");
 
+    /// <error>The mount point is not an empty directory.</error>
     private static DrException MountPointInUse(INode node, string directory, NodeFileKind kind) => DrException.Of(
         DrErrorKind.InvalidData,
         node.Name,
@@ -260,6 +262,7 @@ public sealed class MountRepository
             : $"it is not a directory, but {kind}",
         "pgBackRest may have written there while nothing was mounted. Check the content, and move it elsewhere.");
 
+    /// <error>The repository could not be mounted. /etc/fstab is unchanged.</error>
     private DrException MountFailed(DrException? cause)
     {
         var reason = cause?.Message.TrimEnd('.')
@@ -277,6 +280,7 @@ public sealed class MountRepository
             cause);
     }
 
+    /// <error>The owner of the repository's directory could not be changed.</error>
     private DrException OwnershipRefused(string said) => DrException.Of(
         DrErrorKind.Permission,
         _place.Node.Name,
@@ -285,6 +289,7 @@ public sealed class MountRepository
         "An NFS server that maps root to nobody (root_squash) refuses it. Change the owner on the server "
         + "to this user's number, or export the directory with no_root_squash.");
 
+    /// <error>The database user cannot write to the mounted repository.</error>
     private DrException RepositoryNotWritable(string said) => DrException.Of(
         DrErrorKind.Permission,
         _place.Node.Name,

@@ -56,6 +56,7 @@ internal sealed class RepositoryAccess(DeploymentSession deployment, INode node,
     /// <param name="owner">The number of its owner.</param>
     /// <param name="file">The file.</param>
     /// <param name="numbers">The result of <see cref="ReadNumbersAsync"/>.</param>
+    /// <error>Files of the repository belong to another uid than that of the database user.</error>
     public DrException RepositoryOwnerDiffers(string owner, string file, Dictionary<string, string> numbers)
     {
         var own = numbers.GetValueOrDefault(node.Name);
@@ -80,6 +81,7 @@ internal sealed class RepositoryAccess(DeploymentSession deployment, INode node,
             remedy);
     }
 
+    /// <error>The NFS file handle of the repository's mount is stale.</error>
     private DrException RepositoryStale() => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,

@@ -120,6 +120,7 @@ internal sealed record RepositoryPlace(
         };
     }
 
+    /// <error>The topology has no such repository that nodes mount.</error>
     private static DrException NothingToMount(int? number) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

@@ -13,6 +13,19 @@ namespace ZabbixDR.Engine.Checks.Diagnosis;
 /// WAL archiving on the primary: whether it is on, which file sets it, whether the command is right, and why the last
 /// attempt failed.
 /// </summary>
+/// <checks commands="Debug-DrDeployment">
+/// <check id="archiving">WAL archiving was not checked: the status is Skipped or Error.</check>
+/// <check id="archiving.ok">WAL is archived, with no failure since the last success.</check>
+/// <check id="archiving.behind">WAL accumulates faster than it is archived.</check>
+/// <check id="archiving.command-differs">archive_command is not pgBackRest's archive-push to the stanza.</check>
+/// <check id="archiving.failing">The last attempt to archive WAL failed.</check>
+/// <check id="archiving.library-set">archive_library is set, so PostgreSQL ignores archive_command.</check>
+/// <check id="archiving.may-drop">archive-push-queue-max is set, which can cause a WAL gap.</check>
+/// <check id="archiving.mode-off">archive_mode is off.</check>
+/// <check id="archiving.no-timeout">archive_timeout is 0, so WAL can wait for hours.</check>
+/// <check id="archiving.overridden">ALTER SYSTEM overrides an archiving setting of Patroni.</check>
+/// <check id="archiving.restart-pending">A new archive_mode waits for a restart of PostgreSQL.</check>
+/// </checks>
 internal sealed class ArchivingDiagnosis : ICheck
 {
     private const string Enable = "Run Enable-PgWalArchiving -Restart. It restarts the replicas first.";

@@ -9,6 +9,26 @@ namespace ZabbixDR.Engine.Checks.Diagnosis;
 /// to the keys, bucket and region in pgbackrest.conf of the node. Secrets are never read: the store says whether they
 /// are right.
 /// </summary>
+/// <checks commands="Debug-DrDeployment">
+/// <check id="s3">The object store was not checked: the status is Skipped or Error.</check>
+/// <check id="s3.ok">The keys of the node open the bucket.</check>
+/// <check id="s3.bucket-missing">The object store has no such bucket.</check>
+/// <check id="s3.certificate">The node does not trust the certificate of the object store.</check>
+/// <check id="s3.clock-skew">The clocks of the node and the object store differ too much.</check>
+/// <check id="s3.curl-missing">curl is not installed, so the connection cannot be checked.</check>
+/// <check id="s3.denied">The access key may not list the bucket.</check>
+/// <check id="s3.key-unknown">The object store does not know the access key.</check>
+/// <check id="s3.name-unknown">The node cannot resolve the name of the endpoint.</check>
+/// <check id="s3.no-answer">The request to the object store failed for another reason.</check>
+/// <check id="s3.no-tls">The endpoint does not speak TLS correctly.</check>
+/// <check id="s3.refused">The object store refused pgBackRest for another reason.</check>
+/// <check id="s3.region-wrong">The bucket is in another region.</check>
+/// <check id="s3.secret-wrong">The secret of the access key is wrong.</check>
+/// <check id="s3.settings-differ">The node's settings for the object store differ from the topology.</check>
+/// <check id="s3.silent">The endpoint does not answer in time.</check>
+/// <check id="s3.unreachable">Nothing accepts connections at the endpoint.</check>
+/// <check id="s3.uri-style">The bucket's host name does not resolve: the store may need the URI style path.</check>
+/// </checks>
 internal sealed class S3Diagnosis : ICheck
 {
     public string Id => "s3";

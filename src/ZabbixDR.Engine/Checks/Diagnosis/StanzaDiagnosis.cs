@@ -8,6 +8,30 @@ namespace ZabbixDR.Engine.Checks.Diagnosis;
 /// pgBackRest's configuration on each server, compared with the running server, and the stanza in the repositories,
 /// compared with the running database.
 /// </summary>
+/// <checks commands="Debug-DrDeployment">
+/// <check id="stanza">The stanza was not checked: the status is Skipped or Error.</check>
+/// <check id="stanza.ok">The configuration and the stanza fit the running server.</check>
+/// <check id="stanza.configuration-doubtful">pgBackRest warns about an option of its configuration.</check>
+/// <check id="stanza.configuration-missing">The node has no pgBackRest configuration.</check>
+/// <check id="stanza.configuration-refused">pgBackRest rejects its configuration.</check>
+/// <check id="stanza.configuration-unreadable">pgBackRest's configuration cannot be read.</check>
+/// <check id="stanza.damaged">The stanza has no readable backup.info.</check>
+/// <check id="stanza.data-directory-differs">pg1-path is not the data directory of the server.</check>
+/// <check id="stanza.denied">Access to the stanza in the repository is denied.</check>
+/// <check id="stanza.missing">The repository does not have the stanza.</check>
+/// <check id="stanza.no-standby">backup-standby=y is set, but no standby can be used.</check>
+/// <check id="stanza.other-database">The stanza belongs to a database with another system identifier.</check>
+/// <check id="stanza.other-version">The stanza belongs to another major version of PostgreSQL.</check>
+/// <check id="stanza.passphrase-wrong">The node's passphrase or keys do not open the repository.</check>
+/// <check id="stanza.port-differs">pg1-port is not the port of the server.</check>
+/// <check id="stanza.repository-empty">The repository's directory is missing or empty.</check>
+/// <check id="stanza.section-missing">The configuration has no section for the stanza.</check>
+/// <check id="stanza.server-silent">PostgreSQL does not answer, so the stanza cannot be compared with it.</check>
+/// <check id="stanza.socket-differs">pg1-socket-path is not a socket directory of the server.</check>
+/// <check id="stanza.stopped">pgbackrest stop is in effect on the node.</check>
+/// <check id="stanza.unreadable">The stanza cannot be read for another reason.</check>
+/// <check id="stanza.versions-differ">The repositories disagree: one missed a stanza-upgrade.</check>
+/// </checks>
 internal sealed class StanzaDiagnosis : ICheck
 {
     private const string Install = "Run Install-PgBackRestConfiguration.";

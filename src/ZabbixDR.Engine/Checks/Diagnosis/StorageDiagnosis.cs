@@ -7,6 +7,23 @@ using ZabbixDR.Engine.PgBackRest.Repository;
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 
 /// <summary>Repositories in a file system: the file server, the mount, the owner, permissions and free space.</summary>
+/// <checks commands="Debug-DrDeployment">
+/// <check id="storage">The storage was not checked: the status is Skipped or Error.</check>
+/// <check id="storage.ok">The database user can write to the repository, and it has free disk space.</check>
+/// <check id="storage.denied">The database user cannot access the repository's path.</check>
+/// <check id="storage.full">The file system has almost no disk space, or no inodes, left.</check>
+/// <check id="storage.hangs">Access to the repository's path hangs.</check>
+/// <check id="storage.mount-differs">Another file system is mounted than the topology names.</check>
+/// <check id="storage.not-mounted">The repository's file system is not mounted.</check>
+/// <check id="storage.not-writable">The database user owns the repository, but cannot write to it.</check>
+/// <check id="storage.owner-differs">Files of the repository belong to another user.</check>
+/// <check id="storage.path-missing">The repository's path does not exist.</check>
+/// <check id="storage.read-only">The file system is mounted read-only.</check>
+/// <check id="storage.room-unknown">The free disk space could not be read.</check>
+/// <check id="storage.server-silent">The node cannot connect to the file server.</check>
+/// <check id="storage.server-unknown">The node cannot resolve the name of the file server.</check>
+/// <check id="storage.stale">The NFS file handle of the mount is stale.</check>
+/// </checks>
 internal sealed class StorageDiagnosis : ICheck
 {
     // NFS 4. Version 3 also needs the port mapper.

@@ -11,6 +11,17 @@ namespace ZabbixDR.Engine.Checks.Settings;
 /// Compares pgBackRest's configuration on the nodes with the topology, and between the nodes. Secrets are masked on the
 /// node. They are compared only if the login user can read the file, and never shown.
 /// </summary>
+/// <checks commands="Test-PgBackRestConfiguration">
+/// <check id="pgbackrest.config.accepted">pgBackRest accepts every option.</check>
+/// <check id="pgbackrest.config.duplicate">No option is set twice.</check>
+/// <check id="pgbackrest.config.file">The configuration file can be read.</check>
+/// <check id="pgbackrest.config.nodes">The PostgreSQL nodes have the same options.</check>
+/// <check id="pgbackrest.config.option">An option has the value that the topology requires.</check>
+/// <check id="pgbackrest.config.owner">The file belongs to pgBackRest's user and has mode 0640.</check>
+/// </checks>
+/// <checks commands="Test-PgBackRestConfiguration Test-DrTopology">
+/// <check id="pgbackrest.config.secret">A secret on the node is the one of the topology.</check>
+/// </checks>
 public static class ComparePgBackRestConfiguration
 {
     private const string Prefix = "pgbackrest.config.";

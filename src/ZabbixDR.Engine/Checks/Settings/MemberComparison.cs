@@ -6,6 +6,10 @@ using ZabbixDR.Engine.Patroni.Config;
 namespace ZabbixDR.Engine.Checks.Settings;
 
 /// <summary>Compares the nodes in the topology file with the members that Patroni and etcd list.</summary>
+/// <checks commands="Test-DrTopology">
+/// <check id="etcd.members">etcd's members and their addresses are those of the topology.</check>
+/// <check id="patroni.members">Patroni's members and their addresses are those of the topology.</check>
+/// </checks>
 internal static class MemberComparison
 {
     private const string PatroniId = "patroni.members";

@@ -11,6 +11,31 @@ namespace ZabbixDR.Engine.Checks.Settings;
 
 /// <summary>Compares the topology file with one node.</summary>
 /// <param name="topology">The topology file.</param>
+/// <checks commands="Test-DrTopology">
+/// <check id="node.reachable">The node can be reached.</check>
+/// <check id="node.machineId">The node has the machine id of the topology.</check>
+/// <check id="node.roles">The services of the node's roles run, and those of other roles do not.</check>
+/// <check id="patroni.configFile">Patroni uses the configuration file that the topology names.</check>
+/// <check id="patroni.name">Patroni's member name is the name of the node.</check>
+/// <check id="patroni.namespace">Patroni uses the key prefix of the topology.</check>
+/// <check id="patroni.rest.port">Patroni's REST API has the port of the topology.</check>
+/// <check id="patroni.scope">Patroni has the cluster name of the topology.</check>
+/// <check id="pooler.unit">The connection pooler runs.</check>
+/// <check id="postgres.dataDirectory">Patroni uses the data directory of the topology.</check>
+/// <check id="postgres.port">Patroni gives PostgreSQL the port of the topology.</check>
+/// <check id="postgres.version">The data directory has the major version of the topology.</check>
+/// <check id="pgbackrest.cipherPass">
+/// The repository is encrypted on the node if, and only if, the topology says so.
+/// </check>
+/// <check id="pgbackrest.configFile">pgBackRest's configuration file exists.</check>
+/// <check id="pgbackrest.dataDirectory">pg1-path is the data directory of the topology.</check>
+/// <check id="pgbackrest.repository">The repository has the type and the path of the topology.</check>
+/// <check id="pgbackrest.repository.bucket">The repository has the bucket of the topology.</check>
+/// <check id="pgbackrest.repository.host">The node uses the repository host of the topology.</check>
+/// <check id="pgbackrest.retention.diff">The retention of differential backups is that of the topology.</check>
+/// <check id="pgbackrest.retention.full">The retention of full backups is that of the topology.</check>
+/// <check id="pgbackrest.stanza">pgBackRest's configuration has the stanza of the topology.</check>
+/// </checks>
 internal sealed class NodeComparison(DrTopology topology)
 {
     internal const string PgBackRestFileId = "pgbackrest.configFile";

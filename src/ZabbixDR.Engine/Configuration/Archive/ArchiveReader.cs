@@ -188,6 +188,7 @@ internal sealed class ArchiveReader : IAsyncDisposable
         _ => null,
     };
 
+    /// <error>The configuration archive is damaged.</error>
     private static DrException ConfigurationArchiveDamaged(string path, Exception cause) => DrException.Of(
         DrErrorKind.InvalidData,
         null,

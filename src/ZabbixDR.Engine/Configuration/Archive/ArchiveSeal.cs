@@ -113,6 +113,7 @@ internal static class ArchiveSeal
         return aes;
     }
 
+    /// <error>configuration.key is too short.</error>
     private static DrException ConfigurationKeyWeak(int length) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

@@ -68,6 +68,7 @@ internal static class ConfigurationArchiveFile
         }
     }
 
+    /// <error>The archive is encrypted, and the topology has no configuration.key.</error>
     private static DrException ConfigurationKeyMissing(string name) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -76,6 +77,7 @@ internal static class ConfigurationArchiveFile
         "Set the key that it was made with.");
 
     /// <summary>The error for an archive that the key of the topology does not protect.</summary>
+    /// <error>The topology has a configuration.key, but the archive is not encrypted.</error>
     public static DrException ConfigurationArchiveUnproven(string name) => DrException.Of(
         DrErrorKind.InvalidData,
         null,
@@ -83,6 +85,7 @@ internal static class ConfigurationArchiveFile
         "the topology has a configuration.key, but the archive is not encrypted: anybody could have changed it",
         "Make a new archive with Backup-DrConfiguration. To open this one, use a topology file without the key.");
 
+    /// <error>The encrypted archive was changed or damaged, or the key is wrong.</error>
     private static DrException ConfigurationArchiveChanged(string name) => DrException.Of(
         DrErrorKind.InvalidData,
         null,

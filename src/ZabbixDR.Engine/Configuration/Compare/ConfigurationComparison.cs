@@ -149,6 +149,7 @@ public sealed class ConfigurationComparison
     internal static ManifestNode Find(ConfigurationManifest manifest, string archive, INode node) =>
         manifest.Find(node.Name) ?? throw ConfigurationNotArchived(archive, node);
 
+    /// <error>The configuration archive has no file of this node.</error>
     private static DrException ConfigurationNotArchived(string archive, INode node) => DrException.Of(
         DrErrorKind.NotFound,
         node.Name,

@@ -99,6 +99,7 @@ internal static class LiveConfiguration
             type == ManifestEntryType.SymbolicLink ? fields[8] : null);
     }
 
+    /// <error>The configuration files of a node could not be listed.</error>
     private static DrException ConfigurationUnreadable(INode node, string said) => DrException.Of(
         DrErrorKind.Remote,
         node.Name,

@@ -62,6 +62,7 @@ internal sealed record PathProbe(
             : throw ConfigurationProbeGarbled(node, $"the shell printed an unexpected line, '{line}'");
     }
 
+    /// <error>The search for configuration files on a node printed unexpected text.</error>
     private static DrException ConfigurationProbeGarbled(INode node, string reason) => DrException.Of(
         DrErrorKind.InvalidData,
         node.Name,

@@ -124,6 +124,7 @@ internal static class ScriptedArchive
             : throw new InvalidDataException("its end is missing");
     }
 
+    /// <error>The file is not a configuration archive that the module can use.</error>
     private static DrException ConfigurationArchiveForeign(string path, string found) => DrException.Of(
         DrErrorKind.Precondition,
         null,

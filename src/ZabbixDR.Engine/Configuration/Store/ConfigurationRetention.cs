@@ -94,6 +94,7 @@ public sealed class ConfigurationRetention(
     private static bool IsSame(DrConfigurationBackup one, DrConfigurationBackup other) =>
         one.Node == other.Node && one.Path == other.Path;
 
+    /// <error>A place has no usable configuration archive, so none was removed there.</error>
     private static DrException ConfigurationBackupNoneUsable(string? node, int selected) => DrException.Of(
         DrErrorKind.Precondition,
         node,
@@ -102,6 +103,7 @@ public sealed class ConfigurationRetention(
         "Get-DrConfigurationBackup | Test-DrConfigurationBackup gives the reasons. Make a new one with "
         + "Backup-DrConfiguration.");
 
+    /// <error>The archive to remove is not in the directory of the archives.</error>
     private static DrException ConfigurationBackupNotKept(DrConfigurationBackup backup) => DrException.Of(
         DrErrorKind.NotFound,
         backup.Node,

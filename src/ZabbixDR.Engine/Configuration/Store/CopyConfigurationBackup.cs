@@ -62,6 +62,7 @@ public static class CopyConfigurationBackup
         }
     }
 
+    /// <error>The copy of a configuration archive on a node has a wrong SHA-256.</error>
     private static DrException ConfigurationCopyWrong(string node, string path) => DrException.Of(
         DrErrorKind.InvalidData,
         node,

@@ -42,6 +42,7 @@ public static class KeptConfigurationBackups
     }
 
     /// <summary>The error for a name that no archive has.</summary>
+    /// <error>No place that was read has a configuration archive with this name.</error>
     public static DrException ConfigurationBackupMissing(string name) => DrException.Of(
         DrErrorKind.NotFound,
         null,

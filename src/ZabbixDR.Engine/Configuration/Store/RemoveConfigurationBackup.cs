@@ -105,6 +105,7 @@ public static class RemoveConfigurationBackup
     }
 
     /// <summary>The error for a command that names nothing to remove.</summary>
+    /// <error>Neither a retention rule nor a file to remove was given.</error>
     public static DrException RetentionUnset() => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

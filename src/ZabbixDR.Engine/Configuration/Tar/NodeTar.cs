@@ -147,6 +147,7 @@ internal static class NodeTar
         }
     }
 
+    /// <error>The configuration files of a node exceed the size limit.</error>
     private static DrException ConfigurationTooLarge(INode node, IReadOnlyList<string> roots, long limit) =>
         DrException.Of(
             DrErrorKind.InvalidData,
@@ -157,6 +158,7 @@ internal static class NodeTar
             + $"du --all --apparent-size {ShellQuoting.Quote(roots)} | sort -n | tail lists the largest. "
             + "The limit is 1 GiB, or less if the disk of this machine has little free space.");
 
+    /// <error>A node stopped sending its configuration files.</error>
     private static DrException ConfigurationStreamStalled(INode node) => DrException.Of(
         DrErrorKind.Timeout,
         node.Name,
@@ -164,6 +166,7 @@ internal static class NodeTar
         $"no data arrived for {StallLimit.TotalSeconds:0} s",
         "Check whether the host or its storage hangs, then back up again.");
 
+    /// <error>The transfer of a node's configuration files was interrupted or invalid.</error>
     internal static DrException ConfigurationStreamBroken(string node, Exception cause) => DrException.Of(
         DrErrorKind.InvalidData,
         node,

@@ -88,6 +88,7 @@ internal sealed record EtcdConfigFile(string Node, string Path, string? Text)
         }
     }
 
+    /// <error>etcd's configuration file is missing or invalid.</error>
     private DrException EtcdConfigFileUnreadable(string found, Exception? cause) => DrException.Of(
         DrErrorKind.Precondition,
         Node,

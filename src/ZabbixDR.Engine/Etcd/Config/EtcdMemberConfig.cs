@@ -106,9 +106,11 @@ internal sealed record EtcdMemberConfig(
     // What is left of a shell's substitutions and of systemd's specifiers.
     private static bool IsComputed(string? value) => value.AsSpan().ContainsAny('$', '`', '%');
 
+    /// <error>etcd is started with a setting that a recovery cannot work with.</error>
     private static DrException EtcdConfigUnsupported(INode node, string unit, string found, string remedy) =>
         DrException.Of(DrErrorKind.Precondition, node.Name, $"Reading how {unit} starts etcd", found, remedy);
 
+    /// <error>etcd's configuration lacks a setting that a restored member needs.</error>
     private static DrException EtcdConfigIncomplete(INode node, string unit, string? file, string flag)
     {
         var name = EtcdCommandLine.VariableOf(flag);

@@ -37,6 +37,7 @@ internal sealed record SeparateWal(string Path, string Aside, string User)
         }
     }
 
+    /// <error>etcd's separate WAL directory cannot be replaced.</error>
     private static DrException EtcdWalElsewhere(INode node, string path, string obstacle) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,

@@ -11,6 +11,7 @@ internal static class SnapshotErrors
     private const int QuotaExceeded = 122;
     private const int WindowsDiskFull = unchecked((int)0x80070070);
 
+    /// <error>Neither etcd.snapshots.directory nor -Directory is set.</error>
     public static DrException SnapshotDirectoryUnset() => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -18,6 +19,7 @@ internal static class SnapshotErrors
         "the topology file does not name one",
         "Set etcd.snapshots.directory there, or use -Directory.");
 
+    /// <error>The snapshot directory does not exist on the management host.</error>
     public static DrException SnapshotDirectoryMissing(string folder) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -25,6 +27,7 @@ internal static class SnapshotErrors
         "there is no such directory on this machine",
         $"Create it (install -d -m 0700 {folder}), or correct etcd.snapshots.directory or -Directory.");
 
+    /// <error>There is not enough disk space for the etcd snapshot.</error>
     public static DrException SnapshotDiskFull(
         EtcdTarget target, string folder, long needed, long free) => DrException.Of(
         DrErrorKind.DiskFull,
@@ -33,6 +36,7 @@ internal static class SnapshotErrors
         $"it needs {ByteSize.ToText(needed)}, but only {ByteSize.ToText(free)} are free there",
         "Free some space, remove old snapshots, or use another -Directory.");
 
+    /// <error>The transfer of the etcd snapshot was interrupted. No file was kept.</error>
     public static DrException SnapshotStreamBroken(EtcdTarget target, long received, long? total, DrException cause)
     {
         var size = ByteSize.ToText(received) + (total is { } all ? $" of {ByteSize.ToText(all)}" : "");
@@ -46,6 +50,7 @@ internal static class SnapshotErrors
             cause);
     }
 
+    /// <error>The received etcd snapshot has another SHA-256 than the member sent.</error>
     public static DrException SnapshotChecksumWrong(
         EtcdTarget target, long size, SnapshotDigest digest) => DrException.Of(
         DrErrorKind.InvalidData,
@@ -55,6 +60,7 @@ internal static class SnapshotErrors
         "No file was kept. Try again. If the error comes back, check the memory and the storage of the member and of "
         + "this machine.");
 
+    /// <error>The received etcd snapshot has the right checksum, but its database is invalid.</error>
     public static DrException SnapshotUnsound(EtcdTarget target, string reason) => DrException.Of(
         DrErrorKind.InvalidData,
         target.Name,
@@ -62,6 +68,7 @@ internal static class SnapshotErrors
         $"its checksum is right, but {reason}",
         "No file was kept. Take the snapshot from another member with -Endpoint, and check this member's log.");
 
+    /// <error>The etcd snapshot could not be written on the management host.</error>
     public static DrException SnapshotUnwritable(EtcdTarget target, string folder, Exception cause) => DrException.Of(
         cause is UnauthorizedAccessException ? DrErrorKind.Permission : DrErrorKind.Remote,
         target.Name,
@@ -70,6 +77,7 @@ internal static class SnapshotErrors
         "Check that you have write permission there, and that the storage works.",
         cause);
 
+    /// <error>The copy of an etcd snapshot on a node has a wrong SHA-256.</error>
     public static DrException SnapshotCopyWrong(
         string node, string path, string expected, string found) => DrException.Of(
         DrErrorKind.InvalidData,
@@ -93,6 +101,7 @@ internal static class SnapshotErrors
         }
     }
 
+    /// <error>The etcd snapshot file does not exist.</error>
     public static DrException SnapshotFileMissing(string file) => DrException.Of(
         DrErrorKind.NotFound,
         null,
@@ -100,6 +109,7 @@ internal static class SnapshotErrors
         "there is no such file",
         "Check the files in its directory.");
 
+    /// <error>The etcd snapshot file cannot be read.</error>
     public static DrException SnapshotFileUnreadable(string file, Exception cause) => DrException.Of(
         DrErrorKind.Permission,
         null,

@@ -68,6 +68,7 @@ public static class SnapshotRetention
     private static bool IsSame(EtcdSnapshotFile one, EtcdSnapshotFile other) =>
         one.Node == other.Node && one.Path == other.Path;
 
+    /// <error>A place has no valid etcd snapshot, so none was removed there.</error>
     private static DrException SnapshotNoneValid(string? node, int selected) => DrException.Of(
         DrErrorKind.Precondition,
         node,
@@ -75,6 +76,7 @@ public static class SnapshotRetention
         $"no snapshot there is proven valid; the {selected} selected ones stay",
         "Check them with Get-EtcdSnapshot -Verify, and take a new one with Save-EtcdSnapshot.");
 
+    /// <error>The etcd snapshot to remove is not in the snapshot directory.</error>
     private static DrException SnapshotNotKept(EtcdSnapshotFile file) => DrException.Of(
         DrErrorKind.NotFound,
         file.Node,

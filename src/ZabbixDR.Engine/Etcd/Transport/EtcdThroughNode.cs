@@ -90,6 +90,7 @@ public static class EtcdThroughNode
 
     private static string[] Option(string name, string? value) => value is null ? [] : [name, value];
 
+    /// <error>The answer at etcd's endpoint is not a list of members.</error>
     private static DrException EtcdAnswerUnreadable(INode node, string endpoint, Exception cause) => DrException.Of(
         DrErrorKind.InvalidData,
         node.Name,

@@ -64,6 +64,7 @@ public static class ExportRunbook
         return written;
     }
 
+    /// <error>The directory has a runbook already, and -Force is missing.</error>
     private static DrException RunbookExists(string directory) => DrException.Of(
         DrErrorKind.Precondition,
         null,

@@ -110,6 +110,7 @@ internal sealed class MakeRunbook
         return await PointInTimePlan.MakeAsync(_deployment, request, _cancellation).ConfigureAwait(false);
     }
 
+    /// <error>No backup can be recovered up to now, so the runbook cannot plan this recovery.</error>
     private static DrException NothingToRecoverTo(RecoveryWindows read) => DrException.Of(
         DrErrorKind.NotFound,
         null,

@@ -78,6 +78,7 @@ internal static class FetchFile
     private static async Task<string> Sha256Async(Stream content, CancellationToken cancellation) =>
         Convert.ToHexString(await SHA256.HashDataAsync(content, cancellation).ConfigureAwait(false)).ToLowerInvariant();
 
+    /// <error>The file to fetch does not exist on the node.</error>
     private static DrException CopyMissing(string node, string path) => DrException.Of(
         DrErrorKind.NotFound,
         node,
@@ -85,6 +86,7 @@ internal static class FetchFile
         "there is no such file",
         "Get-EtcdSnapshot and Get-DrConfigurationBackup list the copies on the nodes.");
 
+    /// <error>A fetched file has another SHA-256 than the file on the node.</error>
     private static DrException CopyWrong(string node, string path, string expected, string found) => DrException.Of(
         DrErrorKind.InvalidData,
         node,

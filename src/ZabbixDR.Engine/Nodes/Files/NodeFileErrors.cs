@@ -21,6 +21,7 @@ internal static class NodeFileErrors
         _ => NodeFileFailed(node, tried, said, cause),
     };
 
+    /// <error>A path on a node is not a valid absolute path.</error>
     public static DrException NodePathInvalid(string node, string path) => DrException.Of(
         DrErrorKind.InvalidInput,
         node,
@@ -28,6 +29,7 @@ internal static class NodeFileErrors
         "it is not absolute, ends with a slash, or contains a NUL",
         "Give the absolute path.");
 
+    /// <error>A file on a node exceeds the size limit for its kind.</error>
     public static DrException NodeFileTooLarge(string node, string path, long limit) => DrException.Of(
         DrErrorKind.InvalidData,
         node,
@@ -35,6 +37,7 @@ internal static class NodeFileErrors
         string.Create(CultureInfo.InvariantCulture, $"it has more than {limit} bytes, the limit for such a file"),
         "Check the content of the file.");
 
+    /// <error>A file or directory on a node does not exist.</error>
     public static DrException NodeFileMissing(string node, string tried, string said, DrException? cause = null) =>
         DrException.Of(
             DrErrorKind.NotFound,
@@ -44,6 +47,7 @@ internal static class NodeFileErrors
             "Check the path, and whether its file system is mounted.",
             cause);
 
+    /// <error>No disk space is left on a node.</error>
     private static DrException NodeDiskFull(string node, string tried, string said, DrException? cause) =>
         DrException.Of(
             DrErrorKind.DiskFull,
@@ -53,6 +57,7 @@ internal static class NodeFileErrors
             "Free some space there. The incomplete file was removed, and an older file is unchanged.",
             cause);
 
+    /// <error>The user or group that should own a file does not exist on the node.</error>
     private static DrException NodeOwnerUnknown(string node, string tried, string said, DrException? cause) =>
         DrException.Of(
             DrErrorKind.InvalidInput,
@@ -62,6 +67,7 @@ internal static class NodeFileErrors
             "Install the package that creates this user or group, or choose another.",
             cause);
 
+    /// <error>Access to a file on a node was denied.</error>
     private static DrException NodeFileForbidden(string node, string tried, string said, DrException? cause) =>
         DrException.Of(
             DrErrorKind.Permission,
@@ -71,6 +77,7 @@ internal static class NodeFileErrors
             "Give the user access to it. On NFS with root_squash, try as the owner of the files.",
             cause);
 
+    /// <error>A file operation on a node failed.</error>
     private static DrException NodeFileFailed(string node, string tried, string said, DrException? cause) =>
         DrException.Of(DrErrorKind.Remote, node, tried, said, "This message comes from the program itself.", cause);
 

@@ -47,6 +47,7 @@ internal sealed class LocalTransport : INodeTransport
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
+    /// <error>A node has the address local, but the management host does not run Linux.</error>
     private static DrException LocalNodeNotLinux(string node) => DrException.Of(
         DrErrorKind.Precondition,
         node,

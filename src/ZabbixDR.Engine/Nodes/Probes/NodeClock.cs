@@ -29,6 +29,7 @@ public sealed record NodeClock(TimeSpan Skew, TimeSpan Uncertainty)
         return new NodeClock(time - (asked + half), half);
     }
 
+    /// <error>The clock of a node could not be read.</error>
     private static DrException ClockUnreadable(INode node, string answer) => DrException.Of(
         DrErrorKind.InvalidData,
         node.Name,

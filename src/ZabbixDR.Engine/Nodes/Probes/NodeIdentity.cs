@@ -31,6 +31,7 @@ public static class NodeIdentity
         }
     }
 
+    /// <error>The host at the node's address has another machine id than the topology says.</error>
     private static DrException OtherMachine(INode node, string expected, string found) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,

@@ -17,6 +17,7 @@ public static class NodePlatform
         return PlatformLayout.Of(system) ?? throw PlatformUnknown(node, system);
     }
 
+    /// <error>The node's system belongs to neither the Debian nor the RHEL family.</error>
     private static DrException PlatformUnknown(INode node, OsRelease system) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,

@@ -54,6 +54,7 @@ public sealed class SecretReader
         }
     }
 
+    /// <error>A secret is not in the place that the topology names.</error>
     private static DrException SecretMissing(
         SecretReference reference, string purpose, string found, Exception? cause) => DrException.Of(
         DrErrorKind.Precondition,
@@ -63,6 +64,7 @@ public sealed class SecretReader
         "Provide the secret there, or set another place in the topology file.",
         cause);
 
+    /// <error>Other users than its owner can read or write the file of a secret.</error>
     private static DrException SecretExposed(SecretReference reference, string purpose) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -70,6 +72,7 @@ public sealed class SecretReader
         PrivateFile.Finding,
         PrivateFile.Remedy(reference.Name));
 
+    /// <error>A secret refers to a vault, and the calling program has none.</error>
     private static DrException SecretVaultAbsent(SecretReference reference, string purpose) => DrException.Of(
         DrErrorKind.Precondition,
         null,

@@ -57,6 +57,7 @@ internal static class SshErrors
         _ => IdentityUnusable(target, problem),
     };
 
+    /// <error>Other users than its owner can read or write the private SSH key.</error>
     public static DrException IdentityExposed(SshTarget target, string file) => DrException.Of(
         DrErrorKind.Precondition,
         target.Node,
@@ -64,6 +65,7 @@ internal static class SshErrors
         PrivateFile.Finding,
         PrivateFile.Remedy(file));
 
+    /// <error>The private SSH key is encrypted, and no passphrase is known.</error>
     public static DrException IdentityLocked(SshTarget target, string file) => DrException.Of(
         DrErrorKind.Authentication,
         target.Node,
@@ -72,6 +74,7 @@ internal static class SshErrors
         "Set access.identityPassphrase in the topology file to the place of the passphrase"
             + " (env:NAME, file:PATH or vault:NAME), or add the key to ssh-agent.");
 
+    /// <error>The passphrase of the private SSH key is wrong.</error>
     // Without the inner exception: a decoder's message about wrongly decrypted bytes does not help.
     public static DrException IdentityPassphraseWrong(
         SshTarget target, string file, SecretReference passphrase) => DrException.Of(
@@ -82,6 +85,7 @@ internal static class SshErrors
         "Correct the passphrase there, or set access.identityPassphrase in the topology file to another place."
             + " You can test a passphrase with ssh-keygen -y -f.");
 
+    /// <error>A new host key could not be written to the known_hosts file.</error>
     public static DrException HostKeyNotRecorded(SshTarget target, string file, Exception cause) => DrException.Of(
         DrErrorKind.Permission,
         target.Node,
@@ -90,6 +94,7 @@ internal static class SshErrors
         "Make that file writable, or set access.knownHostsFile in the topology file to another one. Nobody logged in.",
         cause);
 
+    /// <error>The login shell on the node ended before the command began.</error>
     public static DrException LoginShellEnded(SshTarget target, ProcessEnd end, string printed)
     {
         var reason = end.Signal is null ? $"ended with exit code {end.ExitCode}" : $"was ended by signal {end.Signal}";
@@ -102,6 +107,7 @@ internal static class SshErrors
                 + " and the shell's startup files, such as .bashrc or .cshrc.");
     }
 
+    /// <error>The login shell on the node did not start the command in time.</error>
     public static DrException LoginShellHangs(
         SshTarget target, TimeSpan limit, string printed, Exception cause) => DrException.Of(
         DrErrorKind.Timeout,
@@ -116,6 +122,7 @@ internal static class SshErrors
     private static string Printed(string text) =>
         LoginText.FirstLines(text) is { Length: > 0 } said ? $"; it printed: {said}" : "";
 
+    /// <error>There is neither a private key nor a password for the SSH login.</error>
     private static DrException IdentityMissing(SshTarget target) => DrException.Of(
         DrErrorKind.Authentication,
         target.Node,
@@ -124,6 +131,7 @@ internal static class SshErrors
         "Set access.identityFile in the topology file or IdentityFile in ssh_config, add a key to ssh-agent,"
             + " or connect with Connect-DrDeployment -Credential.");
 
+    /// <error>The private SSH key cannot be read.</error>
     private static DrException IdentityUnusable(SshTarget target, Exception cause) => DrException.Of(
         DrErrorKind.Authentication,
         target.Node,
@@ -133,6 +141,7 @@ internal static class SshErrors
             + " or add a key to ssh-agent.",
         cause);
 
+    /// <error>The SSH agent did not sign the login.</error>
     private static DrException AgentRefused(SshTarget target, Exception cause) => DrException.Of(
         DrErrorKind.Authentication,
         target.Node,
@@ -141,6 +150,7 @@ internal static class SshErrors
         "Run ssh-add -l to see whether the agent is locked. It may also wait for a confirmation.",
         cause);
 
+    /// <error>The host key of the node is in no known_hosts file.</error>
     private static DrException HostKeyUnknown(SshTarget target, string shown) => DrException.Of(
         DrErrorKind.Authentication,
         target.Node,
@@ -149,6 +159,7 @@ internal static class SshErrors
         "Compare the fingerprint with the one on the host (ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub)."
             + $" Then add the key to that file, or run {target.Session.OpenedBy} with -AcceptNewHostKey.");
 
+    /// <error>known_hosts has only a CA for the node. Host certificates are not supported.</error>
     private static DrException HostKeyCertificateUnsupported(SshTarget target, string shown) => DrException.Of(
         DrErrorKind.Authentication,
         target.Node,
@@ -157,6 +168,7 @@ internal static class SshErrors
         "Compare the fingerprint with the one on the host (ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub)."
             + " Then add the key itself to that file.");
 
+    /// <error>The host key of the node differs from the one in known_hosts.</error>
     private static DrException HostKeyChanged(SshTarget target, string shown) => DrException.Of(
         DrErrorKind.Authentication,
         target.Node,
@@ -165,6 +177,7 @@ internal static class SshErrors
         "Either the host was reinstalled, or another machine answers at its address."
             + " Find out which before you change that line.");
 
+    /// <error>The host key of the node is revoked in known_hosts.</error>
     private static DrException HostKeyRevoked(SshTarget target, string shown) => DrException.Of(
         DrErrorKind.Authentication,
         target.Node,
@@ -172,6 +185,7 @@ internal static class SshErrors
         shown,
         "Do not use this host until it has a new key.");
 
+    /// <error>The node refused the SSH login.</error>
     private static DrException LoginRefused(SshTarget target, Exception cause, Exception? missed)
     {
         var place = target.IsJump ? $" at {target.Title}" : "";
@@ -190,6 +204,7 @@ internal static class SshErrors
             cause);
     }
 
+    /// <error>The node's SSH server did not answer in time.</error>
     private static DrException NodeTimedOut(SshTarget target, Exception cause) => DrException.Of(
         DrErrorKind.Timeout,
         target.Node,
@@ -198,6 +213,7 @@ internal static class SshErrors
         "Check that the host is up, that the network does not drop packets, and that the SSH server does not hang.",
         cause);
 
+    /// <error>The connection to the node's SSH server failed.</error>
     private static DrException NodeUnreachable(SshTarget target, Exception cause) => DrException.Of(
         DrErrorKind.Unreachable,
         target.Node,

@@ -111,6 +111,7 @@ public static class SocketRelay
         return line.ToString();
     }
 
+    /// <error>Nothing accepts connections at a socket on the node.</error>
     private static DrException SocketRefused(INode node, string target, string answer) => DrException.Of(
         DrErrorKind.Unreachable,
         node.Name,
@@ -118,6 +119,7 @@ public static class SocketRelay
         answer,
         "Check that the service runs and listens there.");
 
+    /// <error>The relay to a socket on the node failed. The state of the service is unknown.</error>
     private static DrException SocketFailed(INode node, string target, string answer) => DrException.Of(
         DrErrorKind.Unreachable,
         node.Name,
@@ -125,6 +127,7 @@ public static class SocketRelay
         answer.Length > 0 ? answer : "the relay on the node ended without an answer",
         "This does not show whether the service runs. Check it on the node.");
 
+    /// <error>The user may not connect to a socket on the node.</error>
     private static DrException SocketForbidden(
         INode node, string target, string answer, string? user) => DrException.Of(
         DrErrorKind.Permission,
@@ -133,6 +136,7 @@ public static class SocketRelay
         answer,
         "Give that user access to the socket: check the permissions of its directory.");
 
+    /// <error>A socket on the node did not answer in time.</error>
     private static DrException SocketTimedOut(INode node, string target, Exception cause) => DrException.Of(
         DrErrorKind.Timeout,
         node.Name,

@@ -3,6 +3,7 @@ namespace ZabbixDR.Engine.Nodes.Units;
 /// <summary>Errors of units on a node.</summary>
 internal static class UnitErrors
 {
+    /// <error>The node already has a transient unit with this name.</error>
     public static DrException UnitExists(string node, UnitReading there) => DrException.Of(
         DrErrorKind.Busy,
         node,
@@ -10,6 +11,7 @@ internal static class UnitErrors
         $"the node already has a unit with that name, which is {there.State}; nothing was started",
         "Follow that unit. If it has ended and you do not need its result, forget it.");
 
+    /// <error>A transient unit could not be started on the node.</error>
     public static DrException UnitNotStarted(string node, UnitRequest request, DrException cause) => DrException.Of(
         DrErrorKind.Remote,
         node,
@@ -19,6 +21,7 @@ internal static class UnitErrors
             + $" Read the journal (journalctl -u {request.Name}).",
         cause);
 
+    /// <error>A transient unit cannot be removed, because it still runs.</error>
     public static DrException UnitStillRuns(string node, UnitName name) => DrException.Of(
         DrErrorKind.Busy,
         node,
@@ -26,6 +29,7 @@ internal static class UnitErrors
         "it still runs",
         "Wait for its end, or cancel it.");
 
+    /// <error>The state of a transient unit cannot be read.</error>
     public static DrException UnitUnreadable(string node, UnitName name, string said) => DrException.Of(
         said.EndsWith("Permission denied", StringComparison.Ordinal) ? DrErrorKind.Permission : DrErrorKind.Remote,
         node,

@@ -128,6 +128,7 @@ internal sealed class PatroniLayers
         return root;
     }
 
+    /// <error>Patroni's configuration file is not valid.</error>
     private static DrException PatroniFileUnreadable(
         string node, string path, int line, Exception? cause) => DrException.Of(
         DrErrorKind.InvalidData,

@@ -76,6 +76,7 @@ internal static class PatroniRules
         long Number(string key) => PatroniConfigurationReading.Number(configuration, key);
     }
 
+    /// <error>Patroni would change or ignore a value of the new configuration.</error>
     private static DrException PatroniConfigurationUnfit(IReadOnlyList<string> faults) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

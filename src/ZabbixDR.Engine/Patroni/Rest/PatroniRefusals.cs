@@ -41,15 +41,18 @@ internal static class PatroniRefusals
         _ => PatroniCallFailed(node, call, answer),
     };
 
+    /// <error>Patroni rejected a request as invalid.</error>
     private static DrException PatroniCallInvalid(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Remote, node, call, answer,
         "Patroni rejected the request as invalid: its log on that node says why. Nothing was changed.");
 
+    /// <error>The topology's login does not match that of Patroni's REST API.</error>
     private static DrException PatroniLoginRefused(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Authentication, node, call, answer,
         "Set patroni.rest.user and patroni.rest.password in the topology file to the values of restapi.authentication "
         + "in patroni.yml. Nothing was changed.");
 
+    /// <error>Patroni requires a client certificate, or its allowlist lacks the caller's address.</error>
     private static DrException PatroniForbidden(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Permission, node, call, answer,
         answer.Text.Contains("certificate", StringComparison.Ordinal)
@@ -58,6 +61,7 @@ internal static class PatroniRefusals
             : "restapi.allowlist on that node does not have the address that the call comes from. Add it, or set "
             + "patroni.rest.via to ssh in the topology file. Nothing was changed.");
 
+    /// <error>Another client changed Patroni's configuration at the same time.</error>
     private static DrException PatroniConfigurationContended(INode node, PatroniCall call) => DrException.Of(
         DrErrorKind.Busy,
         node.Name,
@@ -65,6 +69,7 @@ internal static class PatroniRefusals
         "another client changed it at the same moment (409)",
         "This call changed nothing. Check the configuration again, and repeat the call.");
 
+    /// <error>Patroni refused the switchover, because a precondition is not met.</error>
     private static DrException SwitchoverImpossible(INode node, PatroniCall call, PatroniAnswer answer)
     {
         var remedy = answer.Text switch
@@ -84,6 +89,7 @@ internal static class PatroniRefusals
         return Refused(DrErrorKind.Precondition, node, call, answer, $"{remedy} Nothing was changed.");
     }
 
+    /// <error>The DCS has no configuration of the Patroni cluster.</error>
     private static DrException PatroniConfigurationGone(INode node, PatroniCall call) => DrException.Of(
         DrErrorKind.NotFound,
         node.Name,
@@ -92,37 +98,45 @@ internal static class PatroniRefusals
         "The keys were deleted, or the cluster is not initialized yet. Wait until there is a leader: it writes the "
         + "configuration again from its own copy.");
 
+    /// <error>Patroni refused to reinitialize the member, which is the leader now.</error>
     private static DrException LeaderNotRebuilt(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Precondition, node, call, answer,
         "This member is the leader now, and the replicas are copied from its data. Nothing was changed.");
 
+    /// <error>Patroni refused to reinitialize the member, because there is no leader.</error>
     private static DrException PatroniWithoutLeader(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Busy, node, call, answer,
         "A replica is copied from the leader: wait until Get-PatroniCluster shows one. Nothing was changed.");
 
+    /// <error>PostgreSQL was stopped for its restart, and is still starting.</error>
     private static DrException PostgresStillStarting(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Timeout, node, call, answer,
         "PostgreSQL was stopped and is in crash recovery now. Wait until Get-PatroniCluster shows it running; its log "
         + "shows the progress.");
 
+    /// <error>Patroni stopped waiting for the switchover, which may still happen.</error>
     private static DrException SwitchoverUnknown(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Timeout, node, call, answer,
         "Patroni stopped waiting before the switchover was done, and it may still happen. Watch Get-PatroniCluster "
         + "until the leader has changed, or until the old leader runs again.");
 
+    /// <error>The candidate did not take over. The old leader becomes the leader again.</error>
     private static DrException SwitchoverFailed(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Remote, node, call, answer,
         "The old leader becomes the leader again: wait until Get-PatroniCluster shows it running. Patroni's log on "
         + "both nodes says why the candidate did not take over.");
 
+    /// <error>Patroni is busy with another operation on the member.</error>
     private static DrException PatroniBusy(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Busy, node, call, answer,
         "Wait until that has ended: Get-PatroniCluster shows the member's state. Nothing was changed.");
 
+    /// <error>Patroni cannot use the DCS.</error>
     private static DrException PatroniWithoutDcs(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Unreachable, node, call, answer,
         "Patroni cannot use the DCS. Wait until Test-EtcdEndpoint shows etcd healthy, and repeat the call.");
 
+    /// <error>Patroni answered a request with an error.</error>
     private static DrException PatroniCallFailed(INode node, PatroniCall call, PatroniAnswer answer) => Refused(
         DrErrorKind.Remote, node, call, answer, "The text is Patroni's own; its log on that node has more details.");
 

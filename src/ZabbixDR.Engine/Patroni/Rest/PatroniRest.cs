@@ -330,6 +330,7 @@ internal sealed class PatroniRest : IDisposable
         return $"{tried} at {Addresses[0]} port {_settings.RestPort} ({route}{tls})";
     }
 
+    /// <error>The topology's login does not match that of Patroni's REST API.</error>
     private DrException PatroniLoginRefused(PatroniOnNode configuration, string setting, string keys) => DrException.Of(
         DrErrorKind.Authentication,
         Node.Name,
@@ -337,6 +338,7 @@ internal sealed class PatroniRest : IDisposable
         $"the topology does not match {setting} in {configuration.Path}",
         $"Set {keys} under patroni.rest in the topology file. Nothing was changed.");
 
+    /// <error>Patroni's password was not sent, because the connection has neither TLS nor SSH.</error>
     private DrException PatroniPasswordUnprotected() => DrException.Of(
         DrErrorKind.Precondition,
         Node.Name,
@@ -344,6 +346,7 @@ internal sealed class PatroniRest : IDisposable
         "the password would cross the network unencrypted; it was not sent",
         "Set patroni.rest.via to ssh in the topology file, or set patroni.rest.caFile where Patroni uses TLS.");
 
+    /// <error>The connection to Patroni's REST API failed.</error>
     private DrException PatroniUnreachable(string tried, string cameBack, Exception cause) => DrException.Of(
         DrErrorKind.Unreachable,
         Node.Name,
@@ -353,6 +356,7 @@ internal sealed class PatroniRest : IDisposable
         + "is right: port, via, and caFile where Patroni uses TLS.",
         cause);
 
+    /// <error>Patroni's REST API did not answer in time.</error>
     private DrException PatroniTimedOut(string tried, TimeSpan limit, Exception cause) => DrException.Of(
         DrErrorKind.Timeout,
         Node.Name,
@@ -361,6 +365,7 @@ internal sealed class PatroniRest : IDisposable
         "Patroni hangs, or waits for the DCS or for PostgreSQL: check its log on that node.",
         cause);
 
+    /// <error>The certificate of Patroni's REST API is not trusted.</error>
     private DrException PatroniCertificateRefused(string tried, string refusal, Exception cause) => DrException.Of(
         DrErrorKind.Authentication,
         Node.Name,
@@ -370,6 +375,7 @@ internal sealed class PatroniRest : IDisposable
         + "this CA for the node's address in the topology.",
         cause);
 
+    /// <error>Patroni answered a query with an error, or not at all.</error>
     // Without the DCS, Patroni 3.0 and 4.0 close /cluster without an answer: the handler fails before it writes
     // anything.
     private DrException PatroniRefused(string tried, string cameBack, Exception? cause) => DrException.Of(
@@ -381,6 +387,7 @@ internal sealed class PatroniRest : IDisposable
         + $"log on that node.{TlsHint}",
         cause);
 
+    /// <error>Patroni closed the connection. It is unknown whether the change was made.</error>
     private DrException PatroniAnswerLost(PatroniCall call, Exception cause) => DrException.Of(
         DrErrorKind.Remote,
         Node.Name,
@@ -400,6 +407,7 @@ internal sealed class PatroniRest : IDisposable
         _ => "",
     };
 
+    /// <error>The answer at Patroni's port is not a document of Patroni.</error>
     private DrException PatroniUnreadable(string tried, Exception? cause) => DrException.Of(
         DrErrorKind.InvalidData,
         Node.Name,

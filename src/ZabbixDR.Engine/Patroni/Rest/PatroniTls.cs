@@ -74,6 +74,7 @@ internal sealed class PatroniTls
         return Refusal is null;
     }
 
+    /// <error>A certificate or key file for Patroni's REST API cannot be read.</error>
     private static DrException PatroniCertificateUnreadable(INode node, string file, Exception cause) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,

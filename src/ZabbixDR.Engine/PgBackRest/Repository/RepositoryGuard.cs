@@ -113,6 +113,7 @@ public static class RepositoryGuard
     private static string Checking(RepositorySettings repository) =>
         $"Checking the mount of repository {repository.Number}";
 
+    /// <error>Nothing is mounted where the topology expects the repository.</error>
     private static DrException RepositoryNotMounted(string node, RepositorySettings repository, string directory) =>
         DrException.Of(
             DrErrorKind.Precondition,
@@ -126,6 +127,7 @@ public static class RepositoryGuard
                 : $"Mount it: mount {directory}. "
                     + "If nothing should be mounted there, remove pgbackrest.repository.mount from the topology file.");
 
+    /// <error>Another file system is mounted than the topology expects.</error>
     private static DrException RepositoryMountDiffers(
         string node, RepositorySettings repository, string expected, MountedFileSystem found) =>
         DrException.Of(
@@ -135,6 +137,7 @@ public static class RepositoryGuard
             $"{found.Source} ({found.Type}) is mounted at {found.Directory}, but the topology expects {expected}",
             "Mount the file system that the topology expects, or correct the topology file.");
 
+    /// <error>The repository is mounted read-only.</error>
     private static DrException RepositoryReadOnly(
         string node, RepositorySettings repository, MountedFileSystem found) =>
         DrException.Of(

@@ -77,6 +77,7 @@ public sealed record FilesToRestore(
     }
 
     /// <summary>The error if it is not clear from which archive to restore.</summary>
+    /// <error>The piped objects do not name one archive for each node.</error>
     public static DrException ConfigurationArchiveUnclear() => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

@@ -71,6 +71,7 @@ public sealed record NamedPath(string Name, Func<string, bool> Selects)
         return common >= Math.Max(path.Length, Name.Length) - 2;
     }
 
+    /// <error>The path is not among those that the module backs up and restores.</error>
     private DrException ConfigurationPathNotCovered(string hint) => DrException.Of(
         DrErrorKind.NotFound,
         null,
@@ -78,6 +79,7 @@ public sealed record NamedPath(string Name, Func<string, bool> Selects)
         "Backup-DrConfiguration does not read this path on these nodes",
         $"Get-DrConfigurationPath lists what it reads, and configuration.include adds to it.{hint}");
 
+    /// <error>The configuration archive does not have the path.</error>
     private DrException ConfigurationPathNotArchived(
         string? node, IReadOnlyList<ArchiveOfNodes> archives, string remedy) => DrException.Of(
             DrErrorKind.NotFound,

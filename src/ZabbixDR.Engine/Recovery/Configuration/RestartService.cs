@@ -125,6 +125,7 @@ internal sealed record RestartService : NodeStep
         (await Deployment.Etcd.LookAsync(member, cancellation).ConfigureAwait(false)).State
             == EtcdEndpointState.Healthy;
 
+    /// <error>The etcd member was not restarted, because etcd would lose its quorum.</error>
     private DrException EtcdMajorityAtRisk(int healthy, int members) => DrException.Of(
         DrErrorKind.Precondition,
         Node,
@@ -132,6 +133,7 @@ internal sealed record RestartService : NodeStep
         $"only {healthy} of the other members are healthy, and etcd needs {(members / 2) + 1} of {members}",
         "The member was not restarted. Check Test-EtcdEndpoint.");
 
+    /// <error>Patroni was not restarted, because no other server would accept writes.</error>
     private DrException PatroniLeaderAtRisk(bool isLeader) => DrException.Of(
         DrErrorKind.Precondition,
         Node,

@@ -125,6 +125,7 @@ internal sealed class CopyTransaction(
         }
     }
 
+    /// <error>Not all rows of the copy arrived in production. Nothing was changed.</error>
     private DrException RowsMissing(string table, long read, long written) => DrException.Of(
         DrErrorKind.InvalidData,
         primary.Name,

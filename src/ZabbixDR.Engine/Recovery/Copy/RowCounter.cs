@@ -45,6 +45,7 @@ internal sealed class RowCounter(Stream inner, Action<long> onRows) : WriteOnlyS
         onRows(Rows);
     }
 
+    /// <error>The node of the copy sent a line that is not a row. Nothing was changed.</error>
     private static DrException RowsForged() => DrException.Of(
         DrErrorKind.InvalidData,
         null,

@@ -101,6 +101,7 @@ internal static class SiteLossPlan
         ];
     }
 
+    /// <error>No usable etcd member would be left after the loss of the site.</error>
     private static DrException NoSurvivor(string lost, List<EtcdNodeFound> left) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -110,6 +111,7 @@ internal static class SiteLossPlan
             : string.Join("; ", left.Select(one => $"{one.Name}: {one.Obstacle}")),
         "Without a member of etcd at another site, etcd has to be founded again from a snapshot.");
 
+    /// <error>The etcd settings of a node that should return cannot be read.</error>
     private static DrException SettingsUnknown(EtcdNodeFound member) => DrException.Of(
         DrErrorKind.Precondition,
         member.Name,

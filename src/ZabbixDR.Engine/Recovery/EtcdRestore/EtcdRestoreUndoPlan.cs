@@ -180,6 +180,7 @@ internal static class EtcdRestoreUndoPlan
         }
     }
 
+    /// <error>The run cannot be rolled back: its old data is gone, or it passed the point of no return.</error>
     private static DrException NothingToGoBackTo(DrPlan undone, MemberToPutBack[] members)
     {
         var lost = Array.FindAll(members, member => member.Old == OldData.Gone);

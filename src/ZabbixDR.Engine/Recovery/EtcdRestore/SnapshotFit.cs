@@ -86,6 +86,7 @@ internal static class SnapshotFit
             : $"it belongs to the database {database}, and {other.Node.Name} has {other.SystemIdentifier}";
     }
 
+    /// <error>The etcd snapshot belongs to another deployment.</error>
     private static DrException SnapshotOfAnotherCluster(EtcdSnapshotCheck snapshot, string reason) => DrException.Of(
         DrErrorKind.InvalidData,
         null,
@@ -94,6 +95,7 @@ internal static class SnapshotFit
         "Choose a snapshot of this deployment (Get-EtcdSnapshot; Test-EtcdSnapshot shows Patroni's keys in each). "
             + "With -Force this one is restored anyway, and Patroni will not start on it.");
 
+    /// <error>The snapshot is of a newer etcd than the installed one.</error>
     private static DrException SnapshotOfNewerEtcd(
         EtcdSnapshotCheck snapshot, string node, Version taken, Version installed) => DrException.Of(
         DrErrorKind.Precondition,
@@ -102,6 +104,7 @@ internal static class SnapshotFit
         $"it is of etcd {taken}, and etcd {installed} does not start on it",
         $"Choose a snapshot from before the upgrade, or install etcd {taken}. Nothing was changed.");
 
+    /// <error>Authentication is off in the snapshot, and the topology has a login.</error>
     private static DrException SnapshotWithoutAuth(EtcdSnapshotCheck snapshot, string user) => DrException.Of(
         DrErrorKind.InvalidData,
         null,
@@ -110,6 +113,7 @@ internal static class SnapshotFit
             + "After the restore, everybody who reaches etcd could use it",
         "Choose a later snapshot; or give -Force, and turn authentication on again afterwards (etcdctl auth enable).");
 
+    /// <error>The snapshot lacks the etcd user of the topology.</error>
     private static DrException SnapshotWithoutUser(EtcdSnapshotCheck snapshot, string user) => DrException.Of(
         DrErrorKind.InvalidData,
         null,

@@ -58,6 +58,7 @@ internal sealed record LostDeployment(IReadOnlyList<NewHost> Hosts, IReadOnlyLis
         }
     }
 
+    /// <error>A part of the deployment still works, so a full restore is refused.</error>
     private static DrException DeploymentNotLost(string node, string found) => DrException.Of(
         DrErrorKind.Precondition,
         node,

@@ -57,6 +57,7 @@ internal sealed record PutPatroniConfiguration : RunStep
             cancellation).ConfigureAwait(false);
     }
 
+    /// <error>The etcd snapshot is not the file that the run was planned with.</error>
     private DrException SnapshotReplaced() => DrException.Of(
         DrErrorKind.Precondition,
         null,

@@ -57,6 +57,7 @@ public static class UndeletePlan
         return NewPlan.Of(deployment, run, request, title, steps);
     }
 
+    /// <error>-RepositoryTime needs exactly one repository of type s3.</error>
     private static DrException RepositoryHasNoVersions() => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -64,6 +65,7 @@ public static class UndeletePlan
         "it needs exactly one repository of type s3",
         "Name it with -Repository. For a file system, restore a snapshot of the storage instead.");
 
+    /// <error>The bucket had no backups at -RepositoryTime.</error>
     private static DrException RepositoryEmptyThen(
         RepositorySettings repository, DateTimeOffset time, List<ObjectVersion> catalogue)
     {

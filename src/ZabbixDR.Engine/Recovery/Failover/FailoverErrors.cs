@@ -14,6 +14,7 @@ internal static class FailoverErrors
 
     private const string NothingChanged = "Nothing was changed.";
 
+    /// <error>The topology has no such site, or no node there.</error>
     public static DrException SiteUnknown(string site, IEnumerable<string> known) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -21,6 +22,7 @@ internal static class FailoverErrors
         "the topology has no such site",
         $"It has: {string.Join(", ", known)}.");
 
+    /// <error>No PostgreSQL node answers at the site that should take over.</error>
     public static DrException SiteHasNoServer(string site, IEnumerable<string> servers) => DrException.Of(
         DrErrorKind.Unreachable,
         null,
@@ -28,6 +30,7 @@ internal static class FailoverErrors
         $"no PostgreSQL node of this site answers ({string.Join("; ", servers)})",
         $"Get-DrNode shows which nodes answer. {NothingChanged}");
 
+    /// <error>PostgreSQL at another site accepts writes, so there is nothing to fail over.</error>
     public static DrException SiteNotLost(string site, DrTopologyNode other) => DrException.Of(
         DrErrorKind.Precondition,
         other.Name,
@@ -35,6 +38,7 @@ internal static class FailoverErrors
         $"site {other.Site} is not lost: PostgreSQL there takes writes",
         $"To move the service while both sites are well, use Invoke-PatroniSwitchover. {NothingChanged}");
 
+    /// <error>etcd has no quorum, and a server at another site still answers.</error>
     public static DrException SiteStillAnswers(string site, DrTopologyNode other) => DrException.Of(
         DrErrorKind.Precondition,
         other.Name,
@@ -44,6 +48,7 @@ internal static class FailoverErrors
             + $"Otherwise switch that host off, and confirm it with -Fenced {other.Site}. "
             + NothingChanged);
 
+    /// <error>The standby may lack commits. Its promotion needs -Force.</error>
     public static DrException SurvivorMayLackCommits(string site, string why, string loss) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -52,6 +57,7 @@ internal static class FailoverErrors
         "If a server with all commits can be started again, start it. "
             + $"If not, accept the loss with -Force. {NothingChanged}");
 
+    /// <error>A tag keeps Patroni from promoting the standby. Its promotion needs -Force.</error>
     public static DrException SurvivorBarred(string site, Succession to, PromotionObstacle bar) => DrException.Of(
         DrErrorKind.Precondition,
         to.Next.Name,
@@ -59,6 +65,7 @@ internal static class FailoverErrors
         $"Patroni does not promote it: {bar.Reason}. A promotion would lose {to.Loss.Text}",
         $"{bar.Remedy} Or promote it despite the tag, with -Force. {NothingChanged}");
 
+    /// <error>Patroni cannot promote the standby.</error>
     public static DrException SurvivorUnfit(string site, string server, PromotionObstacle fault) => DrException.Of(
         DrErrorKind.Precondition,
         server,
@@ -66,6 +73,7 @@ internal static class FailoverErrors
         $"Patroni cannot promote it: {fault.Reason}",
         $"{fault.Remedy} {NothingChanged}");
 
+    /// <error>Patroni is paused, and a server that does not answer is not in -Fenced.</error>
     public static DrException PausedServerNotFenced(string site, string server) => DrException.Of(
         DrErrorKind.Precondition,
         server,
@@ -73,6 +81,7 @@ internal static class FailoverErrors
         "it does not answer, and Patroni is paused. A paused primary that is only cut off goes on accepting writes",
         $"Make sure that it stays off, and confirm this with -Fenced {server}. {NothingChanged}");
 
+    /// <error>Split brain of etcd: there are two clusters, and each can elect a primary.</error>
     public static DrException EtcdSplit(string site, IEnumerable<EtcdReading> rivals) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -80,6 +89,7 @@ internal static class FailoverErrors
         $"there are two etcd clusters, and {string.Join(", ", rivals)} can elect a primary of their own",
         $"Get-DrScenario says what to stop. {NothingChanged}");
 
+    /// <error>Patroni promoted no server in time.</error>
     public static DrException SurvivorNotPromoted(string servers, TimeSpan waited) => DrException.Of(
         DrErrorKind.Precondition,
         null,

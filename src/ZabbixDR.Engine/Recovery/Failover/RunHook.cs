@@ -127,6 +127,7 @@ internal sealed record RunHook : RunStep
             Run = run,
         };
 
+    /// <error>The topology lacks a hook or a site that the run was planned with.</error>
     private DrException HookMissing() => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -134,6 +135,7 @@ internal sealed record RunHook : RunStep
         $"the topology on this machine has no hook {Hook} or no site {Site}",
         "Resume the run with the topology file that it was planned with.");
 
+    /// <error>A hook of the topology ended with an error.</error>
     private DrException HookFailed(string line, int exitCode, string said) => DrException.Of(
         DrErrorKind.Remote,
         null,
@@ -153,6 +155,7 @@ internal sealed record RunHook : RunStep
             }
         }
 
+        /// <error>The program of a hook is not installed on the management host.</error>
         private DrException HookProgramMissing(string command) => DrException.Of(
             DrErrorKind.Precondition,
             null,

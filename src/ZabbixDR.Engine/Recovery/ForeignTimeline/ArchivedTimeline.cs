@@ -74,6 +74,7 @@ internal sealed record ArchivedTimeline(int Number, int Repository, string Archi
         }
     }
 
+    /// <error>Several servers accept writes, so the cluster's timeline is unknown.</error>
     private static DrException PrimariesDisagree(string why) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -81,6 +82,7 @@ internal sealed record ArchivedTimeline(int Number, int Repository, string Archi
         why,
         "Stop Patroni on all but the right one first. Nothing was changed.");
 
+    /// <error>The cluster needs the timeline that should be removed.</error>
     private static DrException TimelineInUse(string node, int number, string found) => DrException.Of(
         DrErrorKind.Precondition,
         node,
@@ -88,6 +90,7 @@ internal sealed record ArchivedTimeline(int Number, int Repository, string Archi
         $"{found}: its recovery needs timeline {number}",
         "Only a newer timeline than the cluster's is foreign. Nothing was changed.");
 
+    /// <error>Nothing shows that the timeline is divergent. It may be the cluster's own.</error>
     private static DrException TimelineNotProvenForeign(string why, int number) => DrException.Of(
         DrErrorKind.Precondition,
         null,

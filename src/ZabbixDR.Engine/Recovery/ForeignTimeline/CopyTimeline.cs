@@ -66,6 +66,7 @@ internal sealed record CopyTimeline : UnitStep
         }
     }
 
+    /// <error>The timeline could not be copied aside, so it was not removed.</error>
     private DrException TimelineNotCopied(string said) => DrException.Of(
         DrErrorKind.Remote, Node, What, said, "Nothing was removed. Fix the cause, and start again.");
 }

@@ -157,9 +157,11 @@ public static class ForeignTimelinePlan
         return servers;
     }
 
+    /// <error>The archive has no such divergent timeline.</error>
     private static DrException ForeignTimelineMissing(string why) => DrException.Of(
         DrErrorKind.NotFound, null, Tried, why, "There is nothing to remove.");
 
+    /// <error>The repository has the WAL archive of another database.</error>
     private static DrException ArchiveOfAnotherDatabase(int repository) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -167,6 +169,7 @@ public static class ForeignTimelinePlan
         $"repository {repository} has the archive of another database, whose timelines are not the cluster's",
         "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade and take a full backup. Nothing was changed.");
 
+    /// <error>The cluster's timeline is unknown, so -Timeline must name the divergent one.</error>
     private static DrException TimelineUnknown(string why) => DrException.Of(
         DrErrorKind.Precondition,
         null,

@@ -5,6 +5,7 @@ namespace ZabbixDR.Engine.Recovery.Host;
 /// <summary>The errors of bringing hosts back.</summary>
 internal static class HostErrors
 {
+    /// <error>Zabbix's audit log has no deletion of this host.</error>
     public static DrException DeletionUnknown(INode primary, string host) => DrException.Of(
         DrErrorKind.NotFound,
         primary.Name,
@@ -17,6 +18,7 @@ internal static class HostErrors
     /// <param name="primary">The primary.</param>
     /// <param name="host">The deleted host.</param>
     /// <param name="taken">The name that is taken: its own, or that of another one that was deleted with it.</param>
+    /// <error>Zabbix has a host with this name.</error>
     public static DrException HostExists(INode primary, string host, string taken) => DrException.Of(
         DrErrorKind.Precondition,
         primary.Name,

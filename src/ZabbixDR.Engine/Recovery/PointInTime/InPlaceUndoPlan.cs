@@ -63,6 +63,7 @@ internal static class InPlaceUndoPlan
         ];
     }
 
+    /// <error>An in-place restore cannot be rolled back, because no standby has the old data.</error>
     private static DrException OldDataOverwritten(DrPlan undone, RestoreBackupSet restore) => DrException.Of(
         DrErrorKind.Precondition,
         restore.Node,

@@ -106,6 +106,7 @@ public static class KeptPgData
     /// <summary>The error for a path where no recovery kept data.</summary>
     /// <param name="node">The node.</param>
     /// <param name="path">The path.</param>
+    /// <error>No recovery retained a data directory at this path.</error>
     public static DrException KeptDataUnknown(string node, string path) => DrException.Of(
         DrErrorKind.NotFound,
         node,
@@ -166,6 +167,7 @@ public static class KeptPgData
             : $"run {last.Plan.Id} has not ended, and its undo needs the data";
     }
 
+    /// <error>The rollback of an unfinished run may still need the retained data directory.</error>
     private static DrException KeptDataNeeded(PgKeptData data, string why) => DrException.Of(
         DrErrorKind.Precondition,
         data.Node,
@@ -173,6 +175,7 @@ public static class KeptPgData
         why,
         $"First finish the run with Resume-DrRun or Undo-DrRun. Get-DrRun {data.Run} shows its status.");
 
+    /// <error>A process uses the retained data directory.</error>
     private static DrException KeptDataInUse(PgKeptData data, string user) => DrException.Of(
         DrErrorKind.Busy,
         data.Node,

@@ -169,6 +169,7 @@ internal static class PointInTimeUndoPlan
         return mark is null ? OldData.InPlace : OldData.Gone;
     }
 
+    /// <error>A newer timeline in the archive prevents the rollback.</error>
     private static DrException WayBackClosed(
         DrPlan undone, INode target, int timeline, IReadOnlyList<NewerTimeline> newer) => DrException.Of(
         DrErrorKind.Precondition,
@@ -179,6 +180,7 @@ internal static class PointInTimeUndoPlan
         $"Continue with Resume-DrRun {undone.Id}: its new timeline is above that one. "
             + "If you must undo the run, first move those files out of the repository.");
 
+    /// <error>The run cannot be rolled back: its old data is gone, or it passed the point of no return.</error>
     private static DrException NothingToGoBackTo(DrPlan undone, MoveDataAside move) => DrException.Of(
         DrErrorKind.Precondition,
         move.Node,

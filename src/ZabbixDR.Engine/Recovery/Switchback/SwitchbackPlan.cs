@@ -101,6 +101,7 @@ public static class SwitchbackPlan
     private static bool IsSynchronous(PgStandby standby) =>
         standby.SyncState is PgSyncState.Sync or PgSyncState.Quorum;
 
+    /// <error>The topology has no such site, or no node there.</error>
     private static DrException SiteUnknown(string site, List<string> sites) => DrException.Of(
         DrErrorKind.NotFound,
         null,
@@ -108,6 +109,7 @@ public static class SwitchbackPlan
         "the topology has no such site",
         $"Use one of these names: {string.Join(", ", sites)}.");
 
+    /// <error>The site has no synchronous standby for the failback.</error>
     private static DrException SiteNotSynchronous(string site, List<PgStandby> standbys)
     {
         var states = standbys.Select(standby => $"{standby.Name}: {standby.SyncState?.ToString() ?? standby.Reason}");
@@ -120,6 +122,7 @@ public static class SwitchbackPlan
                 + "Invoke-PatroniSwitchover.");
     }
 
+    /// <error>The standby has too much WAL to replay for the failback.</error>
     private static DrException StandbyBehind(PgStandby standby) => DrException.Of(
         DrErrorKind.Precondition,
         standby.Node,
@@ -127,6 +130,7 @@ public static class SwitchbackPlan
         $"it has to replay {ByteSize.ToText(standby.ReplayLagBytes!.Value)} before it can take writes",
         "Nothing was changed. Wait until Get-PgReplicationStatus shows less.");
 
+    /// <error>The primary does not archive its WAL, so the failback is refused.</error>
     private static DrException ArchivingFails(INode primary, string site) => DrException.Of(
         DrErrorKind.Precondition,
         primary.Name,

@@ -11,6 +11,7 @@ internal static class TableErrors
         "To restore it by hand, make a copy with Invoke-PgRestoreDrill -Keep. "
         + "Its DumpCommand shows how to dump the table.";
 
+    /// <error>The database has a table or another object with this name.</error>
     public static DrException TableExists(INode primary, TableRequest request) => DrException.Of(
         DrErrorKind.Precondition,
         primary.Name,
@@ -19,6 +20,7 @@ internal static class TableErrors
         "Give the restored table another name with -NewName. Then compare the two, and take over what is missing. "
             + NothingChanged);
 
+    /// <error>The database did not have the table at the target.</error>
     public static DrException TableMissing(INode copy, TableRequest request) => DrException.Of(
         DrErrorKind.NotFound,
         copy.Name,
@@ -26,6 +28,7 @@ internal static class TableErrors
         "the database did not have this table at the target time",
         $"Check the name, also its case and schema, and the target. {NothingChanged}");
 
+    /// <error>The table cannot be restored on its own.</error>
     public static DrException TableUnfit(INode copy, TableRequest request, string problem) => DrException.Of(
         DrErrorKind.Precondition,
         copy.Name,
@@ -33,6 +36,7 @@ internal static class TableErrors
         problem,
         $"{ByHand} {NothingChanged}");
 
+    /// <error>The restore would run functions that are not safe for a superuser.</error>
     public static DrException TableRunsFunctions(INode copy, TableRequest request, string functions) => DrException.Of(
         DrErrorKind.Precondition,
         copy.Name,
@@ -41,6 +45,7 @@ internal static class TableErrors
             + "A superuser must not run that for the owner of the table",
         $"{ByHand} Load the dump as the owner of the table. {NothingChanged}");
 
+    /// <error>The primary has too little disk space for the table and its WAL.</error>
     public static DrException TableRoomMissing(INode primary, long needed, long free) => DrException.Of(
         DrErrorKind.DiskFull,
         primary.Name,

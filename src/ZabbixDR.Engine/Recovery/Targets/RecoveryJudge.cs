@@ -178,6 +178,7 @@ public static class RecoveryJudge
         return $"Finding a path to {search.Target}{timeline}{set}";
     }
 
+    /// <error>The backups and the archived WAL do not reach the target, as after a WAL gap.</error>
     private static DrException RecoveryTargetUnreachable(
         RecoverySearch search, RecoveryVerdict verdict, RecoveryWindows windows) => DrException.Of(
         DrErrorKind.Precondition,
@@ -186,6 +187,7 @@ public static class RecoveryJudge
         string.Join("; ", windows.Failures.Select(failure => failure.Message).Prepend(verdict.Reason)),
         $"{verdict.Remedy} Nothing was changed.");
 
+    /// <error>Several timelines could be meant, so -TargetTimeline must name one.</error>
     private static DrException RecoveryPathAmbiguous(RecoverySearch search, RecoveryVerdict verdict) => DrException.Of(
         DrErrorKind.Precondition,
         null,

@@ -72,6 +72,7 @@ public static partial class TargetTime
             : new DateTimeOffset(time, zone.GetUtcOffset(time)).ToUniversalTime();
     }
 
+    /// <error>The text is not a valid date and time.</error>
     private static DrException TargetTimeUnreadable(string text) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -79,6 +80,7 @@ public static partial class TargetTime
         "it is not a valid date and time",
         "Write the date and the time with the offset: 2026-03-14 02:45:12+00, or 2026-03-14T03:45:12.5+01:00.");
 
+    /// <error>The time has no offset, and -TimeZone is missing.</error>
     private static DrException TargetTimeWithoutOffset(string text) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -86,6 +88,7 @@ public static partial class TargetTime
         "it has no offset, so the time zone is unknown",
         "Add the offset (+00 for UTC), or specify the time zone with -TimeZone, for example -TimeZone Europe/Berlin.");
 
+    /// <error>The management host does not know the time zone.</error>
     private static DrException TimeZoneUnknown(string timeZone) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -93,6 +96,7 @@ public static partial class TargetTime
         "this machine does not know that name",
         "Specify a name such as UTC or Europe/Berlin, or the time with its offset.");
 
+    /// <error>The time exists twice or not at all in the time zone, since the clocks change.</error>
     private static DrException TargetTimeAmbiguous(string text, string timeZone, string why) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

@@ -175,6 +175,7 @@ internal sealed class RunHistory
         };
     }
 
+    /// <error>The resumed run would change nodes that have no copy of its plan.</error>
     private DrException PlanUnconfirmed(List<string> strangers)
     {
         var remedy = _lines.Exists(line => line.Event == JournalEvent.Begun)

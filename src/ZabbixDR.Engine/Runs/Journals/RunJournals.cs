@@ -103,6 +103,7 @@ internal static class RunJournals
         }
     }
 
+    /// <error>The journal cannot be written, so the step did not start.</error>
     private static DrException JournalUnwritable(string file, Exception cause) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -111,6 +112,7 @@ internal static class RunJournals
         "Free some space, or grant write access to the file. A step starts only after it is written to the journal.",
         cause);
 
+    /// <error>A journal cannot be read.</error>
     private static DrException JournalUnreadable(string place, Exception cause) => DrException.Of(
         DrErrorKind.InvalidData,
         null,

@@ -30,6 +30,7 @@ internal sealed class FencedNode : GuardedNode
             ? throw RunFencedOut(command, result.Error.Trim())
             : result;
 
+    /// <error>The node refused the run's command: another run took over, or the lock was removed.</error>
     private DrException RunFencedOut(ChangingCommand command, string error) => DrException.Of(
         DrErrorKind.Busy,
         Definition.Name,

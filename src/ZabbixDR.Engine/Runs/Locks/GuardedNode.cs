@@ -127,6 +127,7 @@ internal abstract class GuardedNode : IChangingNode
         return at < 0 ? result : throw NodeLocked(command, result.Error[(at + BusyWord.Length)..].Trim());
     }
 
+    /// <error>Another command held the node's lock for too long.</error>
     private DrException NodeLocked(ChangingCommand command, string holder)
     {
         var who = holder.Length == 0 ? "its holder has just ended" : $"it is held by {holder}";

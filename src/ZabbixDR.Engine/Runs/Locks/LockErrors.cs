@@ -5,6 +5,7 @@ internal static class LockErrors
 {
     public const string Tried = "Taking the deployment's lock";
 
+    /// <error>Another run holds the deployment's lock.</error>
     public static DrException LockHeld(DrLock held) => DrException.Of(
         DrErrorKind.Busy,
         held.Node,

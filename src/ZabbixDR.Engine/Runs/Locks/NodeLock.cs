@@ -127,6 +127,7 @@ internal static class NodeLock
         };
     }
 
+    /// <error>Another run is taking the lock at the same time.</error>
     internal static DrException FencingNumberTaken(INode node, long number, string now) => DrException.Of(
         DrErrorKind.Busy,
         node.Name,
@@ -134,6 +135,7 @@ internal static class NodeLock
         $"the new fencing number is {number}, but the node already has {now}: another run is taking the lock",
         "Try again.");
 
+    /// <error>A node has a fencing token that no run can have written.</error>
     internal static DrException FencingNumberImplausible(DrLock held, long next) => DrException.Of(
         DrErrorKind.InvalidData,
         held.Node,
@@ -141,6 +143,7 @@ internal static class NodeLock
         $"its fencing number is {held.FencingNumber}, but the other nodes have {next} at most: no run has written it",
         $"Check who can write there. Then correct the number on {held.Node}, as root: echo {next} >{Folder}/fence");
 
+    /// <error>A command on the node, such as a backup, keeps the run from taking the lock.</error>
     private static DrException NodeChangesNow(INode node, string command)
     {
         var holder = command.Length == 0 ? "an unknown command" : command;
@@ -153,6 +156,7 @@ internal static class NodeLock
                 + "stop, and start it again later. Nothing was changed.");
     }
 
+    /// <error>The lock on a node has content that the module did not write.</error>
     private static DrException LockUnreadable(INode node, Exception cause) => DrException.Of(
         DrErrorKind.InvalidData,
         node.Name,

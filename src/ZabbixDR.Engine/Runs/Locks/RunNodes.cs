@@ -248,6 +248,7 @@ internal sealed class RunNodes : IRunLock
         }
     }
 
+    /// <error>The node did not answer when the run began, so the run has no lock there.</error>
     private static DrException NodeNotLocked(string name) => DrException.Of(
         DrErrorKind.Unreachable,
         name,

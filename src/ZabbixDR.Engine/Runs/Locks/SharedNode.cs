@@ -80,6 +80,7 @@ internal sealed class SharedNode : GuardedNode
         throw RunHoldsNode(this, $"Running {command.Title ?? command.ToString()}", owner);
     }
 
+    /// <error>A recovery run holds the deployment's lock, so nothing was changed.</error>
     private static DrException RunHoldsNode(INode node, string title, string owner) => DrException.Of(
         DrErrorKind.Busy,
         node.Name,

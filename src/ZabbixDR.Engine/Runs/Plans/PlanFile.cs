@@ -73,6 +73,7 @@ public static class PlanFile
         }
     }
 
+    /// <error>The plan file exists, and -Force is missing.</error>
     private static DrException PlanFileExists(string path) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -80,6 +81,7 @@ public static class PlanFile
         "the file exists",
         "Specify another file, or replace this one with -Force.");
 
+    /// <error>The file is not a valid plan.</error>
     private static DrException PlanFileInvalid(string path, Exception cause) => DrException.Of(
         DrErrorKind.InvalidData,
         null,

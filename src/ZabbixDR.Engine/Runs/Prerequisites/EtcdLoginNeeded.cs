@@ -18,6 +18,7 @@ internal sealed record EtcdLoginNeeded(string Node) : Prerequisite(Node)
         }
     }
 
+    /// <error>etcd refuses the topology's login, which the recovery needs.</error>
     private DrException EtcdRefusesUs(string? reason) => DrException.Of(
         DrErrorKind.Authentication,
         Node,

@@ -21,6 +21,7 @@ internal sealed record ProgramNeeded(string Node, string User, string Program) :
         }
     }
 
+    /// <error>A program that a step of the plan needs is not installed.</error>
     private DrException StepProgramMissing() => DrException.Of(
         DrErrorKind.Precondition,
         Node,

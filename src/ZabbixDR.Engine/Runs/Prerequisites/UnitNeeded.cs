@@ -16,6 +16,7 @@ internal sealed record UnitNeeded(string Node, string Unit) : Prerequisite(Node)
         }
     }
 
+    /// <error>A systemd unit that the plan starts is missing or masked.</error>
     private DrException UnitCannotStart(string state) => DrException.Of(
         DrErrorKind.Precondition,
         Node,

@@ -125,6 +125,7 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
         }
     }
 
+    /// <error>A service repeats an error that waiting does not fix.</error>
     private DrException ServiceKeepsFailing() => DrException.Of(
         DrErrorKind.Precondition,
         node,

@@ -198,6 +198,7 @@ public sealed class HostCron
             .ConfigureAwait(false);
     }
 
+    /// <error>A cron file changed after it was read, and was left as it is.</error>
     private DrException CronFileChanged(string path) => DrException.Of(
         DrErrorKind.Precondition,
         Node.Name,

@@ -82,6 +82,7 @@ public sealed class NewDrPlanCommand : AsyncCmdlet
         return made.Plans.Count == 1 ? made.Plans[0] : throw NotOnePlan(made.Plans.Count);
     }
 
+    /// <error>The script block of New-DrPlan made no plan, or several.</error>
     private static DrException NotOnePlan(int count) => DrException.Of(
         DrErrorKind.Precondition,
         null,

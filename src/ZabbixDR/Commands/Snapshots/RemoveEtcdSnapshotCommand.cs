@@ -113,6 +113,7 @@ public sealed class RemoveEtcdSnapshotCommand : DeploymentCmdlet
 
     private static string Place(EtcdSnapshotFile file) => file.Node is null ? file.Path : $"{file.Node}:{file.Path}";
 
+    /// <error>Neither a retention rule nor a file to remove was given.</error>
     private static DrException RetentionUnset() => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

@@ -53,6 +53,7 @@ public abstract class DeploymentCmdlet : AsyncCmdlet
         }
     }
 
+    /// <error>The session is not connected to a deployment, and -Topology is missing.</error>
     private static DrException NotConnected() => DrException.Of(
         DrErrorKind.Precondition,
         null,

@@ -31,6 +31,7 @@ public abstract class PatroniClusterCmdlet : DeploymentCmdlet
     /// <summary>Works on the deployment's cluster.</summary>
     protected abstract Task WorkAsync(CancellationToken cancellation);
 
+    /// <error>The named Patroni cluster is not that of the deployment.</error>
     private static DrException PatroniClusterUnknown(string scope, string own) => DrException.Of(
         DrErrorKind.NotFound,
         null,

@@ -93,6 +93,7 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     }
 
     /// <summary>The error for a transaction from the pipeline without <c>-Exclusive</c>.</summary>
+    /// <error>A piped transaction needs -Exclusive, or the recovery would keep its changes.</error>
     internal static DrException ExclusiveMissing(uint transaction) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -115,6 +116,7 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
         _ => throw TargetUnset(),
     };
 
+    /// <error>The piped object names neither a recovery target nor a backup set.</error>
     // PowerShell can convert any property bag to our types, even an empty one.
     private static DrException TargetUnset() => DrException.Of(
         DrErrorKind.InvalidInput,

@@ -40,6 +40,7 @@ internal static class FirstNode
         return server.Length == 0 ? throw TopologySourceUnset() : (server, login.Length == 0 ? null : login);
     }
 
+    /// <error>New-DrTopology was not told where the deployment is.</error>
     private static DrException TopologySourceUnset() => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

@@ -54,6 +54,7 @@ internal static class JsonTable
 
     private static object? Unwrap(object? value) => value is PSObject wrapped ? wrapped.BaseObject : value;
 
+    /// <error>A value for Patroni's configuration cannot be written as JSON.</error>
     private static DrException SettingInvalid(string key, object value) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

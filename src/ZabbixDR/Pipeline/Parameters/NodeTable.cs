@@ -42,6 +42,7 @@ internal static class NodeTable
             ? converted
             : throw NodeAnswerInvalid($"{key} cannot be '{value}'");
 
+    /// <error>A hash table in -Node does not describe a node.</error>
     private static DrException NodeAnswerInvalid(string reason) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

@@ -170,6 +170,7 @@ internal sealed record DrillPlace(
 
     private static string Parent(string path) => path[..Math.Max(1, path.TrimEnd('/').LastIndexOf('/'))];
 
+    /// <error>The node has neither the role postgres nor the role scratch.</error>
     private static DrException NotAPlace(string node) => DrException.Of(
         DrErrorKind.InvalidInput,
         node,
@@ -177,6 +178,7 @@ internal sealed record DrillPlace(
         "the node has neither the role postgres nor the role scratch in the topology",
         "Specify a node that has one of them. Nothing was changed.");
 
+    /// <error>No node has the disk space and the software for a temporary instance.</error>
     private static DrException DrillPlaceMissing(DrillRequest request, List<string> reasons) => DrException.Of(
         DrErrorKind.Precondition,
         request.Node,

@@ -9,6 +9,13 @@ namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 /// <param name="Output">The output of the script.</param>
 /// <param name="End">The state of the drill's unit.</param>
 /// <param name="Database">The name of Zabbix's database.</param>
+/// <checks commands="Invoke-PgRestoreDrill Invoke-DrDrill">
+/// <check id="drill.restore">pgBackRest restored the backup set.</check>
+/// <check id="drill.target">PostgreSQL replayed WAL and stopped at the target.</check>
+/// <check id="drill.zabbix">The recovered database has Zabbix's data, and no value from after the target.</check>
+/// <check id="drill.amcheck">pg_amcheck finds the tables and indexes of all databases valid.</check>
+/// <check id="drill.checksums">The checksum of every page is correct.</check>
+/// </checks>
 internal sealed record DrillReport(DrillScript Script, DrillOutput Output, UnitReading End, string Database)
 {
     private const int LongestText = 2000;

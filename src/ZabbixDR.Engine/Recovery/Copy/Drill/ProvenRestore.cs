@@ -57,6 +57,7 @@ internal sealed record ProvenRestore(string Set, string Target, DateTimeOffset S
     private static string PathOf(DeploymentSession deployment) =>
         $"/var/lib/zabbixdr/drill-{deployment.PgBackRest.Stanza}.json";
 
+    /// <error>The record of the last restore drill cannot be read.</error>
     private static DrException ProvenRestoreUnreadable(INode node, string path, Exception cause) => DrException.Of(
         DrErrorKind.InvalidData,
         node.Name,

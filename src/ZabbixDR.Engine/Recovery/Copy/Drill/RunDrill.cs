@@ -181,6 +181,7 @@ public sealed class RunDrill
     }
 
     /// <summary>The error for a drill that did not pass.</summary>
+    /// <error>A check of the restore drill failed.</error>
     public static DrException RestoreDrillFailed(PgRestoreDrill drill)
     {
         var failed = drill.Checks.Where(check => check.Status == CheckStatus.Fail);

@@ -79,6 +79,7 @@ internal sealed record CopySnapshot : NodeStep
         }
     }
 
+    /// <error>The management host does not have the snapshot that the run was planned with.</error>
     private DrException SnapshotNotHere(string why, Exception? cause) => DrException.Of(
         DrErrorKind.NotFound,
         Node,

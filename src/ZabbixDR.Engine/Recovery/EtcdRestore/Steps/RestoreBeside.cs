@@ -105,6 +105,7 @@ internal sealed record RestoreBeside : UnitStep
         .. bumps ? new[] { "--bump-revision", RevisionsAhead, "--mark-compacted" } : [],
     ];
 
+    /// <error>The etcd tool failed to restore the snapshot.</error>
     private DrException RestoreFailed(UnitReading end, string said)
     {
         const int MostSaid = 1000;

@@ -118,6 +118,7 @@ internal sealed record ArchiveCurrentWal : NodeStep
             && (await DrException.TryAsync(judging).ConfigureAwait(false)).Value is not null;
     }
 
+    /// <error>The recovery needs WAL that the primary fails to archive.</error>
     private DrException ArchivingStalled(string oldest) => DrException.Of(
         DrErrorKind.Precondition,
         Node,

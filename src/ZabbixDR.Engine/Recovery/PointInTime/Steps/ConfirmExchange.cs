@@ -186,6 +186,7 @@ internal sealed record ConfirmExchange : StandaloneServerStep
         return $"sudo -u {settings.User} {ShellQuoting.Quote(psql)}";
     }
 
+    /// <error>The new target time is not later than the one that was reached.</error>
     private static DrException TargetNotLater(RecoveryTarget from, DateTimeOffset time) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

@@ -95,6 +95,7 @@ internal sealed record VerifyServersStopped : RunStep
         }
     }
 
+    /// <error>Another server was the primary during the run, and has newer data.</error>
     private static DrException ServerHasLed(string node, int timeline, int recovered) => DrException.Of(
         DrErrorKind.Precondition,
         node,
@@ -110,6 +111,7 @@ internal sealed record VerifyServersStopped : RunStep
         return failure?.Kind == DrErrorKind.Unreachable;
     }
 
+    /// <error>A server that the run had stopped was started on the old data.</error>
     private static DrException ServerStartedMeanwhile(INode node, string unit, string seen) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,

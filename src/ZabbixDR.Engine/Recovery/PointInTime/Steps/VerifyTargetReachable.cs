@@ -37,6 +37,7 @@ internal sealed record VerifyTargetReachable : RunStep
     public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
         Task.CompletedTask;
 
+    /// <error>The cluster changed its timeline after the plan was made.</error>
     private DrException TimelineMoved(RecoveryPath path) => DrException.Of(
         DrErrorKind.Precondition,
         null,

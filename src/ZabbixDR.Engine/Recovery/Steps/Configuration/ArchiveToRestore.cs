@@ -67,6 +67,7 @@ internal sealed record ArchiveToRestore(string Path, string Sha256)
         return null;
     }
 
+    /// <error>The archive has no manifest, and its files may belong to several nodes.</error>
     private DrException ConfigurationNodeUnclear(List<string> nodes) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,

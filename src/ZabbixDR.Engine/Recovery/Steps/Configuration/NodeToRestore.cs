@@ -156,6 +156,7 @@ internal sealed record NodeToRestore(
         return named.FindAll(one => !names.Contains(one.Name));
     }
 
+    /// <error>The configuration archive does not have the path.</error>
     private static DrException ConfigurationPathNotArchived(string archive, INode node, string path) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,
@@ -164,6 +165,7 @@ internal sealed record NodeToRestore(
         "Nothing was changed. Compare-DrConfiguration lists what can be restored: what is Changed or Removed.");
 
     /// <summary>The error for a path that the archive has, but that no restore changes.</summary>
+    /// <error>The path is not among those that the module backs up and restores.</error>
     internal static DrException ConfigurationPathNotCovered(INode node, string path, string reason) => DrException.Of(
         DrErrorKind.NotFound,
         node.Name,
@@ -171,6 +173,7 @@ internal sealed record NodeToRestore(
         reason,
         "It was not changed. If you trust and need it, restore it by hand with tar.");
 
+    /// <error>Users or groups that own the archived files do not exist on the node.</error>
     private static DrException ConfigurationOwnersMissing(
         INode node, IReadOnlyList<(string Name, int Number)> users, IReadOnlyList<(string Name, int Number)> groups)
     {

@@ -159,6 +159,7 @@ internal sealed record PrepareFiles : NodeStep
         }
     }
 
+    /// <error>The configuration archive is not the file that the run was planned with.</error>
     private DrException ConfigurationArchiveReplaced() => DrException.Of(
         DrErrorKind.Precondition,
         Node,
@@ -166,6 +167,7 @@ internal sealed record PrepareFiles : NodeStep
         "it is not the file for which the run was planned",
         "Put that file there, on this machine. The plan shows its SHA-256.");
 
+    /// <error>A folder belongs to another account than its files, so root does not write there.</error>
     private DrException ConfigurationOwnerRefused(string folder, DrException failure) => DrException.Of(
         DrErrorKind.Permission,
         Node,

@@ -38,6 +38,7 @@ internal static class EtcdAccess
         }
     }
 
+    /// <error>etcd refuses the topology's login, which the recovery needs.</error>
     private static DrException EtcdRefusesUs(EtcdEndpoint member) => DrException.Of(
         DrErrorKind.Authentication,
         member.Name,

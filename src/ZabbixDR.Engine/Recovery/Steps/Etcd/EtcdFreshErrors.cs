@@ -8,6 +8,7 @@ internal static class EtcdFreshErrors
     private const string Planning = "Planning a fresh etcd cluster";
     private const string Looking = "Checking that only Patroni uses etcd";
 
+    /// <error>-Fresh needs Patroni, and the topology has none.</error>
     public static DrException FreshNeedsPatroni(string topology) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -15,6 +16,7 @@ internal static class EtcdFreshErrors
         $"{topology} has no Patroni. Only Patroni can write its keys into an empty etcd again",
         "Restore a snapshot: Restore-EtcdSnapshot -Path.");
 
+    /// <error>etcd has keys that are not Patroni's. -Fresh would drop them.</error>
     public static DrException EtcdServesOthers(string place, string folder, string found) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -23,6 +25,7 @@ internal static class EtcdFreshErrors
         "Restore a snapshot instead, which has them: Restore-EtcdSnapshot -Path. "
             + "With -Force the new cluster starts without them, and the old data is kept.");
 
+    /// <error>It is unknown whether etcd had keys that are not Patroni's.</error>
     public static DrException EtcdKeysUnknown(string folder) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -31,6 +34,7 @@ internal static class EtcdFreshErrors
         "Name a snapshot with -Path (Get-EtcdSnapshot). It also has the users, roles and passwords. "
             + "With -Force the new cluster gets only the users that the topology and Patroni name.");
 
+    /// <error>-Fresh needs a snapshot with etcd's users and passwords.</error>
     public static DrException FreshNeedsSnapshot(string member) => DrException.Of(
         DrErrorKind.Precondition,
         member,
@@ -38,6 +42,7 @@ internal static class EtcdFreshErrors
         "etcd answers, and there is no snapshot with its users, roles and passwords. etcd does not reveal passwords",
         "Take a snapshot: Save-EtcdSnapshot | Restore-EtcdSnapshot -Fresh.");
 
+    /// <error>etcd's users, roles or passwords changed after the snapshot was taken.</error>
     public static DrException SnapshotUsersOld(EtcdSnapshotCheck snapshot, string member) => DrException.Of(
         DrErrorKind.Precondition,
         member,
@@ -46,6 +51,7 @@ internal static class EtcdFreshErrors
         "Take a new one: Save-EtcdSnapshot | Restore-EtcdSnapshot -Fresh. "
             + "With -Force the cluster gets those of the snapshot.");
 
+    /// <error>-Fresh without a snapshot needs etcd.password in the topology.</error>
     public static DrException FreshNeedsPassword(string user) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -53,6 +59,7 @@ internal static class EtcdFreshErrors
         $"the password of {user} is needed to create its users, and etcd.password is not set in the topology",
         "Set it; or restore a snapshot: Restore-EtcdSnapshot -Path.");
 
+    /// <error>-Fresh without a snapshot needs root as etcd.user in the topology.</error>
     public static DrException FreshNeedsRoot(string user) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -60,6 +67,7 @@ internal static class EtcdFreshErrors
         $"without a snapshot its users are created again. One of them must be root, and the topology logs in as {user}",
         "Name a snapshot with -Path; or set root and its password in etcd.user and etcd.password for this run.");
 
+    /// <error>Patroni's dynamic configuration is neither in etcd, on the node nor in a snapshot.</error>
     public static DrException PatroniConfigurationUnknown(string folder) => DrException.Of(
         DrErrorKind.NotFound,
         null,
@@ -68,6 +76,7 @@ internal static class EtcdFreshErrors
             + "nor in patroni.dynamic.json on the future primary, nor in a snapshot",
         "Name a snapshot that has it with -Path.");
 
+    /// <error>Patroni's dynamic configuration changed after the plan was made.</error>
     public static DrException PatroniConfigurationChanged(ConfigurationToKeep? found) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -75,6 +84,7 @@ internal static class EtcdFreshErrors
         found is null ? "no source has it any more" : $"{found.Source} has changed since the plan was made",
         "Undo the run with Undo-DrRun, and start again.");
 
+    /// <error>Patroni's configuration has no password for its etcd user.</error>
     public static DrException PatroniPasswordMissing(string node, string file) => DrException.Of(
         DrErrorKind.NotFound,
         node,
@@ -82,6 +92,7 @@ internal static class EtcdFreshErrors
         "there is none",
         "Add it, and continue with Resume-DrRun.");
 
+    /// <error>The fresh etcd cluster has other users or roles than planned.</error>
     public static DrException EtcdGrantsDiffer(string member, string found, string wanted) => DrException.Of(
         DrErrorKind.InvalidData,
         member,
@@ -90,6 +101,7 @@ internal static class EtcdFreshErrors
         "Somebody may have changed them: see etcdctl user list and role list. "
             + "Patroni is still frozen. Correct them, and continue with Resume-DrRun.");
 
+    /// <error>Patroni's dynamic configuration differs from that before the run.</error>
     public static DrException PatroniConfigurationDiffers(string key, string found) => DrException.Of(
         DrErrorKind.InvalidData,
         null,

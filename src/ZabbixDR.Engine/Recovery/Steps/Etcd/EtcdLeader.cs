@@ -18,6 +18,7 @@ internal static class EtcdLeader
         return leader?.Name ?? throw EtcdHasNoLeader(found);
     }
 
+    /// <error>No etcd member is a healthy leader.</error>
     private static DrException EtcdHasNoLeader(EtcdEndpoint[] found)
     {
         var states = found.Select(one => $"{one.Name} is {one.State}" + (one.Reason is null ? "" : $" ({one.Reason})"));

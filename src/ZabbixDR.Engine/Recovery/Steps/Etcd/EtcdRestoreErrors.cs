@@ -6,6 +6,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 /// <summary>The errors of planning a restore of etcd, where nothing was changed yet, and those of its run.</summary>
 internal static class EtcdRestoreErrors
 {
+    /// <error>The etcd snapshot is damaged or has no checksum.</error>
     public static DrException SnapshotNotRestorable(EtcdSnapshotCheck check) => DrException.Of(
         DrErrorKind.InvalidData,
         null,
@@ -15,6 +16,7 @@ internal static class EtcdRestoreErrors
             ? "Take another snapshot file: Get-EtcdSnapshot -Verify. If there is none, -Force restores this one."
             : "Get-EtcdSnapshot -Verify shows which snapshots are valid.");
 
+    /// <error>A member's initial-cluster names other members than the topology.</error>
     public static DrException EtcdMembersDiffer(MemberToRestore member, string names) => DrException.Of(
         DrErrorKind.Precondition,
         member.Node.Name,
@@ -23,6 +25,7 @@ internal static class EtcdRestoreErrors
         "The restored cluster will have exactly these members. "
             + "First make the topology and initial-cluster on every member agree.");
 
+    /// <error>The member lacks etcdutl or etcdctl, which the restore needs.</error>
     public static DrException EtcdToolMissing(INode node, string[] programs) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,
@@ -30,6 +33,7 @@ internal static class EtcdRestoreErrors
         $"{(programs.Length == 1 ? "it is not" : "neither is")} on the PATH",
         "Install one of the same version as etcd (Debian: etcd-client). Since 3.6, only etcdutl restores.");
 
+    /// <error>An etcd member has too little disk space for the recovery.</error>
     public static DrException EtcdRoomMissing(MemberToRestore member, long needed, long free) => DrException.Of(
         DrErrorKind.DiskFull,
         member.Node.Name,
@@ -38,6 +42,7 @@ internal static class EtcdRestoreErrors
             + "the restored database and its WAL. The old data is kept",
         "Free some space. Nothing was changed.");
 
+    /// <error>etcd's member directory is a mount point and cannot be renamed.</error>
     public static DrException EtcdDataIsMountPoint(MemberToRestore member) => DrException.Of(
         DrErrorKind.Precondition,
         member.Node.Name,
@@ -45,6 +50,7 @@ internal static class EtcdRestoreErrors
         "it is a mount point and cannot be renamed",
         "Mount the disk at the data directory itself, or above it.");
 
+    /// <error>Patroni holds a watchdog, which would reset the node while Patroni is frozen.</error>
     public static DrException WatchdogArmed(INode node, string device) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,
@@ -52,6 +58,7 @@ internal static class EtcdRestoreErrors
         $"it holds {device}. A frozen Patroni does not feed the watchdog, which would then reset the node",
         "For the time of the restore, set watchdog.mode to off in Patroni's configuration and reload it.");
 
+    /// <error>Split brain: more than one server accepts writes, so the recovery does not start.</error>
     public static DrException SeveralServersWrite(IEnumerable<PatroniToReplace> writable) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -59,6 +66,7 @@ internal static class EtcdRestoreErrors
         $"more than one server takes writes: {string.Join(", ", writable.Select(one => one.Node.Name))}",
         "Fence all but the right one at once: their data diverges with every write.");
 
+    /// <error>No server accepts writes, and one that may be the primary is still starting.</error>
     public static DrException ServerStarting(PatroniToReplace server) => DrException.Of(
         DrErrorKind.Busy,
         server.Node.Name,
@@ -68,6 +76,7 @@ internal static class EtcdRestoreErrors
         $"Wait until it has started. If it does not start, stop {server.Unit} there. "
             + "Another server then becomes the primary, and changes that only this one has may be lost.");
 
+    /// <error>No PostgreSQL answers, so the server with the newest data is unknown.</error>
     public static DrException PostgresUnknown() => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -79,6 +88,7 @@ internal static class EtcdRestoreErrors
     /// <param name="first">The primary of the plan.</param>
     /// <param name="found">What the servers are now.</param>
     /// <param name="advice">What to do; null for a way back.</param>
+    /// <error>The primary changed after the plan was made.</error>
     public static DrException PrimaryMoved(string first, string found, string? advice = null) => DrException.Of(
         DrErrorKind.Precondition,
         first,

@@ -85,6 +85,7 @@ internal static class FreshState
         }
     }
 
+    /// <error>etcd refuses the login, so it is unknown whether it works.</error>
     private static DrException EtcdStateUnknown(EtcdEndpoint member) => DrException.Of(
         DrErrorKind.Authentication,
         member.Name,

@@ -31,6 +31,7 @@ internal static class JoiningVersion
         }
     }
 
+    /// <error>The node's version of etcd is too old to join the cluster.</error>
     private static DrException EtcdTooOldToJoin(string node, Version own, Version cluster) => DrException.Of(
         DrErrorKind.Precondition,
         node,

@@ -88,6 +88,7 @@ internal sealed record WaitForEtcd : RunStep
     private static string Describe(bool authEnabled, IEnumerable<string> users) =>
         $"{string.Join(", ", users.DefaultIfEmpty("none"))} (authentication {(authEnabled ? "on" : "off")})";
 
+    /// <error>The restored etcd has other users than the snapshot.</error>
     private DrException EtcdUsersDiffer(string found) => DrException.Of(
         DrErrorKind.InvalidData,
         Members[0],

@@ -86,6 +86,7 @@ internal static class FencedNodes
     private static bool IsSame(string one, string other) =>
         string.Equals(one, other, StringComparison.OrdinalIgnoreCase);
 
+    /// <error>-Fenced names an unknown site, node or member.</error>
     private static DrException FencedUnknown(string name, IEnumerable<string> known) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -94,6 +95,7 @@ internal static class FencedNodes
         $"Known names: {string.Join(", ", known)}.");
 
     /// <summary>The error for a node that is on although the operator has fenced it.</summary>
+    /// <error>A node that -Fenced names is still on.</error>
     public static DrException FencedNodeAnswers(string node, string seen) => DrException.Of(
         DrErrorKind.Precondition,
         node,

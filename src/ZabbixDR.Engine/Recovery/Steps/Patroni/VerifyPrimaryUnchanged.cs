@@ -104,6 +104,7 @@ internal sealed record VerifyPrimaryUnchanged : RunStep
         return status?.Paused == true;
     }
 
+    /// <error>Patroni was paused after the plan was made.</error>
     // The run holds the lock, which keeps Resume-PatroniCluster out.
     private DrException PatroniPaused() => DrException.Of(
         DrErrorKind.Precondition,

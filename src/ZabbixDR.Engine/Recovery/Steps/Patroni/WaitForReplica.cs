@@ -148,6 +148,7 @@ internal sealed record WaitForReplica : NodeStep
         }
     }
 
+    /// <error>The standby diverges from the primary even after Patroni rebuilt it.</error>
     private DrException StandbyStillDiverged(string evidence) => DrException.Of(
         DrErrorKind.Precondition,
         Node,

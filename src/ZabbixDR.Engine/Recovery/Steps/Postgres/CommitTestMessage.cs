@@ -65,6 +65,7 @@ internal sealed record CommitTestMessage : RunStep
         Psql.Arguments(
             postgres, Psql.MaintenanceDatabase, $"SELECT pg_logical_emit_message(true, 'zabbixdr', '{run}')");
 
+    /// <error>No server accepted the test commit.</error>
     private DrException NoServerWrites() => DrException.Of(
         DrErrorKind.Unreachable,
         null,

@@ -9,6 +9,7 @@ internal static class PointInTimeErrors
     private const string Tried = "Planning a point-in-time recovery";
     private const string NothingChanged = "Nothing was changed.";
 
+    /// <error>The data directory cannot be renamed as a whole. The recovery needs -InPlace.</error>
     public static DrException DataDirectoryUnfit(ServerToRecover server, string why) => DrException.Of(
         DrErrorKind.Precondition,
         server.Node.Name,
@@ -18,6 +19,7 @@ internal static class PointInTimeErrors
             + $"data incomplete. Recover on another node with -Node, or over the current data with -InPlace. "
             + NothingChanged);
 
+    /// <error>A link in the data directory's path points to a folder of another user.</error>
     public static DrException DataDirectoryForeign(INode node, string data, string folder, string user) =>
         DrException.Of(
             DrErrorKind.Precondition,
@@ -26,6 +28,7 @@ internal static class PointInTimeErrors
             $"a link on the way leads to {folder}, which does not belong to {user}",
             $"Correct the link, or create the data directory there for {user}. {NothingChanged}");
 
+    /// <error>The node has too little disk space for the restored copy of the database.</error>
     public static DrException DataRoomMissing(ServerToRecover server, long needed, long free) => DrException.Of(
         DrErrorKind.DiskFull,
         server.Node.Name,
@@ -35,6 +38,7 @@ internal static class PointInTimeErrors
         "Free some space there, recover on a node that has enough with -Node, "
             + $"or recover over the current data with -InPlace. {NothingChanged}");
 
+    /// <error>The recovered server has no usable Zabbix database.</error>
     public static DrException DatabaseMissing(string? node, string what, string database, DrException failure) =>
         DrException.Of(
             failure.Kind,
@@ -45,10 +49,12 @@ internal static class PointInTimeErrors
                 + "find the transaction with Find-PgRecoveryTarget, and pipe it into Restore-PgPointInTime -Exclusive.",
             failure);
 
+    /// <error>The user declined the cutover to the recovered data.</error>
     public static DrException ExchangeDeclined(string? node, string what) =>
         DrException.Of(
             DrErrorKind.Precondition, node, what, "you have answered with no", "The service runs as before.");
 
+    /// <error>The restored copy was removed, because it took disk space that the service needs.</error>
     public static DrException CopyTooLarge(string? node, string what, FreeSpace leaves) => DrException.Of(
         DrErrorKind.DiskFull,
         node,
@@ -58,6 +64,7 @@ internal static class PointInTimeErrors
         "The service runs as before. Free some space there, recover on a node that has enough with -Node, "
             + "or recover over the current data with -InPlace.");
 
+    /// <error>A server does not answer, and -Fenced does not name it.</error>
     public static DrException ServerNotFenced(DrException silent) => DrException.Of(
         silent.Kind,
         silent.Node,
@@ -67,6 +74,7 @@ internal static class PointInTimeErrors
             + $"or site. The recovery then goes on without it. {NothingChanged}",
         silent);
 
+    /// <error>No server accepts writes, so -Node must name the one to recover.</error>
     public static DrException PrimaryUnknown(IEnumerable<string> servers) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -74,6 +82,7 @@ internal static class PointInTimeErrors
         $"no server takes writes ({string.Join("; ", servers)}), so the server to recover is not known",
         $"Name the node with -Node: the last primary, if its disk is sound. {NothingChanged}");
 
+    /// <error>Split brain: more than one server accepts writes, so the recovery does not start.</error>
     public static DrException SeveralServersWrite(IEnumerable<string> servers) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -81,6 +90,7 @@ internal static class PointInTimeErrors
         $"more than one server takes writes: {string.Join(", ", servers)}",
         $"Fence all but the right one at once: their data diverges with every write. {NothingChanged}");
 
+    /// <error>Patroni is paused, and the recovery needs it to act.</error>
     public static DrException ClusterPaused() => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -88,6 +98,7 @@ internal static class PointInTimeErrors
         "Patroni is paused, and would promote no server afterwards",
         $"Run Resume-PatroniCluster first. {NothingChanged}");
 
+    /// <error>The target time is in the future.</error>
     public static DrException TargetInFuture(RecoveryTarget target) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -95,6 +106,7 @@ internal static class PointInTimeErrors
         "that time is in the future",
         $"Check the time and its offset. {NothingChanged}");
 
+    /// <error>The backup set is of another database than the cluster's.</error>
     public static DrException OtherDatabase(PgBackRestBackup set, string node, string database) => DrException.Of(
         DrErrorKind.InvalidData,
         node,
@@ -102,6 +114,7 @@ internal static class PointInTimeErrors
         $"the set is of the database {set.SystemIdentifier}, and the cluster's is {database}",
         $"Name a set of this cluster with -BackupSet (see SystemIdentifier in Get-PgBackRestBackup). {NothingChanged}");
 
+    /// <error>The node does not have the role postgres.</error>
     public static DrException NotAServer(string node) => DrException.Of(
         DrErrorKind.InvalidInput,
         node,

@@ -128,6 +128,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
                 : null;
     }
 
+    /// <error>The recovery ended before the last commits, which are not in the archive.</error>
     private DrException LastWalMissing(string missing) => DrException.Of(
         DrErrorKind.InvalidData,
         Node,
@@ -166,6 +167,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
         return facts;
     }
 
+    /// <error>PostgreSQL ended with an error while it replayed WAL.</error>
     private DrException RecoveryFailed(UnitReading reading, RecoveryLog log, string output)
     {
         if (log.RanOutOfSpace)
@@ -188,6 +190,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
                 : $"{old} If the target was not reached, it is after the last commit in the archive.");
     }
 
+    /// <error>PostgreSQL did not stop at the recovery target.</error>
     private DrException RecoveryMissed(RecoveryLog log) => DrException.Of(
         DrErrorKind.InvalidData,
         Node,
@@ -197,6 +200,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             : $"PostgreSQL did not stop at the target: it stopped {log.Stop}",
         "Do not use this data. Undo the run with Undo-DrRun.");
 
+    /// <error>It cannot be verified where the recovery stopped, because its log was lost.</error>
     private DrException RecoveryUnproven() => DrException.Of(
         DrErrorKind.InvalidData,
         Node,

@@ -117,6 +117,7 @@ internal sealed record RestoreBackupSet : UnitStep
         await ForgetAsync(cancellation).ConfigureAwait(false);
     }
 
+    /// <error>pgBackRest failed to restore the backup set.</error>
     private DrException RestoreFailed(UnitReading end, string said)
     {
         var exitCode = end.ExitCode is { } code ? $", exit code {code}" : "";

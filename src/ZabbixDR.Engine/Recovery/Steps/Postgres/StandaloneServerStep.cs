@@ -57,6 +57,7 @@ internal abstract record StandaloneServerStep : NodeStep
     protected DrException ServerEnded(UnitState state, RecoveryLog log) =>
         log.RanOutOfSpace ? PointInTimeErrors.CopyTooLarge(Node, What, Server.Leaves!) : ServerFailed(state, log);
 
+    /// <error>PostgreSQL ended after it was started without Patroni.</error>
     private DrException ServerFailed(UnitState state, RecoveryLog log) => DrException.Of(
         DrErrorKind.Remote,
         Node,

@@ -130,6 +130,7 @@ internal sealed record TakeFullBackup : UnitStep
         return console;
     }
 
+    /// <error>The full backup after the recovery failed.</error>
     private DrException BackupFailed(UnitReading end, string said)
     {
         var exitCode = end.ExitCode is { } code ? $", exit code {code}" : "";

@@ -89,6 +89,7 @@ internal sealed record StartServices : NodeStep
         }
     }
 
+    /// <error>The connection pooler does not start on the rebuilt host.</error>
     private DrException PoolerNotStarted(string unit, IReadOnlyList<string> log) => DrException.Of(
         DrErrorKind.Remote,
         Node,

@@ -191,6 +191,7 @@ public static class FindTransactions
         }
     }
 
+    /// <error>-Before is not later than -After.</error>
     private static DrException SpanEmpty(TransactionSearch search) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -198,6 +199,7 @@ public static class FindTransactions
         $"the end of the period, {search.Before:u}, is not after its start, {search.After:u}",
         "Specify the earlier time with -After and the later one with -Before.");
 
+    /// <error>The node that should read the WAL does not have the role postgres.</error>
     private static DrException PostgresNodeMissing(INode node) => DrException.Of(
         DrErrorKind.InvalidInput,
         node.Name,
@@ -205,6 +207,7 @@ public static class FindTransactions
         "the node does not have the role postgres, so it has neither PostgreSQL's programs nor its archive",
         "Specify a node with that role with -Node.");
 
+    /// <error>No repository has WAL, or none has WAL of this timeline.</error>
     private static DrException WalNotArchived(TransactionSearch search) => DrException.Of(
         DrErrorKind.NotFound,
         null,
@@ -212,6 +215,7 @@ public static class FindTransactions
         search.Timeline is { } timeline ? $"no repository has WAL of timeline {timeline}" : "no repository has WAL",
         "Get-PgRecoveryWindow lists the timelines, and Test-PgBackRestRepository shows what is missing.");
 
+    /// <error>A WAL segment could not be fetched from the archive.</error>
     private static DrException WalUnreadable(INode node, string text) => DrException.Of(
         DrErrorKind.Remote,
         node.Name,
@@ -220,6 +224,7 @@ public static class FindTransactions
         "Check whether the segment has expired meanwhile or is damaged (Test-PgBackRestRepository -Full), "
             + "and whether /var/tmp has space for two segments.");
 
+    /// <error>pg_waldump was not found on the node.</error>
     private static DrException WalDumpMissing(INode node, string text) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,

@@ -110,6 +110,7 @@ internal sealed class RelationNames(
         return found;
     }
 
+    /// <error>The drill in -NamesFrom ran without -Keep.</error>
     private static DrException InstanceNotKept(PgRestoreDrill drill) => DrException.Of(
         DrErrorKind.InvalidInput,
         drill.Node,

@@ -95,6 +95,7 @@ internal sealed record CopyMember : UnitStep
     private async Task<bool> IsThereAsync(CancellationToken cancellation) =>
         await NodeFiles.StatAsync(Seen, To, cancellation).ConfigureAwait(false) is not null;
 
+    /// <error>The data of the surviving etcd member could not be copied.</error>
     private DrException MemberNotCopied(string said) => DrException.Of(
         DrErrorKind.Remote,
         Node,

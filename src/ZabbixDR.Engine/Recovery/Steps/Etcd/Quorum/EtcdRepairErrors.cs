@@ -33,6 +33,7 @@ internal static class EtcdRepairErrors
                 + "Restore-DrSite. For others, run this command again when they can be brought back.");
     }
 
+    /// <error>No etcd member answers, so -Survivor must name one.</error>
     public static DrException EtcdSurvivorUnclear(IEnumerable<EtcdEndpoint> endpoints) => DrException.Of(
         DrErrorKind.Precondition,
         null,
@@ -41,6 +42,7 @@ internal static class EtcdRepairErrors
         "Name the member with the newest data: Repair-EtcdQuorum -Survivor NAME. If no data is left, use "
             + "Restore-EtcdSnapshot.");
 
+    /// <error>Another etcd member has newer data than the named survivor.</error>
     public static DrException EtcdSurvivorNotFreshest(string survivor, EtcdEndpoint fresher) => DrException.Of(
         DrErrorKind.Precondition,
         survivor,
@@ -48,6 +50,7 @@ internal static class EtcdRepairErrors
         $"{fresher.Name} has more of the log (raft index {fresher.RaftIndex})",
         $"Use that member: -Survivor {fresher.Name}.");
 
+    /// <error>The data directory of the surviving etcd member is missing or empty.</error>
     public static DrException EtcdSurvivorHasNoData(string survivor, string path) => DrException.Of(
         DrErrorKind.Precondition,
         survivor,
@@ -55,6 +58,7 @@ internal static class EtcdRepairErrors
         $"{path} is missing or empty",
         "Name another survivor. If no data is left, use Restore-EtcdSnapshot.");
 
+    /// <error>A lost etcd member cannot be stopped, and -Fenced does not name it.</error>
     public static DrException EtcdMemberNotFenced(string member, string why) => DrException.Of(
         DrErrorKind.Precondition,
         member,
@@ -64,6 +68,7 @@ internal static class EtcdRepairErrors
         "Make sure that it stays off, or that nothing can reach its etcd: switch off its power, or use a firewall. "
             + $"Then confirm it with -Fenced {member}.");
 
+    /// <error>-Fenced names an unknown site, node or member.</error>
     public static DrException FencedUnknown(string name, IEnumerable<string> known) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -71,6 +76,7 @@ internal static class EtcdRepairErrors
         $"-Fenced {name} is neither a site nor a member",
         $"Known names: {string.Join(", ", known)}.");
 
+    /// <error>An etcd member that -Fenced names is still on.</error>
     public static DrException EtcdMemberAnswers(string member, string seen) => DrException.Of(
         DrErrorKind.Precondition,
         member,
@@ -79,6 +85,7 @@ internal static class EtcdRepairErrors
         "Switch it off, or disconnect it from all other nodes. "
             + "Or let this machine reach it, so that the run can stop its etcd.");
 
+    /// <error>-Survivor names no node with the role etcd.</error>
     public static DrException EtcdSurvivorUnknown(string survivor, IEnumerable<string> known) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
@@ -86,6 +93,7 @@ internal static class EtcdRepairErrors
         $"the topology has no node {survivor} with the role etcd",
         $"It has: {string.Join(", ", known)}.");
 
+    /// <error>It is unknown how etcd is started on the survivor.</error>
     public static DrException EtcdSurvivorUnreadable(EtcdNodeFound survivor) => DrException.Of(
         DrErrorKind.Precondition,
         survivor.Name,
@@ -93,6 +101,7 @@ internal static class EtcdRepairErrors
         $"how etcd is started on the survivor is not known: {survivor.Obstacle}",
         "Fix that, or name another survivor: -Survivor NAME.");
 
+    /// <error>An etcd member has too little disk space for the recovery.</error>
     public static DrException EtcdRoomMissing(string node, string directory, long needed, long free) => DrException.Of(
         DrErrorKind.DiskFull,
         node,
@@ -100,6 +109,7 @@ internal static class EtcdRepairErrors
         $"{ByteSize.ToText(free)} are free, and {ByteSize.ToText(needed)} are needed for a copy of the survivor's data",
         "Free some space. Nothing was changed.");
 
+    /// <error>An etcd member still knows a leader, so the quorum is not lost.</error>
     public static DrException EtcdHasLeader(EtcdEndpoint member) => DrException.Of(
         DrErrorKind.Precondition,
         member.Name,
@@ -107,6 +117,7 @@ internal static class EtcdRepairErrors
         "it still knows a leader. So a majority is up, although no member answered a read in time",
         "etcd is overloaded, or its disk is slow: see its log. Nothing was changed.");
 
+    /// <error>etcd has a quorum, so there is none to repair.</error>
     private static DrException EtcdHasQuorum(
         IEnumerable<string> healthy, string? node, string beside, string advice) => DrException.Of(
         DrErrorKind.Precondition,
