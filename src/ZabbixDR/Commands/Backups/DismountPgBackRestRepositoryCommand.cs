@@ -18,6 +18,8 @@ namespace ZabbixDR.Commands.Backups;
 /// <code>Dismount-PgBackRestRepository pg-siteB</code>
 /// <para>Unmounts the repositories from one node.</para>
 /// </example>
+/// <seealso cref="MountPgBackRestRepositoryCommand"/>
+/// <seealso cref="Checks.DebugDrDeploymentCommand"/>
 [Cmdlet(VerbsData.Dismount, "PgBackRestRepository", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(PgBackRestMount))]
 public sealed class DismountPgBackRestRepositoryCommand : RepositoryMountCmdlet

@@ -31,6 +31,9 @@ namespace ZabbixDR.Commands.Backups;
 /// <code>Enable-PgWalArchiving -Restart -Switchover</code>
 /// <para>Turns archiving on, restarts the replicas, hands over the lead, and restarts the former leader.</para>
 /// </example>
+/// <seealso cref="InitializePgBackRestStanzaCommand"/>
+/// <seealso cref="GetPgArchiverStatusCommand"/>
+/// <seealso cref="InvokePgBackRestBackupCommand"/>
 [Cmdlet(VerbsLifecycle.Enable, "PgWalArchiving", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(PgWalArchiving))]
 public sealed class EnablePgWalArchivingCommand : DeploymentCmdlet

@@ -24,6 +24,9 @@ namespace ZabbixDR.Commands.Backups;
 /// </code>
 /// <para>If archiving fails, shows the segment that failed and how much WAL is waiting.</para>
 /// </example>
+/// <seealso cref="EnablePgWalArchivingCommand"/>
+/// <seealso cref="Checks.DebugDrDeploymentCommand"/>
+/// <seealso cref="Recovery.GetPgRecoveryWindowCommand"/>
 [Cmdlet(VerbsCommon.Get, "PgArchiverStatus")]
 [OutputType(typeof(PgArchiver))]
 public sealed class GetPgArchiverStatusCommand : DeploymentCmdlet

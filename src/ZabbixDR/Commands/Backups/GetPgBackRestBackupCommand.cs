@@ -29,6 +29,10 @@ namespace ZabbixDR.Commands.Backups;
 /// <para>Gets the last set from which a recovery to this time can start. Test-PgRecoveryTarget tells if the WAL for it
 /// exists.</para>
 /// </example>
+/// <seealso cref="InvokePgBackRestBackupCommand"/>
+/// <seealso cref="RemovePgBackRestBackupCommand"/>
+/// <seealso cref="Recovery.GetPgRecoveryWindowCommand"/>
+/// <seealso cref="Recovery.InvokePgRestoreDrillCommand"/>
 [Cmdlet(VerbsCommon.Get, "PgBackRestBackup")]
 [OutputType(typeof(PgBackRestBackup))]
 public sealed class GetPgBackRestBackupCommand : NamedCmdlet

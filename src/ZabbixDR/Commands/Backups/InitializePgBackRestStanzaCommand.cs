@@ -27,6 +27,9 @@ namespace ZabbixDR.Commands.Backups;
 /// <code>Initialize-PgBackRestStanza -Upgrade</code>
 /// <para>Run this after a major upgrade of PostgreSQL, so that the stanza continues with the new version.</para>
 /// </example>
+/// <seealso cref="InstallPgBackRestConfigurationCommand"/>
+/// <seealso cref="EnablePgWalArchivingCommand"/>
+/// <seealso cref="TestPgBackRestStanzaCommand"/>
 [Cmdlet(VerbsData.Initialize, "PgBackRestStanza", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(PgBackRestStanza))]
 public sealed class InitializePgBackRestStanzaCommand : DeploymentCmdlet

@@ -35,6 +35,9 @@ namespace ZabbixDR.Commands.Backups;
 /// <code>Install-PgBackRestConfiguration -Merge -Confirm:$false</code>
 /// <para>Sets the options of the topology and keeps everything else in the files. Does not ask.</para>
 /// </example>
+/// <seealso cref="Checks.TestPgBackRestConfigurationCommand"/>
+/// <seealso cref="MountPgBackRestRepositoryCommand"/>
+/// <seealso cref="InitializePgBackRestStanzaCommand"/>
 [Cmdlet(
     VerbsLifecycle.Install, "PgBackRestConfiguration",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]

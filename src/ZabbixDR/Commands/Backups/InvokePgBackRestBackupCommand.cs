@@ -42,6 +42,10 @@ namespace ZabbixDR.Commands.Backups;
 /// <code>Invoke-PgBackRestBackup -Type Full -WhatIf</code>
 /// <para>Shows the node and the command that would run there. Changes nothing.</para>
 /// </example>
+/// <seealso cref="GetPgBackRestBackupCommand"/>
+/// <seealso cref="Recovery.InvokePgRestoreDrillCommand"/>
+/// <seealso cref="Schedules.InstallDrScheduleCommand"/>
+/// <seealso cref="Checks.DebugDrDeploymentCommand"/>
 [Cmdlet(VerbsLifecycle.Invoke, "PgBackRestBackup", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(PgBackRestBackup))]
 public sealed class InvokePgBackRestBackupCommand : DeploymentCmdlet

@@ -30,6 +30,9 @@ namespace ZabbixDR.Commands.Backups;
 /// <code>Mount-PgBackRestRepository pg-siteB -Repository 1 -Confirm:$false</code>
 /// <para>Mounts repository 1 on one node and does not ask.</para>
 /// </example>
+/// <seealso cref="DismountPgBackRestRepositoryCommand"/>
+/// <seealso cref="InstallPgBackRestConfigurationCommand"/>
+/// <seealso cref="Checks.DebugDrDeploymentCommand"/>
 [Cmdlet(VerbsData.Mount, "PgBackRestRepository", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(PgBackRestMount))]
 public sealed class MountPgBackRestRepositoryCommand : RepositoryMountCmdlet

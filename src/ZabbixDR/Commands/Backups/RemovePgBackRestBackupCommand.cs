@@ -34,6 +34,8 @@ namespace ZabbixDR.Commands.Backups;
 /// <code>Remove-PgBackRestBackup -Confirm:$false</code>
 /// <para>Removes what retention no longer covers, for example after you reduced it. Does not ask.</para>
 /// </example>
+/// <seealso cref="GetPgBackRestBackupCommand"/>
+/// <seealso cref="Recovery.GetPgRecoveryWindowCommand"/>
 [Cmdlet(
     VerbsCommon.Remove, "PgBackRestBackup",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Retention")]

@@ -28,6 +28,9 @@ namespace ZabbixDR.Commands.Backups;
 /// </code>
 /// <para>Reads every file. Shows what is damaged, what that means, and what to do.</para>
 /// </example>
+/// <seealso cref="Recovery.GetPgRecoveryWindowCommand"/>
+/// <seealso cref="Recovery.InvokePgRestoreDrillCommand"/>
+/// <seealso cref="Checks.DebugDrDeploymentCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "PgBackRestRepository")]
 [OutputType(typeof(PgBackRestRepositoryCheck))]
 public sealed class TestPgBackRestRepositoryCommand : DeploymentCmdlet

@@ -25,6 +25,8 @@ namespace ZabbixDR.Commands.Backups;
 /// <code>Test-PgBackRestStanza -ErrorAction Stop | Out-Null; Invoke-PgBackRestBackup -Type Incr</code>
 /// <para>Takes a backup only if every repository passes.</para>
 /// </example>
+/// <seealso cref="InitializePgBackRestStanzaCommand"/>
+/// <seealso cref="Checks.DebugDrDeploymentCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "PgBackRestStanza")]
 [OutputType(typeof(PgBackRestStanza))]
 public sealed class TestPgBackRestStanzaCommand : DeploymentCmdlet

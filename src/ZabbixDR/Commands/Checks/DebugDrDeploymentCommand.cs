@@ -31,6 +31,10 @@ namespace ZabbixDR.Commands.Checks;
 /// <code>Debug-DrDeployment | Where-Object { $_.Status -eq 'Fail' -and -not $_.CausedBy }</code>
 /// <para>Shows only the root causes.</para>
 /// </example>
+/// <seealso cref="Backups.GetPgArchiverStatusCommand"/>
+/// <seealso cref="Backups.TestPgBackRestStanzaCommand"/>
+/// <seealso cref="TestPgBackRestConfigurationCommand"/>
+/// <seealso cref="TestDrReadinessCommand"/>
 [Cmdlet(VerbsDiagnostic.Debug, "DrDeployment")]
 [OutputType(typeof(DrCheck))]
 public sealed class DebugDrDeploymentCommand : DeploymentCmdlet

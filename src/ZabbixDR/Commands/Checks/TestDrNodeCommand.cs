@@ -24,6 +24,10 @@ namespace ZabbixDR.Commands.Checks;
 /// <para>Tests the PostgreSQL nodes for a user who only monitors, and requires 25% free space on each file
 /// system.</para>
 /// </example>
+/// <seealso cref="Setup.GetDrNodeCommand"/>
+/// <seealso cref="Setup.NewDrSudoRuleCommand"/>
+/// <seealso cref="TestDrTopologyCommand"/>
+/// <seealso cref="TestDrReadinessCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "DrNode")]
 [OutputType(typeof(DrCheck))]
 public sealed class TestDrNodeCommand : ObservedNodesCmdlet

@@ -38,6 +38,10 @@ namespace ZabbixDR.Commands.Checks;
 /// <code>Test-DrReadiness -Id backup.*, archiver.* -MaxBackupAge 12h</code>
 /// <para>Checks only backups and WAL archiving, and requires a backup every 12 hours.</para>
 /// </example>
+/// <seealso cref="DebugDrDeploymentCommand"/>
+/// <seealso cref="Status.TestDrSurvivalCommand"/>
+/// <seealso cref="TestDrNodeCommand"/>
+/// <seealso cref="Schedules.InstallDrScheduleCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "DrReadiness")]
 [OutputType(typeof(DrCheck))]
 public sealed class TestDrReadinessCommand : DeploymentCmdlet

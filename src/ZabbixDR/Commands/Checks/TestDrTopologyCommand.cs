@@ -27,6 +27,9 @@ namespace ZabbixDR.Commands.Checks;
 /// </code>
 /// <para>Creates a topology file from a running deployment and compares it with all nodes.</para>
 /// </example>
+/// <seealso cref="Setup.NewDrTopologyCommand"/>
+/// <seealso cref="TestDrNodeCommand"/>
+/// <seealso cref="TestPgBackRestConfigurationCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "DrTopology")]
 [OutputType(typeof(DrCheck))]
 public sealed class TestDrTopologyCommand : DeploymentCmdlet

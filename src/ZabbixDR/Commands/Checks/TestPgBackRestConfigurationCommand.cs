@@ -23,6 +23,8 @@ namespace ZabbixDR.Commands.Checks;
 /// </code>
 /// <para>Shows what differs, on which node, and what to do.</para>
 /// </example>
+/// <seealso cref="Backups.InstallPgBackRestConfigurationCommand"/>
+/// <seealso cref="TestDrTopologyCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "PgBackRestConfiguration")]
 [OutputType(typeof(DrCheck))]
 public sealed class TestPgBackRestConfigurationCommand : ObservedNodesCmdlet

@@ -23,6 +23,8 @@ namespace ZabbixDR.Commands.Checks;
 /// <code>Test-ZabbixFrontend https://10.2.0.100 -Credential (Get-Credential)</code>
 /// <para>Tests one frontend with a user and a password.</para>
 /// </example>
+/// <seealso cref="Cluster.GetZabbixHaNodeCommand"/>
+/// <seealso cref="Status.GetDrStatusCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "ZabbixFrontend")]
 [OutputType(typeof(ZabbixFrontend))]
 public sealed class TestZabbixFrontendCommand : DeploymentCmdlet

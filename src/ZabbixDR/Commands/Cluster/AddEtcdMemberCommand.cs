@@ -31,6 +31,10 @@ namespace ZabbixDR.Commands.Cluster;
 /// <para>Adds etcd-3 as a learner and returns the value for ETCD_INITIAL_CLUSTER. Run Add-EtcdMember etcd-3 later to
 /// promote it.</para>
 /// </example>
+/// <seealso cref="GetEtcdMemberCommand"/>
+/// <seealso cref="RemoveEtcdMemberCommand"/>
+/// <seealso cref="TestEtcdEndpointCommand"/>
+/// <seealso cref="Recovery.RepairEtcdQuorumCommand"/>
 [Cmdlet(VerbsCommon.Add, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdMember))]
 public sealed class AddEtcdMemberCommand : DeploymentCmdlet

@@ -24,6 +24,9 @@ namespace ZabbixDR.Commands.Cluster;
 /// <code>Get-EtcdMember -Endpoint etcd-2 | Where-Object { -not $_.IsStarted }</code>
 /// <para>Asks etcd-2, even if it is not healthy, for members that were added and have never started.</para>
 /// </example>
+/// <seealso cref="TestEtcdEndpointCommand"/>
+/// <seealso cref="AddEtcdMemberCommand"/>
+/// <seealso cref="RemoveEtcdMemberCommand"/>
 [Cmdlet(VerbsCommon.Get, "EtcdMember")]
 [OutputType(typeof(EtcdMember))]
 public sealed class GetEtcdMemberCommand : NamedCmdlet

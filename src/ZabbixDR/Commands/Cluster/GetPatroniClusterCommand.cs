@@ -19,6 +19,10 @@ namespace ZabbixDR.Commands.Cluster;
 /// <code>(Get-PatroniCluster).SyncStandbys</code>
 /// <para>Names the members that can be promoted without losing data.</para>
 /// </example>
+/// <seealso cref="GetPatroniMemberCommand"/>
+/// <seealso cref="GetPatroniConfigurationCommand"/>
+/// <seealso cref="GetPgReplicationStatusCommand"/>
+/// <seealso cref="InvokePatroniSwitchoverCommand"/>
 [Cmdlet(VerbsCommon.Get, "PatroniCluster")]
 [OutputType(typeof(PatroniCluster))]
 public sealed class GetPatroniClusterCommand : DeploymentCmdlet

@@ -19,6 +19,8 @@ namespace ZabbixDR.Commands.Cluster;
 /// <code>(Get-PatroniConfiguration).Parameters.archive_timeout</code>
 /// <para>Shows after how many seconds a WAL segment is archived even if it is not full.</para>
 /// </example>
+/// <seealso cref="SetPatroniConfigurationCommand"/>
+/// <seealso cref="RestartPatroniMemberCommand"/>
 [Cmdlet(VerbsCommon.Get, "PatroniConfiguration")]
 [OutputType(typeof(PatroniConfiguration))]
 public sealed class GetPatroniConfigurationCommand : DeploymentCmdlet

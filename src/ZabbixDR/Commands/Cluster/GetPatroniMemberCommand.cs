@@ -18,6 +18,9 @@ namespace ZabbixDR.Commands.Cluster;
 /// <code>Get-PatroniMember | Where-Object -Not IsAnswering | Format-List Name, State, Reason</code>
 /// <para>Shows which members do not answer, and why.</para>
 /// </example>
+/// <seealso cref="GetPatroniClusterCommand"/>
+/// <seealso cref="RestartPatroniMemberCommand"/>
+/// <seealso cref="ResetPatroniMemberCommand"/>
 [Cmdlet(VerbsCommon.Get, "PatroniMember")]
 [OutputType(typeof(PatroniMember))]
 public sealed class GetPatroniMemberCommand : NamedCmdlet

@@ -22,6 +22,9 @@ namespace ZabbixDR.Commands.Cluster;
 /// <code>Get-PgReplicationStatus | Where-Object SlotActive -eq $false | Format-Table Slot, SlotRetainedBytes</code>
 /// <para>Shows which slots keep WAL for a standby that is not connected.</para>
 /// </example>
+/// <seealso cref="GetPatroniClusterCommand"/>
+/// <seealso cref="ResetPatroniMemberCommand"/>
+/// <seealso cref="Recovery.InvokeDrSwitchbackCommand"/>
 [Cmdlet(VerbsCommon.Get, "PgReplicationStatus")]
 [OutputType(typeof(PgStandby))]
 public sealed class GetPgReplicationStatusCommand : NamedCmdlet

@@ -22,6 +22,8 @@ namespace ZabbixDR.Commands.Cluster;
 /// <code>Get-ZabbixHaNode | Where-Object Status -eq Active</code>
 /// <para>Shows which node is active.</para>
 /// </example>
+/// <seealso cref="Status.GetDrStatusCommand"/>
+/// <seealso cref="Checks.TestZabbixFrontendCommand"/>
 [Cmdlet(VerbsCommon.Get, "ZabbixHaNode")]
 [OutputType(typeof(ZabbixHaNode))]
 public sealed class GetZabbixHaNodeCommand : NamedCmdlet

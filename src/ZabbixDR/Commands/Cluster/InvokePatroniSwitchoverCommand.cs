@@ -24,6 +24,9 @@ namespace ZabbixDR.Commands.Cluster;
 /// <code>Invoke-PatroniSwitchover -Candidate pg-siteB -WhatIf</code>
 /// <para>Tells if pg-siteB can take over. Changes nothing.</para>
 /// </example>
+/// <seealso cref="GetPatroniClusterCommand"/>
+/// <seealso cref="Recovery.InvokeDrSwitchbackCommand"/>
+/// <seealso cref="Recovery.InvokeDrFailoverCommand"/>
 [Cmdlet(VerbsLifecycle.Invoke, "PatroniSwitchover", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(PatroniSwitchover))]
 public sealed class InvokePatroniSwitchoverCommand : DeploymentCmdlet

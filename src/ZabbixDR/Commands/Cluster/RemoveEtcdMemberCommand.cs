@@ -24,6 +24,9 @@ namespace ZabbixDR.Commands.Cluster;
 /// <code>Get-EtcdMember | Where-Object { -not $_.IsStarted } | Remove-EtcdMember -WhatIf</code>
 /// <para>Shows which members that have never started would be removed.</para>
 /// </example>
+/// <seealso cref="GetEtcdMemberCommand"/>
+/// <seealso cref="AddEtcdMemberCommand"/>
+/// <seealso cref="Recovery.RepairEtcdQuorumCommand"/>
 [Cmdlet(VerbsCommon.Remove, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 public sealed class RemoveEtcdMemberCommand : DeploymentCmdlet
 {

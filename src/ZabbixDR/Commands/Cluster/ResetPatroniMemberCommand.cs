@@ -28,6 +28,9 @@ namespace ZabbixDR.Commands.Cluster;
 /// </code>
 /// <para>Rebuilds the members whose PostgreSQL does not start.</para>
 /// </example>
+/// <seealso cref="GetPatroniMemberCommand"/>
+/// <seealso cref="GetPgReplicationStatusCommand"/>
+/// <seealso cref="Recovery.RestoreDrSiteCommand"/>
 [Cmdlet(VerbsCommon.Reset, "PatroniMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(PatroniReset))]
 public sealed class ResetPatroniMemberCommand : DeploymentCmdlet

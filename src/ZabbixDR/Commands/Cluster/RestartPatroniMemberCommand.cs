@@ -23,6 +23,9 @@ namespace ZabbixDR.Commands.Cluster;
 /// <code>Restart-PatroniMember pg-siteB -WhatIf</code>
 /// <para>Shows what would be restarted.</para>
 /// </example>
+/// <seealso cref="GetPatroniMemberCommand"/>
+/// <seealso cref="SetPatroniConfigurationCommand"/>
+/// <seealso cref="InvokePatroniSwitchoverCommand"/>
 [Cmdlet(VerbsLifecycle.Restart, "PatroniMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(PatroniRestart))]
 public sealed class RestartPatroniMemberCommand : DeploymentCmdlet

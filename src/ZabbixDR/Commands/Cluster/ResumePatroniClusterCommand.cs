@@ -18,6 +18,8 @@ namespace ZabbixDR.Commands.Cluster;
 /// <code>if ((Get-PatroniCluster).Paused) { Resume-PatroniCluster }</code>
 /// <para>Resumes the cluster if somebody left it paused.</para>
 /// </example>
+/// <seealso cref="SuspendPatroniClusterCommand"/>
+/// <seealso cref="GetPatroniClusterCommand"/>
 [Cmdlet(VerbsLifecycle.Resume, "PatroniCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(PatroniCluster))]
 public sealed class ResumePatroniClusterCommand : PatroniClusterCmdlet

@@ -25,6 +25,8 @@ namespace ZabbixDR.Commands.Cluster;
 /// <code>Set-PatroniConfiguration -Parameter @{ archive_timeout = 60; work_mem = $null } -WhatIf</code>
 /// <para>Shows what would change if you set one PostgreSQL parameter and remove another.</para>
 /// </example>
+/// <seealso cref="GetPatroniConfigurationCommand"/>
+/// <seealso cref="RestartPatroniMemberCommand"/>
 [Cmdlet(VerbsCommon.Set, "PatroniConfiguration", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(PatroniConfiguration))]
 public sealed class SetPatroniConfigurationCommand : PatroniClusterCmdlet

@@ -20,6 +20,8 @@ namespace ZabbixDR.Commands.Cluster;
 /// <code>Get-PatroniCluster | Suspend-PatroniCluster -Confirm:$false</code>
 /// <para>Pauses this cluster and does not ask.</para>
 /// </example>
+/// <seealso cref="ResumePatroniClusterCommand"/>
+/// <seealso cref="GetPatroniClusterCommand"/>
 [Cmdlet(VerbsLifecycle.Suspend, "PatroniCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(PatroniCluster))]
 public sealed class SuspendPatroniClusterCommand : PatroniClusterCmdlet

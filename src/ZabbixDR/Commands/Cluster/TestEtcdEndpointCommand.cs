@@ -31,6 +31,8 @@ namespace ZabbixDR.Commands.Cluster;
 /// <code>Test-EtcdEndpoint | Where-Object CertificateExpiresAt -lt (Get-Date).AddDays(30)</code>
 /// <para>Finds members whose server certificate must be renewed within 30 days.</para>
 /// </example>
+/// <seealso cref="GetEtcdMemberCommand"/>
+/// <seealso cref="Recovery.RepairEtcdQuorumCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdEndpoint")]
 [OutputType(typeof(EtcdEndpoint))]
 public sealed class TestEtcdEndpointCommand : NamedCmdlet

@@ -35,6 +35,10 @@ namespace ZabbixDR.Commands.Configuration;
 /// <para>Writes the archive to another directory, with the SSH host keys, and shows if anything is missing from
 /// it.</para>
 /// </example>
+/// <seealso cref="GetDrConfigurationBackupCommand"/>
+/// <seealso cref="GetDrConfigurationPathCommand"/>
+/// <seealso cref="CompareDrConfigurationCommand"/>
+/// <seealso cref="Recovery.RestoreDrConfigurationCommand"/>
 [Cmdlet(VerbsData.Backup, "DrConfiguration", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(DrConfigurationBackup))]
 public sealed class BackupDrConfigurationCommand : DeploymentCmdlet

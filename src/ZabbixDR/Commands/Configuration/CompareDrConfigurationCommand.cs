@@ -54,6 +54,9 @@ namespace ZabbixDR.Commands.Configuration;
 /// </code>
 /// <para>Shows what a restore of Patroni's changed files would do.</para>
 /// </example>
+/// <seealso cref="BackupDrConfigurationCommand"/>
+/// <seealso cref="GetDrConfigurationBackupCommand"/>
+/// <seealso cref="Recovery.RestoreDrConfigurationCommand"/>
 [Cmdlet(VerbsData.Compare, "DrConfiguration", DefaultParameterSetName = "Archive")]
 [OutputType(typeof(DrConfigurationDifference))]
 public sealed class CompareDrConfigurationCommand : ArchiveCmdlet

@@ -31,6 +31,10 @@ namespace ZabbixDR.Commands.Configuration;
 /// <code>Get-DrConfigurationBackup | Test-DrConfigurationBackup | Where-Object Status -ne Complete</code>
 /// <para>Reads all archives completely, and shows those with a fault or a gap.</para>
 /// </example>
+/// <seealso cref="BackupDrConfigurationCommand"/>
+/// <seealso cref="TestDrConfigurationBackupCommand"/>
+/// <seealso cref="RemoveDrConfigurationBackupCommand"/>
+/// <seealso cref="Recovery.RestoreDrConfigurationCommand"/>
 [Cmdlet(VerbsCommon.Get, "DrConfigurationBackup")]
 [OutputType(typeof(DrConfigurationBackup))]
 public sealed class GetDrConfigurationBackupCommand : NamedCmdlet

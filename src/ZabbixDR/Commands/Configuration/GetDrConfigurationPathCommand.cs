@@ -23,6 +23,8 @@ namespace ZabbixDR.Commands.Configuration;
 /// <code>Get-DrConfigurationPath | Select-Object Node, Path | Export-Csv paths.csv</code>
 /// <para>Writes all paths to a file for a backup agent.</para>
 /// </example>
+/// <seealso cref="BackupDrConfigurationCommand"/>
+/// <seealso cref="CompareDrConfigurationCommand"/>
 [Cmdlet(VerbsCommon.Get, "DrConfigurationPath")]
 [OutputType(typeof(DrConfigurationPath))]
 public sealed class GetDrConfigurationPathCommand : NamedCmdlet

@@ -28,6 +28,8 @@ namespace ZabbixDR.Commands.Configuration;
 /// <code>Get-DrConfigurationBackup | Where-Object Status -eq Partial | Remove-DrConfigurationBackup</code>
 /// <para>Removes the archives on this machine that lack something, and asks before each one.</para>
 /// </example>
+/// <seealso cref="GetDrConfigurationBackupCommand"/>
+/// <seealso cref="BackupDrConfigurationCommand"/>
 [Cmdlet(VerbsCommon.Remove, "DrConfigurationBackup", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrConfigurationBackup))]
 public sealed class RemoveDrConfigurationBackupCommand : DeploymentCmdlet

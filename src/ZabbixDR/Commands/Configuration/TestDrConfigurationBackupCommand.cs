@@ -24,6 +24,8 @@ namespace ZabbixDR.Commands.Configuration;
 /// <code>Test-DrConfigurationBackup /mnt/usb/*.tar.gz.enc</code>
 /// <para>Tests archives in another directory.</para>
 /// </example>
+/// <seealso cref="GetDrConfigurationBackupCommand"/>
+/// <seealso cref="BackupDrConfigurationCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "DrConfigurationBackup")]
 [OutputType(typeof(DrConfigurationBackup))]
 public sealed class TestDrConfigurationBackupCommand : DeploymentCmdlet

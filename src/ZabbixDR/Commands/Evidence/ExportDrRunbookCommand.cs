@@ -23,6 +23,9 @@ namespace ZabbixDR.Commands.Evidence;
 /// <code>Export-DrRunbook /srv/share/runbook -Force</code>
 /// <para>Replaces an older runbook.</para>
 /// </example>
+/// <seealso cref="Runs.NewDrPlanCommand"/>
+/// <seealso cref="Status.InvokeDrDrillCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsData.Export, "DrRunbook", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low)]
 [OutputType(typeof(FileInfo))]
 public sealed class ExportDrRunbookCommand : DeploymentCmdlet

@@ -23,6 +23,9 @@ namespace ZabbixDR.Commands.Evidence;
 /// <code>Get-DrRecoveryObjective | Where-Object RtoStatus -ne Met | Format-List Scenario, Evidence</code>
 /// <para>Shows why an outage may last too long, or what has to be measured.</para>
 /// </example>
+/// <seealso cref="Status.TestDrSurvivalCommand"/>
+/// <seealso cref="Status.InvokeDrDrillCommand"/>
+/// <seealso cref="Recovery.InvokePgRestoreDrillCommand"/>
 [Cmdlet(VerbsCommon.Get, "DrRecoveryObjective")]
 [OutputType(typeof(DrRecoveryObjective))]
 public sealed class GetDrRecoveryObjectiveCommand : DeploymentCmdlet

@@ -42,6 +42,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// </code>
 /// <para>Shows how the cluster would be restored to the moment before the first of these transactions.</para>
 /// </example>
+/// <seealso cref="TestPgRecoveryTargetCommand"/>
+/// <seealso cref="RestorePgPointInTimeCommand"/>
+/// <seealso cref="RestorePgTableCommand"/>
+/// <seealso cref="RestoreZabbixHostCommand"/>
 [Cmdlet(VerbsCommon.Find, "PgRecoveryTarget")]
 [OutputType(typeof(PgWalTransaction))]
 public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet

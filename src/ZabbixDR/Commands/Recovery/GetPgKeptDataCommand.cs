@@ -19,6 +19,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// <code>Get-PgKeptData | Where-Object KeptAt -lt (Get-Date).AddDays(-14) | Remove-PgKeptData</code>
 /// <para>Removes those that are older than two weeks, and asks before each one.</para>
 /// </example>
+/// <seealso cref="RemovePgKeptDataCommand"/>
+/// <seealso cref="RestorePgPointInTimeCommand"/>
+/// <seealso cref="Runs.UndoDrRunCommand"/>
 [Cmdlet(VerbsCommon.Get, "PgKeptData")]
 [OutputType(typeof(PgKeptData))]
 public sealed class GetPgKeptDataCommand : ObservedNodesCmdlet

@@ -35,6 +35,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// </code>
 /// <para>Shows the range that still grows, and which part of it expires next.</para>
 /// </example>
+/// <seealso cref="TestPgRecoveryTargetCommand"/>
+/// <seealso cref="Backups.TestPgBackRestRepositoryCommand"/>
+/// <seealso cref="RestorePgPointInTimeCommand"/>
 [Cmdlet(VerbsCommon.Get, "PgRecoveryWindow")]
 [OutputType(typeof(PgRecoveryWindow))]
 public sealed class GetPgRecoveryWindowCommand : DeploymentCmdlet

@@ -35,6 +35,20 @@ namespace ZabbixDR.Commands.Recovery;
 /// <code>Invoke-DrFailover -To B -Fenced A</code>
 /// <para>Continues at site B. You have made sure that all hosts of site A stay off or disconnected.</para>
 /// </example>
+/// <example>
+/// <code>Invoke-DrFailover -To B -Fenced A -Force</code>
+/// <para>Fails over although the standby may lack the last commits. Read the loss with -WhatIf first.</para>
+/// </example>
+/// <example>
+/// <code>Invoke-DrFailover -To B -Fenced A -Confirm:$false -ErrorAction Stop</code>
+/// <para>For a script that has fenced site A itself: does not ask, and ends with an error if the failover fails.</para>
+/// </example>
+/// <seealso cref="Status.GetDrScenarioCommand"/>
+/// <seealso cref="RepairEtcdQuorumCommand"/>
+/// <seealso cref="RestoreDrSiteCommand"/>
+/// <seealso cref="InvokeDrSwitchbackCommand"/>
+/// <seealso cref="Runs.ResumeDrRunCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsLifecycle.Invoke, "DrFailover", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrRun))]
 public sealed class InvokeDrFailoverCommand : RunCmdlet

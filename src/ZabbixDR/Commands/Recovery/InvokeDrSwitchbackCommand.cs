@@ -25,6 +25,15 @@ namespace ZabbixDR.Commands.Recovery;
 /// <code>(Invoke-DrSwitchback A).Steps | Format-Table Step, Elapsed, Detail</code>
 /// <para>Moves the service to site A, and shows for how long no server accepted writes.</para>
 /// </example>
+/// <example>
+/// <code>Invoke-DrSwitchback A -Timeout 15m</code>
+/// <para>Fails back to site A, and allows more time for a primary that has much to write when it stops.</para>
+/// </example>
+/// <seealso cref="InvokeDrFailoverCommand"/>
+/// <seealso cref="RestoreDrSiteCommand"/>
+/// <seealso cref="Cluster.InvokePatroniSwitchoverCommand"/>
+/// <seealso cref="Runs.ResumeDrRunCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsLifecycle.Invoke, "DrSwitchback", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrRun))]
 public sealed class InvokeDrSwitchbackCommand : RunCmdlet

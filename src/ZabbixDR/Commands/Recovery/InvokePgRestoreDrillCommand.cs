@@ -44,6 +44,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// </code>
 /// <para>Starts a copy of the database as it was at this time, so that you can take single tables out of it.</para>
 /// </example>
+/// <seealso cref="Backups.GetPgBackRestBackupCommand"/>
+/// <seealso cref="Backups.TestPgBackRestRepositoryCommand"/>
+/// <seealso cref="Status.InvokeDrDrillCommand"/>
+/// <seealso cref="RestorePgTableCommand"/>
 [Cmdlet(
     VerbsLifecycle.Invoke, "PgRestoreDrill",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium, DefaultParameterSetName = "Chance")]

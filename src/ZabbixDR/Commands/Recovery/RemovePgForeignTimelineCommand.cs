@@ -26,6 +26,15 @@ namespace ZabbixDR.Commands.Recovery;
 /// <code>Remove-PgForeignTimeline 7</code>
 /// <para>Removes timeline 7. Without a primary, you must name the timeline.</para>
 /// </example>
+/// <example>
+/// <code>Remove-PgForeignTimeline -WhatIf</code>
+/// <para>After a split brain: shows which timelines would be removed, and what is lost with them. Changes
+/// nothing.</para>
+/// </example>
+/// <seealso cref="Status.GetDrScenarioCommand"/>
+/// <seealso cref="GetPgRecoveryWindowCommand"/>
+/// <seealso cref="GetPgKeptDataCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsCommon.Remove, "PgForeignTimeline", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrRun))]
 public sealed class RemovePgForeignTimelineCommand : RunCmdlet

@@ -20,6 +20,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <code>Get-PgKeptData pg-siteA | Where-Object Run -eq 20261122T031500Z-1f3a | Remove-PgKeptData</code>
 /// <para>Removes what one run kept.</para>
 /// </example>
+/// <seealso cref="GetPgKeptDataCommand"/>
+/// <seealso cref="Runs.UndoDrRunCommand"/>
 [Cmdlet(VerbsCommon.Remove, "PgKeptData", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(PgKeptData))]
 public sealed class RemovePgKeptDataCommand : DeploymentCmdlet

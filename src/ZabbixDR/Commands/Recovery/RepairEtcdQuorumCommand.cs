@@ -40,6 +40,24 @@ namespace ZabbixDR.Commands.Recovery;
 /// <code>Repair-EtcdQuorum -Survivor etcd-3 -Fenced A</code>
 /// <para>Rebuilds the cluster from etcd-3. You have switched off the members of site A that do not answer.</para>
 /// </example>
+/// <example>
+/// <code>Repair-EtcdQuorum -Fenced etcd-1, etcd-2</code>
+/// <para>Rebuilds the cluster after the loss of two single members. You have switched both off.</para>
+/// </example>
+/// <example>
+/// <code>Repair-EtcdQuorum -Fenced A -SurvivorOnly</code>
+/// <para>Restores the quorum with the survivor alone. The other members stay out.</para>
+/// </example>
+/// <example>
+/// <code>Repair-EtcdQuorum</code>
+/// <para>Adds the members that an earlier repair or a failover left out, once their hosts answer again.</para>
+/// </example>
+/// <seealso cref="Cluster.TestEtcdEndpointCommand"/>
+/// <seealso cref="InvokeDrFailoverCommand"/>
+/// <seealso cref="RestoreEtcdSnapshotCommand"/>
+/// <seealso cref="Runs.ResumeDrRunCommand"/>
+/// <seealso cref="Runs.UndoDrRunCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsDiagnostic.Repair, "EtcdQuorum", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrRun))]
 public sealed class RepairEtcdQuorumCommand : RunCmdlet

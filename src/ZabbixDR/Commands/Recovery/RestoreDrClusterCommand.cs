@@ -45,6 +45,19 @@ namespace ZabbixDR.Commands.Recovery;
 /// <code>Restore-DrCluster -RepositoryTime '2026-03-14 02:40:00+00'</code>
 /// <para>Rebuilds everything from a bucket whose objects were deleted after this time.</para>
 /// </example>
+/// <example>
+/// <code>Restore-DrCluster -ArchivePath /mnt/usb/zabbix-config-prod-20260314T030000Z.tar.gz.enc</code>
+/// <para>Rebuilds everything from a new management host, with a configuration archive that you kept elsewhere.</para>
+/// </example>
+/// <example>
+/// <code>Restore-DrCluster -Repository 2 -TargetTimeline 4</code>
+/// <para>Rebuilds everything from the second repository, and follows timeline 4.</para>
+/// </example>
+/// <seealso cref="RestoreDrSiteCommand"/>
+/// <seealso cref="Configuration.GetDrConfigurationBackupCommand"/>
+/// <seealso cref="GetPgRecoveryWindowCommand"/>
+/// <seealso cref="Runs.ResumeDrRunCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsData.Restore, "DrCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrRun))]
 public sealed class RestoreDrClusterCommand : RunCmdlet

@@ -54,6 +54,11 @@ namespace ZabbixDR.Commands.Recovery;
 /// <code>Compare-DrConfiguration | Where-Object Path -like *.yml | Restore-DrConfiguration -RestartService</code>
 /// <para>Restores some of the changed files, and restarts the services that use them.</para>
 /// </example>
+/// <seealso cref="Configuration.CompareDrConfigurationCommand"/>
+/// <seealso cref="Configuration.GetDrConfigurationBackupCommand"/>
+/// <seealso cref="Runs.ResumeDrRunCommand"/>
+/// <seealso cref="Runs.UndoDrRunCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(
     VerbsData.Restore, "DrConfiguration",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Path")]

@@ -49,6 +49,15 @@ namespace ZabbixDR.Commands.Recovery;
 /// <code>Restore-DrSite -Node pg-siteA -ArchivePath ./zabbix-config/prod-20260314T030000Z.tar.gz</code>
 /// <para>Rebuilds one node, with its configuration from a chosen archive.</para>
 /// </example>
+/// <example>
+/// <code>Restore-DrSite -Node pg-siteB</code>
+/// <para>Rebuilds one lost database host, with its configuration from the newest archive.</para>
+/// </example>
+/// <seealso cref="InvokeDrFailoverCommand"/>
+/// <seealso cref="InvokeDrSwitchbackCommand"/>
+/// <seealso cref="RestoreDrClusterCommand"/>
+/// <seealso cref="Runs.ResumeDrRunCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(
     VerbsData.Restore, "DrSite",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Site")]

@@ -62,6 +62,22 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Makes etcd a fresh cluster with its current users and passwords, and with Patroni's current
 /// configuration.</para>
 /// </example>
+/// <example>
+/// <code>Restore-EtcdSnapshot -Fresh</code>
+/// <para>After etcd has lost its data on all members: creates an empty cluster with the users of the newest snapshot.
+/// Patroni writes its keys again.</para>
+/// </example>
+/// <example>
+/// <code>Restore-EtcdSnapshot -Fresh -Force</code>
+/// <para>The same if there is no snapshot at all. The cluster gets only the users that the topology and Patroni
+/// name.</para>
+/// </example>
+/// <seealso cref="Snapshots.GetEtcdSnapshotCommand"/>
+/// <seealso cref="Snapshots.SaveEtcdSnapshotCommand"/>
+/// <seealso cref="RepairEtcdQuorumCommand"/>
+/// <seealso cref="Runs.ResumeDrRunCommand"/>
+/// <seealso cref="Runs.UndoDrRunCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(
     VerbsData.Restore, "EtcdSnapshot",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Snapshot")]

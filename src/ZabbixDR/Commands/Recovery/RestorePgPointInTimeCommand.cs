@@ -72,6 +72,34 @@ namespace ZabbixDR.Commands.Recovery;
 /// <code>Restore-PgPointInTime '2026-03-14 02:40:00+00' -Fenced A</code>
 /// <para>Restores it at the other site, while site A is lost.</para>
 /// </example>
+/// <example>
+/// <code>
+/// Find-PgRecoveryTarget -After (Get-Date).AddHours(-2) -Table hosts |
+///     Select-Object -First 1 | Restore-PgPointInTime -Exclusive
+/// </code>
+/// <para>Finds the first transaction of the last two hours that deleted hosts, and recovers to just before it.</para>
+/// </example>
+/// <example>
+/// <code>Restore-PgPointInTime -TargetName before-upgrade</code>
+/// <para>Rolls a failed upgrade back to a restore point that you made with pg_create_restore_point().</para>
+/// </example>
+/// <example>
+/// <code>Restore-PgPointInTime -Latest -Node pg-siteA</code>
+/// <para>Recovers to the end of the archived WAL, after the data on all servers was lost or damaged. The service is
+/// down for the whole recovery.</para>
+/// </example>
+/// <example>
+/// <code>Restore-PgPointInTime '2026-03-14 02:40:00+00' -InPlace</code>
+/// <para>Restores over the data in use, on a node without disk space for a second copy. The service is down for the
+/// whole recovery.</para>
+/// </example>
+/// <seealso cref="FindPgRecoveryTargetCommand"/>
+/// <seealso cref="TestPgRecoveryTargetCommand"/>
+/// <seealso cref="RestorePgTableCommand"/>
+/// <seealso cref="Runs.ResumeDrRunCommand"/>
+/// <seealso cref="Runs.UndoDrRunCommand"/>
+/// <seealso cref="GetPgKeptDataCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(
     VerbsData.Restore, "PgPointInTime",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Time")]

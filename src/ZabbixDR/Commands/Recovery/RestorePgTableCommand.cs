@@ -44,6 +44,14 @@ namespace ZabbixDR.Commands.Recovery;
 /// <code>Restore-PgTable items -NewName items_before -TargetTime '2026-03-14 02:40:00+00'</code>
 /// <para>Puts the old rows beside the table that is in use, so that you can compare them.</para>
 /// </example>
+/// <example>
+/// <code>Restore-PgTable history_text '2026-03-14 02:40:00+00' -Node pg-siteB -Directory /mnt/scratch</code>
+/// <para>Puts the temporary instance on a chosen node and disk, if the default has too little disk space.</para>
+/// </example>
+/// <seealso cref="FindPgRecoveryTargetCommand"/>
+/// <seealso cref="RestoreZabbixHostCommand"/>
+/// <seealso cref="RestorePgPointInTimeCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(
     VerbsData.Restore, "PgTable",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Time")]

@@ -35,6 +35,18 @@ namespace ZabbixDR.Commands.Recovery;
 /// <code>Find-PgRecoveryTarget -After (Get-Date).AddHours(-2) -Table hosts | Restore-ZabbixHost</code>
 /// <para>Finds the transaction itself, if Zabbix's audit log is off.</para>
 /// </example>
+/// <example>
+/// <code>Restore-ZabbixHost db01 -WhatIf</code>
+/// <para>Shows which transaction would be undone, and where the temporary instance would run. Changes nothing.</para>
+/// </example>
+/// <example>
+/// <code>Restore-ZabbixHost -TargetXid 48112</code>
+/// <para>Brings back all hosts that this transaction deleted.</para>
+/// </example>
+/// <seealso cref="FindPgRecoveryTargetCommand"/>
+/// <seealso cref="RestorePgTableCommand"/>
+/// <seealso cref="RestorePgPointInTimeCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(
     VerbsData.Restore, "ZabbixHost",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Name")]

@@ -32,6 +32,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// <code>Test-PgRecoveryTarget -TargetXid 48112 -Exclusive | Restore-PgPointInTime -WhatIf</code>
 /// <para>Shows how the cluster would be restored to the moment before a transaction.</para>
 /// </example>
+/// <seealso cref="GetPgRecoveryWindowCommand"/>
+/// <seealso cref="FindPgRecoveryTargetCommand"/>
+/// <seealso cref="RestorePgPointInTimeCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "PgRecoveryTarget", DefaultParameterSetName = "Time")]
 [OutputType(typeof(PgRecoveryTarget))]
 public sealed class TestPgRecoveryTargetCommand : DeploymentCmdlet

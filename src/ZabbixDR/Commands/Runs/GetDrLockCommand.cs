@@ -16,6 +16,9 @@ namespace ZabbixDR.Commands.Runs;
 /// <code>Get-DrLock</code>
 /// <para>Lists the lock of every node.</para>
 /// </example>
+/// <seealso cref="GetDrRunCommand"/>
+/// <seealso cref="ResumeDrRunCommand"/>
+/// <seealso cref="RemoveDrLockCommand"/>
 [Cmdlet(VerbsCommon.Get, "DrLock")]
 [OutputType(typeof(DrLock))]
 public sealed class GetDrLockCommand : ObservedNodesCmdlet

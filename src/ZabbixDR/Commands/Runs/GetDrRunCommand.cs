@@ -19,6 +19,10 @@ namespace ZabbixDR.Commands.Runs;
 /// <code>(Get-DrRun 20261122T031500Z-1f3a).Steps</code>
 /// <para>Shows the steps of one run.</para>
 /// </example>
+/// <seealso cref="ResumeDrRunCommand"/>
+/// <seealso cref="UndoDrRunCommand"/>
+/// <seealso cref="GetDrLockCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsCommon.Get, "DrRun")]
 [OutputType(typeof(DrRun))]
 public sealed class GetDrRunCommand : NamedCmdlet

@@ -24,6 +24,9 @@ namespace ZabbixDR.Commands.Runs;
 /// <code>New-DrPlan { Restore-EtcdSnapshot ./etcd.db } | Invoke-DrPlan -WhatIf</code>
 /// <para>Shows a plan without saving it to a file.</para>
 /// </example>
+/// <seealso cref="NewDrPlanCommand"/>
+/// <seealso cref="GetDrRunCommand"/>
+/// <seealso cref="ResumeDrRunCommand"/>
 [Cmdlet(VerbsLifecycle.Invoke, "DrPlan", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrRun))]
 public sealed class InvokeDrPlanCommand : RunCmdlet

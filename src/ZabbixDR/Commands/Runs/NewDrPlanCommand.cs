@@ -33,6 +33,9 @@ namespace ZabbixDR.Commands.Runs;
 /// <code>(New-DrPlan { Restore-DrConfiguration -Node pg-siteA }).Steps | Format-Table Node, What, Commands</code>
 /// <para>Shows the steps as objects.</para>
 /// </example>
+/// <seealso cref="InvokeDrPlanCommand"/>
+/// <seealso cref="Evidence.ExportDrRunbookCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsCommon.New, "DrPlan", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low)]
 [OutputType(typeof(DrPlan))]
 public sealed class NewDrPlanCommand : AsyncCmdlet

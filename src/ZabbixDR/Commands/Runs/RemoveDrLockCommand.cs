@@ -16,6 +16,10 @@ namespace ZabbixDR.Commands.Runs;
 /// <code>Get-DrLock | Where-Object Run | Remove-DrLock -Reason 'Restored by hand, ticket 4711'</code>
 /// <para>Removes the lock from every locked node.</para>
 /// </example>
+/// <seealso cref="GetDrLockCommand"/>
+/// <seealso cref="ResumeDrRunCommand"/>
+/// <seealso cref="UndoDrRunCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsCommon.Remove, "DrLock", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrLock))]
 public sealed class RemoveDrLockCommand : DeploymentCmdlet

@@ -20,6 +20,21 @@ namespace ZabbixDR.Commands.Runs;
 /// <code>Get-DrRun | Where-Object Status -in Failed, Unfinished | Select-Object -First 1 | Resume-DrRun</code>
 /// <para>Continues the newest run that has not come to its end.</para>
 /// </example>
+/// <example>
+/// <code>Resume-DrRun 20261122T031500Z-1f3a -WhatIf</code>
+/// <para>Shows the steps that remain. Changes nothing.</para>
+/// </example>
+/// <example>
+/// <code>
+/// Connect-DrDeployment ./zabbixdr.yaml
+/// Resume-DrRun 20261122T031500Z-1f3a
+/// </code>
+/// <para>Resumes a run from another management host, after the first one was lost.</para>
+/// </example>
+/// <seealso cref="GetDrRunCommand"/>
+/// <seealso cref="UndoDrRunCommand"/>
+/// <seealso cref="RemoveDrLockCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsLifecycle.Resume, "DrRun", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrRun))]
 public sealed class ResumeDrRunCommand : RunCmdlet

@@ -34,6 +34,14 @@ namespace ZabbixDR.Commands.Runs;
 /// <code>Get-DrRun | Where-Object Status -eq Failed | Select-Object -First 1 | Undo-DrRun</code>
 /// <para>Goes back from the newest run that failed.</para>
 /// </example>
+/// <example>
+/// <code>Undo-DrRun 20261122T031500Z-1f3a</code>
+/// <para>Rolls one run back. The error of a failed run, and Get-DrRun, show its id.</para>
+/// </example>
+/// <seealso cref="GetDrRunCommand"/>
+/// <seealso cref="ResumeDrRunCommand"/>
+/// <seealso cref="RemoveDrLockCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsCommon.Undo, "DrRun", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrRun))]
 public sealed class UndoDrRunCommand : RunCmdlet

@@ -21,6 +21,9 @@ namespace ZabbixDR.Commands.Schedules;
 /// <code>Get-DrSchedule | Where-Object LastResult -in Failed, Missed | Format-List</code>
 /// <para>Shows what went wrong the last time, and why.</para>
 /// </example>
+/// <seealso cref="InstallDrScheduleCommand"/>
+/// <seealso cref="UninstallDrScheduleCommand"/>
+/// <seealso cref="Checks.TestDrReadinessCommand"/>
 [Cmdlet(VerbsCommon.Get, "DrSchedule")]
 [OutputType(typeof(DrSchedule))]
 public sealed class GetDrScheduleCommand : ObservedNodesCmdlet

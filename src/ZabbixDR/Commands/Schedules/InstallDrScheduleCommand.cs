@@ -49,6 +49,9 @@ namespace ZabbixDR.Commands.Schedules;
 /// <code>Install-DrSchedule -RetireCronJob</code>
 /// <para>Installs the jobs, and turns off the cron jobs that they replace.</para>
 /// </example>
+/// <seealso cref="GetDrScheduleCommand"/>
+/// <seealso cref="UninstallDrScheduleCommand"/>
+/// <seealso cref="Checks.TestDrReadinessCommand"/>
 [Cmdlet(
     VerbsLifecycle.Install, "DrSchedule",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium, DefaultParameterSetName = "Node")]

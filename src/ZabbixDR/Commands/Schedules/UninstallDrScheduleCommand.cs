@@ -22,6 +22,8 @@ namespace ZabbixDR.Commands.Schedules;
 /// <code>Get-DrSchedule pg-siteB | Where-Object Job -eq Verify | Uninstall-DrSchedule</code>
 /// <para>Removes one job from one node. The others stay.</para>
 /// </example>
+/// <seealso cref="GetDrScheduleCommand"/>
+/// <seealso cref="InstallDrScheduleCommand"/>
 [Cmdlet(
     VerbsLifecycle.Uninstall, "DrSchedule",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium, DefaultParameterSetName = "Node")]

@@ -23,6 +23,10 @@ namespace ZabbixDR.Commands.Setup;
 /// <code>Connect-DrDeployment ./zabbixdr.yaml -Credential operator</code>
 /// <para>Asks for the password of operator, and uses it where no key is accepted.</para>
 /// </example>
+/// <seealso cref="NewDrTopologyCommand"/>
+/// <seealso cref="GetDrNodeCommand"/>
+/// <seealso cref="DisconnectDrDeploymentCommand"/>
+/// <seealso href="about_ZabbixDR"/>
 [Cmdlet(VerbsCommunications.Connect, "DrDeployment")]
 [OutputType(typeof(DrDeployment))]
 public sealed class ConnectDrDeploymentCommand : AsyncCmdlet

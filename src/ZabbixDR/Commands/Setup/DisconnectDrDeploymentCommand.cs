@@ -10,6 +10,7 @@ namespace ZabbixDR.Commands.Setup;
 /// <code>Disconnect-DrDeployment</code>
 /// <para>Closes the connections to all nodes.</para>
 /// </example>
+/// <seealso cref="ConnectDrDeploymentCommand"/>
 [Cmdlet(VerbsCommunications.Disconnect, "DrDeployment")]
 public sealed class DisconnectDrDeploymentCommand : AsyncCmdlet
 {

@@ -23,6 +23,9 @@ namespace ZabbixDR.Commands.Setup;
 /// <code>Get-DrNode | Where-Object State -ne Reachable | Format-List Name, Reason</code>
 /// <para>Shows why nodes cannot be reached.</para>
 /// </example>
+/// <seealso cref="Checks.TestDrNodeCommand"/>
+/// <seealso cref="Status.GetDrStatusCommand"/>
+/// <seealso cref="ConnectDrDeploymentCommand"/>
 [Cmdlet(VerbsCommon.Get, "DrNode")]
 [OutputType(typeof(DrNode))]
 public sealed class GetDrNodeCommand : ObservedNodesCmdlet

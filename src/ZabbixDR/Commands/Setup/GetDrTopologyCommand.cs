@@ -9,6 +9,9 @@ namespace ZabbixDR.Commands.Setup;
 /// <code>(Get-DrTopology).Nodes</code>
 /// <para>Lists the nodes in the topology file.</para>
 /// </example>
+/// <seealso cref="NewDrTopologyCommand"/>
+/// <seealso cref="Checks.TestDrTopologyCommand"/>
+/// <seealso cref="ConnectDrDeploymentCommand"/>
 [Cmdlet(VerbsCommon.Get, "DrTopology")]
 [OutputType(typeof(DrTopology))]
 public sealed class GetDrTopologyCommand : DeploymentCmdlet

@@ -29,6 +29,8 @@ namespace ZabbixDR.Commands.Setup;
 /// </code>
 /// <para>Writes the files for a user named monitor. Check the first one with visudo -cf, then install them.</para>
 /// </example>
+/// <seealso cref="Checks.TestDrNodeCommand"/>
+/// <seealso cref="NewDrTopologyCommand"/>
 [Cmdlet(VerbsCommon.New, "DrSudoRule")]
 [OutputType(typeof(DrSudoRule))]
 public sealed class NewDrSudoRuleCommand : DeploymentCmdlet

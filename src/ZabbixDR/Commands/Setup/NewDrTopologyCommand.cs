@@ -43,6 +43,10 @@ namespace ZabbixDR.Commands.Setup;
 /// </code>
 /// <para>Uses the values of placeholders. docs/topology.md lists all 23 names.</para>
 /// </example>
+/// <seealso cref="ConnectDrDeploymentCommand"/>
+/// <seealso cref="Checks.TestDrTopologyCommand"/>
+/// <seealso cref="NewDrSudoRuleCommand"/>
+/// <seealso href="about_ZabbixDR"/>
 [Cmdlet(
     VerbsCommon.New, "DrTopology",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low, DefaultParameterSetName = "Discover")]

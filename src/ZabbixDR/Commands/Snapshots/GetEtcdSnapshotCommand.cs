@@ -29,6 +29,10 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <code>Get-EtcdSnapshot -Verify | Where-Object Status -ne Valid | Format-List Node, Path, Status, Reason</code>
 /// <para>Finds the files that you must not restore from.</para>
 /// </example>
+/// <seealso cref="SaveEtcdSnapshotCommand"/>
+/// <seealso cref="TestEtcdSnapshotCommand"/>
+/// <seealso cref="RemoveEtcdSnapshotCommand"/>
+/// <seealso cref="Recovery.RestoreEtcdSnapshotCommand"/>
 [Cmdlet(VerbsCommon.Get, "EtcdSnapshot")]
 [OutputType(typeof(EtcdSnapshotFile))]
 public sealed class GetEtcdSnapshotCommand : NamedCmdlet

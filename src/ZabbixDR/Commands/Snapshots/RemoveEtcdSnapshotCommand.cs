@@ -29,6 +29,8 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <code>Get-EtcdSnapshot -Verify | Where-Object Status -eq ChecksumMismatch | Remove-EtcdSnapshot</code>
 /// <para>Removes the damaged snapshots, and asks before each one.</para>
 /// </example>
+/// <seealso cref="GetEtcdSnapshotCommand"/>
+/// <seealso cref="SaveEtcdSnapshotCommand"/>
 [Cmdlet(VerbsCommon.Remove, "EtcdSnapshot", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdSnapshotFile))]
 public sealed class RemoveEtcdSnapshotCommand : DeploymentCmdlet

@@ -30,6 +30,10 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <code>Save-EtcdSnapshot -Endpoint etcd-2 -Directory /mnt/rescue</code>
 /// <para>Takes the snapshot from etcd-2, even if it is not healthy, and saves it into another directory.</para>
 /// </example>
+/// <seealso cref="GetEtcdSnapshotCommand"/>
+/// <seealso cref="TestEtcdSnapshotCommand"/>
+/// <seealso cref="Recovery.RestoreEtcdSnapshotCommand"/>
+/// <seealso cref="Schedules.InstallDrScheduleCommand"/>
 [Cmdlet(VerbsData.Save, "EtcdSnapshot", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(EtcdSnapshot))]
 public sealed class SaveEtcdSnapshotCommand : DeploymentCmdlet

@@ -21,6 +21,9 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <code>Get-ChildItem /var/lib/etcd/backup/*.db | Test-EtcdSnapshot | Where-Object Status -ne Valid</code>
 /// <para>Finds the files that you must not restore from.</para>
 /// </example>
+/// <seealso cref="GetEtcdSnapshotCommand"/>
+/// <seealso cref="SaveEtcdSnapshotCommand"/>
+/// <seealso cref="Recovery.RestoreEtcdSnapshotCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdSnapshot")]
 [OutputType(typeof(EtcdSnapshotCheck))]
 public sealed class TestEtcdSnapshotCommand : AsyncCmdlet

@@ -23,6 +23,10 @@ namespace ZabbixDR.Commands.Status;
 /// <code>if (-not (Get-DrScenario).IsHealthy) { exit 1 }</code>
 /// <para>Ends a script of your monitoring with an error if anything is wrong.</para>
 /// </example>
+/// <seealso cref="GetDrStatusCommand"/>
+/// <seealso cref="Recovery.InvokeDrFailoverCommand"/>
+/// <seealso cref="Checks.DebugDrDeploymentCommand"/>
+/// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsCommon.Get, "DrScenario")]
 [OutputType(typeof(DrScenario))]
 public sealed class GetDrScenarioCommand : StatusCmdlet

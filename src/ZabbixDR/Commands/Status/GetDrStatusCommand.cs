@@ -27,6 +27,10 @@ namespace ZabbixDR.Commands.Status;
 /// <code>(Get-DrStatus).Nodes | Where-Object -Not IsAnswering</code>
 /// <para>Lists the nodes that do not answer in any way.</para>
 /// </example>
+/// <seealso cref="GetDrScenarioCommand"/>
+/// <seealso cref="Checks.TestDrReadinessCommand"/>
+/// <seealso cref="TestDrSurvivalCommand"/>
+/// <seealso href="about_ZabbixDR"/>
 [Cmdlet(VerbsCommon.Get, "DrStatus")]
 [OutputType(typeof(DrStatus))]
 public sealed class GetDrStatusCommand : StatusCmdlet

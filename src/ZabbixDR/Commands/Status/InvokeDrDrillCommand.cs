@@ -34,6 +34,10 @@ namespace ZabbixDR.Commands.Status;
 /// <code>Test-DrSurvival site* | Invoke-DrDrill</code>
 /// <para>Rehearses the loss of each site, one after the other.</para>
 /// </example>
+/// <seealso cref="TestDrSurvivalCommand"/>
+/// <seealso cref="Recovery.InvokePgRestoreDrillCommand"/>
+/// <seealso cref="Recovery.InvokeDrFailoverCommand"/>
+/// <seealso cref="Evidence.GetDrRecoveryObjectiveCommand"/>
 [Cmdlet(VerbsLifecycle.Invoke, "DrDrill", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(DrDrill))]
 public sealed class InvokeDrDrillCommand : DeploymentCmdlet

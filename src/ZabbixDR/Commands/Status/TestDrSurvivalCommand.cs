@@ -32,6 +32,9 @@ namespace ZabbixDR.Commands.Status;
 /// <code>Test-DrSurvival | Where-Object Status -ne Pass | Format-List Lost, Finding, Remediation</code>
 /// <para>Shows the losses that need an operator or can lose data.</para>
 /// </example>
+/// <seealso cref="InvokeDrDrillCommand"/>
+/// <seealso cref="Checks.TestDrReadinessCommand"/>
+/// <seealso cref="Evidence.GetDrRecoveryObjectiveCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "DrSurvival")]
 [OutputType(typeof(DrSurvival))]
 public sealed class TestDrSurvivalCommand : StatusCmdlet
