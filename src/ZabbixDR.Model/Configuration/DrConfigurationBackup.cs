@@ -3,13 +3,13 @@ namespace ZabbixDR;
 /// <summary>An archive with the configuration files of the nodes.</summary>
 public sealed record DrConfigurationBackup
 {
-    /// <summary>The node with the archive; null for this machine.</summary>
+    /// <summary>The node with the archive; null for the management host.</summary>
     public string? Node { get; init; }
 
     /// <summary>The absolute path of the archive.</summary>
     public required string Path { get; init; }
 
-    /// <summary>The path on this machine, or NODE:PATH, as other commands take it.</summary>
+    /// <summary>The path on the management host, or NODE:PATH, as other commands take it.</summary>
     public string Location => Node is null ? Path : $"{Node}:{Path}";
 
     /// <summary>The time when reading the nodes began, in UTC.</summary>

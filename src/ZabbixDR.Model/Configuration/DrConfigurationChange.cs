@@ -1,14 +1,14 @@
 namespace ZabbixDR;
 
-/// <summary>How a path differs from the archive, or from the same path on the twin node.</summary>
+/// <summary>How a path differs from the archive, or from the same path on the peer node (-Twin).</summary>
 public enum DrConfigurationChange
 {
     /// <summary>Both sides have it, with another content or other attributes.</summary>
     Changed,
 
-    /// <summary>The archive or the twin does not have it.</summary>
+    /// <summary>The archive or the peer does not have it.</summary>
     Added,
 
-    /// <summary>Only the archive or the twin has it.</summary>
+    /// <summary>Only the archive or the peer has it.</summary>
     Removed,
 }

@@ -10,7 +10,7 @@ public sealed record DrConfigurationDifference
     public required string Path { get; init; }
 
     /// <summary>
-    /// Changed; Added if the archive or the twin does not have the path; Removed if only the archive or the twin has
+    /// Changed; Added if the archive or the peer does not have the path; Removed if only the archive or the peer has
     /// it.
     /// </summary>
     public required DrConfigurationChange Change { get; init; }

@@ -3,7 +3,7 @@ namespace ZabbixDR;
 /// <summary>A path that Backup-DrConfiguration reads on a node.</summary>
 public sealed record DrConfigurationPath
 {
-    /// <summary>The node; <c>localhost</c> for this machine.</summary>
+    /// <summary>The node; <c>localhost</c> for the management host.</summary>
     public required string Node { get; init; }
 
     /// <summary>

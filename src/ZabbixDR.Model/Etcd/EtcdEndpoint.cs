@@ -25,8 +25,7 @@ public sealed record EtcdEndpoint
     public string? ClusterId { get; init; }
 
     /// <summary>
-    /// True if the member knows a leader. A member that loses its majority gives up its leader within an election
-    /// timeout.
+    /// True if the member knows a leader. A member that loses its majority drops its leader within an election timeout.
     /// </summary>
     public bool? HasLeader { get; init; }
 

@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>A snapshot of etcd's key space in a file on this machine.</summary>
+/// <summary>A snapshot of etcd's key space in a file on the management host.</summary>
 public sealed record EtcdSnapshot
 {
     /// <summary>The absolute path of the file.</summary>

@@ -12,9 +12,9 @@ public sealed record EtcdSnapshotCopy
     /// <summary>True if the SHA-256 that the node computed is that of the snapshot.</summary>
     public required bool IsProven { get; init; }
 
-    /// <summary>Why the copy is not proven; null if it is.</summary>
+    /// <summary>Why the copy is not verified; null if it is.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>The node, and <c>(failed)</c> if the copy is not proven.</summary>
+    /// <summary>The node, and <c>(failed)</c> if the copy is not verified.</summary>
     public override string ToString() => IsProven ? Node : $"{Node} (failed)";
 }

@@ -1,9 +1,9 @@
 namespace ZabbixDR;
 
-/// <summary>A snapshot file on this machine, or a copy on a node.</summary>
+/// <summary>A snapshot file on the management host, or a copy on a node.</summary>
 public sealed record EtcdSnapshotFile
 {
-    /// <summary>The node with the file; null for this machine.</summary>
+    /// <summary>The node with the file; null for the management host.</summary>
     public string? Node { get; init; }
 
     /// <summary>The absolute path of the file.</summary>
@@ -33,8 +33,8 @@ public sealed record EtcdSnapshotFile
     public EtcdSnapshotStatus? Status { get; init; }
 
     /// <summary>
-    /// Why the file is not <see cref="EtcdSnapshotStatus.Valid"/>, or why a file on this machine has no revision;
-    /// otherwise null.
+    /// Why the file is not <see cref="EtcdSnapshotStatus.Valid"/>, or why a file on the management host has no
+    /// revision; otherwise null.
     /// </summary>
     public string? Reason { get; init; }
 }

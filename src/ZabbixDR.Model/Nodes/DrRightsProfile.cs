@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>The rights of a login user on the nodes.</summary>
+/// <summary>The privileges of a login user on the nodes.</summary>
 public enum DrRightsProfile
 {
     /// <summary>

@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>The rights of a login user, as files for the nodes. New-DrSudoRule does not install them.</summary>
+/// <summary>The privileges of a login user, as files for the nodes. New-DrSudoRule does not install them.</summary>
 public sealed record DrSudoRule
 {
     /// <summary>The profile.</summary>

@@ -84,6 +84,6 @@ public sealed record PatroniCluster
     /// <summary>Why no member could read the DCS; null if one could.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>The time of this result, by the clock of this machine.</summary>
+    /// <summary>The time of this result, by the clock of the management host.</summary>
     public required DateTimeOffset ObservedAt { get; init; }
 }

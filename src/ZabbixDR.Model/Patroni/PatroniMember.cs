@@ -41,11 +41,11 @@ public sealed record PatroniMember
     public long? LagBytes { get; init; }
 
     /// <summary>
-    /// The WAL position up to which the member has written, or a standby has received, as it reports.
+    /// The LSN up to which the member has written, or a standby has received, as it reports.
     /// </summary>
     public PgLsn? Lsn { get; init; }
 
-    /// <summary>The WAL position up to which a standby has replayed, as it reports.</summary>
+    /// <summary>The LSN up to which a standby has replayed, as it reports.</summary>
     public PgLsn? ReplayedLsn { get; init; }
 
     /// <summary>True if a setting waits for a restart of PostgreSQL.</summary>

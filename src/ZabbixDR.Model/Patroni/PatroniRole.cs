@@ -8,7 +8,9 @@ public enum PatroniRole
     /// </summary>
     Unknown,
 
-    /// <summary>The member has the leader lock. This does not prove that it is a primary that accepts writes.</summary>
+    /// <summary>
+    /// The member has the leader lock. This does not guarantee that it is a primary that accepts writes.
+    /// </summary>
     Leader,
 
     /// <summary>

@@ -27,6 +27,6 @@ public sealed record PatroniSwitchover
     /// <summary>The time until the old leader streamed from the new one.</summary>
     public required TimeSpan Elapsed { get; init; }
 
-    /// <summary>The time of the request, by the clock of this machine.</summary>
+    /// <summary>The time of the request, by the clock of the management host.</summary>
     public required DateTimeOffset StartedAt { get; init; }
 }

@@ -55,10 +55,10 @@ public sealed record PgBackRestBackup
     /// <summary>The timeline of the backup, from <see cref="WalStart"/>; null if there is none.</summary>
     public int? Timeline { get; init; }
 
-    /// <summary>The WAL position at the start; null if the version of pgBackRest did not record it.</summary>
+    /// <summary>The LSN at the start; null if the version of pgBackRest did not record it.</summary>
     public string? LsnStart { get; init; }
 
-    /// <summary>The WAL position at the end; null if the version of pgBackRest did not record it.</summary>
+    /// <summary>The LSN at the end; null if the version of pgBackRest did not record it.</summary>
     public string? LsnStop { get; init; }
 
     /// <summary>The set on which this one is directly based; null for a full set.</summary>

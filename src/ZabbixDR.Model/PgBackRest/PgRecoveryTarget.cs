@@ -9,7 +9,7 @@ public sealed record PgRecoveryTarget
     /// <summary>The requested time, in UTC; null for another kind of target.</summary>
     public DateTimeOffset? Time => Target.AsTime;
 
-    /// <summary>The requested WAL position; null for another kind of target.</summary>
+    /// <summary>The requested LSN; null for another kind of target.</summary>
     public PgLsn? Lsn => Target.AsLsn;
 
     /// <summary>True if the target can be reached; false if not, or if it is not certain.</summary>

@@ -33,7 +33,7 @@ public sealed record PgRecoveryWindow
     /// </summary>
     public required DateTimeOffset From { get; init; }
 
-    /// <summary>The WAL position at the end of the first backup set.</summary>
+    /// <summary>The LSN at the end of the first backup set.</summary>
     public required PgLsn FromLsn { get; init; }
 
     /// <summary>
@@ -51,12 +51,12 @@ public sealed record PgRecoveryWindow
     public string? WhyBound { get; init; }
 
     /// <summary>
-    /// The WAL position of the commit at <see cref="UpperEdge"/>; null if the end is not exact. A target position must
-    /// not be later.
+    /// The LSN of the commit at <see cref="UpperEdge"/>; null if the end is not exact. A target position must not be
+    /// later.
     /// </summary>
     public PgLsn? UpperEdgeLsn { get; init; }
 
-    /// <summary>The WAL position up to which the archive has no gap.</summary>
+    /// <summary>The LSN up to which the archive has no gap.</summary>
     public required PgLsn ToLsn { get; init; }
 
     /// <summary>The last WAL segment in the range.</summary>

@@ -1,7 +1,8 @@
 namespace ZabbixDR;
 
 /// <summary>
-/// The result of a restore drill: a backup set was restored beside the service, recovered to a target, and checked.
+/// The result of a restore drill: a backup set was restored to a temporary instance, recovered to a target, and
+/// checked.
 /// </summary>
 public sealed record PgRestoreDrill
 {

@@ -32,16 +32,16 @@ public sealed record PgStandby
     /// <summary>Whether a commit waits for this standby.</summary>
     public PgSyncState? SyncState { get; init; }
 
-    /// <summary>The WAL position up to which the primary has sent.</summary>
+    /// <summary>The LSN up to which the primary has sent.</summary>
     public PgLsn? SentLsn { get; init; }
 
-    /// <summary>The WAL position up to which the standby has written.</summary>
+    /// <summary>The LSN up to which the standby has written.</summary>
     public PgLsn? WriteLsn { get; init; }
 
-    /// <summary>The WAL position up to which the standby has WAL on disk.</summary>
+    /// <summary>The LSN up to which the standby has WAL on disk.</summary>
     public PgLsn? FlushLsn { get; init; }
 
-    /// <summary>The WAL position up to which the standby has replayed.</summary>
+    /// <summary>The LSN up to which the standby has replayed.</summary>
     public PgLsn? ReplayLsn { get; init; }
 
     /// <summary>

@@ -1,6 +1,6 @@
 namespace ZabbixDR;
 
-/// <summary>The result of Enable-PgWalArchiving, with the proof that archiving works.</summary>
+/// <summary>The result of Enable-PgWalArchiving, with the evidence that archiving works.</summary>
 public sealed record PgWalArchiving
 {
     /// <summary>The name of the Patroni cluster.</summary>

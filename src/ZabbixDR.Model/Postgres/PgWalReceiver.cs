@@ -9,7 +9,7 @@ public sealed record PgWalReceiver
     /// <summary>The timeline of the received WAL.</summary>
     public int? Timeline { get; init; }
 
-    /// <summary>The last WAL position that the sender reported.</summary>
+    /// <summary>The last LSN that the sender reported.</summary>
     public PgLsn? LatestEndLsn { get; init; }
 
     /// <summary>The time of the last message from the sender.</summary>

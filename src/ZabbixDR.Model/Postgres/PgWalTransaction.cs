@@ -9,7 +9,7 @@ public sealed record PgWalTransaction
     /// <summary>The number of the transaction. A recovery accepts it as a target.</summary>
     public required uint Xid { get; init; }
 
-    /// <summary>The WAL position of the commit record.</summary>
+    /// <summary>The LSN of the commit record.</summary>
     public required PgLsn Lsn { get; init; }
 
     /// <summary>

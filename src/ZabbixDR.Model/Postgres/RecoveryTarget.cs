@@ -5,11 +5,11 @@ namespace ZabbixDR;
 /// <summary>The point at which a recovery stops.</summary>
 /// <param name="Kind">The kind of target.</param>
 /// <param name="Value">
-/// The time (in UTC, with its offset), WAL position, transaction or name, in PostgreSQL's format; null if the kind
-/// needs no value.
+/// The time (in UTC, with its offset), LSN, transaction or name, in PostgreSQL's format; null if the kind needs no
+/// value.
 /// </param>
 /// <param name="IsExclusive">
-/// True if the recovery stops just before the target. Only for a time, a WAL position and a transaction.
+/// True if the recovery stops just before the target. Only for a time, an LSN and a transaction.
 /// </param>
 public sealed record RecoveryTarget(RecoveryTargetKind Kind, string? Value, bool IsExclusive)
 {
@@ -26,7 +26,7 @@ public sealed record RecoveryTarget(RecoveryTargetKind Kind, string? Value, bool
             Value!, $"{TimeFormat}zz", CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal)
         : null;
 
-    /// <summary>The WAL position; null for other kinds.</summary>
+    /// <summary>The LSN; null for other kinds.</summary>
     public PgLsn? AsLsn => Kind == RecoveryTargetKind.Lsn ? PgLsn.Parse(Value!) : null;
 
     /// <summary>A target at a time.</summary>
@@ -36,7 +36,7 @@ public sealed record RecoveryTarget(RecoveryTargetKind Kind, string? Value, bool
         return new RecoveryTarget(RecoveryTargetKind.Time, value, exclusive);
     }
 
-    /// <summary>A target at a WAL position.</summary>
+    /// <summary>A target at an LSN.</summary>
     public static RecoveryTarget To(PgLsn lsn, bool exclusive) =>
         new(RecoveryTargetKind.Lsn, lsn.ToString(), exclusive);
 

@@ -6,7 +6,7 @@ public enum RecoveryTargetKind
     /// <summary>A time: the last commit up to it.</summary>
     Time,
 
-    /// <summary>A WAL position.</summary>
+    /// <summary>An LSN.</summary>
     Lsn,
 
     /// <summary>The commit of a transaction.</summary>

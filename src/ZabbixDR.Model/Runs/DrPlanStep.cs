@@ -30,14 +30,14 @@ public record DrPlanStep
     /// </summary>
     public bool Preparatory { get; init; }
 
-    /// <summary>True if the step asks the user whether the run goes on.</summary>
+    /// <summary>True if the step asks the user whether the run continues.</summary>
     public bool Asks { get; init; }
 
     /// <summary>True if the run cannot be undone after this step has begun.</summary>
     public bool PointOfNoReturn { get; init; }
 
     /// <summary>
-    /// True if the run goes on without the step while its node does not answer. <c>Resume-DrRun</c> does it later.
+    /// True if the run continues without the step while its node does not answer. <c>Resume-DrRun</c> does it later.
     /// </summary>
     public bool MayWait { get; init; }
 
@@ -50,8 +50,8 @@ public record DrPlanStep
     public bool Idempotent { get; init; }
 
     /// <summary>
-    /// How the run proves that the step is done. It checks this before the step, to skip what is done already, and
-    /// after it.
+    /// The postcondition: how the run verifies that the step is done. It checks this before the step, to skip what is
+    /// done already, and after it.
     /// </summary>
     public required string Proof { get; init; }
 
@@ -62,8 +62,8 @@ public record DrPlanStep
     public required TimeSpan TimeLimit { get; init; }
 
     /// <summary>
-    /// The median duration of such steps in earlier successful runs, from the journals of this user on this machine;
-    /// null if there are none. It is not scaled: with more data, the step takes longer.
+    /// The median duration of such steps in earlier successful runs, from the journals of this user on the management
+    /// host; null if there are none. It is not scaled: with more data, the step takes longer.
     /// </summary>
     public TimeSpan? Expected { get; init; }
 }

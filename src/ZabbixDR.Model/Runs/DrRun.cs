@@ -38,7 +38,7 @@ public sealed record DrRun
     /// <summary>The steps.</summary>
     public required IReadOnlyList<DrStepResult> Steps { get; init; }
 
-    /// <summary>Where its journal was found: <c>here</c> for this machine, and the names of nodes.</summary>
+    /// <summary>Where its journal was found: <c>here</c> for the management host, and the names of nodes.</summary>
     public required IReadOnlyList<string> FoundAt { get; init; }
 
     /// <summary>The number of completed steps.</summary>

@@ -6,7 +6,7 @@ public enum DrRunStatus
     /// <summary>The journal has no end: the run is still running, or its process died.</summary>
     Unfinished,
 
-    /// <summary>Every step is done and proven.</summary>
+    /// <summary>Every step is done and verified.</summary>
     Succeeded,
 
     /// <summary>A step failed, or somebody stopped the run. <c>Resume-DrRun</c> continues it.</summary>

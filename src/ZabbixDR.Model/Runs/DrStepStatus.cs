@@ -11,7 +11,7 @@ public enum DrStepStatus
     /// </summary>
     Begun,
 
-    /// <summary>The step is done and proven.</summary>
+    /// <summary>The step is done and verified.</summary>
     Done,
 
     /// <summary>A check showed that the step was done already. Nothing was changed.</summary>

@@ -33,7 +33,8 @@ public sealed record PgPointInTimeRestore
     public required string Set { get; init; }
 
     /// <summary>
-    /// The timeline of the cluster. The recovery began a new one, and Patroni began another one when it gave the lead.
+    /// The timeline of the cluster. The recovery began a new one, and Patroni began another one when it promoted the
+    /// server.
     /// </summary>
     public required int Timeline { get; init; }
 

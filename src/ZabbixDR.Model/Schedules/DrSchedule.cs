@@ -3,7 +3,7 @@ namespace ZabbixDR;
 /// <summary>A scheduled job on a host.</summary>
 public sealed record DrSchedule
 {
-    /// <summary>The node, or the name of this machine.</summary>
+    /// <summary>The node, or the name of the management host.</summary>
     public required string Node { get; init; }
 
     /// <summary>The job.</summary>

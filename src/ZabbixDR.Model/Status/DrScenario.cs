@@ -40,6 +40,6 @@ public sealed record DrScenario
     /// <summary>What to know before you run it; null if there is nothing.</summary>
     public string? Note { get; init; }
 
-    /// <summary>The time of the answers, in UTC, by the clock of this machine.</summary>
+    /// <summary>The time of the answers, in UTC, by the clock of the management host.</summary>
     public required DateTimeOffset ObservedAt { get; init; }
 }

@@ -1,12 +1,12 @@
 namespace ZabbixDR;
 
-/// <summary>The state of the whole deployment at one moment. Unknown values are null.</summary>
+/// <summary>The state of the whole deployment at one point in time. Unknown values are null.</summary>
 public sealed record DrStatus
 {
     /// <summary>The name of the deployment.</summary>
     public required string Deployment { get; init; }
 
-    /// <summary>The time of the answers, in UTC, by the clock of this machine.</summary>
+    /// <summary>The time of the answers, in UTC, by the clock of the management host.</summary>
     public required DateTimeOffset ObservedAt { get; init; }
 
     /// <summary>The time that it took to ask all nodes.</summary>

@@ -1,9 +1,9 @@
 namespace ZabbixDR;
 
 /// <summary>
-/// What would happen if a site, a node or a link were lost now. Pass means that the service goes on, or comes back by
-/// itself, without losing data. Warn means that data can be lost. Fail means that an operator must act.
-/// Error means that a fact which decides could not be read.
+/// What would happen if a site, a node or a link were lost now. Pass means that the service continues, or comes back by
+/// itself, without losing data. Warn means that data can be lost. Fail means that an operator must act. Error means
+/// that a fact which decides could not be read.
 /// </summary>
 public sealed record DrSurvival : DrCheck
 {

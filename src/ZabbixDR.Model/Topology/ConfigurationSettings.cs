@@ -1,7 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>Settings for the archives of configuration files.</summary>
-/// <param name="Directory">The absolute path of their directory on this machine.</param>
+/// <param name="Directory">The absolute path of their directory on the management host.</param>
 /// <param name="KeepDays">
 /// The maximum age of an archive, in days. Backup-DrConfiguration removes older ones. Null to keep all.
 /// </param>
@@ -11,7 +11,7 @@ public sealed record ConfigurationSettings(string Directory, int? KeepDays)
     public const string DefaultNodeDirectory = "/var/backups/zabbix-config";
 
     /// <summary>
-    /// The key that encrypts the archives and proves that they are unchanged; null for archives without protection.
+    /// The key that encrypts the archives and verifies that they are unchanged; null for archives without protection.
     /// </summary>
     public SecretReference? Key { get; init; }
 
@@ -23,7 +23,7 @@ public sealed record ConfigurationSettings(string Directory, int? KeepDays)
 
     /// <summary>
     /// Further paths to back up: <c>/path</c> on every node, <c>NODE:/path</c> or <c>ROLE:/path</c>.
-    /// <c>localhost:/path</c> is on this machine. The last part of a path may contain wildcards.
+    /// <c>localhost:/path</c> is on the management host. The last part of a path may contain wildcards.
     /// </summary>
     public IReadOnlyList<string> Include { get; init; } = [];
 

@@ -4,7 +4,7 @@ namespace ZabbixDR;
 /// <param name="Name">The name of the node. It is also the name of its etcd or Patroni member.</param>
 /// <param name="Site">The site of the node.</param>
 /// <param name="Address">
-/// The IP address, the host name, or a Host in ssh_config(5); <c>local</c> for this machine.
+/// The IP address, the host name, or a Host in ssh_config(5); <c>local</c> for the management host.
 /// </param>
 /// <param name="SshPort">The SSH port; null for the port in ssh_config(5), or 22.</param>
 /// <param name="Roles">The roles of the node.</param>
@@ -17,7 +17,7 @@ public sealed record DrTopologyNode(
     /// </summary>
     public string? MachineId { get; init; }
 
-    /// <summary>True if the node is this machine. Commands then need no SSH.</summary>
+    /// <summary>True if the node is the management host. Commands then need no SSH.</summary>
     public bool IsLocal => Address == "local";
 
     /// <inheritdoc/>

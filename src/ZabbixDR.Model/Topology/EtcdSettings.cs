@@ -20,7 +20,7 @@ public sealed record EtcdSettings
     /// <summary>The route to the members.</summary>
     public AccessRoute Via { get; init; }
 
-    /// <summary>The file of the certificate authority. Without it, connections use no TLS.</summary>
+    /// <summary>The file of the CA certificate. Without it, connections use no TLS.</summary>
     public string? CaFile { get; init; }
 
     /// <summary>The file of the client certificate.</summary>
@@ -35,11 +35,11 @@ public sealed record EtcdSettings
     /// <summary>Where the password of this user is stored.</summary>
     public SecretReference? Password { get; init; }
 
-    /// <summary>The directory for snapshots on this machine.</summary>
+    /// <summary>The directory for snapshots on the management host.</summary>
     public string? SnapshotDirectory { get; init; }
 
     /// <summary>
-    /// The nodes to which each snapshot is copied. A snapshot on one machine is lost with this machine.
+    /// The nodes to which each snapshot is copied. A snapshot on one host is lost with that host.
     /// </summary>
     public IReadOnlyList<string> SnapshotCopies { get; init; } = [];
 

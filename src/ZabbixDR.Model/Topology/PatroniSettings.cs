@@ -17,24 +17,24 @@ public sealed record PatroniSettings
     /// <summary>The systemd unit of Patroni; null for the default of the operating system.</summary>
     public string? Unit { get; init; }
 
-    /// <summary>The port of the REST interface.</summary>
+    /// <summary>The port of the REST API.</summary>
     public int RestPort { get; init; } = 8008;
 
-    /// <summary>The route to the REST interface.</summary>
+    /// <summary>The route to the REST API.</summary>
     public AccessRoute RestVia { get; init; } = AccessRoute.Ssh;
 
     /// <summary>
-    /// The absolute path of the certificate authority for the REST interface; null if it uses no TLS.
+    /// The absolute path of the CA certificate for the REST API; null if it uses no TLS.
     /// </summary>
     public string? RestCaFile { get; init; }
 
-    /// <summary>The file of the client certificate for the REST interface.</summary>
+    /// <summary>The file of the client certificate for the REST API.</summary>
     public string? RestCertFile { get; init; }
 
     /// <summary>The file with the key of the client certificate.</summary>
     public string? RestKeyFile { get; init; }
 
-    /// <summary>The user for basic authentication on the REST interface; null if it has none.</summary>
+    /// <summary>The user for basic authentication on the REST API; null if it has none.</summary>
     public string? RestUser { get; init; }
 
     /// <summary>Where the password of this user is stored.</summary>

@@ -6,7 +6,7 @@ public sealed record RepositorySettings
     /// <summary>The key type that needs a key and its secret. It is also the default.</summary>
     public const string SharedKeys = "shared";
 
-    /// <summary>The <see cref="Site"/> of storage that stands at none of the deployment's sites.</summary>
+    /// <summary>The <see cref="Site"/> of storage that is located at none of the deployment's sites.</summary>
     public const string External = "external";
 
     /// <summary>The values of pgBackRest's <c>repo-s3-key-type</c>.</summary>
@@ -24,7 +24,7 @@ public sealed record RepositorySettings
     /// </summary>
     public string? Host { get; init; }
 
-    /// <summary>The site at which the storage stands, or <see cref="External"/>; null if it is not given.</summary>
+    /// <summary>The site at which the storage is located, or <see cref="External"/>; null if it is not given.</summary>
     public string? Site { get; init; }
 
     /// <summary>The type of the storage.</summary>
@@ -87,8 +87,7 @@ public sealed record RepositorySettings
     public int? StoragePort { get; init; }
 
     /// <summary>
-    /// The file on the nodes with the certificate authorities for the S3 endpoint; null for those of the operating
-    /// system.
+    /// The file on the nodes with the CA certificates for the S3 endpoint; null for those of the operating system.
     /// </summary>
     public string? CaFile { get; init; }
 

@@ -27,6 +27,6 @@ public sealed record ZabbixSettings
     /// <summary>The file with the key of the frontend.</summary>
     public string? TlsKey { get; init; }
 
-    /// <summary>The file with the certificate authority of the frontend.</summary>
+    /// <summary>The file with the CA certificate of the frontend.</summary>
     public string? TlsCa { get; init; }
 }

@@ -5,7 +5,9 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Backups;
 
-/// <summary>Turns on WAL archiving to pgBackRest in a Patroni cluster and proves that a WAL segment arrives.</summary>
+/// <summary>
+/// Turns on WAL archiving to pgBackRest in a Patroni cluster and verifies that a WAL segment arrives.
+/// </summary>
 /// <remarks>
 /// <para>Use it after Initialize-PgBackRestStanza. It compares the current settings with what the stanza in the
 /// topology needs, and changes only what differs. A command that does the same in other words stays as it is. If
@@ -21,7 +23,8 @@ namespace ZabbixDR.Commands.Backups;
 /// <para>If it fails later, run the command again: it continues from there.</para>
 /// <para>archive_mode takes effect only after a restart of PostgreSQL. Without -Restart, a warning names the nodes that
 /// need one. With -Restart, Patroni restarts them one at a time, replicas first, and the command waits for each. The
-/// leader comes last, which interrupts writes for a moment. With -Switchover it hands over the lead first.</para>
+/// leader comes last, which interrupts writes briefly. With -Switchover, a standby takes over the leader role
+/// first.</para>
 /// </remarks>
 /// <example>
 /// <code>Enable-PgWalArchiving -WhatIf</code>
@@ -29,7 +32,7 @@ namespace ZabbixDR.Commands.Backups;
 /// </example>
 /// <example>
 /// <code>Enable-PgWalArchiving -Restart -Switchover</code>
-/// <para>Turns archiving on, restarts the replicas, hands over the lead, and restarts the former leader.</para>
+/// <para>Turns archiving on, restarts the replicas, switches over, and restarts the former leader.</para>
 /// </example>
 /// <seealso cref="InitializePgBackRestStanzaCommand"/>
 /// <seealso cref="GetPgArchiverStatusCommand"/>
@@ -42,7 +45,7 @@ public sealed class EnablePgWalArchivingCommand : DeploymentCmdlet
     [Parameter]
     public SwitchParameter Restart { get; set; }
 
-    /// <summary>Hands over the lead to a restarted standby before the leader restarts. Implies -Restart.</summary>
+    /// <summary>Switches over to a restarted standby before the leader restarts. Implies -Restart.</summary>
     [Parameter]
     public SwitchParameter Switchover { get; set; }
 

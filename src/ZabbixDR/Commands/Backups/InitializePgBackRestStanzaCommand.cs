@@ -5,7 +5,7 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Backups;
 
-/// <summary>Creates the pgBackRest stanza in every repository and proves that WAL arrives there.</summary>
+/// <summary>Creates the pgBackRest stanza in every repository and verifies that WAL arrives there.</summary>
 /// <remarks>
 /// <para>Use it after Install-PgBackRestConfiguration. It works on the current primary. A stanza that exists already
 /// stays as it is. A new repository also gets the histories of the timelines, without which nothing in it could be

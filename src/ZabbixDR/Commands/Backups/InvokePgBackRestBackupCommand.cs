@@ -18,9 +18,9 @@ namespace ZabbixDR.Commands.Backups;
 /// <item>A recovery run holds the node (RunHoldsNode).</item>
 /// <item>Another pgBackRest works on the stanza on any node (LockHeld). pgBackRest's own lock covers only one
 /// host.</item>
-/// <item>The repository has too little space (BackupRoomMissing). The estimate is the largest of the last three backups
-/// of this type, plus 20%. There is no estimate for an object store or for the first backup of a type; -Verbose says
-/// so.</item>
+/// <item>The repository has too little disk space (BackupRoomMissing). The estimate is the largest of the last three
+/// backups of this type, plus 20%. There is no estimate for an object store or for the first backup of a type; -Verbose
+/// says so.</item>
 /// </list>
 /// <para>At the end it reads the new set back from the repository. It returns the set only if the set is there, all its
 /// WAL is archived, and no page checksum is wrong (BackupHasPageErrors). Only then do old sets expire, by the retention

@@ -17,7 +17,7 @@ namespace ZabbixDR.Commands.Checks;
 /// <para>Each finding says what is wrong, what was checked, and what to do. CausedBy names the finding that causes this
 /// one: fix that one first. A subject without a fault is Pass. A subject that could not be checked is Error and is
 /// always listed.</para>
-/// <para>The command changes nothing. Some checks need the rights of profile Operate.</para>
+/// <para>The command changes nothing. Some checks need the privileges of profile Operate.</para>
 /// </remarks>
 /// <example>
 /// <code>Debug-DrDeployment</code>

@@ -7,13 +7,13 @@ using ZabbixDR.Pipeline.Parameters;
 namespace ZabbixDR.Commands.Checks;
 
 /// <summary>
-/// Tests if the nodes are ready for backups and recoveries: connection, identity, clock, programs, free space and
-/// rights.
+/// Tests if the nodes are ready for backups and recoveries: connection, identity, clock, programs, disk space and
+/// privileges.
 /// </summary>
 /// <remarks>
 /// Use it after the setup, and when a command fails on one node. Each check returns an object with a stable id, the
 /// expected and the actual value, and what to do. If a node cannot be reached, it has one Fail, and its other checks
-/// are Skipped. Clocks are compared with the clock of this machine. The command changes nothing.
+/// are Skipped. Clocks are compared with the clock of the management host. The command changes nothing.
 /// </remarks>
 /// <example>
 /// <code>Test-DrNode | Where-Object Status -notin Pass, Skipped | Format-List Id, Node, Finding, Remediation</code>
@@ -33,15 +33,15 @@ namespace ZabbixDR.Commands.Checks;
 public sealed class TestDrNodeCommand : ObservedNodesCmdlet
 {
     /// <summary>
-    /// Rights that the login user should have. Missing rights of Operate are a Warn: then another user must run backups
-    /// and recoveries. Default: both profiles.
+    /// Privileges that the login user should have. Missing privileges of Operate are a Warn: then another user must run
+    /// backups and recoveries. Default: both profiles.
     /// </summary>
     [Parameter]
     public DrRightsProfile[] Profile { get; set; } = [DrRightsProfile.Observe, DrRightsProfile.Operate];
 
     /// <summary>
-    /// Maximum difference between the clock of a node and the clock of this machine, such as 5s. Default: 1 second,
-    /// where etcd begins to warn.
+    /// Maximum difference between the clock of a node and the clock of the management host, such as 5s. Default: 1
+    /// second, where etcd begins to warn.
     /// </summary>
     [Parameter]
     [Duration]

@@ -15,7 +15,7 @@ namespace ZabbixDR.Commands.Checks;
 /// <para>The deployment is recoverable if no result is Fail or Error. Finding gives the reason:</para>
 /// <list type="bullet">
 /// <item>Pass: nothing to do.</item>
-/// <item>Warn: a recovery would work, but it may take longer, lose more or need a hand.</item>
+/// <item>Warn: a recovery would work, but it may take longer, lose more or need manual work.</item>
 /// <item>Fail: a recovery would not work, or the next failure would prevent it.</item>
 /// <item>Error: the check could not be done, so nobody knows.</item>
 /// <item>Skipped: the check does not apply to this deployment.</item>

@@ -10,8 +10,8 @@ namespace ZabbixDR.Commands.Checks;
 /// <para>Use it after you write or change the topology file. On every node it checks which of the services run, what
 /// patroni.yml and pgbackrest.conf say, and the version of the data directory. It also asks Patroni and etcd for their
 /// members.</para>
-/// <para>It tries each login: to PostgreSQL, to Patroni's REST interface, to etcd with the role root, and to the
-/// frontends if the file has an API token. It compares the repository's secrets with those on the nodes.</para>
+/// <para>It tries each login: to PostgreSQL, to Patroni's REST API, to etcd with the role root, and to the frontends if
+/// the file has an API token. It compares the repository's secrets with those on the nodes.</para>
 /// <para>Each fact returns an object. Its id is the key in the file. It has the expected and the actual value. A node
 /// that cannot be reached is one Error; the results of the other nodes are complete. The command changes nothing and
 /// shows no password.</para>

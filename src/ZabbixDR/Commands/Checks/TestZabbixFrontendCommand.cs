@@ -12,8 +12,9 @@ namespace ZabbixDR.Commands.Checks;
 /// <para>A frontend shows its login page with status 200 even if it has no database, or only a read-only one. So this
 /// test logs in, and out again. Without -Credential, it uses the API token that zabbix.apiToken of the topology refers
 /// to, and reads the number of hosts.</para>
-/// <para>The user or token needs access to the API, and no other rights. The URL must be https (FrontendWithoutTls).
-/// zabbix.tls.ca of the topology has the certificate authority, if it is not one of the operating system.</para>
+/// <para>The user or token needs access to the API, and no other permissions. The URL must be https
+/// (FrontendWithoutTls). zabbix.tls.ca of the topology has the CA certificate, if it is not one of the operating
+/// system.</para>
 /// </remarks>
 /// <example>
 /// <code>Test-ZabbixFrontend</code>

@@ -5,9 +5,9 @@ namespace ZabbixDR.Commands.Cluster;
 
 /// <summary>Gets the Patroni cluster: its leader, its replicas and their state.</summary>
 /// <remarks>
-/// <para>It asks the REST interface of every node with role postgres at the same time, by the route in patroni.rest.via
-/// of the topology. One node that can read the DCS is enough. Each member that answers adds its own state, which is
-/// newer. A member that does not answer is listed with the reason.</para>
+/// <para>It asks the REST API of every node with role postgres at the same time, by the route in patroni.rest.via of
+/// the topology. One node that can read the DCS is enough. Each member that answers adds its own state, which is newer.
+/// A member that does not answer is listed with the reason.</para>
 /// <para>If no member can read the DCS, the result contains what the members say about themselves, and AnsweredBy is
 /// empty. It is an error only if no Patroni answers at all (PatroniSilent).</para>
 /// </remarks>

@@ -5,9 +5,9 @@ namespace ZabbixDR.Commands.Cluster;
 
 /// <summary>Gets Patroni's dynamic configuration and the settings that wait for a restart.</summary>
 /// <remarks>
-/// <para>It asks the REST interface of every node with role postgres and uses the first answer. AnsweredBy names the
-/// node. A setting that is not set shows Patroni's default. Settings in a node's own patroni.yml override these and are
-/// not shown.</para>
+/// <para>It asks the REST API of every node with role postgres and uses the first answer. AnsweredBy names the node. A
+/// setting that is not set shows Patroni's default. Settings in a node's own patroni.yml override these and are not
+/// shown.</para>
 /// <para>Pending lists the members on which a setting waits for a restart of PostgreSQL. With Patroni 4 and later, it
 /// names the setting too.</para>
 /// </remarks>

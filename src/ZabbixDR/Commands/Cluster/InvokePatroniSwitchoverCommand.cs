@@ -6,7 +6,7 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Cluster;
 
-/// <summary>Hands over the lead of a healthy Patroni cluster to another member.</summary>
+/// <summary>Switches the leader role of a healthy Patroni cluster over to another member.</summary>
 /// <remarks>
 /// <para>Use it before maintenance on the leader. Patroni stops the old leader first, so nothing is lost.</para>
 /// <para>It refuses if no member can take over (NoCandidate, CandidateUnfit). The new leader must answer and stream,
@@ -18,7 +18,7 @@ namespace ZabbixDR.Commands.Cluster;
 /// </remarks>
 /// <example>
 /// <code>Invoke-PatroniSwitchover</code>
-/// <para>Asks you, then hands over the lead to the most suitable member.</para>
+/// <para>Asks you, then switches over to the most suitable member.</para>
 /// </example>
 /// <example>
 /// <code>Invoke-PatroniSwitchover -Candidate pg-siteB -WhatIf</code>

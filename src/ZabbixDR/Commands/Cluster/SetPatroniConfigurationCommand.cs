@@ -9,8 +9,8 @@ namespace ZabbixDR.Commands.Cluster;
 
 /// <summary>Changes Patroni's dynamic configuration for the whole cluster.</summary>
 /// <remarks>
-/// <para>It writes only what differs, in one call of the REST interface, and reads it back. -WhatIf shows each
-/// difference. If nothing differs, it writes nothing. Settings that you do not name stay as they are.</para>
+/// <para>It writes only what differs, in one call of the REST API, and reads it back. -WhatIf shows each difference. If
+/// nothing differs, it writes nothing. Settings that you do not name stay as they are.</para>
 /// <para>It refuses values that Patroni would silently change (PatroniConfigurationUnfit): a ttl shorter than loop_wait
 /// + 2 × retry_timeout, values below Patroni's minimum, and parameters that belong to each node. It also refuses while
 /// a recovery run holds the node (RunHoldsNode).</para>

@@ -23,7 +23,7 @@ namespace ZabbixDR.Commands.Configuration;
 /// <para>If a node no longer has the main configuration file of a service, such as zabbix_server.conf, and an older
 /// archive does, the new archive is Partial. A warning says how to put the file back.</para>
 /// <para>A node that cannot be read is an error, and the archive of the other nodes has the status Partial. The command
-/// gives up a node that stops answering during the transfer after 15 to 30 seconds, and one whose files are larger than
+/// abandons a node that stops answering during the transfer after 15 to 30 seconds, and one whose files are larger than
 /// 1 GiB. It uses at most two thirds of the free disk space.</para>
 /// </remarks>
 /// <example>

@@ -9,7 +9,9 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Configuration;
 
-/// <summary>Compares the configuration files of the nodes with an archive, or a node with its twin.</summary>
+/// <summary>
+/// Compares the configuration files of the nodes with an archive, or a node with its peer at the other site.
+/// </summary>
 /// <remarks>
 /// <para>It returns one object for each path that differs, and nothing if all is the same. Changed: the content, owner,
 /// mode or link target differs. Added: the archive does not have the path. Removed: only the archive has it. Times do
@@ -88,7 +90,7 @@ public sealed class CompareDrConfigurationCommand : ArchiveCmdlet
     [ValidateNotNullOrEmpty]
     public string? DifferencePath { get; set; }
 
-    /// <summary>Compares each node with its twin at the other site, instead of an archive.</summary>
+    /// <summary>Compares each node with its peer at the other site, instead of an archive.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Twin")]
     public SwitchParameter Twin { get; set; }
 

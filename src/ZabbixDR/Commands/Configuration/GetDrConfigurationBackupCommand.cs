@@ -7,21 +7,23 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Configuration;
 
-/// <summary>Gets the configuration archives on this machine and their copies on the nodes, newest first.</summary>
+/// <summary>
+/// Gets the configuration archives on the management host and their copies on the nodes, newest first.
+/// </summary>
 /// <remarks>
-/// <para>It lists the archives that Backup-DrConfiguration wrote for this deployment: in configuration.directory on
-/// this machine, and in configuration.nodeDirectory on the nodes in configuration.copies.</para>
-/// <para>It reads the manifest of each archive on this machine. An encrypted archive is proven first, so one that was
-/// changed is Damaged. Copies on nodes are listed and not opened: they are Unread. A node that cannot be asked is an
-/// error; the other places are still listed.</para>
+/// <para>It lists the archives that Backup-DrConfiguration wrote for this deployment: in configuration.directory on the
+/// management host, and in configuration.nodeDirectory on the nodes in configuration.copies.</para>
+/// <para>It reads the manifest of each archive on the management host. An encrypted archive is authenticated first, so
+/// one that was changed is Damaged. Copies on nodes are listed and not opened: they are Unread. A node that cannot be
+/// asked is an error; the other places are still listed.</para>
 /// <para>They are sorted by the time in their names. An archive with a time in the future was made while a clock was
 /// wrong, and is the last one.</para>
 /// <para>After them come the archives of a backup script, zabbix-config-YYYYMMDD_HHMMSS.tar.gz: in the same directory
 /// here, and in /var/backups/zabbix-config on every node. Their HasManifest is false, and the time in their names is
 /// read as UTC. They can be tested, compared and restored, and are never removed.</para>
-/// <para>After a change of configuration.key, older archives are still good, and cannot be proven. They are Damaged if
-/// they were encrypted with the former key, and NotEncrypted if there was none. To use them, give -Topology a file with
-/// the former setting.</para>
+/// <para>After a change of configuration.key, older archives are still intact, but cannot be authenticated. They are
+/// Damaged if they were encrypted with the former key, and NotEncrypted if there was none. To use them, give -Topology
+/// a file with the former setting.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-DrConfigurationBackup</code>
@@ -47,7 +49,7 @@ public sealed class GetDrConfigurationBackupCommand : NamedCmdlet
     [ValidateNotNullOrEmpty]
     public string[]? Name { get; set; }
 
-    /// <summary>Directory on this machine. Default: configuration.directory of the topology.</summary>
+    /// <summary>Directory on the management host. Default: configuration.directory of the topology.</summary>
     [Parameter]
     [ValidateNotNullOrEmpty]
     public string? Directory { get; set; }

@@ -13,7 +13,7 @@ namespace ZabbixDR.Commands.Configuration;
 /// <para>A backup also takes the files that units, cron jobs and configuration files name. The list ends with those
 /// that the newest archive has.</para>
 /// <para>The command connects to no node. Packages of Debian and of RHEL use different paths, so a node has only some
-/// of the optional ones. localhost is this machine.</para>
+/// of the optional ones. localhost is the management host.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-DrConfigurationPath pg-siteA</code>

@@ -8,12 +8,12 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Configuration;
 
-/// <summary>Removes old configuration archives from this machine and from the nodes with copies.</summary>
+/// <summary>Removes old configuration archives from the management host and from the nodes with copies.</summary>
 /// <remarks>
-/// <para>It applies the rules in each place separately: on this machine, and on each node in configuration.copies.
-/// -OlderThan removes what is older than this age. -KeepLast keeps this number of the newest usable archives, and all
-/// that is newer than the oldest of them. With both, it removes only what both rules allow. If you pipe archives, the
-/// rules apply only to these; without a rule, all of them are removed.</para>
+/// <para>It applies the rules in each place separately: on the management host, and on each node in
+/// configuration.copies. -OlderThan removes what is older than this age. -KeepLast keeps this number of the newest
+/// usable archives, and all that is newer than the oldest of them. With both, it removes only what both rules allow. If
+/// you pipe archives, the rules apply only to these; without a rule, all of them are removed.</para>
 /// <para>It never removes the newest complete archive of a place, nor the newest usable one, nor one that has the main
 /// file of a service, such as zabbix_server.conf, which newer ones lack. A warning tells if a rule selected one of
 /// them. To find them, it reads the newest archives completely: damaged ones do not count. If a place has no usable
@@ -26,7 +26,7 @@ namespace ZabbixDR.Commands.Configuration;
 /// </example>
 /// <example>
 /// <code>Get-DrConfigurationBackup | Where-Object Status -eq Partial | Remove-DrConfigurationBackup</code>
-/// <para>Removes the archives on this machine that lack something, and asks before each one.</para>
+/// <para>Removes the archives on the management host that lack something, and asks before each one.</para>
 /// </example>
 /// <seealso cref="GetDrConfigurationBackupCommand"/>
 /// <seealso cref="BackupDrConfigurationCommand"/>
@@ -51,7 +51,7 @@ public sealed class RemoveDrConfigurationBackupCommand : DeploymentCmdlet
     [ValidateRange(1, int.MaxValue)]
     public int? KeepLast { get; set; }
 
-    /// <summary>Directory on this machine. Default: configuration.directory of the topology.</summary>
+    /// <summary>Directory on the management host. Default: configuration.directory of the topology.</summary>
     [Parameter]
     [ValidateNotNullOrEmpty]
     public string? Directory { get; set; }

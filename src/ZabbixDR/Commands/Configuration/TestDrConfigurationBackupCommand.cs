@@ -9,10 +9,10 @@ namespace ZabbixDR.Commands.Configuration;
 /// <summary>Tests if configuration archives are complete and undamaged.</summary>
 /// <remarks>
 /// <para>It reads each archive from beginning to end, and compares every file in it with the SHA-256 of the manifest.
-/// An encrypted archive needs configuration.key, and is proven to be unchanged first. A copy on a node is sent here for
-/// the test.</para>
+/// An encrypted archive needs configuration.key, and is first verified to be unchanged. A copy on a node is sent here
+/// for the test.</para>
 /// <para>Only Complete means that the archive has everything. Partial is usable, and Reason names the gaps. Never
-/// restore from a Damaged archive. The test also refuses archives that could do harm: names that lead out of a node's
+/// restore from a Damaged archive. The test also refuses archives that could do harm: names that point outside a node's
 /// folder, devices, and content that the manifest does not have.</para>
 /// <para>The tar.gz of a backup script is NoManifest if gzip's checksum and its entries are valid.</para>
 /// </remarks>
@@ -30,7 +30,7 @@ namespace ZabbixDR.Commands.Configuration;
 [OutputType(typeof(DrConfigurationBackup))]
 public sealed class TestDrConfigurationBackupCommand : DeploymentCmdlet
 {
-    /// <summary>Paths of the archives. Wildcards are permitted on this machine.</summary>
+    /// <summary>Paths of the archives. Wildcards are permitted on the management host.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ArgumentCompleter(typeof(ConfigurationBackupCompleter))]
     [Alias("FullName", "PSPath")]
@@ -38,7 +38,7 @@ public sealed class TestDrConfigurationBackupCommand : DeploymentCmdlet
     [SupportsWildcards]
     public string[] Path { get; set; } = [];
 
-    /// <summary>Node that has the archives. Default: this machine.</summary>
+    /// <summary>Node that has the archives. Default: the management host.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
     [ArgumentCompleter(typeof(NodeCompleter))]
     public string? Node { get; set; }

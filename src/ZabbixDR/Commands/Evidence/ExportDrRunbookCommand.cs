@@ -6,10 +6,10 @@ namespace ZabbixDR.Commands.Evidence;
 
 /// <summary>Writes a printable runbook for this deployment, for somebody who does not have the module.</summary>
 /// <remarks>
-/// <para>Each disaster has a page: what to check first, and the steps with their exact commands, reasons, proofs and
-/// ways back. The steps are those that the module itself would run now, with the names, addresses and paths of this
-/// deployment. Each plan says for which state it was made. If something cannot be planned now, the page says why, and
-/// so does a warning.</para>
+/// <para>Each disaster has a page: what to check first, and the steps with their exact commands, reasons, expected
+/// results and rollbacks. The steps are those that the module itself would run now, with the names, addresses and paths
+/// of this deployment. Each plan says for which state it was made. If something cannot be planned now, the page says
+/// why, and so does a warning.</para>
 /// <para>For the loss of a site, it plans with the state that would follow. It changes nothing on the nodes.</para>
 /// <para>It writes Markdown pages, and runbook.html with all of them, which prints well. Secrets are not included, only
 /// the places where they are stored. Make the runbook again after changes of the deployment, and keep a printed copy

@@ -10,7 +10,7 @@ namespace ZabbixDR.Commands.Evidence;
 /// failure. The command compares them with what the deployment shows now: its synchronous standby, the timeouts of
 /// Patroni and Zabbix, WAL archiving, the last restore drill, and the journals of earlier recoveries.</para>
 /// <para>It does not estimate. What nobody has measured is Unknown, and Evidence says what is missing. Settings alone
-/// can prove only that an objective is missed: the outage is longer than the timeouts.</para>
+/// can show only that an objective is missed: the outage is longer than the timeouts.</para>
 /// <para>Values to start from: for a failover rpo 0, or 5s with asynchronous replication. As rto, 65s for
 /// server-failure, 30s for database-failover-sync and database-failover-async, 3m for site-loss, 15m for
 /// site-loss-without-quorum, 1h for database-corruption, and 4h for full-rebuild.</para>

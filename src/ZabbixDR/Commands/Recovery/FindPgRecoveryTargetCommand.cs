@@ -8,28 +8,27 @@ using ZabbixDR.Pipeline.Parameters;
 namespace ZabbixDR.Commands.Recovery;
 
 /// <summary>
-/// Finds the transactions that dropped, truncated or deleted data, so that you can recover to the moment before one.
+/// Finds the transactions that dropped, truncated or deleted data, so that you can recover to just before one.
 /// </summary>
 /// <remarks>
-/// <para>Use it when data is lost and you need the exact moment. It reads the archived WAL between two times with
-/// pg_waldump on a node. It returns each committed transaction that dropped, truncated or rewrote a relation or deleted
-/// rows, with its time, its number, and the number of rows in each relation. With -All, it also returns the others.
-/// They come in the order of the WAL, in which a recovery replays them. Changes of a subtransaction count for its
-/// transaction, unless they were rolled back.</para>
-/// <para>To recover to the moment before a transaction, pipe it into Restore-PgPointInTime with
-/// -Exclusive.</para>
+/// <para>Use it when data is lost and you need the exact point in time. It reads the archived WAL between two times
+/// with pg_waldump on a node. It returns each committed transaction that dropped, truncated or rewrote a relation or
+/// deleted rows, with its time, its number, and the number of rows in each relation. With -All, it also returns the
+/// others. They come in the order of the WAL, in which a recovery replays them. Changes of a subtransaction count for
+/// its transaction, unless they were rolled back.</para>
+/// <para>To recover to just before a transaction, pipe it into Restore-PgPointInTime with -Exclusive.</para>
 /// <para>WAL contains the numbers of files, not names. The names are from the primary's current catalogue. A relation
 /// that was dropped or rewritten since then has only the number of its file (tablespace, database, filenode), unless
 /// -NamesFrom gives a kept drill. A dropped table is several files: its own, and those of its indexes and its TOAST
 /// table. A dropped view, function or column has no file: it shows only with -All, as a change of the catalogue.
 /// Temporary and unlogged tables are not in the WAL.</para>
-/// <para>Warnings tell which part of the time range cannot be seen: missing WAL, the time before the archive begins,
-/// and WAL that the primary has not archived yet. If a transaction may have begun before the WAL that was read,
-/// IsPartial is true and its counts may be too low. An earlier -After shows all of it.</para>
-/// <para>The command changes nothing in the cluster. It needs the rights of profile Operate. It fetches the segments
-/// one by one, at low priority, into a folder in /var/tmp of the node, and removes the folder at the end, also after
-/// Ctrl+C. It reads all WAL before it returns anything, because a restore may follow in the pipeline. Give the shortest
-/// time range that you can.</para>
+/// <para>Warnings tell which part of the time range cannot be seen: WAL gaps, the time before the archive begins, and
+/// WAL that the primary has not archived yet. If a transaction may have begun before the WAL that was read, IsPartial
+/// is true and its counts may be too low. An earlier -After shows all of it.</para>
+/// <para>The command changes nothing in the cluster. It needs the privileges of profile Operate. It fetches the
+/// segments one by one, at low priority, into a folder in /var/tmp of the node, and removes the folder at the end, also
+/// after Ctrl+C. It reads all WAL before it returns anything, because a restore may follow in the pipeline. Give the
+/// shortest time range that you can.</para>
 /// </remarks>
 /// <example>
 /// <code>Find-PgRecoveryTarget -After '2026-03-14 02:00+00' -Before '2026-03-14 03:00+00'</code>
@@ -40,7 +39,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// Find-PgRecoveryTarget -After '2026-03-14 02:00+00' -MinimumRows 1000 | Select-Object -First 1 |
 ///     Restore-PgPointInTime -Exclusive -WhatIf
 /// </code>
-/// <para>Shows how the cluster would be restored to the moment before the first of these transactions.</para>
+/// <para>Shows how the cluster would be restored to just before the first of these transactions.</para>
 /// </example>
 /// <seealso cref="TestPgRecoveryTargetCommand"/>
 /// <seealso cref="RestorePgPointInTimeCommand"/>

@@ -4,7 +4,7 @@ using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Recovery;
 
-/// <summary>Lists the PostgreSQL data directories that recoveries kept beside those in use.</summary>
+/// <summary>Lists the PostgreSQL data directories that recoveries retained beside those in use.</summary>
 /// <remarks>
 /// <para>Restore-PgPointInTime renames the data directory that was in use to DATADIRECTORY.before-RUN, and Undo-DrRun
 /// renames the restored one to DATADIRECTORY.undone-RUN. Nothing deletes them automatically, and each takes as much

@@ -8,10 +8,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// <summary>Gets the time ranges to which the cluster can be restored.</summary>
 /// <remarks>
 /// <para>Use it to see how far back you can recover. A range begins when a backup set was certainly complete, and
-/// continues as long as WAL follows without a gap, along one timeline and its ancestors. Missing WAL ends a range, and
+/// continues as long as WAL follows without a gap, along one timeline and its ancestors. A WAL gap ends a range, and
 /// the next one begins with the next set. Sets with page errors do not count.</para>
-/// <para>Branch tells how the timeline relates to the cluster, by the word of its servers. Recoveries follow the
-/// current timeline, unless you name another one.</para>
+/// <para>Branch tells how the timeline relates to the cluster, as its servers report. Recoveries follow the current
+/// timeline, unless you name another one.</para>
 /// <list type="bullet">
 /// <item>Current: the cluster is on this timeline.</item>
 /// <item>Left: a point-in-time recovery or a failover has left it.</item>

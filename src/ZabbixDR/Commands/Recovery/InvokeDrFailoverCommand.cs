@@ -6,7 +6,7 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 
-/// <summary>Continues the service at the site that is left after another site was lost.</summary>
+/// <summary>Fails the service over to the surviving site after another site was lost.</summary>
 /// <remarks>
 /// <para>One command for every lost site. -WhatIf shows the whole plan with its commands and what will be lost, and
 /// changes nothing.</para>
@@ -15,16 +15,16 @@ namespace ZabbixDR.Commands.Recovery;
 /// not wait until the key expires.</para>
 /// <para>If etcd has lost its quorum, nothing fails over by itself. The command makes the etcd member that is left the
 /// only one, as Repair-EtcdQuorum does, and Patroni promotes the server there. The lost site must stay off, or there
-/// would be two primaries: switch off its hosts or disconnect them, and confirm this with -Fenced. A hook of the
-/// topology (hooks.fence) can do this for you. The command refuses if a host that should be off still answers
-/// (FencedNodeAnswers).</para>
+/// would be a split brain with two primaries: switch off its hosts or disconnect them, and confirm this with -Fenced. A
+/// hook of the topology (hooks.fence) can do this for you. The command refuses if a host that should be off still
+/// answers (FencedNodeAnswers).</para>
 /// <para>A standby that was not synchronous may lack the last commits. The command then says how much would be lost,
 /// and promotes it only with -Force (SurvivorMayLackCommits). A standby with the tag nofailover or a
 /// failover_priority of 0 needs -Force too (SurvivorBarred).</para>
 /// <para>The plan resumes a paused cluster. If no synchronous standby is left, it turns synchronous_mode_strict off,
 /// because no commit would succeed. Turn it on again when a standby is back.</para>
 /// <para>At the end, the command calls hooks.dnsUpdate and hooks.notify, if the topology has them, and waits until a
-/// Zabbix server is active. If the run stops early, continue it with Resume-DrRun.</para>
+/// Zabbix server is active. If the run is interrupted or fails, resume it with Resume-DrRun.</para>
 /// <para>When the lost site comes back, start its hosts with etcd off, and run Repair-EtcdQuorum.</para>
 /// </remarks>
 /// <example>

@@ -6,16 +6,16 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 
-/// <summary>Moves the service back to a site that has recovered, without losing data.</summary>
+/// <summary>Fails back: moves the service to a site that has recovered, without losing data.</summary>
 /// <remarks>
-/// <para>Use it after a failover, when the old site works again. First it checks that the site has a synchronous
-/// standby that is not behind (SiteNotSynchronous, StandbyBehind), that WAL is archived (ArchivingFails) and that no
-/// backup runs (LockHeld). -WhatIf shows the plan and changes nothing.</para>
-/// <para>Then it hands over the lead of Patroni to this standby, and waits until the old primary is a synchronous
+/// <para>Use it for the failback after a failover, when the old site works again. First it checks that the site has a
+/// synchronous standby that is not behind (SiteNotSynchronous, StandbyBehind), that WAL is archived (ArchivingFails)
+/// and that no backup runs (LockHeld). -WhatIf shows the plan and changes nothing.</para>
+/// <para>Then it switches Patroni's leader role over to this standby, and waits until the old primary is a synchronous
 /// standby again. Before that, do not touch the other site. Last, it makes a Zabbix server of the site the active one.
 /// For this it stops the other server for some seconds.</para>
-/// <para>If the run stops early, the deployment works all the same. Continue the run with Resume-DrRun. To go back, run
-/// the command with the other site.</para>
+/// <para>If the run is interrupted or fails, the deployment still works. Resume the run with Resume-DrRun. To reverse
+/// it, run the command with the other site.</para>
 /// </remarks>
 /// <example>
 /// <code>Invoke-DrSwitchback A -WhatIf</code>

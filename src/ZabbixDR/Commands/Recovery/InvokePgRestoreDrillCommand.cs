@@ -8,7 +8,8 @@ using ZabbixDR.Pipeline.Parameters;
 namespace ZabbixDR.Commands.Recovery;
 
 /// <summary>
-/// Proves that a backup can be recovered: restores it beside the service, recovers it to a target, and checks the data.
+/// Verifies that a backup can be recovered: restores it to a temporary instance, recovers it to a target, and checks
+/// the data.
 /// </summary>
 /// <remarks>
 /// <para>Use it on a schedule. Without a target, it picks a random backup set and a random time, so that scheduled
@@ -17,14 +18,14 @@ namespace ZabbixDR.Commands.Recovery;
 /// and with archiving off, and replays archived WAL to the target. PostgreSQL's log must say that it stopped there.
 /// Then it reads Zabbix's version, hosts, items and newest value. pg_amcheck checks the tables and indexes of all
 /// databases, and pg_checksums every page. At the end, everything is removed.</para>
-/// <para>It runs on the first node that can be reached and has enough space: first nodes with role scratch, then
+/// <para>It runs on the first node that can be reached and has enough disk space: first nodes with role scratch, then
 /// standbys, then the primary. The node needs the size of the database plus 10%, and 5% of the file system must stay
 /// free. If no node fits, the command refuses (DrillPlaceMissing).</para>
 /// <para>Production and real recoveries go first: the drill has a low priority, one process, a small cache and a
 /// lock of its own. Extensions start no workers there, and subscriptions do not run.</para>
 /// <para>The drill is one transient systemd unit. It removes its files however it ends: after a failure, Ctrl+C or the
-/// time limit. If this machine fails, the drill continues and cleans up at its end. If its node loses power, the next
-/// drill on that node cleans up. A drill that does not pass returns an object with the details, and an error
+/// time limit. If the management host fails, the drill continues and cleans up at its end. If its node loses power, the
+/// next drill on that node cleans up. A drill that does not pass returns an object with the details, and an error
 /// (RestoreDrillFailed).</para>
 /// <para>With -Keep the instance stays, for example to recover a single table. DumpCommand shows how to dump a table
 /// there. EndCommand stops and removes the instance, and so does the time limit.</para>

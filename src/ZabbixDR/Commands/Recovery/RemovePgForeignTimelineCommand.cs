@@ -4,14 +4,17 @@ using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Recovery;
 
-/// <summary>Removes the timelines that a second primary, or a copy of the database, has archived.</summary>
+/// <summary>
+/// Removes the divergent timelines that a split brain, or a copy of the database, left in the archive.
+/// </summary>
 /// <remarks>
-/// <para>After two primaries, the repository has a timeline that is newer than that of the right primary.
-/// Test-DrReadiness reports it (recovery.timeline). The right primary goes on, but its standby does not start again,
-/// and neither does the primary after its next restart: "requested timeline is not a child of this server's history".
-/// Run this command before any restart. If the primary does not start any more, it is the cure, too.</para>
-/// <para>The command removes a timeline only if something proves that it is foreign: a primary on an older timeline, or
-/// a server whose WAL contradicts it. It refuses the archive of another database, as after a major upgrade.</para>
+/// <para>After a split brain, the repository has a timeline that is newer than that of the right primary.
+/// Test-DrReadiness reports it (recovery.timeline). The right primary keeps running, but its standby does not start
+/// again, and neither does the primary after its next restart: "requested timeline is not a child of this server's
+/// history". Run this command before any restart. If the primary does not start any more, this command fixes that
+/// too.</para>
+/// <para>The command removes a timeline only if there is evidence that it is divergent: a primary on an older timeline,
+/// or a server whose WAL contradicts it. It refuses the archive of another database, as after a major upgrade.</para>
 /// <para>First make sure that nothing archives this timeline any more: stop the wrong server, or turn archiving off in
 /// the copy (archive_mode=off).</para>
 /// <para>The WAL of the timeline is copied to the node first, as DATADIRECTORY.foreign-RUN. Get-PgKeptData lists it,

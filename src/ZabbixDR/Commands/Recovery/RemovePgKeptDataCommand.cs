@@ -6,7 +6,7 @@ using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Recovery;
 
-/// <summary>Removes PostgreSQL data directories that recoveries kept beside those in use.</summary>
+/// <summary>Removes PostgreSQL data directories that recoveries retained beside those in use.</summary>
 /// <remarks>
 /// It removes only what Get-PgKeptData lists. It refuses a directory in which a process works (KeptDataInUse), and one
 /// that Undo-DrRun still needs, because its run has not ended and can still be undone (KeptDataNeeded). While a run

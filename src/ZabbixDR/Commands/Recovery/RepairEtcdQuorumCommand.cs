@@ -5,7 +5,7 @@ using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Recovery;
 
-/// <summary>Rebuilds an etcd cluster that has lost its majority for good, from one member that survived.</summary>
+/// <summary>Rebuilds an etcd cluster that has permanently lost its majority, from one member that survived.</summary>
 /// <remarks>
 /// <para>Use it only if more than half of the members are lost and cannot come back with their data. If they can come
 /// back, start them instead: then you lose nothing. The command refuses if etcd has a quorum and all its members
@@ -25,8 +25,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// answers. Otherwise it promotes nothing, and a warning says so.</para>
 /// <para>When a node that was left out is back, with its host on and its etcd off, run the command again. It adds this
 /// node and touches no other.</para>
-/// <para>If the run stops early, continue it with Resume-DrRun. This is not possible if a node was lost during the run:
-/// then give the run up with Remove-DrLock, and run the command again.</para>
+/// <para>If the run is interrupted or fails, resume it with Resume-DrRun. This is not possible if a node was lost
+/// during the run: then abandon the run with Remove-DrLock, and run the command again.</para>
 /// <para>etcd may have its settings in variables, flags or a YAML file, and a WAL directory of its own. The settings
 /// for one start are files under /run; etcd's own configuration is not changed. A Patroni that has not logged in to
 /// etcd again after 45 seconds is restarted.</para>

@@ -12,13 +12,13 @@ namespace ZabbixDR.Commands.Recovery;
 /// <remarks>
 /// <para>Use it when all nodes are lost. You need the backup repository, one archive of Backup-DrConfiguration, the
 /// topology file and its secrets. Give the new hosts the names and addresses of the old ones, install the same
-/// packages, mount the repository, and let this machine log in: known_hosts needs the new host keys.</para>
+/// packages, mount the repository, and let the management host log in: known_hosts needs the new host keys.</para>
 /// <para>It works in two runs, and asks before each one. The first one restores the configuration files, and stops what
 /// the packages have started. Only then can pgBackRest read the repository, so only then is the second one planned.
 /// -WhatIf shows the next one of them, and changes nothing. These are the steps of the second run:</para>
 /// <list type="bullet">
 /// <item>etcd becomes a new cluster, with the topology's user and Patroni's. The newest snapshot in
-/// etcd.snapshotDirectory gives the roles of Patroni's user, and Patroni's dynamic configuration if it is newer than
+/// etcd.snapshots.directory gives the roles of Patroni's user, and Patroni's dynamic configuration if it is newer than
 /// the backup set.</item>
 /// <item>PostgreSQL is restored on one node, and recovers without Patroni to the end of the archived WAL. Patroni would
 /// take the restored data for that of a crashed server, and could lose everything that was archived after the
@@ -29,9 +29,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>What was committed after the last archived WAL segment is lost. The last line of the plan says so. The command
 /// refuses if a part of the deployment still works (DeploymentNotLost), if packages are missing (HostsNotPrepared), or
 /// if the WAL archive has several timelines that could be the right one (RecoveryPathAmbiguous).</para>
-/// <para>Each run has a journal, and holds the deployment's lock. If one stops early, continue it with Resume-DrRun. If
-/// it was the first one, run this command again afterwards. Until the second run starts them, the services stay off,
-/// also after a reboot.</para>
+/// <para>Each run has a journal, and holds the deployment's lock. If one is interrupted or fails, resume it with
+/// Resume-DrRun. If it was the first one, run this command again afterwards. Until the second run starts them, the
+/// services stay off, also after a reboot.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-DrCluster -WhatIf</code>

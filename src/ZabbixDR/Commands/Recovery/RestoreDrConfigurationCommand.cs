@@ -21,17 +21,17 @@ namespace ZabbixDR.Commands.Recovery;
 /// <item>The users and groups that own the files exist (ConfigurationOwnersMissing). On a new host, install the
 /// packages first.</item>
 /// </list>
-/// <para>Then it writes all files beside their places, on all nodes, and exchanges them by renaming. The old files are
-/// kept beside them, in hidden folders whose names begin with .zabbixdr-RUN, and Undo-DrRun puts them back. Where
-/// SELinux is on, the files get their labels. If units have changed, systemd reads them again.</para>
+/// <para>Then it writes all files beside their places, on all nodes, and swaps them by renaming. The old files are kept
+/// beside them, in hidden folders whose names begin with .zabbixdr-RUN, and Undo-DrRun puts them back. Where SELinux is
+/// on, the files get their labels. If units have changed, systemd reads them again.</para>
 /// <para>A warning names the running services that use the files and must be restarted. With -RestartService, the run
 /// restarts them, one after the other: a member of etcd only while the others are a healthy majority, and Patroni only
 /// on replicas. A stopped service is never started: on a rebuilt host, its data must be there first. A warning names
 /// it, with the command that starts it.</para>
 /// <para>It also restores from the tar.gz of a backup script, which has no manifest. If the files do not tell which
 /// node they are of, name one node.</para>
-/// <para>The run has a journal, and it holds the deployment's lock. If it stops early, continue it with Resume-DrRun or
-/// go back with Undo-DrRun.</para>
+/// <para>The run has a journal, and it holds the deployment's lock. If it is interrupted or fails, resume it with
+/// Resume-DrRun or roll it back with Undo-DrRun.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-DrConfiguration -Node pg-siteA -WhatIf</code>
@@ -43,8 +43,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// </example>
 /// <example>
 /// <code>Get-DrConfigurationBackup | Select-Object -First 1 | Restore-DrConfiguration -Node zbx-siteB</code>
-/// <para>Restores them from the newest archive of all places. Use it if this machine is new and only the nodes have
-/// copies.</para>
+/// <para>Restores them from the newest archive of all places. Use it if the management host is new and only the nodes
+/// have copies.</para>
 /// </example>
 /// <example>
 /// <code>Restore-DrConfiguration -Node pg-* -Path /etc/pgbackrest, '/etc/cron.d/pgbackrest-*'</code>

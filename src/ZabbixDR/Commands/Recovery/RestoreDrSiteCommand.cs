@@ -10,9 +10,9 @@ namespace ZabbixDR.Commands.Recovery;
 
 /// <summary>Rebuilds a lost site, or single nodes, on new hosts while the others serve.</summary>
 /// <remarks>
-/// <para>Use it when hosts are lost for good. Give the new hosts the names and addresses of the old ones, install the
-/// same packages, and let this machine log in: known_hosts needs the new host keys. Configure nothing. -WhatIf shows
-/// the whole plan with its commands and changes nothing.</para>
+/// <para>Use it when hosts are permanently lost. Give the new hosts the names and addresses of the old ones, install
+/// the same packages, and let the management host log in: known_hosts needs the new host keys. Configure nothing.
+/// -WhatIf shows the whole plan with its commands and changes nothing.</para>
 /// <para>Before it changes anything, it checks these points and refuses if one of them fails:</para>
 /// <list type="bullet">
 /// <item>Programs, PostgreSQL's extensions, users and groups are there (HostsNotPrepared, ConfigurationOwnersMissing).
@@ -34,8 +34,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Data and files that are found on the hosts are kept beside the new ones. /etc/fstab is left to you: if it
 /// mounts the backup repository, mount it first. At the end, a warning names each check of Test-DrReadiness that
 /// fails.</para>
-/// <para>The run has a journal, and it holds the deployment's lock. If it stops early, continue it with Resume-DrRun.
-/// It has no undo: the old hosts are gone.</para>
+/// <para>The run has a journal, and it holds the deployment's lock. If it is interrupted or fails, resume it with
+/// Resume-DrRun. It has no undo: the old hosts are gone.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-DrSite A -WhatIf</code>

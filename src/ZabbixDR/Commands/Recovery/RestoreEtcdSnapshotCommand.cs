@@ -10,7 +10,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// Restores the whole etcd cluster from a snapshot, or creates a fresh one for Patroni, and reconnects Patroni to it.
 /// </summary>
 /// <remarks>
-/// <para>Use it if etcd has lost its data on all members, or must go back to an earlier state. -WhatIf shows the whole
+/// <para>Use it if etcd has lost its data on all members, or must return to an earlier state. -WhatIf shows the whole
 /// plan with its commands and changes nothing.</para>
 /// <para>Before it changes anything, it checks these points and refuses if one of them fails:</para>
 /// <list type="bullet">
@@ -18,17 +18,17 @@ namespace ZabbixDR.Commands.Recovery;
 /// contains the user with which the topology logs in (SnapshotWithoutUser). To find its deployment, the command
 /// compares Patroni's key initialize with PostgreSQL's system identifier.</item>
 /// <item>If etcd is running, it accepts our login and permits the changes (EtcdRefusesUs, EtcdPermissionDenied).</item>
-/// <item>Every member has its unit, its data directory, the etcd tool (EtcdToolMissing) and enough free space
+/// <item>Every member has its unit, its data directory, the etcd tool (EtcdToolMissing) and enough disk space
 /// (EtcdRoomMissing).</item>
 /// <item>It is clear which PostgreSQL server accepts writes (SeveralServersWrite, PostgresUnknown).</item>
 /// </list>
 /// <para>Then it creates the new data of each member beside the old, freezes Patroni (PostgreSQL continues to run), and
-/// stops etcd. It exchanges the data by renaming, starts etcd, verifies it, and deletes the old leader key. It replaces
+/// stops etcd. It swaps the data by renaming, starts etcd, verifies it, and deletes the old leader key. It replaces
 /// Patroni with a new process, first on the server that accepts writes. At the end it commits a transaction through
 /// PostgreSQL. The old data stays in the data directory as member.before-RUN.</para>
-/// <para>The run has a journal on this machine, on the nodes that it works on and on one node of each site, and it
-/// holds the deployment's lock. If it stops early, continue it with Resume-DrRun or go back with Undo-DrRun. Get-DrRun
-/// shows its state.</para>
+/// <para>The run has a journal on the management host, on the nodes that it works on and on one node of each site, and
+/// it holds the deployment's lock. If it is interrupted or fails, resume it with Resume-DrRun or roll it back with
+/// Undo-DrRun. Get-DrRun shows its state.</para>
 /// <para>What Patroni keeps in etcd (its dynamic configuration and the failover history) is then as old as the
 /// snapshot; see Get-PatroniCluster. If the tools on all members can do it, new revisions begin 1,000,000,000 above
 /// those of the snapshot, so that none is used twice.</para>
@@ -36,13 +36,13 @@ namespace ZabbixDR.Commands.Recovery;
 /// undamaged. A separate WAL directory (wal-dir) is replaced and kept like the data. Since etcd 3.6, the members need
 /// etcdutl.</para>
 /// <para>With -Fresh, etcd becomes a new, empty cluster. No old sync, leader or failsafe key can then mislead Patroni,
-/// which writes its state anew, first on the server that accepts writes. Use it only if etcd serves Patroni alone: if
+/// which writes its state again, first on the server that accepts writes. Use it only if etcd serves Patroni alone: if
 /// there is any other key in etcd, or in the snapshot if etcd does not answer, the command refuses
 /// (EtcdServesOthers).</para>
-/// <para>With -Fresh, users, roles and passwords come from the snapshot in -Path, or from the newest one on this
-/// machine. Authentication is on from the first moment. If etcd still answers, the snapshot must have its current users
-/// (SnapshotUsersOld): run Save-EtcdSnapshot | Restore-EtcdSnapshot -Fresh. Patroni's dynamic configuration stays as it
-/// was: from etcd, else from patroni.dynamic.json of the server that will lead, else from the snapshot.</para>
+/// <para>With -Fresh, users, roles and passwords come from the snapshot in -Path, or from the newest one on the
+/// management host. Authentication is on from the start. If etcd still answers, the snapshot must have its current
+/// users (SnapshotUsersOld): run Save-EtcdSnapshot | Restore-EtcdSnapshot -Fresh. Patroni's dynamic configuration stays
+/// as it was: from etcd, else from patroni.dynamic.json of the future leader, else from the snapshot.</para>
 /// <para>Without any snapshot, -Fresh -Force creates root, with the password in the topology, and the user in Patroni's
 /// own configuration. Create other users again yourself.</para>
 /// </remarks>
@@ -55,7 +55,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// Get-EtcdSnapshot -Verify | Where-Object Status -eq Valid | Select-Object -First 1 |
 ///     Restore-EtcdSnapshot
 /// </code>
-/// <para>Restores the newest valid snapshot, from this machine or from the node that has it.</para>
+/// <para>Restores the newest valid snapshot, from the management host or from the node that has it.</para>
 /// </example>
 /// <example>
 /// <code>Save-EtcdSnapshot | Restore-EtcdSnapshot -Fresh</code>
@@ -84,7 +84,7 @@ namespace ZabbixDR.Commands.Recovery;
 [OutputType(typeof(DrRun))]
 public sealed class RestoreEtcdSnapshotCommand : RunCmdlet
 {
-    /// <summary>Path of the snapshot file, on this machine or on the node in -Node.</summary>
+    /// <summary>Path of the snapshot file, on the management host or on the node in -Node.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true, ParameterSetName = "Snapshot")]
     [Parameter(Position = 0, ValueFromPipelineByPropertyName = true, ParameterSetName = "Fresh")]
     [ArgumentCompleter(typeof(SnapshotCompleter))]
@@ -94,7 +94,7 @@ public sealed class RestoreEtcdSnapshotCommand : RunCmdlet
 
     /// <summary>
     /// Node that has the file, as Get-EtcdSnapshot returns it. The file is copied to etcd.snapshots.directory first.
-    /// Default: this machine.
+    /// Default: the management host.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
     [ArgumentCompleter(typeof(NodeCompleter))]

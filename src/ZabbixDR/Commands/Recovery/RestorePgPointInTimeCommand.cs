@@ -13,42 +13,45 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Before it stops anything, it checks these points and refuses if one of them fails:</para>
 /// <list type="bullet">
 /// <item>The target can be reached (RecoveryTargetUnreachable): a backup set was complete by then, and the archive has
-/// all WAL from there to a commit after the target. If WAL is missing, the error names the first missing
+/// all WAL from there to a commit after the target. If there is a WAL gap, the error names the first missing
 /// segment.</item>
 /// <item>The backup set is of this cluster (OtherDatabase).</item>
-/// <item>There is enough space for it beside the data in use (DataRoomMissing), and 5% of the file system stay free. If
-/// the copy needs more while it recovers, it is removed, and the service goes on (CopyTooLarge).</item>
+/// <item>There is enough disk space for it beside the data in use (DataRoomMissing), and 5% of the file system stay
+/// free. If the copy needs more while it recovers, it is removed, and the service keeps running (CopyTooLarge).</item>
 /// <item>It is clear which server accepts writes (PrimaryUnknown, SeveralServersWrite), Patroni is not paused
 /// (ClusterPaused), etcd works (EtcdHasNoHealthyMember), and every node can be reached. If a site is lost, confirm with
-/// -Fenced that it stays off: the recovery then goes on without it (ServerNotFenced).</item>
+/// -Fenced that it stays off: the recovery then continues without it (ServerNotFenced).</item>
 /// <item>The data directory can be renamed: it is no mount point, has no tablespaces, and contains pg_wal
 /// (DataDirectoryUnfit). Otherwise use -InPlace.</item>
 /// </list>
-/// <para>The recovery follows the timeline that the cluster is on, by the word of its servers. It follows another one,
-/// such as that of a test restore that archived into the same stanza, only if -TargetTimeline names it. If an earlier
+/// <para>The recovery follows the timeline that the cluster is on, as its servers report. It follows another one, such
+/// as that of a test restore that archived into the same stanza, only if -TargetTimeline names it. If an earlier
 /// recovery has undone the data of the target time, there are two possible results, and -TargetTimeline must say which
 /// one you want (RecoveryPathAmbiguous). Sets with page errors are skipped, unless -BackupSet names one.</para>
 /// <para>These are the steps of the run:</para>
 /// <list type="bullet">
 /// <item>The primary archives all WAL up to now, and the target is checked again.</item>
-/// <item>The set is restored beside the data in use, and PostgreSQL starts on it without Patroni and without a network.
-/// Under Patroni it would lose its target and replay to the end of the archive. PostgreSQL's own log must say that it
-/// stopped at the target. Production keeps running.</item>
+/// <item>The set is restored side by side with the data in use, and PostgreSQL starts on it without Patroni and without
+/// a network. Under Patroni it would lose its target and replay to the end of the archive. PostgreSQL's own log must
+/// say that it stopped at the target. Production keeps running.</item>
 /// <item>You see Zabbix's version, hosts, items and newest value, what the backup found about the page checksums, which
-/// tables come back and which get lost, and a command to look at the data. You are asked whether to go on. After a no,
-/// the copy is removed.</item>
-/// <item>The Zabbix servers are stopped, then Patroni and PostgreSQL on every node, the primary last. The data is
-/// exchanged by renaming, and Patroni starts. Its keys in etcd stay, so that its configuration is kept and the old
-/// standby cannot take the lead. The outage is some seconds, however large the database is.</item>
+/// tables come back and which get lost, and a command to inspect the data. You are asked whether to continue. After a
+/// no, the copy is removed.</item>
+/// <item>The cutover: the Zabbix servers are stopped, then Patroni and PostgreSQL on every node, the primary last. The
+/// data is swapped by renaming, and Patroni starts. Its keys in etcd stay, so that its configuration is kept and the
+/// old standby cannot become the leader. Only the cutover is an outage: some seconds, however large the database
+/// is.</item>
 /// <item>Zabbix starts. The standbys are rewound, or else rebuilt. A full backup is taken, after which nothing
 /// expires.</item>
 /// </list>
-/// <para>Zabbix proxies keep their values meanwhile, for one hour by default (ProxyOfflineBuffer). The database roles
-/// keep their current passwords, because Zabbix and Patroni log in with them.</para>
+/// <para>With -Latest, -StopFirst or -InPlace, or if no server accepts writes, the service is stopped before the
+/// restore, and you are not asked a second time. The outage then lasts for the whole recovery. Zabbix proxies keep
+/// their values during an outage, for one hour by default (ProxyOfflineBuffer). The database roles keep their current
+/// passwords, because Zabbix and Patroni log in with them.</para>
 /// <para>The old data stays on the recovered node as DATADIRECTORY.before-RUN. Get-PgKeptData lists it, and
-/// Remove-PgKeptData removes it. Until Patroni has started on the recovered data, you can go back with Undo-DrRun. The
-/// run has a journal on this machine and on the nodes, and holds the deployment's lock. Scheduled backups do not run
-/// meanwhile. If it stops early, continue it with Resume-DrRun.</para>
+/// Remove-PgKeptData removes it. Until Patroni has started on the recovered data, you can roll back with Undo-DrRun.
+/// The run has a journal on the management host and on the nodes, and holds the deployment's lock. Scheduled backups do
+/// not run meanwhile. If it is interrupted or fails, resume it with Resume-DrRun.</para>
 /// <para>To find a transaction or a restore point, the command reads all archived WAL, from the end backwards. This can
 /// take long.</para>
 /// </remarks>
@@ -62,7 +65,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// </example>
 /// <example>
 /// <code>Restore-PgPointInTime -TargetXid 48112 -Exclusive</code>
-/// <para>Restores it to the moment before a transaction.</para>
+/// <para>Restores it to just before a transaction.</para>
 /// </example>
 /// <example>
 /// <code>Get-PgBackRestBackup -Type Full -Latest | Restore-PgPointInTime -Immediate</code>
@@ -112,7 +115,7 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     public PgRecoveryTarget? Target { get; set; }
 
     /// <summary>
-    /// Node to recover on. Default: the server that accepts writes. Patroni gives this server the lead afterwards.
+    /// Node to recover on. Default: the server that accepts writes. This server is the leader afterwards.
     /// </summary>
     [Parameter]
     [ArgumentCompleter(typeof(NodeCompleter))]
@@ -137,8 +140,8 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     public SwitchParameter StopFirst { get; set; }
 
     /// <summary>
-    /// Restores over the data in use (pgBackRest's --delta), for a node without space for a second copy, or with a data
-    /// directory that cannot be renamed. Stops the service first. The old data is then only on the standbys.
+    /// Restores over the data in use (pgBackRest's --delta), for a node without disk space for a second copy, or with a
+    /// data directory that cannot be renamed. Stops the service first. The old data is then only on the standbys.
     /// </summary>
     [Parameter]
     public SwitchParameter InPlace { get; set; }

@@ -12,8 +12,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Use it if only one table was dropped, emptied or damaged. Nothing else changes in the database, and Zabbix
 /// keeps working. If several tables belong together, Restore-PgPointInTime brings back all of them, but undoes
 /// everything after the target.</para>
-/// <para>It restores a backup set beside the service and recovers it to the target, as Invoke-PgRestoreDrill does. Then
-/// it copies the table into the running database in one transaction. The table is there completely, or nothing has
+/// <para>It restores a backup set to a temporary instance and recovers it to the target, as Invoke-PgRestoreDrill does.
+/// Then it copies the table into the running database in one transaction. The table is there completely, or nothing has
 /// changed. At the end, the copy is removed, also after a failure or Ctrl+C.</para>
 /// <para>The table comes back with its owner, grants, indexes, triggers, partitions, sequences and foreign keys. The
 /// foreign keys of other tables to it come back too. If rows do not match any more, a warning names the foreign key. It

@@ -11,21 +11,21 @@ namespace ZabbixDR.Commands.Recovery;
 /// <remarks>
 /// <para>Use it if somebody deleted a host by mistake. It undoes the transaction that deleted the host, and nothing
 /// else. All hosts that were deleted in the same step come back.</para>
-/// <para>Zabbix's audit log tells which transaction that was. The command restores a backup set beside the service, as
-/// Invoke-PgRestoreDrill does, and recovers it to just before this transaction. There it finds exactly the rows that
-/// were deleted: the host, its items, triggers, graphs, map elements, dashboard fields and others. It puts them back
-/// with their old ids in one transaction, and adds the values and trends that Zabbix has deleted since. At the end, the
-/// copy is removed.</para>
-/// <para>The host fits into the Zabbix of today. Users may see it by the rights that they have now. Its groups come
-/// back if they were deleted too, without rights. What belonged to something that was deleted since, such as a
-/// dashboard or a maintenance, is left out. Items that their template no longer has belong to the host itself. A
+/// <para>Zabbix's audit log tells which transaction that was. The command restores a backup set to a temporary
+/// instance, as Invoke-PgRestoreDrill does, and recovers it to just before this transaction. There it finds exactly the
+/// rows that were deleted: the host, its items, triggers, graphs, map elements, dashboard fields and others. It puts
+/// them back with their old ids in one transaction, and adds the values and trends that Zabbix has deleted since. At
+/// the end, the copy is removed.</para>
+/// <para>The host fits into the Zabbix of today. Users may see it by the permissions that they have now. Its groups
+/// come back if they were deleted too, without permissions. What belonged to something that was deleted since, such as
+/// a dashboard or a maintenance, is left out. Items that their template no longer has belong to the host itself. A
 /// warning names each of these. What was added to a template since is not added to the host: link the template
 /// again.</para>
-/// <para>The active Zabbix server is told to read its configuration, and goes on monitoring the host at once. It
+/// <para>The active Zabbix server is told to read its configuration, and resumes monitoring the host at once. It
 /// removes the open problems of a deleted host. Those that still exist are reported again. While Zabbix's housekeeper
 /// deletes values, the command waits.</para>
-/// <para>Nothing is changed if the host cannot come back rightly: if there is a new host or host group with the same
-/// name, or if something that it needs, such as its proxy, was deleted too. The error names it.</para>
+/// <para>Nothing is changed if the host cannot be restored correctly: if there is a new host or host group with the
+/// same name, or if something that it needs, such as its proxy, was deleted too. The error names it.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-ZabbixHost db01</code>

@@ -6,9 +6,9 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 
-/// <summary>Tests if the cluster can be restored to a time, a WAL position, a transaction or a restore point.</summary>
+/// <summary>Tests if the cluster can be restored to a time, an LSN, a transaction or a restore point.</summary>
 /// <remarks>
-/// <para>Use it before Restore-PgPointInTime, which judges its target by the same rules. The result names the backup
+/// <para>Use it before Restore-PgPointInTime, which evaluates its target by the same rules. The result names the backup
 /// set to restore and the timeline to follow. Reason says why the target can be reached or not. Pipe the result into
 /// Restore-PgPointInTime. The command changes nothing.</para>
 /// <para>The target can be reached if a backup set without page errors was complete by then, WAL follows the set
@@ -30,7 +30,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// </example>
 /// <example>
 /// <code>Test-PgRecoveryTarget -TargetXid 48112 -Exclusive | Restore-PgPointInTime -WhatIf</code>
-/// <para>Shows how the cluster would be restored to the moment before a transaction.</para>
+/// <para>Shows how the cluster would be restored to just before a transaction.</para>
 /// </example>
 /// <seealso cref="GetPgRecoveryWindowCommand"/>
 /// <seealso cref="FindPgRecoveryTargetCommand"/>
@@ -55,7 +55,7 @@ public sealed class TestPgRecoveryTargetCommand : DeploymentCmdlet
     [ValidateNotNullOrEmpty]
     public string? TimeZone { get; set; }
 
-    /// <summary>WAL position to recover to, as PostgreSQL writes it: 0/1F000028.</summary>
+    /// <summary>LSN (WAL position) to recover to, as PostgreSQL writes it: 0/1F000028.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Lsn")]
     [Form(TextForm.WalPosition)]
     [Alias("Lsn")]
@@ -75,7 +75,7 @@ public sealed class TestPgRecoveryTargetCommand : DeploymentCmdlet
     [Alias("Name")]
     public string TargetName { get; set; } = "";
 
-    /// <summary>Transaction from Find-PgRecoveryTarget. Add -Exclusive to test the moment before it.</summary>
+    /// <summary>Transaction from Find-PgRecoveryTarget. Add -Exclusive to test the point just before it.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Transaction", ValueFromPipeline = true)]
     [ValidateNotNull]
     public PgWalTransaction? Transaction { get; set; }

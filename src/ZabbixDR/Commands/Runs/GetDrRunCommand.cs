@@ -8,7 +8,7 @@ namespace ZabbixDR.Commands.Runs;
 
 /// <summary>Lists the recovery runs of the deployment and the state of each.</summary>
 /// <remarks>
-/// It combines the journals of this machine's user with those on the nodes. A run that was started on another
+/// It combines the journals of the management host's user with those on the nodes. A run that was started on another
 /// management host is listed too, if a node with its journal answers. Steps contains each step with its result.
 /// </remarks>
 /// <example>

@@ -14,8 +14,8 @@ namespace ZabbixDR.Commands.Runs;
 /// before you make the plan. All other code really runs: programs such as rm, and the functions of script modules,
 /// ignore the -WhatIf that is set there. The first error ends the planning.</para>
 /// <para>With -OutFile, it saves the plan as JSON: the facts that it found, and each step with its exact commands, its
-/// reason, its proof, and the way back. Expected tells how long such steps took in this user's earlier runs, if there
-/// were any.</para>
+/// reason, its postcondition (Proof), and its rollback (Undo). Expected tells how long such steps took in this user's
+/// earlier runs, if there were any.</para>
 /// </remarks>
 /// <example>
 /// <code>New-DrPlan { Restore-EtcdSnapshot ./etcd-snapshot-20261122T031500Z-etcd-2.db } -OutFile ./restore.json</code>
@@ -23,7 +23,7 @@ namespace ZabbixDR.Commands.Runs;
 /// </example>
 /// <example>
 /// <code>New-DrPlan { Invoke-DrSwitchback A } -OutFile ./home.json</code>
-/// <para>Plans the way home after a failover, so that another person can read it.</para>
+/// <para>Plans the failback after a failover, so that another person can read it.</para>
 /// </example>
 /// <example>
 /// <code>New-DrPlan { Restore-PgPointInTime '2026-03-14 02:40:00+00' } -OutFile ./pitr.json</code>

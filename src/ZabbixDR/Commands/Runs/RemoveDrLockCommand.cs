@@ -6,11 +6,11 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Runs;
 
-/// <summary>Removes the deployment's lock from a node, to give up the recovery run that holds it.</summary>
+/// <summary>Removes the deployment's lock from a node, to abandon the recovery run that holds it.</summary>
 /// <remarks>
-/// Use it only if you cannot continue with Resume-DrRun, which knows what is half done. Everything stays as the run
-/// left it. If a command of the old run is still running on the node, the command waits for its end, up to 30 seconds.
-/// It returns the lock that was removed.
+/// Use it only if you cannot resume the run with Resume-DrRun, which knows what is half done. Everything stays as the
+/// run left it. If a command of the old run is still running on the node, the command waits for its end, up to 30
+/// seconds. It returns the lock that was removed.
 /// </remarks>
 /// <example>
 /// <code>Get-DrLock | Where-Object Run | Remove-DrLock -Reason 'Restored by hand, ticket 4711'</code>
@@ -31,7 +31,7 @@ public sealed class RemoveDrLockCommand : DeploymentCmdlet
     [ValidateNotNullOrEmpty]
     public string Node { get; set; } = "";
 
-    /// <summary>Why you give up the run. The text is written to the system journal of the node.</summary>
+    /// <summary>Why you abandon the run. The text is written to the system journal of the node.</summary>
     [Parameter(Mandatory = true)]
     [ValidateNotNullOrEmpty]
     public string Reason { get; set; } = "";

@@ -6,19 +6,19 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Runs;
 
-/// <summary>Continues a recovery run that stopped early.</summary>
+/// <summary>Resumes a recovery run that was interrupted or has failed.</summary>
 /// <remarks>
-/// <para>It reads the run's journal on this machine and on the nodes. It takes the lock again with a higher number, so
-/// that a process that still works on the run can change nothing more. It checks each step that is not proven to be
-/// done, and does not repeat what is done already. Before it asks you, it shows the remaining steps; with -WhatIf, it
-/// does only that.</para>
+/// <para>It reads the run's journal on the management host and on the nodes. It takes the lock again with a higher
+/// number, so that a process that still works on the run can change nothing more. It checks each step that is not
+/// verified as done, and does not repeat what is done already. Before it asks you, it shows the remaining steps; with
+/// -WhatIf, it does only that.</para>
 /// <para>It also works from another management host, because the nodes keep the plan. There it changes only nodes that
 /// have a copy of this plan themselves (PlanUnconfirmed). So one node that somebody has taken over cannot decide what
 /// happens on the others.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-DrRun | Where-Object Status -in Failed, Unfinished | Select-Object -First 1 | Resume-DrRun</code>
-/// <para>Continues the newest run that has not come to its end.</para>
+/// <para>Resumes the newest run that has not come to its end.</para>
 /// </example>
 /// <example>
 /// <code>Resume-DrRun 20261122T031500Z-1f3a -WhatIf</code>

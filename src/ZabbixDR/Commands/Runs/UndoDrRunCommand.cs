@@ -6,13 +6,15 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Runs;
 
-/// <summary>Goes back from a recovery run to the state before it, whether the run stopped early or succeeded.</summary>
+/// <summary>
+/// Rolls a recovery run back to the state before it, whether the run was interrupted, failed or succeeded.
+/// </summary>
 /// <remarks>
 /// <para>It checks the nodes first: their state decides, not only the journal. -WhatIf shows the whole plan and changes
-/// nothing; New-DrPlan can save it. If the old data is gone, there is no way back, and the command refuses
+/// nothing; New-DrPlan can save it. If the old data is gone, no rollback is possible, and the command refuses
 /// (NothingToGoBackTo).</para>
-/// <para>The way back is a run of its own, with a plan, a journal and an id. It takes over the lock of the first run,
-/// which can then change nothing more and cannot be resumed. If the way back stops early, continue it with
+/// <para>The rollback is a run of its own, with a plan, a journal and an id. It takes over the lock of the first run,
+/// which can then change nothing more and cannot be resumed. If the rollback is interrupted or fails, resume it with
 /// Resume-DrRun.</para>
 /// <para>After Restore-EtcdSnapshot: if no data was moved yet, it starts etcd where the run had stopped it, replaces a
 /// frozen Patroni with a new process, and deletes what the run left. If data was moved, it freezes Patroni (PostgreSQL
@@ -21,18 +23,18 @@ namespace ZabbixDR.Commands.Runs;
 /// stays in the data directory as member.undone-RUN. What was written into etcd since the restore is then no longer in
 /// use.</para>
 /// <para>After Repair-EtcdQuorum: until the survivor has started as a cluster of its own, it removes the fences and
-/// starts etcd everywhere on the data that it had. After that, there is no way back (NothingToGoBackTo).</para>
+/// starts etcd everywhere on the data that it had. After that, no rollback is possible (NothingToGoBackTo).</para>
 /// <para>After Restore-PgPointInTime: until Patroni has started on the recovered data, it deletes the copy, puts the
 /// old data back if it was moved, and starts Patroni, first on the former primary, and Zabbix. After -InPlace, a
-/// standby leads, since it has the old data. Later, there is no way back (NothingToGoBackTo).</para>
+/// standby becomes the leader, since it has the old data. Later, no rollback is possible (NothingToGoBackTo).</para>
 /// </remarks>
 /// <example>
 /// <code>Undo-DrRun 20261122T031500Z-1f3a -WhatIf</code>
-/// <para>Shows the way back from a run. Changes nothing.</para>
+/// <para>Shows the rollback of a run. Changes nothing.</para>
 /// </example>
 /// <example>
 /// <code>Get-DrRun | Where-Object Status -eq Failed | Select-Object -First 1 | Undo-DrRun</code>
-/// <para>Goes back from the newest run that failed.</para>
+/// <para>Rolls back the newest run that failed.</para>
 /// </example>
 /// <example>
 /// <code>Undo-DrRun 20261122T031500Z-1f3a</code>

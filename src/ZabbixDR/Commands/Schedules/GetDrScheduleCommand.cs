@@ -15,7 +15,7 @@ namespace ZabbixDR.Commands.Schedules;
 /// </remarks>
 /// <example>
 /// <code>Get-DrSchedule</code>
-/// <para>Lists the jobs of all nodes and of this machine.</para>
+/// <para>Lists the jobs of all nodes and of the management host.</para>
 /// </example>
 /// <example>
 /// <code>Get-DrSchedule | Where-Object LastResult -in Failed, Missed | Format-List</code>

@@ -14,13 +14,13 @@ namespace ZabbixDR.Commands.Schedules;
 /// the time zone of each host.</para>
 /// <list type="bullet">
 /// <item>FullBackup, DiffBackup and Verify run pgBackRest on the PostgreSQL nodes. Both nodes have them, and only the
-/// primary does them, so backups go on after a failover. If a repository has a host, they run there. The nodes need no
-/// PowerShell.</item>
-/// <item>EtcdSnapshot, Configuration, RestoreDrill and Readiness need the module. They run on this machine, as the user
-/// who installs them. They do not see the environment variables of your session: use file: for secrets.</item>
+/// primary does them, so backups continue after a failover. If a repository has a host, they run there. The nodes need
+/// no PowerShell.</item>
+/// <item>EtcdSnapshot, Configuration, RestoreDrill and Readiness need the module. They run on the management host, as
+/// the user who installs them. They do not see the environment variables of your session: use file: for secrets.</item>
 /// </list>
-/// <para>systemd starts the jobs, and makes up for a run that was due while the host was off. If this machine has no
-/// systemd, cron starts them, and nothing is made up for; a warning says so.</para>
+/// <para>systemd starts the jobs, and makes up for a run that was due while the host was off. If the management host
+/// has no systemd, cron starts them, and nothing is made up for; a warning says so.</para>
 /// <para>No backup starts while a recovery run holds the node. Old backups expire by the retention, but only while
 /// backups with page errors are the oldest ones. A scheduled backup does not estimate the free space and does not look
 /// for a second primary, as Invoke-PgBackRestBackup does.</para>

@@ -7,12 +7,12 @@ namespace ZabbixDR.Commands.Schedules;
 /// <summary>Removes the scheduled jobs that Install-DrSchedule installed.</summary>
 /// <remarks>
 /// It removes their files and timers, and what is known of their last runs. Backups, snapshots and archives stay. A job
-/// that runs now goes on. To stop a single job for good, set its time to never in section schedule of the topology, and
-/// run Install-DrSchedule.
+/// that is running now continues. To stop a single job permanently, set its time to never in section schedule of the
+/// topology, and run Install-DrSchedule.
 /// </remarks>
 /// <example>
 /// <code>Uninstall-DrSchedule</code>
-/// <para>Removes all scheduled jobs from the nodes and from this machine.</para>
+/// <para>Removes all scheduled jobs from the nodes and from the management host.</para>
 /// </example>
 /// <example>
 /// <code>Uninstall-DrSchedule pg-siteB -WhatIf</code>

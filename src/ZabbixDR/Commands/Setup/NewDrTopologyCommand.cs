@@ -41,7 +41,7 @@ namespace ZabbixDR.Commands.Setup;
 ///     BACKUP_S3_REGION = 'eu'
 /// }
 /// </code>
-/// <para>Uses the values of placeholders. docs/topology.md lists all 23 names.</para>
+/// <para>Uses the values of placeholders. For an unknown name, the error lists all names.</para>
 /// </example>
 /// <seealso cref="ConnectDrDeploymentCommand"/>
 /// <seealso cref="Checks.TestDrTopologyCommand"/>

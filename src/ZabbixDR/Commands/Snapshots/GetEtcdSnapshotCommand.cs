@@ -6,11 +6,11 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Snapshots;
 
-/// <summary>Gets the etcd snapshots on this machine and their copies on the nodes, newest first.</summary>
+/// <summary>Gets the etcd snapshots on the management host and their copies on the nodes, newest first.</summary>
 /// <remarks>
-/// <para>It lists the files that Save-EtcdSnapshot wrote: in etcd.snapshots.directory on this machine, and in
-/// etcd.snapshots.nodeDirectory on the nodes in etcd.snapshots.copies. Revision is known only for files on this
-/// machine.</para>
+/// <para>It lists the files that Save-EtcdSnapshot wrote: in etcd.snapshots.directory on the management host, and in
+/// etcd.snapshots.nodeDirectory on the nodes in etcd.snapshots.copies. Revision is known only for files on the
+/// management host.</para>
 /// <para>It also lists etcd-snapshot-*.db in /var/lib/etcd/backup on all members of etcd, where a script of your own
 /// may have saved them. Pipe one to Restore-EtcdSnapshot to restore it. This needs the sudo profile Operate.</para>
 /// <para>With -Verify, every file is read completely where it is stored, and Status tells if the checksum at its end is
@@ -45,7 +45,7 @@ public sealed class GetEtcdSnapshotCommand : NamedCmdlet
     [ValidateNotNullOrEmpty]
     public string[]? Name { get; set; }
 
-    /// <summary>Directory on this machine. Default: etcd.snapshots.directory of the topology.</summary>
+    /// <summary>Directory on the management host. Default: etcd.snapshots.directory of the topology.</summary>
     [Parameter]
     [Alias("Path")]
     [ValidateNotNullOrEmpty]

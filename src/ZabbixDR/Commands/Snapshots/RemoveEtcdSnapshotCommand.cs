@@ -8,12 +8,12 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Snapshots;
 
-/// <summary>Removes old etcd snapshots from this machine and from the nodes with copies.</summary>
+/// <summary>Removes old etcd snapshots from the management host and from the nodes with copies.</summary>
 /// <remarks>
-/// <para>It applies the rules in each place separately: on this machine, and on each node in etcd.snapshots.copies.
-/// -OlderThan removes what is older than this age. -KeepLast keeps this number of the newest valid snapshots, and all
-/// that is newer than the oldest of them. With both, it removes only what both rules allow. If you pipe snapshots, the
-/// rules apply only to these; without a rule, all of them are removed.</para>
+/// <para>It applies the rules in each place separately: on the management host, and on each node in
+/// etcd.snapshots.copies. -OlderThan removes what is older than this age. -KeepLast keeps this number of the newest
+/// valid snapshots, and all that is newer than the oldest of them. With both, it removes only what both rules allow. If
+/// you pipe snapshots, the rules apply only to these; without a rule, all of them are removed.</para>
 /// <para>It never removes the newest valid snapshot of a place, nor the one with the highest revision, because a clock
 /// may have been wrong. A warning tells if a rule selected one of them. First it reads all files completely, where they
 /// are stored, to find the valid ones: damaged ones do not count. If a place has no valid snapshot, it removes nothing
@@ -52,7 +52,7 @@ public sealed class RemoveEtcdSnapshotCommand : DeploymentCmdlet
     [ValidateRange(1, int.MaxValue)]
     public int? KeepLast { get; set; }
 
-    /// <summary>Directory on this machine. Default: etcd.snapshots.directory of the topology.</summary>
+    /// <summary>Directory on the management host. Default: etcd.snapshots.directory of the topology.</summary>
     [Parameter]
     [Alias("Path")]
     [ValidateNotNullOrEmpty]

@@ -11,7 +11,7 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <para>It reads each file, compares it with the SHA-256 at its end, and reads the database in it. It also works on
 /// files that etcdctl saved. It needs neither etcd nor a connection.</para>
 /// <para>Status is Valid or names the fault, and Reason says what to do. A database file without the checksum, such as
-/// one from a member's data directory, is ChecksumMissing: nothing proves that it is undamaged.</para>
+/// one from a member's data directory, is ChecksumMissing: its integrity cannot be verified.</para>
 /// </remarks>
 /// <example>
 /// <code>Save-EtcdSnapshot | Test-EtcdSnapshot</code>

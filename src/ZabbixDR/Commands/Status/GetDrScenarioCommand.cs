@@ -6,14 +6,14 @@ namespace ZabbixDR.Commands.Status;
 
 /// <summary>Tells what has happened to the deployment, and names the next command.</summary>
 /// <remarks>
-/// <para>Run it first in every emergency. It looks at the whole deployment, as Get-DrStatus does, and names the
-/// evidence, what happens by itself and until when, what is lost, and the next command with its parameters. It changes
+/// <para>Run it first in every emergency. It checks the whole deployment, as Get-DrStatus does, and names the evidence,
+/// what happens by itself and until when, what is lost, and the next command with its parameters. It changes
 /// nothing.</para>
 /// <para>Run the command that it names, and then ask again, until everything runs. Decision names what a person must
 /// decide or do before that command: for example, make sure that a site stays off. What could not be read is called
 /// not known, and never lost.</para>
 /// <para>It cannot see that data was deleted or changed by mistake: everything runs then. Find-PgRecoveryTarget finds
-/// the moment to go back to, and Restore-PgPointInTime goes back.</para>
+/// the point in time before the mistake, and Restore-PgPointInTime recovers to it.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-DrScenario</code>

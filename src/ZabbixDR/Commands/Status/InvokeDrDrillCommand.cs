@@ -13,9 +13,9 @@ namespace ZabbixDR.Commands.Status;
 /// <item>It computes what would happen, as Test-DrSurvival does.</item>
 /// <item>If the service would not come back by itself, it makes the plan of Invoke-DrFailover for this loss. Plan has
 /// it: read it once on a quiet day.</item>
-/// <item>It looks for the programs of your hooks on this machine. It does not run them: your command would fence the
-/// site.</item>
-/// <item>It restores the newest backup on a node of another site, beside the service, and queries it, as
+/// <item>It looks for the programs of your hooks on the management host. It does not run them: your command would fence
+/// the site.</item>
+/// <item>It restores the newest backup to a temporary instance at another site, and queries it, as
 /// Invoke-PgRestoreDrill does.</item>
 /// </list>
 /// <para>Test-DrReadiness and Get-DrRecoveryObjective use the time of this restore. If all backups are on a host of the

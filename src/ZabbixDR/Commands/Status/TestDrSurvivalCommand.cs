@@ -9,10 +9,10 @@ namespace ZabbixDR.Commands.Status;
 /// <summary>Tests what would happen if a site, a link between sites or a node were lost now.</summary>
 /// <remarks>
 /// <para>It computes the result from the place of each node, etcd's own list of members, Patroni's rules for a
-/// promotion, synchronous_commit as Zabbix's connections have it, the standby's extensions, and Zabbix's way to the
+/// promotion, synchronous_commit as Zabbix's connections have it, the standby's extensions, and Zabbix's route to the
 /// database. Nothing is switched off. Each loss returns an object:</para>
 /// <list type="bullet">
-/// <item>Pass: the service goes on or comes back by itself, and no data is lost.</item>
+/// <item>Pass: the service continues or comes back by itself, and no data is lost.</item>
 /// <item>Warn: it comes back by itself, but the last commits can be lost.</item>
 /// <item>Fail: it stays down until an operator acts. Remediation is the command for that case.</item>
 /// <item>Error: the service is not complete now, or something that decides could not be read.</item>

@@ -22,7 +22,7 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     [ValidateNotNullOrEmpty]
     public string? TimeZone { get; set; }
 
-    /// <summary>WAL position to recover to, as PostgreSQL writes it: 0/1F000028.</summary>
+    /// <summary>LSN (WAL position) to recover to, as PostgreSQL writes it: 0/1F000028.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Lsn")]
     [Form(TextForm.WalPosition)]
     public string TargetLsn { get; set; } = "";
@@ -50,6 +50,7 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
 
     /// <summary>
     /// Recovers to the end of the archived WAL. Use it if data is damaged and nothing must be undone.
+    /// Restore-PgPointInTime then stops the service before the restore, so that no commit is lost.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = "Latest")]
     public SwitchParameter Latest { get; set; }
