@@ -118,7 +118,7 @@ internal sealed class RepositoryJudge(
                 File = $"backup/{stanza}/{stray}",
                 State = PgBackRestFileState.Stray,
                 Consequence = "It cannot be restored by its label, and it takes up space.",
-                Remediation = "It may be expiring at this moment. If it stays, run pgbackrest expire.",
+                Remediation = "It may be expiring right now. If it stays, run pgbackrest expire.",
             };
         }
     }
@@ -244,7 +244,7 @@ internal sealed class RepositoryJudge(
                 Status = CheckStatus.Warn,
                 Finding = $"{what}; the primary still has it and will archive it",
                 Remediation = "Find out why archiving does not proceed: Get-PgArchiverStatus, PostgreSQL's log. "
-                    + "Do not give up the primary until it is archived.",
+                    + "Do not stop or replace the primary until it is archived.",
             },
         };
     }

@@ -200,6 +200,6 @@ public sealed class TakeBackup
         $"Backing up stanza {Stanza}",
         $"the set {backup.Label} is of the database {backup.SystemIdentifier}, "
         + $"and the cluster's database is {_primary.SystemIdentifier}",
-        "pgBackRest's pg1-path or pg1-port on the node leads to another PostgreSQL server. "
+        "pgBackRest's pg1-path or pg1-port on the node points to another PostgreSQL server. "
         + "Correct it, then take another backup.");
 }

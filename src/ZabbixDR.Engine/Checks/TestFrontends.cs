@@ -78,7 +78,7 @@ public static class TestFrontends
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            reason = $"The certificate authority {authority} is not readable: {error.Message}";
+            reason = $"The CA file {authority} is not readable: {error.Message}";
         }
 
         return new ZabbixFrontend

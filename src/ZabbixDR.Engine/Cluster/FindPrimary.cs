@@ -108,7 +108,7 @@ public static class FindPrimary
         null,
         "Finding the primary",
         $"more than one server accepts writes ({string.Join("; ", findings)})",
-        "Fence all but the right one at once: their data diverges with every write.");
+        "This is a split brain. Fence all but the right one at once: their data diverges with every write.");
 
     private sealed record PrimaryCheck
     {

@@ -162,6 +162,6 @@ public sealed class ResetPatroniMember
         _target.Node.Name,
         "Reinitializing the replica",
         $"it does not stream after {limit:g}; the last lines of Patroni's log: {string.Join(" | ", log.TakeLast(3))}",
-        "Patroni goes on by itself; a large database takes longer than -Timeout. Check Get-PatroniCluster, and look "
+        "Patroni continues by itself; a large database takes longer than -Timeout. Check Get-PatroniCluster, and look "
         + "for a failed method in Patroni's log on that node.");
 }

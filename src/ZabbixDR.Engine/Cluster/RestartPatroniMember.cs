@@ -162,6 +162,7 @@ public sealed class RestartPatroniMember
         DrErrorKind.Timeout,
         _target.Node.Name,
         "Restarting PostgreSQL",
-        $"Patroni reported the restart, but {s_settling.TotalSeconds:0} s later the member neither leads nor streams",
+        $"Patroni reported the restart, but {s_settling.TotalSeconds:0} s later the member is neither the leader nor a "
+            + "streaming replica",
         "Check Get-PatroniCluster, Get-PgReplicationStatus and PostgreSQL's log on that node.");
 }

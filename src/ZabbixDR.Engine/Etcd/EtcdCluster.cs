@@ -121,8 +121,8 @@ public sealed class EtcdCluster
         var survey = await EtcdSurvey.UntilHealthyAsync(_members, cancellation).ConfigureAwait(false);
         return survey.Best?.Name ?? throw survey.NoMember(
             tried,
-            "Check each member with Test-EtcdEndpoint, and start the missing ones. If a majority is lost for good, run "
-            + "Repair-EtcdQuorum.");
+            "Check each member with Test-EtcdEndpoint, and start the missing ones. If a majority is permanently lost, "
+            + "run Repair-EtcdQuorum.");
     }
 
     /// <summary>Logs in to one member, and runs work on the connection.</summary>

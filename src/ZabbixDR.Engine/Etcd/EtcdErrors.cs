@@ -68,7 +68,7 @@ internal static class EtcdErrors
         target.Name,
         "Connecting to etcd through SSH",
         $"the member does not answer without TLS, and its TLS settings cannot be read ({cause.Finding})",
-        "Reading them needs the sudo profile Operate. Or name certificates on this machine in etcd.caFile, "
+        "Reading them needs the sudo profile Operate. Or name certificates on the management host in etcd.caFile, "
         + "etcd.certFile and etcd.keyFile.",
         cause);
 
@@ -185,7 +185,7 @@ internal static class EtcdErrors
         target.Name,
         tried,
         "etcd reports an unhealthy cluster: not every voter has been connected for five seconds",
-        "Find the disconnected voter with Test-EtcdEndpoint, and start it. If it is lost for good, remove it first "
+        "Find the disconnected voter with Test-EtcdEndpoint, and start it. If it is permanently lost, remove it first "
         + "(Remove-EtcdMember).",
         cause);
 

@@ -30,7 +30,7 @@ internal static class FileErrors
         DrErrorKind.DiskFull,
         null,
         tried,
-        $"no space is left for {path} on this machine",
+        $"no space is left for {path} on the management host",
         "Free some space or choose another directory. The incomplete file was removed.",
         error);
 
@@ -39,7 +39,7 @@ internal static class FileErrors
         DrErrorKind.Permission,
         null,
         tried,
-        $"{path} on this machine: {error.Message}",
+        $"{path} on the management host: {error.Message}",
         $"Give {Environment.UserName} access to it, or choose another directory.",
         error);
 
@@ -48,7 +48,7 @@ internal static class FileErrors
         DrErrorKind.InvalidInput,
         null,
         tried,
-        $"{path} on this machine: {error.Message}",
+        $"{path} on the management host: {error.Message}",
         "Correct the path, or check its file system.",
         error);
 }

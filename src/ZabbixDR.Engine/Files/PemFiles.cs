@@ -71,7 +71,7 @@ internal static class PemFiles
             SslPolicyErrors.RemoteCertificateNameMismatch =>
                 $"its certificate ({certificate.Subject}) is not for {host}",
             _ => $"its certificate ({certificate.Subject}, issued by {certificate.Issuer})"
-                + $" is not signed by the authority in {caFile}"
+                + $" is not signed by the CA in {caFile}"
                 + $" ({string.Join(", ", chain?.ChainStatus.Select(status => status.Status) ?? [])})",
         };
 

@@ -84,7 +84,7 @@ internal static class NodeErrors
         node,
         Running(command),
         $"it printed more than {limit / (1024 * 1024)} MiB",
-        "Run it by hand and look at its output.");
+        "Run it by hand and check its output.");
 
     /// <error>A command must run as another user, and access.becomeMethod is none.</error>
     public static DrException BecomeImpossible(

@@ -160,7 +160,7 @@ internal sealed partial record CommitLoss(bool? IsPossible, string Why)
                 ? time.ToString("u", culture)
                 : "the loss of the quorum";
             return state.Etcd.HasQuorum is false
-                ? $"nothing up to {until}: {Why}. If the lost site went on alone, that is lost"
+                ? $"nothing up to {until}: {Why}. If the lost site continued alone, that is lost"
                 : $"nothing: {Why}";
         }
 

@@ -118,6 +118,6 @@ internal sealed class Deadline : IDisposable
         node,
         tried,
         $"there was no answer within {_limit.TotalSeconds:0.#} s",
-        "If the line is slow, give it more time with -Timeout.",
+        "If the network link is slow, give it more time with -Timeout.",
         cause);
 }

@@ -88,7 +88,7 @@ internal sealed class ZabbixRules(DeploymentState state)
         var isOfServer = at.Port == state.Topology.Postgres!.Port || at.Port == state.Topology.Pooler?.Port;
         if (host is not null && (!isLeft(host.Name) || (isOfServer && host != primary)))
         {
-            return (false, $"DBHost leads to {host} only");
+            return (false, $"DBHost points to {host} only");
         }
 
         var sites = state.Topology.Sites.Where(site => site.Database?.Address == at.Address).ToList();

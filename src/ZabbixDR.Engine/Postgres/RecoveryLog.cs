@@ -119,7 +119,7 @@ internal sealed partial record RecoveryLog
         target.AsTime is { } time && Stop?.Split(", time ") is [_, var text] && Time(text) is { } next
             && next - time > s_usual
             ? $"It stopped before a commit of {next.UtcDateTime:u}. If the cluster was in use between the target and "
-                + "that time, a clock was ahead for a moment, and commits are missing. Find-PgRecoveryTarget -All "
+                + "that time, a clock was briefly ahead, and commits are missing. Find-PgRecoveryTarget -All "
                 + "shows them. Use -TargetLsn then."
             : null;
 

@@ -153,7 +153,7 @@ internal sealed class RelayedSocket : IAsyncDisposable
     private static DrException TemporaryPathTooLong(string path) => DrException.Of(
         DrErrorKind.Precondition,
         null,
-        $"Creating the socket {path} on this machine",
+        $"Creating the socket {path} on the management host",
         $"the path of a socket may have {LongestSocketPath} characters, and this one has {path.Length}",
         "Set TMPDIR to a shorter path.");
 }

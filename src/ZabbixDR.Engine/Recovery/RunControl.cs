@@ -287,7 +287,7 @@ public static class RunControl
         DrErrorKind.NotFound,
         null,
         $"Looking for the run {run}",
-        "neither this machine nor a node that answers has its journal",
+        "neither the management host nor a node that answers has its journal",
         "Get-DrRun lists the known runs.");
 
     /// <error>Another run rolls this run back, or has done so.</error>
@@ -297,7 +297,7 @@ public static class RunControl
         $"Checking the run {run}",
         $"run {undo} undoes it, or has undone it",
         $"See Get-DrRun {undo}. If that run stopped early, continue it with Resume-DrRun {undo}. "
-            + "Or give it up with Remove-DrLock, and start a new undo.");
+            + "Or abandon it with Remove-DrLock, and start a new undo.");
 
     /// <error>The run ended before it changed anything in use, so there is nothing to resume.</error>
     private static DrException RunNeverBegan(string run) => DrException.Of(

@@ -15,7 +15,7 @@ internal sealed class RunErrors(RunHistory history)
         Tried(step),
         failure.Message,
         $"Fix the cause, then resume with: Resume-DrRun {Plan.Id}.{UndoHint()} The run keeps its lock until then. "
-            + $"Remove-DrLock gives up the run, and leaves everything as it is. {NodesNow()}",
+            + $"Remove-DrLock abandons the run, and leaves everything as it is. {NodesNow()}",
         failure);
 
     private string UndoHint()
@@ -35,7 +35,7 @@ internal sealed class RunErrors(RunHistory history)
         DrErrorKind.Busy,
         failure.Node,
         Tried(null),
-        $"another operator has taken over the run, or given it up ({failure.Finding.TrimEnd('.')})",
+        $"another operator has taken over the run, or abandoned it ({failure.Finding.TrimEnd('.')})",
         $"Do nothing here. Get-DrRun {Plan.Id} and Get-DrLock show who works on it, and its progress.",
         failure);
 

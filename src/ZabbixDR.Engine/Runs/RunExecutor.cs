@@ -161,7 +161,7 @@ internal sealed class RunExecutor
             // A step asks other nodes too, such as the primary. Without those, the run cannot go on.
             missing[step.Node!] = failure;
             messages?.Report(new OperationMessage(
-                IsWarning: true, $"{step.Node} does not answer. The run goes on without it."));
+                IsWarning: true, $"{step.Node} does not answer. The run continues without it."));
         }
     }
 

@@ -63,7 +63,7 @@ internal sealed record JobRun(DateTimeOffset? Started, DrScheduleResult Result, 
         };
         var message = result switch
         {
-            DrScheduleResult.Failed when !hasEnded => "it was broken off",
+            DrScheduleResult.Failed when !hasEnded => "it was interrupted",
             DrScheduleResult.Failed => said.FirstOrDefault(),
             _ => said.LastOrDefault(),
         };

@@ -60,5 +60,5 @@ public static class KeptEtcdSnapshots
         null,
         $"Looking for the etcd snapshot {name}",
         "none of the places that were read has it",
-        "Get-EtcdSnapshot lists the existing snapshots. Use -Directory for another folder on this machine.");
+        "Get-EtcdSnapshot lists the existing snapshots. Use -Directory for another folder on the management host.");
 }

@@ -43,10 +43,10 @@ public static class JudgeScenario
         ? null
         : now.Scenario("No node answers", "not known", "not known") with
         {
-            Evidence = [$"none of the {now.State.Nodes.Count} nodes answers this machine"],
+            Evidence = [$"none of the {now.State.Nodes.Count} nodes answers the management host"],
             Decision = "Find out whether the hosts are off, and switch them on.",
             Next = "Get-DrNode | Format-List Name, Address, Reason",
-            Note = "This machine may have lost its network. Look from another place before you act. "
+            Note = "The management host may have lost its network. Check from another host before you act. "
                 + "If all hosts are gone, Restore-DrCluster rebuilds everything on new ones.",
         };
 
@@ -60,7 +60,7 @@ public static class JudgeScenario
         var lost = string.Join(",", now.LostSites);
         var withoutSite = lost.Length == 0
             ? ""
-            : $" If it needs site {lost}, give it up with Remove-DrLock, and repeat its command with -Fenced {lost}.";
+            : $" If it needs site {lost}, abandon it with Remove-DrLock, and repeat its command with -Fenced {lost}.";
         var scenario = now.Scenario("A recovery is not finished", "nothing, if the run has stopped", "nothing more");
         return scenario with
         {
@@ -100,7 +100,8 @@ public static class JudgeScenario
         return state.Primary is null && now.IsLeaderSilent && isStreamed && state.At - now.LastWrite < s_writing
             ? now.Scenario($"{state.Keys!.Leader} does not answer, but has just written", "not known", "not known") with
             {
-                Decision = "If this stays so, it still serves: repair this machine's route to it. Do not fail over.",
+                Decision = "If this stays so, it still serves: repair the management host's route to it. "
+                    + "Do not fail over.",
                 Next = NextCommand.Watch,
             }
             : null;
@@ -118,7 +119,7 @@ public static class JudgeScenario
         }
 
         var title = $"{state.Primary} accepts no commit: there is no synchronous standby";
-        return now.Scenario(title, "commits go on when a standby is back", "nothing: nothing is committed") with
+        return now.Scenario(title, "commits resume when a standby is back", "nothing: nothing is committed") with
         {
             Since = now.LastWrite,
             Decision = "Bring a standby back, or accept commits without one.",
@@ -153,6 +154,6 @@ public static class JudgeScenario
         now.Scenario("Everything runs", "nothing has to happen", now.LossNow()) with
         {
             IsHealthy = true,
-            Note = "If data is missing or wrong, Find-PgRecoveryTarget finds the moment to go back to.",
+            Note = "If data is missing or wrong, Find-PgRecoveryTarget finds the point in time to recover to.",
         };
 }

@@ -91,7 +91,8 @@ internal static class LostBackups
         var dismount = dead.Find(one => one.Mount is not null) is { } mounted
             ? $"run {DismountRepository.ForceCommand(mounted)}, "
             : "";
-        return $"Bring the storage of {RepositoryRules.Names(dead)} back. If it is lost for good, {dismount}name new "
-            + "storage in the topology file, connect again, and run Install-PgBackRestConfiguration.";
+        return $"Bring the storage of {RepositoryRules.Names(dead)} back. If it is permanently lost, "
+            + $"{dismount}name new storage in the topology file, connect again, "
+            + "and run Install-PgBackRestConfiguration.";
     }
 }

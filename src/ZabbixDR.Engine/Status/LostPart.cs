@@ -137,7 +137,7 @@ internal static class LostPart
         {
             return scenario with
             {
-                Decision = $"Read PostgreSQL's log on {server}. No rebuild helps against a foreign timeline.",
+                Decision = $"Read PostgreSQL's log on {server}. No rebuild helps against a divergent timeline.",
                 Next = NextCommand.CheckTimeline,
                 Note = $"If the archive has none, run Reset-PatroniMember {NextCommand.Names(member.Name)}.",
             };
@@ -153,7 +153,7 @@ internal static class LostPart
 
             // Without -Wait, the next look would find the new standby starting, and advise the same again.
             Next = $"Reset-PatroniMember {NextCommand.Names(member.Name)}{(isIdle ? "" : " -Force")} -Wait",
-            Note = "The command builds the standby anew. After a switchover, give it a minute first.",
+            Note = "The command reinitializes the standby. After a switchover, give it a minute first.",
         };
     }
 

@@ -122,7 +122,7 @@ internal static class LostPrimary
             Alone = obstacle is null
                 ? $"nothing more: Patroni should have promoted {next} by now"
                 : $"nothing: Patroni does not promote {next}, since {obstacle.Reason}",
-            Decision = succession.NeedsForce ? $"Bring the last primary back, or go on with {next}." : null,
+            Decision = succession.NeedsForce ? $"Bring the last primary back, or continue with {next}." : null,
             Next = NextCommand.Failover(succession, []),
             Note = NoteOn(succession),
         };
@@ -142,9 +142,9 @@ internal static class LostPrimary
         {
             Title = $"{scenario.Title}; {next} waits for {repositories}",
             Alone = next.Facts.Value is { } facts && !RestoreCommand.CanHang(facts.RestoreCommand)
-                ? $"its restore_command gives up after {Ages.Text(RestoreCommand.TimeLimit)}"
+                ? $"its restore_command times out after {Ages.Text(RestoreCommand.TimeLimit)}"
                 : "nothing: its restore_command waits for the storage, and PostgreSQL is not promoted before it ends",
-            Decision = succession.NeedsForce ? $"Bring the storage back, or go on with {next}." : null,
+            Decision = succession.NeedsForce ? $"Bring the storage back, or continue with {next}." : null,
             Next = NextCommand.Failover(succession, []),
             Note = NoteOn(succession),
         };

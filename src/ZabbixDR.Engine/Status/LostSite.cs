@@ -76,7 +76,7 @@ internal static class LostSite
             ? scenario with
             {
                 Alone = "nothing. Do not start its hosts as they are: without a network link to this site, their etcd "
-                    + "has a majority, and Patroni promotes a second primary",
+                    + "has a majority, and Patroni promotes a second primary (split brain)",
                 Decision = "Start its hosts without etcd (kernel option systemd.mask=etcd.service), or replace them.",
                 Next = NextCommand.RepairQuorum([]),
                 Note = $"On new hosts, run {rebuild} instead.",

@@ -166,7 +166,7 @@ public static class PredictSurvival
         _ when state.MemberOf(state.Primary) is not { IsAnswering: true } =>
             $"Patroni on {state.Primary} does not answer",
         _ when NewerTimeline.In(state).Count > 0 || NewerTimeline.IsSuspected(state) =>
-            "the archive has a foreign timeline",
+            "the archive has a divergent timeline",
         _ => null,
     };
 }

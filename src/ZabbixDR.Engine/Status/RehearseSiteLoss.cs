@@ -136,7 +136,7 @@ public sealed class RehearseSiteLoss
     private static DrCheck Judge((string Hook, string Command, bool IsFound) hook) => new()
     {
         Id = $"drill.hook-{hook.Hook.ToLowerInvariant()}",
-        Title = "The program of the hook is on this machine",
+        Title = "The program of the hook is on the management host",
         Status = hook.IsFound ? CheckStatus.Pass : CheckStatus.Fail,
         Finding = hook.IsFound ? hook.Command : $"there is no program for: {hook.Command}",
         Remediation = hook.IsFound ? null : "Install the program, or correct hooks in the topology file.",

@@ -87,12 +87,12 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
             return Fate.Unknown($"The state of the Zabbix servers is not known. {why}", "See Get-ZabbixHaNode.");
         }
 
-        const string Correct = "Correct the way to the database: see Test-DrReadiness zabbix.database-path.";
+        const string Correct = "Correct the route to the database: see Test-DrReadiness zabbix.database-path.";
         var winners = string.Join(" or ", database.Rivals.Prepend(primary));
         return ways switch
         {
             [] => Fate.Down("No Zabbix server is left.", StartOrRebuild(left)),
-            [(_, (null, var why)), ..] => Fate.Unknown($"It is not known whether Zabbix can go on: {why}.", Correct),
+            [(_, (null, var why)), ..] => Fate.Unknown($"It is not known whether Zabbix can continue: {why}.", Correct),
             [(_, (false, var why)), ..] => Fate.Down($"Zabbix does not reach {winners}: {why}.", Correct),
             [var (name, _), ..] when name == active || database.Outage is null => Fate.Untouched,
             [var (name, _), ..] => TakenOver(name, database.Outage.Value),
@@ -103,7 +103,7 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
     private Fate TakenOver(string node, TimeSpan databaseOutage)
     {
         var total = new[] { state.Zabbix.FailoverDelay, databaseOutage }.Max() + s_report;
-        return new Fate(CheckStatus.Pass, $"Zabbix goes on at {node} after about {Ages.Text(total)}.", total);
+        return new Fate(CheckStatus.Pass, $"Zabbix continues at {node} after about {Ages.Text(total)}.", total);
     }
 
     // A server that reports has a way to this primary.
@@ -254,7 +254,7 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
 
         if (CommitLoss.OfSettings(state, Primary).IsPossible is true)
         {
-            var text = $"{fate.Text} Only commits that wait for no standby go on, as Zabbix's do.";
+            var text = $"{fate.Text} Only commits that wait for no standby succeed, as Zabbix's do.";
             return fate with { Status = CheckStatus.Warn, Text = text, Command = command };
         }
 

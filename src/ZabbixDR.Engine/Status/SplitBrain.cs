@@ -16,14 +16,15 @@ internal static class SplitBrain
         var title = state.Writers.Count > 1
             ? $"{state.Writers.Count} servers accept writes: {string.Join(", ", state.Writers)}"
             : "There are two etcd clusters";
-        var scenario = now.Scenario(title, "each side has or gets a primary, and their data diverges", "");
+        var scenario = now.Scenario(title, "split brain: each side has or gets a primary, and their data diverges", "");
         var leader = state.Servers.FirstOrDefault(server => state.MemberName(server) == state.Keys?.Leader);
         if (state.Etcd.IsDisputed || (rivals.Count == 0 && !state.Writers.Contains(leader)))
         {
             return scenario with
             {
                 Loses = "what was written only on the side that you stop",
-                Decision = "Choose the side that goes on: etcd does not tell. Stop Patroni and Zabbix on the other one"
+                Decision = "Choose the side that continues: etcd does not tell. "
+                    + "Stop Patroni and Zabbix on the other one"
                     + (rivals.Count == 0 ? "." : ", and etcd too."),
                 Next = "Get-DrStatus",
             };

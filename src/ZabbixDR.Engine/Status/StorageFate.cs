@@ -51,7 +51,8 @@ internal sealed class StorageFate(DeploymentState state, Func<string, bool> isLe
             };
         }
 
-        var why = isSilent ? "which does not answer now" : "and the topology does not say at which site that stands";
+        var why = isSilent ? "which does not answer now" : "and the topology does not say at which site that is "
+            + "located";
         return promoted with
         {
             Status = CheckStatus.Warn,

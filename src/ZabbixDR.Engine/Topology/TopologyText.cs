@@ -165,7 +165,8 @@ public static class TopologyText
         if (etcd is not null)
         {
             const string Comment =
-                "Certificate files are on this machine. With via: ssh and without them, each member's own are used.";
+                "Certificate files are on the management host. With via: ssh and without them, "
+                    + "each member's own are used.";
             text.Section("etcd", Comment, () =>
             {
                 text.Value("clientPort", etcd.ClientPort);
@@ -217,7 +218,7 @@ public static class TopologyText
     {
         if (configuration is not null)
         {
-            text.Section("configuration", "Archives of the nodes' configuration files, on this machine.", () =>
+            text.Section("configuration", "Archives of the nodes' configuration files, on the management host.", () =>
             {
                 text.File("directory", configuration.Directory);
                 text.Value("keepDays", configuration.KeepDays);

@@ -42,7 +42,7 @@ internal sealed class QuestionsOfRun(AsyncCmdlet cmdlet)
     {
         Collection<ChoiceDescription> choices =
         [
-            new("&Yes", question.Question), new("&No", "Give up. The service runs as before."),
+            new("&Yes", question.Question), new("&No", "Abandon the recovery. The service runs as before."),
             new($"&{question.Choice}", question.Prompt),
         ];
         var text = $"{question.Text}\n{question.Question}";

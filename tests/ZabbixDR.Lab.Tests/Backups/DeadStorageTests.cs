@@ -90,7 +90,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
             said = await TypeAsync($"Restore-PgPointInTime '{time:O}'");
         });
 
-        Assert.Contains("The recovery goes on", said, StringComparison.Ordinal);
+        Assert.Contains("The recovery continues", said, StringComparison.Ordinal);
         Assert.Contains("The recovered data has no backup", said, StringComparison.Ordinal);
     }
 

@@ -200,7 +200,7 @@ public sealed class EtcdEndpointTests(LabFixture fixture) : IDisposable
     {
         WriteStranger();
         var topology = fixture.TopologyWith("caFile: etcd/ca.crt", "caFile: stranger.crt");
-        AssertRefused(topology, "EtcdServerCertificateUntrusted", "is not signed by the authority in", "stranger.crt");
+        AssertRefused(topology, "EtcdServerCertificateUntrusted", "is not signed by the CA in", "stranger.crt");
     }
 
     [Fact]

@@ -34,7 +34,7 @@ public sealed class PatroniTlsTests(LabFixture fixture) : IAsyncLifetime
             Assert.Contains(
                 "TLS", Refusal("Get-PatroniCluster", "", "direct", "PatroniSilent"), StringComparison.Ordinal);
             Assert.Contains(
-                "is not signed by the authority",
+                "is not signed by the CA",
                 Refusal("Get-PatroniCluster", "\n    caFile: rest/other.crt", "ssh", "PatroniSilent"),
                 StringComparison.Ordinal);
             const string Ca = "\n    caFile: rest/ca.crt";

@@ -77,7 +77,7 @@ internal sealed class BucketProtection : ICheck
             return Warn(actual, $"{actual}, and its newest full backup is older: it is not locked any more", Remedy);
         }
 
-        const string Bypass = "Use the mode COMPLIANCE, or make sure that the nodes' key lacks that right.";
+        const string Bypass = "Use the mode COMPLIANCE, or make sure that the nodes' key lacks that permission.";
         return mode == "COMPLIANCE"
             ? Verdict.Pass(null, Expected, actual)
             : Warn(actual, $"{actual}, which a key with s3:BypassGovernanceRetention overrides", Bypass);

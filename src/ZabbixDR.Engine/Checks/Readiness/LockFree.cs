@@ -40,5 +40,5 @@ internal sealed class LockFree : ICheck
             $"held by run {held.Run}",
             $"run {held.Run} of {held.Owner} has held the lock since {held.Since:u}: it blocks backups and recoveries",
             $"See Get-DrRun {held.Run}. If the run was interrupted, use Resume-DrRun or Undo-DrRun. "
-            + "Remove-DrLock gives it up.");
+            + "Remove-DrLock abandons it.");
 }

@@ -7,8 +7,8 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// <summary>The clock of a node agrees with the clock of this machine. Recovery targets are points in time.</summary>
 internal sealed class NodeClockSkew : NodeCheck
 {
-    private const string Remedy = "See chronyc tracking or timedatectl on the node and on this machine. "
-        + "If all nodes have the same difference, the clock of this machine is wrong.";
+    private const string Remedy = "See chronyc tracking or timedatectl on the node and on the management host. "
+        + "If all nodes have the same difference, the clock of the management host is wrong.";
 
     public override string Id => "node.clock";
 
@@ -18,7 +18,7 @@ internal sealed class NodeClockSkew : NodeCheck
     {
         var limit = context.Thresholds.ClockSkew;
         var clock = await NodeClock.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var expected = $"at most {Seconds(limit)} from this machine's clock";
+        var expected = $"at most {Seconds(limit)} from the management host's clock";
         var direction = clock.Skew < TimeSpan.Zero ? "behind" : "ahead";
         var actual = $"{Seconds(clock.Skew.Duration())} {direction}, ± {Seconds(clock.Uncertainty)}";
         return clock.AtLeast <= limit

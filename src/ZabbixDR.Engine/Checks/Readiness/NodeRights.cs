@@ -12,7 +12,7 @@ internal sealed class NodeRights(DrRightsProfile profile) : NodeCheck
 
     public override string Id => $"node.rights.{_name}";
 
-    public override string Title => $"The login user has the rights of the profile {_name}";
+    public override string Title => $"The login user has the privileges of the profile {_name}";
 
     public override async Task<DrCheck> AskAsync(CheckContext context, INode node, CancellationToken cancellation)
     {

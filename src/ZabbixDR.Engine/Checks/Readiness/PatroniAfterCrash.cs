@@ -17,7 +17,7 @@ internal sealed class PatroniAfterCrash : NodeCheck
 
     public override string Id => "patroni.restart";
 
-    public override string Title => "A crash of Patroni does not lead to two primaries";
+    public override string Title => "A crash of Patroni does not cause a split brain";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
 

@@ -25,7 +25,7 @@ internal static class PlanRefusals
         catch (DrException refusal) when (refusal.Kind == DrErrorKind.Permission)
         {
             // A login user with the profile observe cannot read data directories.
-            var finding = $"this check needs the rights of the profile operate: {refusal.Finding}";
+            var finding = $"this check needs the privileges of the profile operate: {refusal.Finding}";
             return Verdict.Skipped(refusal.Node ?? node, finding);
         }
     }

@@ -37,7 +37,7 @@ internal sealed class RecoveryWindowCurrent : ICheck
         var finding = last switch
         {
             null => "there is no backup with the WAL that it needs",
-            { Hole: { } hole } => $"WAL segment {hole} is missing: changes after it cannot be recovered",
+            { Hole: { } hole } => $"WAL segment {hole} is missing: changes after this WAL gap cannot be recovered",
             _ => $"the WAL ends at {last.LastSegment}, which is not on the timeline of the primary",
         };
         var actual = last is null ? "none" : $"until {last.UpperEdge:u}";

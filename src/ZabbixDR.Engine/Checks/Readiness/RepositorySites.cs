@@ -31,7 +31,7 @@ internal sealed class RepositorySites : ICheck
                 null,
                 Expected,
                 actual,
-                $"the topology does not say where {RepositoryRules.Names(bySite[null])} stands",
+                $"the topology does not say where {RepositoryRules.Names(bySite[null])} is located",
                 $"Add site to the repository in the topology file: a site's name, or {RepositorySettings.External}.")
             : Verdict.Warn(
                 null,

@@ -49,7 +49,7 @@ internal sealed class RestoreProven : ICheck
         var expected = Ages.Limit(limit);
         if (proven.Count == 0)
         {
-            return Verdict.Warn(null, expected, "none", "no restore of a backup has been proven yet", Remedy);
+            return Verdict.Warn(null, expected, "none", "no restore of a backup has been verified yet", Remedy);
         }
 
         var (node, last) = proven.MaxBy(one => one.Drill.StartedAt);
@@ -57,6 +57,6 @@ internal sealed class RestoreProven : ICheck
         var actual = $"{Ages.Text(age)} ago: {last.Set} to {last.Target}, in {Ages.Text(last.Elapsed)}";
         return age <= limit
             ? Verdict.Pass(node, expected, actual)
-            : Verdict.Warn(node, expected, actual, $"the last proven restore was {actual}", Remedy);
+            : Verdict.Warn(node, expected, actual, $"the last verified restore was {actual}", Remedy);
     }
 }

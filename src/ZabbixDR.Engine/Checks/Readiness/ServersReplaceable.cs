@@ -13,7 +13,7 @@ internal sealed class ServersReplaceable : ICheck
 {
     public string Id => "recovery.data-directory";
 
-    public string Title => "Every PostgreSQL node can recover beside the running service";
+    public string Title => "Every PostgreSQL node can recover side by side with the running service";
 
     public string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 
@@ -23,7 +23,7 @@ internal sealed class ServersReplaceable : ICheck
         var needed = content.Backups.Count == 0
             ? 0
             : RoomToRecover.Of(content.Backups.MaxBy(set => set.StoppedAt)!);
-        var expected = $"room for {ByteSize.ToText(needed)} beside a data directory that can be renamed";
+        var expected = $"disk space for {ByteSize.ToText(needed)} beside a data directory that can be renamed";
         return await Task.WhenAll(context.Servers.Select(JudgeAsync)).ConfigureAwait(false);
 
         async Task<DrCheck> JudgeAsync(INode node)

@@ -86,7 +86,7 @@ internal sealed class ZabbixDatabasePath : ICheck
             var finding = isUsed
                 ? $"Zabbix's DBPort is {port}, not PostgreSQL's {postgres}, and nothing listens there on {node}: "
                     + "Zabbix has no database while this server is the primary"
-                : $"no pooler listens on port {port} of {node}: a load balancer that leads there finds no database";
+                : $"no pooler listens on port {port} of {node}: a load balancer that routes there finds no database";
             var remedy = "Restore the pooler's files there (Restore-DrConfiguration), check its listen_addr, and run: "
                 + $"systemctl enable --now {usual.Unit}";
             var fault = Verdict.Fail(node, expected, "nothing listens", finding, remedy);
@@ -118,7 +118,7 @@ internal sealed class ZabbixDatabasePath : ICheck
                 "an address that follows the primary",
                 $"{only}",
                 $"DBHost names only {server.Name}: this Zabbix server cannot write while another node is the primary",
-                "Set DBHost to a virtual address that leads to the primary."));
+                "Set DBHost to a virtual address that routes to the primary."));
         }
 
         return (results, addresses.Select(address => address.Port));
@@ -167,7 +167,7 @@ internal sealed class ZabbixDatabasePath : ICheck
             node.Name,
             Expected,
             $"{at} does not answer",
-            $"{at} leads to no database: {reason}",
+            $"{at} reaches no database: {reason}",
             "Check the server or load balancer at this address, its health check of /primary, and the pooler.");
     }
 }

@@ -67,7 +67,7 @@ internal sealed class ArchiveTree
         var path = PathOf(name);
         return _seen.TryGetValue(path, out var type) && type is ManifestEntryType.File or ManifestEntryType.SymbolicLink
             ? path
-            : throw new InvalidDataException($"a hard link leads to {path}, which is not a file in the archive");
+            : throw new InvalidDataException($"a hard link points to {path}, which is not a file in the archive");
     }
 
     private string PathOf(string name)
@@ -76,7 +76,7 @@ internal sealed class ArchiveTree
         var isInside = name.StartsWith(_folder, StringComparison.Ordinal) && parts.Length > 1;
         return isInside && !parts.Any(part => part is "" or "." or "..")
             ? "/" + string.Join('/', parts.Skip(1))
-            : throw new InvalidDataException($"the name {name} leads out of the folder {_folder}");
+            : throw new InvalidDataException($"the name {name} points outside the folder {_folder}");
     }
 
     private static string NameOr(string name, int number) =>

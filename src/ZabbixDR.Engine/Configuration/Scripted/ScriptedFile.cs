@@ -21,7 +21,7 @@ internal sealed record ScriptedFile(string Part, string Path, TarEntry Entry, by
             var names = entry.Name.Split('/').Where(name => name is not ("" or ".")).ToList();
             if (names.Contains(".."))
             {
-                throw new InvalidDataException($"the name {entry.Name} leads out of the archive");
+                throw new InvalidDataException($"the name {entry.Name} points outside the archive");
             }
 
             using var content = new MemoryStream();

@@ -48,7 +48,8 @@ public static class KeptConfigurationBackups
         null,
         $"Looking for the configuration archive {name}",
         "none of the places that were read has it",
-        "Get-DrConfigurationBackup lists the existing archives. Use -Directory for another directory on this machine.");
+        "Get-DrConfigurationBackup lists the existing archives. "
+            + "Use -Directory for another directory on the management host.");
 
     /// <summary>Describes an archive that cannot be read.</summary>
     internal static DrConfigurationBackup Describe(FileInfo file, DrException failure) => new()

@@ -156,7 +156,7 @@ internal static class NodeTar
             $"they are larger than {ByteSize.ToText(limit)}",
             "Remove the files that are not configuration, or add them to configuration.exclude. "
             + $"du --all --apparent-size {ShellQuoting.Quote(roots)} | sort -n | tail lists the largest. "
-            + "The limit is 1 GiB, or less if the disk of this machine has little free space.");
+            + "The limit is 1 GiB, or less if the disk of the management host has little free space.");
 
     /// <error>A node stopped sending its configuration files.</error>
     private static DrException ConfigurationStreamStalled(INode node) => DrException.Of(

@@ -80,7 +80,8 @@ internal sealed class BoltFile : IDisposable
     /// <inheritdoc cref="Page"/>
     public (long Offset, long End) Extent(ulong number, long from)
     {
-        BoltDamage.Unless(number >= 2 && number < Meta.Pages, from, "a reference leads to a page outside the database");
+        BoltDamage.Unless(number >= 2 && number < Meta.Pages, from, "a reference points to a page outside the "
+            + "database");
         var offset = checked((long)number * Meta.PageSize);
         var header = Window.At(offset, BoltPage.HeaderSize, offset + Meta.PageSize);
         BoltDamage.Unless(

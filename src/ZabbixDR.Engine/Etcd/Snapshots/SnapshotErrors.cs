@@ -24,7 +24,7 @@ internal static class SnapshotErrors
         DrErrorKind.Precondition,
         null,
         $"Looking for the snapshot directory {folder}",
-        "there is no such directory on this machine",
+        "there is no such directory on the management host",
         $"Create it (install -d -m 0700 {folder}), or correct etcd.snapshots.directory or -Directory.");
 
     /// <error>There is not enough disk space for the etcd snapshot.</error>
@@ -32,7 +32,7 @@ internal static class SnapshotErrors
         EtcdTarget target, string folder, long needed, long free) => DrException.Of(
         DrErrorKind.DiskFull,
         target.Name,
-        $"Saving to {folder} on this machine a snapshot taken",
+        $"Saving to {folder} on the management host a snapshot taken",
         $"it needs {ByteSize.ToText(needed)}, but only {ByteSize.ToText(free)} are free there",
         "Free some space, remove old snapshots, or use another -Directory.");
 
@@ -58,7 +58,7 @@ internal static class SnapshotErrors
         $"Checking the snapshot of {ByteSize.ToText(size)} received from {target.Endpoint}",
         $"its SHA-256 is {digest.Actual}, but the member sent {digest.Expected}",
         "No file was kept. Try again. If the error comes back, check the memory and the storage of the member and of "
-        + "this machine.");
+        + "the management host.");
 
     /// <error>The received etcd snapshot has the right checksum, but its database is invalid.</error>
     public static DrException SnapshotUnsound(EtcdTarget target, string reason) => DrException.Of(
@@ -72,7 +72,7 @@ internal static class SnapshotErrors
     public static DrException SnapshotUnwritable(EtcdTarget target, string folder, Exception cause) => DrException.Of(
         cause is UnauthorizedAccessException ? DrErrorKind.Permission : DrErrorKind.Remote,
         target.Name,
-        $"Writing to {folder} on this machine a snapshot taken",
+        $"Writing to {folder} on the management host a snapshot taken",
         cause.Message,
         "Check that you have write permission there, and that the storage works.",
         cause);

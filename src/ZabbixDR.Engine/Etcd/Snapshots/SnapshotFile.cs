@@ -116,7 +116,7 @@ public static class SnapshotFile
         {
             Status = EtcdSnapshotStatus.ChecksumMissing,
             Reason = "It is a database without the checksum at the end of a snapshot: a copy from a data directory, or "
-                + "a truncated file. Nothing proves that it is complete.",
+                + "a truncated file. Its completeness cannot be verified.",
         },
         var size when size % SizeUnit != SnapshotHash.ChecksumSize => check with
         {

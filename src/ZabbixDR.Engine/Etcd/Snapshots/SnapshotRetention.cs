@@ -73,7 +73,7 @@ public static class SnapshotRetention
         DrErrorKind.Precondition,
         node,
         "Removing old etcd snapshots",
-        $"no snapshot there is proven valid; the {selected} selected ones stay",
+        $"no snapshot there could be verified as valid; the {selected} selected ones stay",
         "Check them with Get-EtcdSnapshot -Verify, and take a new one with Save-EtcdSnapshot.");
 
     /// <error>The etcd snapshot to remove is not in the snapshot directory.</error>

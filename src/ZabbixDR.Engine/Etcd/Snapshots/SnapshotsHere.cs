@@ -55,7 +55,7 @@ internal static class SnapshotsHere
 
             var count = Interlocked.Increment(ref done);
             progress.Report(new OperationProgress(
-                $"{count} of {verified.Length} files on this machine", (double)count / verified.Length));
+                $"{count} of {verified.Length} files on the management host", (double)count / verified.Length));
         }).ConfigureAwait(false);
         foreach (var failure in failures)
         {

@@ -93,7 +93,7 @@ internal static class SnapshotsOnNode
         0 => file with
         {
             Status = EtcdSnapshotStatus.ChecksumMissing,
-            Reason = "It has no checksum at its end: nothing proves that it is complete.",
+            Reason = "It has no checksum at its end: its completeness cannot be verified.",
         },
         not SnapshotHash.ChecksumSize => file with
         {

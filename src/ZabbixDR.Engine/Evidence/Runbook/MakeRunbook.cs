@@ -114,7 +114,7 @@ internal sealed class MakeRunbook
     private static DrException NothingToRecoverTo(RecoveryWindows read) => DrException.Of(
         DrErrorKind.NotFound,
         null,
-        "Looking for a moment to recover to",
-        read.Failures.Count == 0 ? "no backup leads up to now" : read.Failures[0].Message,
+        "Looking for a point in time to recover to",
+        read.Failures.Count == 0 ? "no backup can be recovered up to now" : read.Failures[0].Message,
         "Check Get-PgRecoveryWindow, and take a full backup.");
 }

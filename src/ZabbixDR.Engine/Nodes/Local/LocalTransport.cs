@@ -51,7 +51,7 @@ internal sealed class LocalTransport : INodeTransport
     private static DrException LocalNodeNotLinux(string node) => DrException.Of(
         DrErrorKind.Precondition,
         node,
-        "Running a command on this machine (address: local)",
-        $"this machine runs {RuntimeInformation.OSDescription}, but a node must be a Linux host",
+        "Running a command on the management host (address: local)",
+        $"the management host runs {RuntimeInformation.OSDescription}, but a node must be a Linux host",
         "Set the node's address to that of its SSH server, or run the module on the node itself.");
 }

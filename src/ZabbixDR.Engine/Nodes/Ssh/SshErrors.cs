@@ -23,7 +23,7 @@ internal static class SshErrors
                 HostKeyUnknown(target, $"{shown}, but {Files(knownHosts)} has no key for {target.KnownAs.Name}"),
             HostKeyTrust.Changed => HostKeyChanged(target, $"{shown}, but {line} has another key"),
             HostKeyTrust.CertificateOnly => HostKeyCertificateUnsupported(
-                target, $"{shown}, but {line} has only a certificate authority for it. Certificates are not supported"),
+                target, $"{shown}, but {line} has only a CA for it. Certificates are not supported"),
             _ => HostKeyRevoked(target, $"{shown}, but {line} revokes this key"),
         };
     }
@@ -90,7 +90,7 @@ internal static class SshErrors
         DrErrorKind.Permission,
         target.Node,
         $"Recording the new host key of {target.Title}",
-        $"{file} on this machine: {cause.Message}",
+        $"{file} on the management host: {cause.Message}",
         "Make that file writable, or set access.knownHostsFile in the topology file to another one. Nobody logged in.",
         cause);
 

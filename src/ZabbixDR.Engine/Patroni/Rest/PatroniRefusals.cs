@@ -66,7 +66,7 @@ internal static class PatroniRefusals
         DrErrorKind.Busy,
         node.Name,
         call.Tried,
-        "another client changed it at the same moment (409)",
+        "another client changed it at the same time (409)",
         "This call changed nothing. Check the configuration again, and repeat the call.");
 
     /// <error>Patroni refused the switchover, because a precondition is not met.</error>

@@ -201,7 +201,7 @@ internal sealed class PatroniRest : IDisposable
             throw PatroniPasswordUnprotected();
         }
 
-        var secret = _secrets.Read(password, "the password of Patroni's REST interface", cancellation);
+        var secret = _secrets.Read(password, "the password of Patroni's REST API", cancellation);
         return new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{secret.Reveal()}")));
     }
 
@@ -342,7 +342,7 @@ internal sealed class PatroniRest : IDisposable
     private DrException PatroniPasswordUnprotected() => DrException.Of(
         DrErrorKind.Precondition,
         Node.Name,
-        "Logging in to Patroni's REST interface",
+        "Logging in to Patroni's REST API",
         "the password would cross the network unencrypted; it was not sent",
         "Set patroni.rest.via to ssh in the topology file, or set patroni.rest.caFile where Patroni uses TLS.");
 

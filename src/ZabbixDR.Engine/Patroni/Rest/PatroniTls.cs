@@ -78,8 +78,8 @@ internal sealed class PatroniTls
     private static DrException PatroniCertificateUnreadable(INode node, string file, Exception cause) => DrException.Of(
         DrErrorKind.Precondition,
         node.Name,
-        $"Reading {file} for Patroni's REST interface",
+        $"Reading {file} for Patroni's REST API",
         cause.Message,
-        "Correct patroni.rest.caFile, certFile and keyFile in the topology file: PEM files on this machine.",
+        "Correct patroni.rest.caFile, certFile and keyFile in the topology file: PEM files on the management host.",
         cause);
 }

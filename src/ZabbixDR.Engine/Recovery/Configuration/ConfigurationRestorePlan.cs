@@ -50,7 +50,8 @@ public static class ConfigurationRestorePlan
             _ when excluded.Include(path) => "configuration.exclude has it",
             _ when shared.Include(path) => "several accounts may write in its folder, and root changes nothing there",
             _ when covered.Include(path) => null,
-            _ => "Backup-DrConfiguration does not read this path: a link led there, or somebody changed the archive",
+            _ => "Backup-DrConfiguration does not read this path: a link pointed there, "
+                + "or somebody changed the archive",
         };
     }
 

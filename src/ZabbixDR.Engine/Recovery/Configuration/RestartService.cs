@@ -138,6 +138,6 @@ internal sealed record RestartService : NodeStep
         DrErrorKind.Precondition,
         Node,
         $"Restarting {Unit}",
-        isLeader ? "it leads, and no other server would accept writes meanwhile" : "no other server is the primary",
+        isLeader ? "it is the leader, and no other server would accept writes" : "no other server is the primary",
         "It was not restarted. Check Get-PatroniCluster. Invoke-PatroniSwitchover makes another server the primary.");
 }

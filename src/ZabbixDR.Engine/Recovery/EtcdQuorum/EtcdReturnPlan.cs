@@ -16,7 +16,7 @@ namespace ZabbixDR.Engine.Recovery.EtcdQuorum;
 internal static class EtcdReturnPlan
 {
     private const string OldCluster =
-        "If lost members meet again, they are the old cluster with its quorum, beside the new one.";
+        "If lost members meet again, they form the old cluster with its quorum, beside the new one: a split brain.";
     private const string OldData =
         "It belongs to the old cluster: etcd must not start on it again. Nothing is deleted.";
 
@@ -127,7 +127,7 @@ internal static class EtcdReturnPlan
         run,
         why,
         "its data belongs to the old cluster, which was replaced.",
-        "start it only if you give up the new cluster").OrKill();
+        "start it only if you abandon the new cluster").OrKill();
 
     // etcd reads its data when it starts, and a new member copies it over the network: one second per megabyte.
     public static TimeSpan Limit(long size) => TimeSpan.FromMinutes(10) + TimeSpan.FromSeconds(size >> 20);

@@ -109,7 +109,7 @@ internal static class SiteLossPlan
         left.Count == 0
             ? "no other site has a member of etcd"
             : string.Join("; ", left.Select(one => $"{one.Name}: {one.Obstacle}")),
-        "Without a member of etcd at another site, etcd has to be founded again from a snapshot.");
+        "Without a member of etcd at another site, etcd has to be bootstrapped again from a snapshot.");
 
     /// <error>The etcd settings of a node that should return cannot be read.</error>
     private static DrException SettingsUnknown(EtcdNodeFound member) => DrException.Of(

@@ -161,7 +161,7 @@ public static class ClusterRestorePlan
         if (found.Settings is null)
         {
             yield return $"any change of Patroni's settings since backup {found.Path.Set.Label} "
-                + "(etcd.snapshotDirectory has no newer snapshot)";
+                + "(etcd.snapshots.directory has no newer snapshot)";
         }
 
         var users = found.Snapshot?.Content.Users ?? [];

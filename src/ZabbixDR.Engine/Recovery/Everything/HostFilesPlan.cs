@@ -88,5 +88,5 @@ public static class HostFilesPlan
         run,
         "Its package may have started it. With its configuration, Patroni would create a new, empty database.",
         "the whole deployment is being rebuilt. Restore-DrCluster and Resume-DrRun continue, and remove this file.",
-        "start it only if you give up the rebuild");
+        "start it only if you abandon the rebuild");
 }

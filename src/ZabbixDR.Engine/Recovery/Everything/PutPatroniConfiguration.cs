@@ -63,5 +63,5 @@ internal sealed record PutPatroniConfiguration : RunStep
         null,
         $"Reading Patroni's configuration in {Snapshot}",
         "it is not the one for which the run was planned",
-        "Put that snapshot there, on this machine, and continue with Resume-DrRun.");
+        "Put that snapshot there, on the management host, and continue with Resume-DrRun.");
 }

@@ -7,10 +7,11 @@ namespace ZabbixDR.Engine.Recovery.Failover;
 internal static class FailoverErrors
 {
     /// <summary>How to find out why Patroni promotes no server.</summary>
-    public const string WhyNoLeader = "The logs of Patroni and PostgreSQL say why. If one has 'is not a child of this "
-        + "server's history' or waits for WAL again and again, another site went on without this one: start that site. "
-        + "If it is gone for good, give this run up with Remove-DrLock. Get-DrScenario then has the command that "
-        + "recovers its data from the archive.";
+    public const string WhyNoLeader = "The logs of Patroni and PostgreSQL say why. "
+        + "If one has 'is not a child of this server's history' or waits for WAL again and again, "
+        + "another site continued without this one: start that site. If it is permanently lost, "
+        + "abandon this run with Remove-DrLock. Get-DrScenario then has the command that recovers its data from the "
+        + "archive.";
 
     private const string NothingChanged = "Nothing was changed.";
 
@@ -78,7 +79,7 @@ internal static class FailoverErrors
         DrErrorKind.Precondition,
         server,
         Tried(site),
-        "it does not answer, and Patroni is paused. A paused primary that is only cut off goes on accepting writes",
+        "it does not answer, and Patroni is paused. A paused primary that is only cut off keeps accepting writes",
         $"Make sure that it stays off, and confirm this with -Fenced {server}. {NothingChanged}");
 
     /// <error>Split brain of etcd: there are two clusters, and each can elect a primary.</error>
@@ -95,7 +96,7 @@ internal static class FailoverErrors
         null,
         "Waiting for a new primary",
         $"there is no leader since {waited.TotalSeconds:0} s, and Patroni promotes none of {servers}",
-        "If they may lack commits, give this run up with Remove-DrLock: Get-DrScenario then says what would be lost, "
+        "If they may lack commits, abandon this run with Remove-DrLock: Get-DrScenario then says what would be lost, "
             + $"and has the command with -Force. {WhyNoLeader}");
 
     private static string Tried(string site) => $"Planning the failover to site {site}";

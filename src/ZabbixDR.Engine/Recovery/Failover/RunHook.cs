@@ -25,7 +25,7 @@ internal sealed record RunHook : RunStep
         site,
         run,
         $"Fence site {site} with your own command",
-        "If the lost site came back while the link is cut, there would be two primaries.");
+        "If the lost site came back while the link is cut, there would be a split brain: two primaries.");
 
     /// <summary>Redirects the users to a site.</summary>
     public static RunHook? DnsUpdate(HookSettings? hooks, string site, string run) => Plan(
@@ -132,7 +132,7 @@ internal sealed record RunHook : RunStep
         DrErrorKind.Precondition,
         null,
         What,
-        $"the topology on this machine has no hook {Hook} or no site {Site}",
+        $"the topology on the management host has no hook {Hook} or no site {Site}",
         "Resume the run with the topology file that it was planned with.");
 
     /// <error>A hook of the topology ended with an error.</error>
@@ -160,7 +160,7 @@ internal sealed record RunHook : RunStep
             DrErrorKind.Precondition,
             null,
             $"Looking for the hook {Hook}",
-            $"this machine has no program for: {command}",
+            $"the management host has no program for: {command}",
             "Install the program, or correct hooks in the topology file.");
     }
 }

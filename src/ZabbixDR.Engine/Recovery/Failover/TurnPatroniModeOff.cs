@@ -73,7 +73,7 @@ internal sealed record TurnPatroniModeOff : NodeStep
             .ConfigureAwait(false);
         var patroni = await RunNodes.ChangePatroniAsync(Node!, cancellation).ConfigureAwait(false);
         await patroni.PatchConfigurationAsync(PatchOf(Setting), cancellation).ConfigureAwait(false);
-        messages?.Report(new OperationMessage(IsWarning: true, $"{Setting} is off now. To go back: {Undo}"));
+        messages?.Report(new OperationMessage(IsWarning: true, $"{Setting} is off now. To undo this: {Undo}"));
     }
 
     private static JsonObject PatchOf(string setting) => setting.Split('.', 2) is [var key, var rest]

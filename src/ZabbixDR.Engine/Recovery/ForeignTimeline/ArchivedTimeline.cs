@@ -88,7 +88,7 @@ internal sealed record ArchivedTimeline(int Number, int Repository, string Archi
         node,
         $"Removing timeline {number}",
         $"{found}: its recovery needs timeline {number}",
-        "Only a newer timeline than the cluster's is foreign. Nothing was changed.");
+        "Only a newer timeline than the cluster's is divergent. Nothing was changed.");
 
     /// <error>Nothing shows that the timeline is divergent. It may be the cluster's own.</error>
     private static DrException TimelineNotProvenForeign(string why, int number) => DrException.Of(

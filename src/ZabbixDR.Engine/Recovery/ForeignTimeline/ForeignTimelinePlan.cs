@@ -15,7 +15,7 @@ namespace ZabbixDR.Engine.Recovery.ForeignTimeline;
 /// </summary>
 public static class ForeignTimelinePlan
 {
-    private const string Tried = "Looking for foreign timelines";
+    private const string Tried = "Looking for divergent timelines";
 
     /// <summary>Reads the archives and makes the plan. Changes nothing.</summary>
     /// <param name="deployment">The deployment.</param>
@@ -175,6 +175,6 @@ public static class ForeignTimelinePlan
         null,
         Tried,
         $"the cluster's timeline is not known: {why}",
-        "Name the foreign timeline with -Timeline. PostgreSQL's log on the right server names it: "
+        "Name the divergent timeline with -Timeline. PostgreSQL's log on the right server names it: "
             + "'requested timeline N is not a child of this server's history'. Nothing was changed.");
 }

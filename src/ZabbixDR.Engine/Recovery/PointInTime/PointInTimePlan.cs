@@ -164,7 +164,7 @@ public static class PointInTimePlan
     // The run holds the lock, which keeps Invoke-PatroniSwitchover out.
     private static string SwitchBack(string primary) =>
         $"Nothing was stopped. Make {primary} the primary again (patronictl switchover --candidate {primary}), "
-            + "and go on with Resume-DrRun. Or go back with Undo-DrRun.";
+            + "and resume the run with Resume-DrRun. Or roll back with Undo-DrRun.";
 
     // The copy gets its new timeline at the end of its recovery. After a later failover, the cluster has the same one.
     private static VerifyPrimaryUnchanged? VerifyPrimary(PointInTimeFound found, string id, string? advice) =>

@@ -150,7 +150,7 @@ public static class SiteRestorePlan
         run,
         NotYet,
         "this host is being rebuilt. Resume-DrRun continues, and removes this file.",
-        "start it only if you give up the rebuild");
+        "start it only if you abandon the rebuild");
 
     /// <summary>Lets Patroni build a replica in an empty data directory.</summary>
     /// <param name="user">The user of PostgreSQL.</param>

@@ -80,7 +80,7 @@ public static class SwitchbackPlan
         if (deployment.Topology.PgBackRest is not null)
         {
             var backups = await ConcurrentBackupCheck.ReadAsync(deployment, cancellation).ConfigureAwait(false);
-            backups.RequireNone($"Switching back to site {site}");
+            backups.RequireNone($"Failing back to site {site}");
         }
 
         // It checks the standby's state and timeline, as Patroni reports them.
@@ -134,7 +134,7 @@ public static class SwitchbackPlan
     private static DrException ArchivingFails(INode primary, string site) => DrException.Of(
         DrErrorKind.Precondition,
         primary.Name,
-        $"Switching back to site {site}",
+        $"Failing back to site {site}",
         "the primary does not archive its WAL, and would wait for that when it stops",
         "Nothing was changed. Find the cause with Debug-DrDeployment.");
 }

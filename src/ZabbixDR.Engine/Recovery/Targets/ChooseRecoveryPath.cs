@@ -275,8 +275,9 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
             ? $"To recover to the state before the gap and lose the rest, use -TargetLsn {last}. "
             : "";
         return Refused(
-            $"the WAL segment {window.Hole} is missing in repository {window.Repository}: the recovery would end there "
-                + $"and lose what was committed after {Text(window.UpperEdge)}{sinceThen}",
+            $"the WAL segment {window.Hole} is missing in repository {window.Repository}: "
+                + "the recovery would end at this WAL gap and lose what was committed after "
+                + $"{Text(window.UpperEdge)}{sinceThen}",
             "Take a full backup first, so that a recovery can start from it: Invoke-PgBackRestBackup Full. "
                 + $"{accept}Test-PgBackRestRepository shows details.");
     }
@@ -341,7 +342,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         return after is null
             ? $"the last commit in the archived WAL is at {end}{hole}; PostgreSQL stops only at a commit that is "
                 + "later than its target, so the recovery would end without reaching it"
-            : $"it is in a gap: the WAL ends with a commit at {end}{hole}, and the next backup set stopped at "
+            : $"it is in a WAL gap: the WAL ends with a commit at {end}{hole}, and the next backup set stopped at "
                 + Text(after.From);
     }
 }

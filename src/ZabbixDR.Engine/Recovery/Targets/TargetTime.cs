@@ -93,7 +93,7 @@ public static partial class TargetTime
         DrErrorKind.InvalidInput,
         null,
         $"Finding the time zone '{timeZone}'",
-        "this machine does not know that name",
+        "the management host does not know that name",
         "Specify a name such as UTC or Europe/Berlin, or the time with its offset.");
 
     /// <error>The time exists twice or not at all in the time zone, since the clocks change.</error>

@@ -180,7 +180,7 @@ internal sealed class RunHistory
     {
         var remedy = _lines.Exists(line => line.Event == JournalEvent.Begun)
             ? "If that machine is lost, read the plan in a copy. If it is correct, put the copy on the other nodes too."
-            : "The run has not begun any step: Remove-DrLock gives it up.";
+            : "The run has not begun any step: Remove-DrLock abandons it.";
         return DrException.Of(
             DrErrorKind.Precondition,
             strangers[0],

@@ -12,5 +12,5 @@ internal static class LockErrors
         Tried,
         $"run {held.Run} holds it, taken by {held.Owner} at {held.Since:yyyy-MM-dd HH:mm:ss} UTC",
         $"Wait until that run ends. Get-DrRun {held.Run} shows its progress. If it was interrupted, continue it with "
-            + "Resume-DrRun, or give it up with Remove-DrLock.");
+            + "Resume-DrRun, or abandon it with Remove-DrLock.");
 }

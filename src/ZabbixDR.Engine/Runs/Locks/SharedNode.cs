@@ -87,7 +87,7 @@ internal sealed class SharedNode : GuardedNode
         title,
         $"a recovery run holds the deployment's lock ({Describe(owner.Trim())}); nothing was done",
         "Wait until the run ends. Get-DrRun shows its progress. If it was interrupted, continue it with Resume-DrRun, "
-            + "or give it up with Remove-DrLock.");
+            + "or abandon it with Remove-DrLock.");
 
     private static string Describe(string owner)
     {

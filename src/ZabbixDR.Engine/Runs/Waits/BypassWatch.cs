@@ -91,7 +91,7 @@ internal sealed class BypassWatch : IAsyncDisposable
             var detached = mount is null ? "" : $"{mount} is unmounted there: mount it when its storage is back. ";
             isDetached |= mount is not null;
             Warn($"{node.Name} waits for repository {repository.Number}, which does not answer. "
-                + $"It goes on without it. {detached}{_bypass.Consequence}".TrimEnd());
+                + $"It continues without it. {detached}{_bypass.Consequence}".TrimEnd());
         }
 
         string[] calls = _bypass.NeedsPush && !isDetached ? [ArchiveCalls.Get] : [ArchiveCalls.Get, ArchiveCalls.Push];

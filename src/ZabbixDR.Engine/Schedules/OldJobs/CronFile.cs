@@ -39,7 +39,7 @@ internal sealed partial class CronFile(string path, byte[] content)
             { Line: 0 } => "it is a script, not a line of a table: remove it by hand",
             _ when IsMoreOften(job.Jobs) => "it runs more often than the scheduled job; see schedule in the topology",
             _ when host.Node.Roles.Count == 0 && job.Jobs.Contains(DrScheduledJob.Configuration) =>
-                "it copies files of this machine, which is not a node",
+                "it copies files of the management host, which is not a node",
             _ => null,
         };
 

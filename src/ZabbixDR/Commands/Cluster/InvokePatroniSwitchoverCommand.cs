@@ -55,13 +55,13 @@ public sealed class InvokePatroniSwitchoverCommand : DeploymentCmdlet
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
         var switchover = await SwitchPatroniOver.PrepareAsync(Deployment, Candidate, cancellation);
-        const string Action = "Hand over the lead: no server accepts writes for some seconds";
+        const string Action = "Switch over: no server accepts writes for some seconds";
         if (AskToChange($"{switchover.Leader} → {switchover.Candidate}", Action) is not { } permit)
         {
             return;
         }
 
-        var what = $"Handing over the lead from {switchover.Leader} to {switchover.Candidate}";
+        var what = $"Switching over from {switchover.Leader} to {switchover.Candidate}";
         using var progress = Progress(what);
         WriteObject(await ServiceWatch.OfPatroniAsync(
             Deployment,

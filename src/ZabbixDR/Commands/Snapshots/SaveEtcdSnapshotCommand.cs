@@ -82,7 +82,7 @@ public sealed class SaveEtcdSnapshotCommand : DeploymentCmdlet
         {
             WriteWarning(
                 $"The revision {snapshot.Revision} is below that of {kept.Path}, {kept.Revision}. "
-                + $"Either the cluster was restored or created anew, or {source.Name} is behind.");
+                + $"Either the cluster was restored or bootstrapped again, or {source.Name} is behind.");
         }
 
         WriteObject(await CopyAsync(snapshot, permit, cancellation));

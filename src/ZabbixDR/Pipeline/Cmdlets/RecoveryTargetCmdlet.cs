@@ -100,7 +100,7 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
         null,
         $"Reading the recovery target, transaction {transaction}",
         "a recovery to this transaction would keep its changes",
-        $"Add -Exclusive to go to the moment before it. To keep them, use -TargetXid {transaction}.");
+        $"Add -Exclusive to recover to just before it. To keep them, use -TargetXid {transaction}.");
 
     /// <summary>Recovers to the target.</summary>
     protected abstract Task RecoverAsync(CancellationToken cancellation);

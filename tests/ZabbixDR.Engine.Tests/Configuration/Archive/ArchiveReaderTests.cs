@@ -16,13 +16,13 @@ public sealed class ArchiveReaderTests
     public async Task A_good_one_is_read() => Assert.Equal(5, await HandmadeArchive.ReadAsync(s_good));
 
     [Theory]
-    [InlineData("n/../../etc/cron.d/x", "leads out of the folder n/")]
-    [InlineData("/etc/cron.d/x", "leads out of the folder n/")]
-    [InlineData("etc/cron.d/x", "leads out of the folder n/")]
-    [InlineData("n/etc//x", "leads out of the folder n/")]
-    [InlineData("n/./x", "leads out of the folder n/")]
-    [InlineData("n/..", "leads out of the folder n/")]
-    [InlineData("nn/x", "leads out of the folder n/")]
+    [InlineData("n/../../etc/cron.d/x", "points outside the folder n/")]
+    [InlineData("/etc/cron.d/x", "points outside the folder n/")]
+    [InlineData("etc/cron.d/x", "points outside the folder n/")]
+    [InlineData("n/etc//x", "points outside the folder n/")]
+    [InlineData("n/./x", "points outside the folder n/")]
+    [InlineData("n/..", "points outside the folder n/")]
+    [InlineData("nn/x", "points outside the folder n/")]
     public Task A_name_that_leads_out_of_the_node_s_folder_is_refused(string name, string reason) =>
         AssertRefusedAsync(new HandmadeArchive().With(TarEntryType.RegularFile, name, "x"), reason);
 
@@ -44,7 +44,7 @@ public sealed class ArchiveReaderTests
     public Task A_hard_link_to_a_folder_is_refused() => AssertRefusedAsync(
         new HandmadeArchive().With(TarEntryType.Directory, "n/x")
             .With(TarEntryType.HardLink, "n/y", link: "n/x"),
-        "a hard link leads to /x, which is not a file");
+        "a hard link points to /x, which is not a file");
 
     [Fact]
     public Task A_link_is_not_replaced_by_a_file() => AssertRefusedAsync(

@@ -183,7 +183,7 @@ public sealed class SnapshotFileTests : IDisposable
         var (bytes, branch) = DeepWithItsBranch();
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(branch + PageHeaderSize + 8), ulong.MaxValue);
 
-        AssertDamaged(bytes, branch, "a reference leads to a page outside the database");
+        AssertDamaged(bytes, branch, "a reference points to a page outside the database");
     }
 
     [Fact]

@@ -91,7 +91,7 @@ public sealed class KnownHostsTests
         var refusal = SshErrors.IfDistrusted(target, known, "ssh-ed25519", Ed25519)!;
         Assert.Equal("HostKeyCertificateUnsupported", refusal.Id);
         Assert.Contains(
-            "known_hosts:2 has only a certificate authority for it. Certificates are not supported",
+            "known_hosts:2 has only a CA for it. Certificates are not supported",
             refusal.Message,
             StringComparison.Ordinal);
     }

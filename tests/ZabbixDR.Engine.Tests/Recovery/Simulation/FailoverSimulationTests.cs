@@ -63,7 +63,7 @@ public sealed class FailoverSimulationTests
             throw new InvalidOperationException($"seed {seed}: {waits.Message}", waits);
         }
         catch (DrException failed)
-            when (failed.Message.Contains("the plan gives the lead to", StringComparison.Ordinal))
+            when (failed.Message.Contains("; the plan makes", StringComparison.Ordinal))
         {
             return false;
         }

@@ -34,7 +34,7 @@ internal sealed record DrillReport(DrillScript Script, DrillOutput Output, UnitR
         yield return Target();
         yield return Zabbix();
         yield return Program(
-            PgDrillSubject.Amcheck, DrillOutput.Amcheck, "tables and indexes of all databases are sound");
+            PgDrillSubject.Amcheck, DrillOutput.Amcheck, "tables and indexes of all databases are valid");
         yield return Program(PgDrillSubject.Checksums, DrillOutput.Checksums, "the checksum of every page is correct");
     }
 

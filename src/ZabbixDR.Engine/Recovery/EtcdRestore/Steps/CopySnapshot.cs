@@ -85,6 +85,6 @@ internal sealed record CopySnapshot : NodeStep
         Node,
         $"Copying the snapshot {File}",
         why,
-        "Put the file that the run was planned with there, on this machine.",
+        "Put the file that the run was planned with there, on the management host.",
         cause);
 }

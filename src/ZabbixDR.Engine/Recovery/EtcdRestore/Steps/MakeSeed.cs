@@ -72,7 +72,7 @@ internal sealed record MakeSeed : NodeStep
             What = $"Make the new cluster's first data as {member.CopyPath}: "
                 + $"{users}, and Patroni's keys initialize and config",
             Why = "A temporary etcd makes it, which only root and its own user can reach. "
-                + "So the new cluster requires a login from its first moment on. "
+                + "So the new cluster requires a login from the start. "
                 + "Patroni's configuration stays the same. Patroni writes its other keys again.",
             Commands = [.. Describe(member, seed, restore, etcd)],
             Preparatory = true,

@@ -13,7 +13,7 @@ internal sealed record VerifyEtcdGrants : RunStep
     public static VerifyEtcdGrants Plan(string member, IEnumerable<string> grants) => new()
     {
         Id = "verify-grants",
-        What = "Verify the rights of etcd's users and roles",
+        What = "Verify the permissions of etcd's users and roles",
         Why = "They are all that a fresh cluster takes over from the old one, besides Patroni's configuration.",
         Commands = ["(etcd) user list, user get, role list, role get"],
         Idempotent = true,

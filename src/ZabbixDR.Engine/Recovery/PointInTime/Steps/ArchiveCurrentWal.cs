@@ -89,7 +89,7 @@ internal sealed record ArchiveCurrentWal : NodeStep
                     var reason = $"repository {request.Repository} has the WAL up to the target, "
                         + "and later WAL may stay in the old data only";
                     messages?.Report(new OperationMessage(
-                        IsWarning: true, $"{Node} fails to archive its WAL. The recovery goes on: {reason}."));
+                        IsWarning: true, $"{Node} fails to archive its WAL. The recovery continues: {reason}."));
                     _look = StepState.Done(reason);
                     return;
                 }

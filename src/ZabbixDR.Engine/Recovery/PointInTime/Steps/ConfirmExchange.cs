@@ -40,7 +40,7 @@ internal sealed record ConfirmExchange : StandaloneServerStep
             Id = "confirm-exchange",
             Node = server.Node.Name,
             What = "Ask whether the recovered data takes the place of the data in use",
-            Why = "Nothing was stopped yet. Look at the recovered data first: it accepts connections that only read.",
+            Why = "Nothing was stopped yet. Inspect the recovered data first: it accepts read-only connections.",
             Commands = [Look(standalone, owner: "")],
             Asks = true,
             Idempotent = true,
@@ -99,7 +99,7 @@ internal sealed record ConfirmExchange : StandaloneServerStep
             $"The data is on {Node}, recovered to {target}. Nothing was stopped yet.",
             .. last is { } commit ? new[] { $"  last commit: {commit.UtcDateTime:u}" } : [],
             .. differences.Select(line => $"  {line}"),
-            $"  look at it: {Look(Server, owner)}",
+            $"  inspect it: {Look(Server, owner)}",
         ];
         return new UserQuestion(
             SafeText.Of(string.Join('\n', lines)),

@@ -99,10 +99,10 @@ internal sealed record VerifyServersStopped : RunStep
     private static DrException ServerHasLed(string node, int timeline, int recovered) => DrException.Of(
         DrErrorKind.Precondition,
         node,
-        "Checking that no other server has led meanwhile",
+        "Checking that no other server has been the primary meanwhile",
         $"its data is on timeline {timeline}, and the recovered data is on timeline {recovered}",
-        "Somebody has started it, and it has the newest data now. Give the run up with Remove-DrLock, delete "
-            + "zabbixdr-fence.conf of the stopped units, and start Patroni there first. Then plan the recovery anew.");
+        "Somebody has started it, and it has the newest data now. Abandon the run with Remove-DrLock, delete "
+            + "zabbixdr-fence.conf of the stopped units, and start Patroni there first. Then plan the recovery again.");
 
     private static async Task<bool> IsMissingAsync(INode node, CancellationToken cancellation)
     {

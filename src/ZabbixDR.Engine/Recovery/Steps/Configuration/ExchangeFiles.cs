@@ -65,7 +65,7 @@ internal abstract record ExchangeFiles : NodeStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is null
-            ? StepState.NotDone("not all files are exchanged")
+            ? StepState.NotDone("not all files are swapped")
             : StepState.Done(Outcome);
 
     /// <summary>The command that exchanges the files in one folder.</summary>

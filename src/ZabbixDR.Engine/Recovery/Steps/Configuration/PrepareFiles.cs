@@ -47,7 +47,7 @@ internal sealed record PrepareFiles : NodeStep
         Id = $"prepare-{node.Node.Name}",
         Node = node.Node.Name,
         What = $"Write {node.Paths.Count} files and folders from the archive beside their places",
-        Why = "A full disk or a missing right shows before anything in use is changed.",
+        Why = "A full disk or a missing permission shows before anything in use is changed.",
         Commands =
         [
             .. node.FoldersToMake.Select(folder => SafeText.Of(
@@ -165,7 +165,7 @@ internal sealed record PrepareFiles : NodeStep
         Node,
         $"Reading the configuration archive {Archive.Path}",
         "it is not the file for which the run was planned",
-        "Put that file there, on this machine. The plan shows its SHA-256.");
+        "Put that file there, on the management host. The plan shows its SHA-256.");
 
     /// <error>A folder belongs to another account than its files, so root does not write there.</error>
     private DrException ConfigurationOwnerRefused(string folder, DrException failure) => DrException.Of(

@@ -20,7 +20,7 @@ internal sealed record PutFilesInPlace : ExchangeFiles
         Id = $"restore-{node.Node.Name}",
         Node = node.Node.Name,
         What = $"Put {node.Paths.Count} files and folders in place, and keep the old ones",
-        Why = "Each file is exchanged with one rename: a program reads the old one or the new one, never a part.",
+        Why = "Each file is swapped with one rename: a program reads the old one or the new one, never a part.",
         Commands =
         [
             .. node.Paths.Select(path => $"(replace) {path}"),

@@ -64,7 +64,7 @@ internal static class EtcdRestoreErrors
         null,
         "Finding the primary",
         $"more than one server takes writes: {string.Join(", ", writable.Select(one => one.Node.Name))}",
-        "Fence all but the right one at once: their data diverges with every write.");
+        "This is a split brain. Fence all but the right one at once: their data diverges with every write.");
 
     /// <error>No server accepts writes, and one that may be the primary is still starting.</error>
     public static DrException ServerStarting(PatroniToReplace server) => DrException.Of(
@@ -93,8 +93,8 @@ internal static class EtcdRestoreErrors
         DrErrorKind.Precondition,
         first,
         "Checking that the primary is still the one of the plan",
-        $"{found}; the plan gives the lead to {first}",
-        advice ?? "Go back with Undo-DrRun, and start again. "
+        $"{found}; the plan makes {first} the leader",
+        advice ?? "Roll back with Undo-DrRun, and start again. "
             + "The undo makes the server that takes writes now the leader, or else the one with the newest data. "
-            + "If this run is an undo itself, give it up with Remove-DrLock, and start another.");
+            + "If this run is an undo itself, abandon it with Remove-DrLock, and start another.");
 }

@@ -21,7 +21,7 @@ internal sealed record WaitForEtcd : RunStep
     {
         Id = "wait-etcd",
         What = "Wait until every member of etcd is healthy",
-        Why = "Patroni needs a quorum. A login that works proves that the users are back.",
+        Why = "Patroni needs a quorum. A successful login verifies that the users are back.",
         Commands = ["(etcd) authenticate, and a linearizable read at each member"],
         Idempotent = true,
         Proof = "Every member answers that read, and reports no alarm.",

@@ -29,7 +29,7 @@ internal static class FencedNodes
         var answer = await probing.ConfigureAwait(false);
         if (reached is not null)
         {
-            throw FencedNodeAnswers(reached, "this machine reaches it");
+            throw FencedNodeAnswers(reached, "the management host reaches it");
         }
 
         return answer is var (name, seen) ? throw FencedNodeAnswers(name, seen) : nodes;

@@ -35,7 +35,7 @@ internal sealed record VerifyPrimaryUnchanged : RunStep
         id,
         first,
         patronis,
-        "After a failover since the plan was made, this plan would produce two primaries. "
+        "After a failover since the plan was made, this plan would cause a split brain. "
             + "While every Patroni is frozen, none can fail over.");
 
     /// <param name="id">The step's id.</param>
@@ -111,7 +111,7 @@ internal sealed record VerifyPrimaryUnchanged : RunStep
         First,
         What,
         "Patroni was paused since the plan was made, and would start no server",
-        $"Run patronictl resume on {First}, and go on with Resume-DrRun. Or go back with Undo-DrRun.");
+        $"Run patronictl resume on {First}, and resume the run with Resume-DrRun. Or roll back with Undo-DrRun.");
 
     // Patroni demotes the primary when etcd is gone. If no server takes writes, it is still the primary as long as no
     // other is ahead of it.

@@ -70,7 +70,7 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
         if (content is null)
         {
             var why = failure!.Finding.Contains(ZabbixContent.IsLocked, StringComparison.Ordinal)
-                ? "the transaction that is left out still locks one of Zabbix's tables, until the exchange"
+                ? "the transaction that is left out still locks one of Zabbix's tables, until the cutover"
                 : failure.Finding;
             Warn($"The content of database {database} was not checked: {why}");
         }

@@ -29,7 +29,7 @@ internal sealed record CommitTestMessage : RunStep
         Why = "The run has succeeded when the primary can commit, with its synchronous standby if it has one.",
         Commands = [Psql.Command(postgres.User, Arguments(postgres, run)).ToString()],
         Idempotent = true,
-        Proof = "psql prints the WAL position of the commit.",
+        Proof = "psql prints the LSN of the commit.",
         Undo = "Nothing to undo: the message is in the WAL only.",
         TimeLimit = TimeSpan.FromMinutes(2),
         Servers = [.. servers.Select(server => server.Name)],

@@ -25,7 +25,7 @@ internal static class PointInTimeErrors
             DrErrorKind.Precondition,
             node.Name,
             $"Checking {data}",
-            $"a link on the way leads to {folder}, which does not belong to {user}",
+            $"a link in the path points to {folder}, which does not belong to {user}",
             $"Correct the link, or create the data directory there for {user}. {NothingChanged}");
 
     /// <error>The node has too little disk space for the restored copy of the database.</error>
@@ -45,7 +45,7 @@ internal static class PointInTimeErrors
             node,
             what,
             $"the recovered server has no usable database {database}: {failure.Finding}",
-            "If that database was dropped: PostgreSQL deletes its files a moment before the commit. Run Undo-DrRun, "
+            "If that database was dropped: PostgreSQL deletes its files just before the commit. Run Undo-DrRun, "
                 + "find the transaction with Find-PgRecoveryTarget, and pipe it into Restore-PgPointInTime -Exclusive.",
             failure);
 
@@ -71,7 +71,7 @@ internal static class PointInTimeErrors
         Tried,
         $"{silent.Finding}. It could still write, or come back with the data that must be undone",
         "If its site is lost, switch off its host or disconnect it, and confirm this with -Fenced and its name "
-            + $"or site. The recovery then goes on without it. {NothingChanged}",
+            + $"or site. The recovery then continues without it. {NothingChanged}",
         silent);
 
     /// <error>No server accepts writes, so -Node must name the one to recover.</error>
@@ -80,7 +80,7 @@ internal static class PointInTimeErrors
         null,
         Tried,
         $"no server takes writes ({string.Join("; ", servers)}), so the server to recover is not known",
-        $"Name the node with -Node: the last primary, if its disk is sound. {NothingChanged}");
+        $"Name the node with -Node: the last primary, if its disk is intact. {NothingChanged}");
 
     /// <error>Split brain: more than one server accepts writes, so the recovery does not start.</error>
     public static DrException SeveralServersWrite(IEnumerable<string> servers) => DrException.Of(
@@ -88,7 +88,8 @@ internal static class PointInTimeErrors
         null,
         Tried,
         $"more than one server takes writes: {string.Join(", ", servers)}",
-        $"Fence all but the right one at once: their data diverges with every write. {NothingChanged}");
+        "This is a split brain. Fence all but the right one at once: their data diverges with every write. "
+            + $"{NothingChanged}");
 
     /// <error>Patroni is paused, and the recovery needs it to act.</error>
     public static DrException ClusterPaused() => DrException.Of(

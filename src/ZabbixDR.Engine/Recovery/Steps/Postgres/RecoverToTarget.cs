@@ -207,7 +207,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
         What,
         "PostgreSQL accepts connections, and its log reports no recovery: "
             + "the recovery had ended before, and the log with the stop position was lost when the node lost power",
-        "Do not use this data without that proof. Undo the run with Undo-DrRun. Then recover again.");
+        "Do not use this unverified data. Undo the run with Undo-DrRun. Then recover again.");
 
     private static string Tail(string output)
     {

@@ -36,7 +36,7 @@ internal sealed record TakeFullBackup : UnitStep
             Id = Name,
             Node = node.Name,
             What = "Take a full backup, and expire nothing",
-            Why = "The older sets lead to the old timeline. "
+            Why = "The older sets belong to the old timeline. "
                 + "The next recovery, and a replica that must be rebuilt, need a new set.",
             Commands = [command.ToString()],
             Idempotent = true,

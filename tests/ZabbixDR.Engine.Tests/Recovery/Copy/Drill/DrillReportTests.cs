@@ -25,7 +25,7 @@ public sealed class DrillReportTests
                 "20261129-174029F, 91.3 MiB",
                 "stopped before commit of transaction 822, time 2026-11-30 00:34:17.036481+00",
                 "dbversion 7000000, hosts 405, items 18316, newest value none",
-                "tables and indexes of all databases are sound",
+                "tables and indexes of all databases are valid",
                 "the checksum of every page is correct",
             ],
             report.Checks().Select(check => check.Finding));
@@ -85,7 +85,7 @@ public sealed class DrillReportTests
             Report([.. Until("@end recover"), $"@full {5L << 30}"]).Checks().ElementAt(1).Finding);
         Assert.Equal(
             [
-                (CheckStatus.Pass, "tables and indexes of all databases are sound"),
+                (CheckStatus.Pass, "tables and indexes of all databases are valid"),
                 (CheckStatus.Fail, "the drill exceeded its time limit"),
             ],
             Report([.. Until("@end checksums")], UnitState.TimedOut)

@@ -48,7 +48,7 @@ public sealed class VerifyPrimaryUnchangedTests
         Assert.Equal(("PrimaryMoved", DrErrorKind.Precondition, First), (refused.Id, refused.Kind, refused.Node));
         Assert.Contains(
             $"pg-a takes none, timeline 1, at 0/3000000; pg-b takes none, timeline {timeline}, "
-                + $"at {new PgLsn(position)}; the plan gives the lead to pg-a. Go back with Undo-DrRun",
+                + $"at {new PgLsn(position)}; the plan makes pg-a the leader. Roll back with Undo-DrRun",
             refused.Message,
             StringComparison.Ordinal);
     }
@@ -60,7 +60,7 @@ public sealed class VerifyPrimaryUnchangedTests
 
         Assert.Equal("PrimaryMoved", refused.Id);
         Assert.Contains(
-            "pg-a takes none, timeline 1, at 0/3000000; pg-b is stopped; the plan gives the lead to pg-a",
+            "pg-a takes none, timeline 1, at 0/3000000; pg-b is stopped; the plan makes pg-a the leader",
             refused.Message,
             StringComparison.Ordinal);
     }
@@ -84,7 +84,7 @@ public sealed class VerifyPrimaryUnchangedTests
         foreach (var first in new[] { s_writes, s_demoted, null })
         {
             Assert.Contains(
-                "pg-b takes writes; the plan gives the lead to pg-a",
+                "pg-b takes writes; the plan makes pg-a the leader",
                 (await RefusedAsync(first, Status(false, 2, 0x3000000))).Message,
                 StringComparison.Ordinal);
         }

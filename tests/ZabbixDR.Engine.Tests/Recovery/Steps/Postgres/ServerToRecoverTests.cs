@@ -22,7 +22,7 @@ public sealed class ServerToRecoverTests : IDisposable
         {
             var refused = await Assert.ThrowsAsync<DrException>(() => FollowAsync(data, "nobody"));
             Assert.Equal("DataDirectoryForeign", refused.Id);
-            Assert.Contains($"leads to {own.FullName}, ", refused.Message, StringComparison.Ordinal);
+            Assert.Contains($"points to {own.FullName}, ", refused.Message, StringComparison.Ordinal);
         }
     }
 

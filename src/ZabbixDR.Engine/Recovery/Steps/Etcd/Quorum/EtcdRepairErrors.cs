@@ -63,8 +63,8 @@ internal static class EtcdRepairErrors
         DrErrorKind.Precondition,
         member,
         Tried,
-        $"the run cannot stop {member} ({why}), and -Fenced does not name it. "
-            + "If lost members return together, they are the old cluster with its quorum, beside the new one",
+        $"the run cannot stop {member} ({why}), and -Fenced does not name it. If lost members return together, "
+            + "they form the old cluster with its quorum, beside the new one: a split brain",
         "Make sure that it stays off, or that nothing can reach its etcd: switch off its power, or use a firewall. "
             + $"Then confirm it with -Fenced {member}.");
 
@@ -83,7 +83,7 @@ internal static class EtcdRepairErrors
         Tried,
         $"-Fenced names {member}, but it is on: {seen}",
         "Switch it off, or disconnect it from all other nodes. "
-            + "Or let this machine reach it, so that the run can stop its etcd.");
+            + "Or make it reachable from the management host, so that the run can stop its etcd.");
 
     /// <error>-Survivor names no node with the role etcd.</error>
     public static DrException EtcdSurvivorUnknown(string survivor, IEnumerable<string> known) => DrException.Of(

@@ -59,7 +59,7 @@ internal static class EtcdRepairFences
         var reached = endpoints.Where(one => one.State != EtcdEndpointState.Unreachable);
         if (reached.FirstOrDefault(one => silent.Exists(node => node.Name == one.Name)) is { } running)
         {
-            var seen = $"this machine reaches {running.Endpoint.Authority}";
+            var seen = $"the management host reaches {running.Endpoint.Authority}";
             throw EtcdRepairErrors.EtcdMemberAnswers(running.Name, seen);
         }
 

@@ -19,7 +19,7 @@ internal sealed record WaitForEtcdVoters : RunStep
         {
             Id = id,
             What = $"Wait until etcd consists of {string.Join(", ", nodes)}, all healthy",
-            Why = "A login and a linearizable read prove that the users and keys exist, and that there is a quorum.",
+            Why = "A login and a linearizable read verify that the users and keys exist, and that there is a quorum.",
             Commands = ["(etcd) authenticate, a linearizable read and the list of members"],
             Idempotent = true,
             Proof = revision > 0
