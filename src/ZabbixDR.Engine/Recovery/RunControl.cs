@@ -2,7 +2,6 @@ using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
@@ -182,10 +181,8 @@ public static class RunControl
         // A step that may wait does not need its node now.
         var left = StepsLeft(history).Where(step => step.Node is not null).ToList();
         var needed = left.Where(step => !step.MayWait).Select(step => step.Node!).ToHashSet(StringComparer.Ordinal);
-
-        // The run does not wait for nodes that the operator has fenced.
-        var fenced = history.Plan.Steps.OfType<VerifyMembersFenced>().SelectMany(step => step.Members)
-            .Select(member => member.Name).Except(needed).ToHashSet(StringComparer.Ordinal);
+        var fenced = history.Plan.Steps.OfType<RunStep>().SelectMany(step => step.LeavesOut())
+            .Except(needed).ToHashSet(StringComparer.Ordinal);
         var tried = deployment.Nodes.All.Where(node => !fenced.Contains(node.Name));
         var nodes = await RunNodes.ReachAsync(deployment, tried, permit, needed, messages, cancellation)
             .ConfigureAwait(false);

@@ -32,6 +32,9 @@ internal abstract record RunStep : DrPlanStep, IStepWork
     /// </summary>
     public virtual IEnumerable<AwaitedService>? Awaits() => null;
 
+    /// <summary>The nodes that the operator has fenced. The run does not wait for them.</summary>
+    public virtual IEnumerable<string> LeavesOut() => [];
+
     /// <summary>Gets servers past a dead repository, until the result is disposed.</summary>
     protected ConfiguredAsyncDisposable Begin(ArchiveBypass bypass, IProgress<OperationMessage>? messages) =>
         new BypassWatch(bypass, Deployment, RunNodes, messages).ConfigureAwait(false);

@@ -21,6 +21,8 @@ internal sealed record VerifyMembersFenced : RunStep
         Members = [.. members],
     };
 
+    public override IEnumerable<string> LeavesOut() => Members.Select(member => member.Name);
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var answer = await FencedMember.FindAnswerAsync(Deployment, Members, cancellation).ConfigureAwait(false);
