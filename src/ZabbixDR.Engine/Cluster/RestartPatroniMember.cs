@@ -2,6 +2,7 @@ using System.Diagnostics;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Cluster;
 

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Recovery;
+using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Completers;
 

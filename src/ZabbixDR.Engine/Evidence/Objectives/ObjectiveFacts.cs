@@ -2,8 +2,8 @@ using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Evidence.Objectives;

@@ -1,6 +1,8 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
 

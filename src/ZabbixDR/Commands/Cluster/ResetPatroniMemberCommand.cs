@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 

@@ -1,6 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Runs;

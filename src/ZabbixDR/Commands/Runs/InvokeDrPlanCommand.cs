@@ -1,5 +1,5 @@
 using System.Management.Automation;
-using ZabbixDR.Engine.Recovery;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline.Cmdlets;
 

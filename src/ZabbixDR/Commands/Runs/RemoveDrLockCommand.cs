@@ -1,6 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
-using ZabbixDR.Engine.Recovery;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery;
+using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Pipeline.Cmdlets;
 

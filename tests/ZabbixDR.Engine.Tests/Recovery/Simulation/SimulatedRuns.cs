@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 

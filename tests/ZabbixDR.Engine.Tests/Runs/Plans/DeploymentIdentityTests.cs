@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Recovery;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;

@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Runs.Plans;
 
-namespace ZabbixDR.Engine.Recovery;
+namespace ZabbixDR.Engine.Runs.Plans;
 
 /// <summary>The request to undo a run.</summary>
 /// <param name="Run">The run's id.</param>

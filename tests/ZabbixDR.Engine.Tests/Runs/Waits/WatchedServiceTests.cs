@@ -1,7 +1,7 @@
-using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Tests.Nodes;
 
-namespace ZabbixDR.Engine.Tests.Cluster;
+namespace ZabbixDR.Engine.Tests.Runs.Waits;
 
 public sealed class WatchedServiceTests
 {

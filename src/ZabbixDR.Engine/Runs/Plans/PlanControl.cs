@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Runs.Plans;
 
-namespace ZabbixDR.Engine.Recovery;
+namespace ZabbixDR.Engine.Runs.Plans;
 
 /// <summary>Decides whether a saved plan may run.</summary>
 public static class PlanControl

@@ -6,7 +6,7 @@ using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
-namespace ZabbixDR.Engine.Cluster;
+namespace ZabbixDR.Engine.Runs.Waits;
 
 /// <summary>Finds in a Zabbix server's log why the server does not start.</summary>
 internal static partial class ZabbixServerLog

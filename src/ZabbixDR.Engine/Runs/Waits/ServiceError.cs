@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace ZabbixDR.Engine.Cluster;
+namespace ZabbixDR.Engine.Runs.Waits;
 
 /// <summary>An error in the log of Patroni, PostgreSQL, pgBackRest, etcd or Zabbix.</summary>
 /// <param name="Line">The line, with its time.</param>

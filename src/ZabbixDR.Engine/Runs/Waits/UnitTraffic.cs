@@ -2,7 +2,7 @@ using System.Globalization;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 
-namespace ZabbixDR.Engine.Cluster;
+namespace ZabbixDR.Engine.Runs.Waits;
 
 /// <summary>Tells whether units copy or replay data, whichever program does it.</summary>
 /// <param name="node">The node.</param>

@@ -1,15 +1,14 @@
-using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Runs.Waits;
 using JournalCopy = (
     string Run, string Place, System.Collections.Generic.IReadOnlyList<ZabbixDR.Engine.Runs.Journals.JournalLine> Lines);
 
-namespace ZabbixDR.Engine.Recovery;
+namespace ZabbixDR.Engine.Runs;
 
 /// <summary>Starts, resumes and lists runs.</summary>
 public static class RunControl

@@ -1,8 +1,6 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Runs;
-using ZabbixDR.Engine.Runs.Plans;
 
-namespace ZabbixDR.Engine.Recovery;
+namespace ZabbixDR.Engine.Runs.Plans;
 
 /// <summary>Plans the undo of a run, whether the run succeeded or stopped early.</summary>
 public static class UndoPlan

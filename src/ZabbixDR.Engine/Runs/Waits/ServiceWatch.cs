@@ -1,10 +1,8 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
-using ZabbixDR.Engine.Runs.Waits;
 
-namespace ZabbixDR.Engine.Cluster;
+namespace ZabbixDR.Engine.Runs.Waits;
 
 /// <summary>Reads all services behind a wait, for its <see cref="WaitWatch"/>.</summary>
 public sealed class ServiceWatch

@@ -2,10 +2,9 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Topology;
 
-namespace ZabbixDR.Engine.Cluster;
+namespace ZabbixDR.Engine.Runs.Waits;
 
 /// <summary>Reads one service again and again during a wait: its progress, and the last error in its logs.</summary>
 /// <param name="deployment">The deployment.</param>

@@ -1,6 +1,6 @@
-using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Runs.Waits;
 
-namespace ZabbixDR.Engine.Tests.Cluster;
+namespace ZabbixDR.Engine.Tests.Runs.Waits;
 
 public sealed class ZabbixServerLogTests
 {
