@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Completers;
 
@@ -10,6 +10,6 @@ public sealed class RunCompleter : SeenCompleter<DrRun>
     /// <inheritdoc/>
     protected override IEnumerable<(string Name, string Tip)> Choices(DrTopology? topology) => topology is null
         ? []
-        : RunControl.ListHere(topology).Select(run => (run.Id, $"{run.Status}: {run.Title}"))
+        : KnownRuns.ListHere(topology).Select(run => (run.Id, $"{run.Status}: {run.Title}"))
             .Concat(base.Choices(topology)).DistinctBy(run => run.Item1);
 }

@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Evidence.Objectives;
@@ -29,7 +28,7 @@ internal sealed record ObjectiveFacts
         var state = ReadDeployment.RunAsync(deployment, ReadDeployment.LongerTimeLimit, cancellation);
         var standbys = DrException.TryAsync(() => ReadReplication.RunAsync(deployment, cancellation));
         var drill = ReadDrillAsync(deployment, cancellation);
-        var (runs, _) = await RunControl.ReadAsync(deployment, cancellation).ConfigureAwait(false);
+        var (runs, _) = await KnownRuns.ReadAsync(deployment, cancellation).ConfigureAwait(false);
         return new ObjectiveFacts
         {
             State = await state.ConfigureAwait(false),

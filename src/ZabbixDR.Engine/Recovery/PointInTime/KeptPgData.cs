@@ -41,7 +41,7 @@ public static class KeptPgData
         DeploymentSession deployment, IEnumerable<INode> nodes, CancellationToken cancellation)
     {
         _ = deployment.Postgres;
-        var (histories, unread) = await RunControl.ReadAsync(deployment, cancellation).ConfigureAwait(false);
+        var (histories, unread) = await KnownRuns.ReadAsync(deployment, cancellation).ConfigureAwait(false);
         var runs = histories.ToDictionary(history => history.Plan.Id, StringComparer.Ordinal);
         var (kept, failures) = (new List<PgKeptData>(), new List<DrException>());
         var servers = nodes.Where(node => node.Definition.Roles.Contains(NodeRole.Postgres));

@@ -45,6 +45,10 @@ internal sealed class RunHistory
     /// <summary>The step that passed the point of no return; null while the run can be undone.</summary>
     public DrPlanStep? PastReturn => Plan.Steps.FirstOrDefault(step => step.PointOfNoReturn && Last(step) is not null);
 
+    /// <summary>The steps that are not done yet.</summary>
+    public IEnumerable<DrPlanStep> StepsLeft =>
+        Plan.Steps.Where(step => Last(step)?.Status is not (DrStepStatus.Done or DrStepStatus.AlreadyDone));
+
     private JournalLine? LastOfRun => _lines.FindLast(line => line.Event is JournalEvent.Taken or JournalEvent.Closed);
 
     /// <summary>The empty history of a new run.</summary>

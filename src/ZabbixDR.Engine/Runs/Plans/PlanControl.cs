@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Runs.Plans;
 
@@ -24,7 +25,7 @@ public static class PlanControl
             throw PlanOfAnotherDeployment(plan.Id, planned, current);
         }
 
-        var (histories, _) = await RunControl.ReadAsync(deployment, cancellation).ConfigureAwait(false);
+        var (histories, _) = await KnownRuns.ReadAsync(deployment, cancellation).ConfigureAwait(false);
         if (histories.Any(history => history.Plan.Id == plan.Id))
         {
             throw PlanWasRun(plan);

@@ -1,4 +1,6 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Runs.Plans;
 
@@ -23,14 +25,14 @@ public static class UndoPlan
     internal static async Task<DrPlan> MakeAsync(
         DeploymentSession deployment, string run, string id, CancellationToken cancellation)
     {
-        var (histories, _) = await RunControl.ReadAsync(deployment, cancellation).ConfigureAwait(false);
-        var history = histories.FirstOrDefault(one => one.Plan.Id == run) ?? throw RunControl.RunNotFound(run);
+        var (histories, _) = await KnownRuns.ReadAsync(deployment, cancellation).ConfigureAwait(false);
+        var history = histories.FirstOrDefault(one => one.Plan.Id == run) ?? throw KnownRuns.RunNotFound(run);
         if (history.UndoneBy is { } undo)
         {
             var isFinal = history.Plan.Undoes is not null || histories.First(one => one.Plan.Id == undo).HasSucceeded;
-            if (isFinal || await RunControl.HoldsLockAsync(deployment, undo, cancellation).ConfigureAwait(false))
+            if (isFinal || await DeploymentLock.IsHeldByAsync(deployment, undo, cancellation).ConfigureAwait(false))
             {
-                throw RunControl.RunUndone(run, undo);
+                throw ResumableRun.RunUndone(run, undo);
             }
         }
 

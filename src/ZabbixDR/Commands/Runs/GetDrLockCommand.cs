@@ -1,6 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Pipeline.Cmdlets;
 
 namespace ZabbixDR.Commands.Runs;
@@ -27,7 +27,7 @@ public sealed class GetDrLockCommand : ObservedNodesCmdlet
     protected override async Task EndAsync(CancellationToken cancellation)
     {
         await foreach (var outcome in ChosenNodes().ForEachAsync(
-            RunControl.ReadLockAsync, NodeFanOut.DefaultThrottleLimit, cancellation))
+            DeploymentLock.ReadAsync, NodeFanOut.DefaultThrottleLimit, cancellation))
         {
             if (outcome.Failure is { } failure)
             {

@@ -1,6 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 
@@ -42,13 +42,13 @@ public sealed class GetDrRunCommand : NamedCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var (runs, failures) = await RunControl.ListAsync(Deployment, cancellation);
+        var (runs, failures) = await KnownRuns.ListAsync(Deployment, cancellation);
         foreach (var failure in failures)
         {
             WriteFailure(failure);
         }
 
-        var named = Names.Choose(runs, run => [run.Id], id => WriteFailure(RunControl.RunNotFound(id)));
+        var named = Names.Choose(runs, run => [run.Id], id => WriteFailure(KnownRuns.RunNotFound(id)));
         WriteObject(named, enumerateCollection: true);
     }
 }

@@ -1,6 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 
@@ -40,7 +40,7 @@ public sealed class RemoveDrLockCommand : DeploymentCmdlet
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
         var node = Deployment.Nodes.Get(Node);
-        var held = await RunControl.ReadLockAsync(node, cancellation);
+        var held = await DeploymentLock.ReadAsync(node, cancellation);
         if (held.Run is null)
         {
             WriteWarning($"{node.Name} is not locked.");
@@ -50,7 +50,7 @@ public sealed class RemoveDrLockCommand : DeploymentCmdlet
         var action = $"Remove the lock of run {held.Run}, taken by {held.Owner} at {held.Since:u}";
         if (AskToChange(node.Name, action) is { } permit)
         {
-            WriteObject(await RunControl.BreakLockAsync(Deployment, node, permit, Reason, cancellation));
+            WriteObject(await DeploymentLock.BreakAsync(Deployment, node, permit, Reason, cancellation));
         }
     }
 }

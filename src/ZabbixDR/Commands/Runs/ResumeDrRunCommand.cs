@@ -52,7 +52,7 @@ public sealed class ResumeDrRunCommand : RunCmdlet
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
-        if (AskToRun(await RunControl.FindRestAsync(Deployment, Id, cancellation)) is not { } permit)
+        if (AskToRun(await ResumableRun.FindRestAsync(Deployment, Id, cancellation)) is not { } permit)
         {
             return;
         }

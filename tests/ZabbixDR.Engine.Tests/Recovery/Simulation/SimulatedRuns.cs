@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
@@ -60,7 +61,7 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
         world.Life.OnDeath = () => patience.CancelAfter(s_patienceWithTheDead);
         try
         {
-            var (histories, _) = await RunControl.ReadAsync(world.Session, CancellationToken.None);
+            var (histories, _) = await KnownRuns.ReadAsync(world.Session, CancellationToken.None);
             var history = histories.FirstOrDefault(one => one.Plan.Id == plan.Id);
             return world.Broken is Breakage.IntentWrittenLate
                 or Breakage.IntentOfTheFirstAlone
@@ -77,7 +78,7 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
         }
         catch (OperationCanceledException)
         {
-            var (runs, _) = await RunControl.ListAsync(world.Session, CancellationToken.None);
+            var (runs, _) = await KnownRuns.ListAsync(world.Session, CancellationToken.None);
             var at = runs.First(run => run.Id == plan.Id).At;
             throw new TimeoutException($"run {plan.Id} still waits at {at}\n{world.Describe()}");
         }
@@ -88,7 +89,7 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
         catch (DrException ended) when (ended.Id == "RunHasSucceeded")
         {
             world.Life.Begin(int.MaxValue);
-            return (await RunControl.ListAsync(world.Session, CancellationToken.None)).Runs.First(
+            return (await KnownRuns.ListAsync(world.Session, CancellationToken.None)).Runs.First(
                 run => run.Id == plan.Id);
         }
     }
@@ -116,7 +117,7 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
         world.Life.Begin(int.MaxValue);
         foreach (var node in world.Session.Nodes.All.Where(node => node is not UnseenNode))
         {
-            await RunControl.BreakLockAsync(world.Session, node, s_permit, "a test", CancellationToken.None);
+            await DeploymentLock.BreakAsync(world.Session, node, s_permit, "a test", CancellationToken.None);
         }
     }
 
@@ -176,7 +177,7 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
 
             // The command that gave the lock back at the end of a run may have been under way too.
             if (held
-                && (await RunControl.ListAsync(world.Session, CancellationToken.None)).Runs.First(
+                && (await KnownRuns.ListAsync(world.Session, CancellationToken.None)).Runs.First(
                     run => run.Id == plan.Id).Status != DrRunStatus.Succeeded)
             {
                 world.Violate("another run began while the lock was held");

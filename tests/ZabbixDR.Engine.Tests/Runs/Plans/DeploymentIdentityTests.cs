@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
@@ -42,7 +41,7 @@ public sealed class DeploymentIdentityTests
             RunJournals.AppendHere(world.Here, line);
         }
 
-        var (runs, _) = await RunControl.ListAsync(world.Session, CancellationToken.None);
+        var (runs, _) = await KnownRuns.ListAsync(world.Session, CancellationToken.None);
 
         Assert.Equal(["own"], runs.Select(run => run.Id));
     }
