@@ -20,11 +20,12 @@ public static class RunControl
     /// <param name="onStep">Receives each step when it begins and when it ends.</param>
     /// <param name="messages">Receives the messages of the steps.</param>
     /// <param name="cancellation">Stops the run. It can be resumed.</param>
+    /// <returns>The result; null if the user has answered a step with no, and the run is undone.</returns>
     /// <exception cref="DrException">
     /// <c>PlanDrifted</c> if the plan no longer matches the deployment; <c>StepFailed</c>, <c>LockHeld</c>, and the
     /// errors of a required node that cannot be reached.
     /// </exception>
-    public static async Task<DrRun> StartAsync(
+    public static async Task<DrRun?> StartAsync(
         DeploymentSession deployment,
         DrPlan plan,
         ChangePermit permit,
@@ -33,8 +34,8 @@ public static class RunControl
         CancellationToken cancellation)
     {
         // The deployment may have changed while the question was open. A run that is being undone may also be active in
-        // another session.
-        if (plan.Undoes is not null || DateTimeOffset.UtcNow - plan.CreatedAt > s_fresh)
+        // another session. A saved plan may come from a machine whose clock is ahead.
+        if (plan.Undoes is not null || (DateTimeOffset.UtcNow - plan.CreatedAt).Duration() > s_fresh)
         {
             await PlanControl.RequireFitAsync(deployment, plan, cancellation).ConfigureAwait(false);
         }
@@ -43,7 +44,7 @@ public static class RunControl
     }
 
     /// <summary>Runs a plan that was checked just now.</summary>
-    internal static Task<DrRun> BeginAsync(
+    internal static Task<DrRun?> BeginAsync(
         DeploymentSession deployment,
         DrPlan plan,
         ChangePermit permit,
@@ -52,20 +53,6 @@ public static class RunControl
         CancellationToken cancellation) =>
         RunAsync(deployment, RunHistory.Begin(plan), permit, onStep, messages, cancellation);
 
-    /// <summary>Runs a saved plan, after checking again that it still matches the deployment.</summary>
-    /// <inheritdoc cref="StartAsync"/>
-    public static async Task<DrRun> InvokeAsync(
-        DeploymentSession deployment,
-        CheckedPlan plan,
-        ChangePermit permit,
-        Action<DrStepResult> onStep,
-        IProgress<OperationMessage>? messages,
-        CancellationToken cancellation)
-    {
-        await PlanControl.RequireFitAsync(deployment, plan.Plan, cancellation).ConfigureAwait(false);
-        return await BeginAsync(deployment, plan.Plan, permit, onStep, messages, cancellation).ConfigureAwait(false);
-    }
-
     /// <summary>Continues a run where its journal ends. The journal may be on this machine or on a node.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="run">The run's id, as <see cref="KnownRuns.ListAsync"/> returns it.</param>
@@ -73,10 +60,11 @@ public static class RunControl
     /// <param name="onStep">Receives each step when it begins and when it ends.</param>
     /// <param name="messages">Receives the messages of the steps.</param>
     /// <param name="cancellation">Stops the run. It can be resumed.</param>
+    /// <returns>The same as <see cref="StartAsync"/>.</returns>
     /// <exception cref="DrException">
     /// Those of <see cref="ResumableRun"/>, <c>PlanUnconfirmed</c>, and those of <see cref="StartAsync"/>.
     /// </exception>
-    public static async Task<DrRun> ResumeAsync(
+    public static async Task<DrRun?> ResumeAsync(
         DeploymentSession deployment,
         string run,
         ChangePermit permit,
@@ -88,7 +76,32 @@ public static class RunControl
         return await RunAsync(deployment, history, permit, onStep, messages, cancellation).ConfigureAwait(false);
     }
 
-    private static async Task<DrRun> RunAsync(
+    private static async Task<DrRun?> RunAsync(
+        DeploymentSession deployment,
+        RunHistory history,
+        ChangePermit permit,
+        Action<DrStepResult> onStep,
+        IProgress<OperationMessage>? messages,
+        CancellationToken cancellation)
+    {
+        var plan = history.Plan;
+        try
+        {
+            var run = await ExecuteAsync(deployment, history, permit, onStep, messages, cancellation)
+                .ConfigureAwait(false);
+            return (plan.Request as RecoveryRequest)?.ResultOf(plan, run) ?? run;
+        }
+        catch (DrException stopped) when (
+            stopped.InnerException is DrException failure && plan.Request is UndoableRequest request
+            && (request.IsDeclined(failure) || request.IsUndoneAfter(failure)))
+        {
+            var undo = await UndoPlan.MakeAsync(deployment, plan.Id, cancellation).ConfigureAwait(false);
+            await StartAsync(deployment, undo, permit, onStep, messages, cancellation).ConfigureAwait(false);
+            return request.IsDeclined(failure) ? null : throw failure;
+        }
+    }
+
+    private static async Task<DrRun> ExecuteAsync(
         DeploymentSession deployment,
         RunHistory history,
         ChangePermit permit,

@@ -1,7 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>A recovery run, from its journal.</summary>
-public sealed record DrRun
+public record DrRun
 {
     /// <summary>The id of the run.</summary>
     public required string Id { get; init; }

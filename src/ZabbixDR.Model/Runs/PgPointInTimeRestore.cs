@@ -1,7 +1,7 @@
 namespace ZabbixDR;
 
-/// <summary>The result of a point-in-time recovery.</summary>
-public sealed record PgPointInTimeRestore
+/// <summary>The run of a point-in-time recovery that has succeeded, with what it has recovered.</summary>
+public sealed record PgPointInTimeRestore : DrRun
 {
     /// <summary>The requested target.</summary>
     public required RecoveryTarget Target { get; init; }
@@ -47,9 +47,6 @@ public sealed record PgPointInTimeRestore
     /// <summary>The directory with the old data on <see cref="Node"/>; null if it was overwritten.</summary>
     public required string? KeptData { get; init; }
 
-    /// <summary>The duration of the run.</summary>
-    public TimeSpan? Elapsed => Run.Elapsed;
-
-    /// <summary>The run, with the duration of each step.</summary>
+    /// <summary>The run alone, as Get-DrRun returns it.</summary>
     public required DrRun Run { get; init; }
 }

@@ -16,7 +16,6 @@ internal static class SeenNames
         {
             PgBackRestBackup backup => (typeof(PgBackRestBackup), backup.Label),
             DrRun run => (typeof(DrRun), run.Id),
-            PgPointInTimeRestore restore => (typeof(DrRun), restore.Run.Id),
             PgKeptData data => (typeof(PgKeptData), $"{data.Node}:{data.Path}"),
             EtcdSnapshot snapshot => (typeof(EtcdSnapshotFile), snapshot.Path),
             EtcdSnapshotFile { Node: null } file => (typeof(EtcdSnapshotFile), file.Path),

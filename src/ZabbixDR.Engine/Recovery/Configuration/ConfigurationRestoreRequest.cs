@@ -11,7 +11,7 @@ namespace ZabbixDR.Engine.Recovery.Configuration;
 public sealed record ConfigurationRestoreRequest(
     IReadOnlyDictionary<string, string> Archives,
     IReadOnlyList<ConfigurationFile> Files,
-    bool RestartService) : RecoveryRequest
+    bool RestartService) : UndoableRequest
 {
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>

@@ -12,7 +12,7 @@ namespace ZabbixDR.Engine.Recovery.EtcdQuorum;
 /// <param name="Fenced">Members and sites that do not answer, and that the operator has fenced.</param>
 /// <param name="SurvivorOnly">Whether the other members stay out.</param>
 public sealed record EtcdRepairRequest(string? Survivor, IReadOnlyCollection<string> Fenced, bool SurvivorOnly)
-    : RecoveryRequest
+    : UndoableRequest
 {
     internal override async Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>

@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 /// <summary>The request for a new, empty etcd cluster that replaces the old one.</summary>
 /// <param name="Snapshot">The snapshot with the users; null for the newest one that is kept here, if any.</param>
 /// <param name="Force">Whether to lose the keys of other applications than Patroni.</param>
-public sealed record EtcdFreshRequest(string? Snapshot, bool Force) : RecoveryRequest
+public sealed record EtcdFreshRequest(string? Snapshot, bool Force) : UndoableRequest
 {
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>

@@ -9,7 +9,7 @@ namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 /// <param name="Force">
 /// Whether to accept a snapshot without a checksum, without authentication, or of another deployment.
 /// </param>
-public sealed record EtcdRestoreRequest(string Snapshot, bool Force) : RecoveryRequest
+public sealed record EtcdRestoreRequest(string Snapshot, bool Force) : UndoableRequest
 {
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>

@@ -9,7 +9,7 @@ namespace ZabbixDR.Engine.Recovery.Failover;
 /// <param name="To">The site that is left.</param>
 /// <param name="Fenced">Sites and nodes that do not answer, and that the operator has fenced.</param>
 /// <param name="Force">Whether a server may be promoted that lacks commits.</param>
-public sealed record FailoverRequest(string To, IReadOnlyCollection<string> Fenced, bool Force) : RecoveryRequest
+public sealed record FailoverRequest(string To, IReadOnlyCollection<string> Fenced, bool Force) : UndoableRequest
 {
     internal override async Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
@@ -12,7 +13,7 @@ namespace ZabbixDR.Engine.Recovery.PointInTime;
 /// <param name="Timeline">The timeline to follow; null for the current timeline of the cluster.</param>
 /// <param name="Node">The node to recover on; null for the primary.</param>
 public sealed record PointInTimeRequest(
-    RecoveryTarget Target, string? Set, int? Repository, int? Timeline, string? Node) : RecoveryRequest
+    RecoveryTarget Target, string? Set, int? Repository, int? Timeline, string? Node) : UndoableRequest
 {
     /// <summary>Sites and nodes that do not answer, and that the operator has fenced.</summary>
     public IReadOnlyCollection<string> Fenced { get; init; } = [];
@@ -35,6 +36,14 @@ public sealed record PointInTimeRequest(
     internal override Task<DrPlan> PlanUndoAsync(
         DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation) =>
         PointInTimeUndoPlan.MakeAsync(deployment, undone, run, cancellation);
+
+    internal override DrRun ResultOf(DrPlan plan, DrRun run) => PointInTimeResult.Of(this, plan, run);
+
+    internal override bool IsDeclined(DrException failure) =>
+        failure.Id == nameof(PointInTimeErrors.ExchangeDeclined);
+
+    // The service was not touched yet, and the copy is gone.
+    internal override bool IsUndoneAfter(DrException failure) => failure.Id == nameof(PointInTimeErrors.CopyTooLarge);
 
     internal override string InsteadOfUndo() =>
         "To get the data from before the recovery back, run Restore-PgPointInTime -Latest -TargetTimeline N. "

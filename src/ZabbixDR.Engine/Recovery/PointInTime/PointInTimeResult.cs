@@ -10,16 +10,16 @@ namespace ZabbixDR.Engine.Recovery.PointInTime;
 internal static class PointInTimeResult
 {
     /// <summary>Makes the result.</summary>
+    /// <param name="request">The request.</param>
     /// <param name="plan">The plan.</param>
     /// <param name="run">The run of the plan, which has succeeded.</param>
-    public static PgPointInTimeRestore Of(DrPlan plan, DrRun run)
+    public static PgPointInTimeRestore Of(PointInTimeRequest request, DrPlan plan, DrRun run)
     {
         // A later step may record a newer value.
         var facts = run.Steps.SelectMany(step => step.Facts)
             .GroupBy(fact => fact.Key, StringComparer.Ordinal)
             .ToDictionary(fact => fact.Key, fact => fact.Last().Value, StringComparer.Ordinal);
         var checks = facts.Where(fact => fact.Key.StartsWith(PointInTimeFacts.Check, StringComparison.Ordinal));
-        var request = plan.Step<VerifyTargetReachable>().Request;
         return new PgPointInTimeRestore
         {
             Target = facts.TryGetValue(PointInTimeFacts.LaterTarget, out var later)
@@ -30,13 +30,22 @@ internal static class PointInTimeResult
             ReachedLsn = facts.TryGetValue(PointInTimeFacts.ReachedLsn, out var lsn) ? PgLsn.Parse(lsn) : null,
             LastCommit = Time(facts.GetValueOrDefault(PointInTimeFacts.LastCommit)),
             Node = plan.Step<RestoreBackupSet>().Node!,
-            Set = request.Set!,
+            Set = request.Set ?? plan.Step<VerifyTargetReachable>().Request.Set!,
             Timeline = int.Parse(facts[PointInTimeFacts.Timeline], CultureInfo.InvariantCulture),
             Checks = checks.ToDictionary(
                 fact => fact.Key[PointInTimeFacts.Check.Length..], fact => fact.Value, StringComparer.Ordinal),
             Backup = facts.GetValueOrDefault(PointInTimeFacts.Backup),
             KeptData = plan.Steps.OfType<MoveDataAside>().FirstOrDefault()?.Aside,
             Run = run,
+            Id = run.Id,
+            Runbook = run.Runbook,
+            Title = run.Title,
+            Status = run.Status,
+            StartedAt = run.StartedAt,
+            EndedAt = run.EndedAt,
+            Operator = run.Operator,
+            Steps = run.Steps,
+            FoundAt = run.FoundAt,
         };
     }
 

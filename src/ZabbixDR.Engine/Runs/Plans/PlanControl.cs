@@ -13,10 +13,11 @@ public static class PlanControl
     /// <param name="deployment">The deployment.</param>
     /// <param name="plan">The plan.</param>
     /// <param name="cancellation">Cancels the operation.</param>
+    /// <returns>The plan to run.</returns>
     /// <exception cref="DrException">
     /// <c>PlanOfAnotherDeployment</c>, <c>PlanWasRun</c>, <c>PlanDrifted</c>, and the errors of making the plan.
     /// </exception>
-    public static async Task<CheckedPlan> CheckAsync(
+    public static async Task<DrPlan> CheckAsync(
         DeploymentSession deployment, DrPlan plan, CancellationToken cancellation)
     {
         var (planned, current) = (DeploymentIdentity.Of(plan), DeploymentIdentity.Of(deployment.Topology));
@@ -35,7 +36,7 @@ public static class PlanControl
         var (drift, toRun) = PlanDrift.IsOfEarlierVersion(plan, again)
             ? (PlanDrift.AcrossVersions(plan, again), again)
             : (PlanDrift.Between(plan, again), plan);
-        return drift.Count == 0 ? new CheckedPlan(toRun) : throw PlanDrifted(plan, drift);
+        return drift.Count == 0 ? toRun : throw PlanDrifted(plan, drift);
     }
 
     /// <summary>Makes the plan again, and throws if the new plan differs.</summary>
@@ -90,13 +91,4 @@ public static class PlanControl
         "the deployment has changed since the plan was made. Nothing was changed by this command",
         "Check what happened. Then make a new plan, with the same command or with New-DrPlan. Differences:"
             + string.Concat(drift.Select(difference => $"\n  {difference}")));
-}
-
-/// <summary>A plan that may run: it matches the deployment and has not run yet.</summary>
-public sealed class CheckedPlan
-{
-    internal CheckedPlan(DrPlan plan) => Plan = plan;
-
-    /// <summary>The plan.</summary>
-    public DrPlan Plan { get; }
 }

@@ -1,9 +1,8 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Runs.Plans;
 
-/// <summary>The options of a recovery. It creates the plan of the recovery, and the plan that undoes it.</summary>
+/// <summary>The options of a recovery. It creates the plan of the recovery, and the result of its run.</summary>
 public abstract record RecoveryRequest : DrPlanRequest
 {
     private const string Suffix = "Request";
@@ -17,14 +16,6 @@ public abstract record RecoveryRequest : DrPlanRequest
     /// <param name="cancellation">Cancels the planning.</param>
     internal abstract Task<DrPlan> PlanAsync(DeploymentSession deployment, string run, CancellationToken cancellation);
 
-    /// <summary>Creates the plan that undoes a run of this recovery; null if it cannot be undone.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="undone">The run to undo.</param>
-    /// <param name="run">The id of the new run.</param>
-    /// <param name="cancellation">Cancels the planning.</param>
-    internal virtual Task<DrPlan>? PlanUndoAsync(
-        DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation) => null;
-
-    /// <summary>What the user can do instead of an undo, once that is impossible; null for nothing special.</summary>
-    internal virtual string? InsteadOfUndo() => null;
+    /// <summary>The result of a run that has succeeded. Default: the run itself.</summary>
+    internal virtual DrRun ResultOf(DrPlan plan, DrRun run) => run;
 }

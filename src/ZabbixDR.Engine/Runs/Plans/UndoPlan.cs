@@ -41,9 +41,8 @@ public static class UndoPlan
             throw NothingToGoBackTo(history.Plan, begun);
         }
 
-        var request = history.Plan.Request as RecoveryRequest;
-        var planning = request?.PlanUndoAsync(deployment, history, id, cancellation) ?? throw UndoUnknown(history.Plan);
-        var plan = await planning.ConfigureAwait(false);
+        var request = history.Plan.Request as UndoableRequest ?? throw UndoUnknown(history.Plan);
+        var plan = await request.PlanUndoAsync(deployment, history, id, cancellation).ConfigureAwait(false);
         history.RequireKnownTo(plan.Steps.Select(step => step.Node).OfType<string>());
         return plan;
     }
@@ -63,6 +62,6 @@ public static class UndoPlan
         begun.Node,
         $"Planning the undo of run {undone.Id}",
         $"it is past the point of no return ({begun.What}): later writes are in the new cluster only",
-        (undone.Request as RecoveryRequest)?.InsteadOfUndo()
+        (undone.Request as UndoableRequest)?.InsteadOfUndo()
             ?? $"Continue the run with Resume-DrRun {undone.Id}. {ByHand}");
 }

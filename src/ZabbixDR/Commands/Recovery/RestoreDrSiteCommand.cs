@@ -97,18 +97,6 @@ public sealed class RestoreDrSiteCommand : RunCmdlet
         var request = new SiteRestoreRequest(ArchiveOfNodes.ByNode(archives));
         var plan = await SiteRestorePlan.MakeAsync(Deployment, request, cancellation);
         WarnOfWhatIsLeft(plan);
-        if (!await RunPlanAsync(plan, details: null, cancellation))
-        {
-            return;
-        }
-
-        var checks = CheckRun.ReadinessAsync(Deployment, ReadinessChecks.Ids, new CheckThresholds(), cancellation);
-        await foreach (var check in checks)
-        {
-            if (check.Status is CheckStatus.Fail or CheckStatus.Error)
-            {
-                WriteWarning($"Not ready for the next disaster ({check.Id}): {check.Finding}. {check.Remediation}");
-            }
-        }
+        await RunPlanAsync(plan, details: null, cancellation);
     }
 }

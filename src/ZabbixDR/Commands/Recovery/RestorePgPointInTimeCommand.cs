@@ -162,26 +162,6 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
         };
         var plan = await PointInTimePlan.MakeAsync(Deployment, request, cancellation);
         await LostSlots.WarnAsync(Deployment, plan, Messages(), cancellation);
-        if (await TryAndAskAsync(plan, details: null, cancellation) is not { } permit)
-        {
-            return;
-        }
-
-        using var progress = Progress(plan.Title);
-        var result = await PointInTimeRecovery.RunAsync(
-            Deployment, plan, permit, Steps(progress), Messages(), cancellation);
-        if (result is null)
-        {
-            Say("The copy is deleted. The service runs as before.");
-            return;
-        }
-
-        WriteObject(result);
-        if (Fenced.Length > 0)
-        {
-            WriteWarning(
-                $"{string.Join(", ", Fenced)} was left out. When a database host is back, start Patroni there: "
-                    + "it rewinds the old data. If it cannot, rebuild the member with Reset-PatroniMember.");
-        }
+        await RunPlanAsync(plan, details: null, cancellation);
     }
 }

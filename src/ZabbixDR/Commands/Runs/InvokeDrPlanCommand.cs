@@ -1,5 +1,4 @@
 using System.Management.Automation;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline.Cmdlets;
 
@@ -28,7 +27,7 @@ namespace ZabbixDR.Commands.Runs;
 /// <seealso cref="GetDrRunCommand"/>
 /// <seealso cref="ResumeDrRunCommand"/>
 [Cmdlet(VerbsLifecycle.Invoke, "DrPlan", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
-[OutputType(typeof(DrRun))]
+[OutputType(typeof(DrRun), typeof(PgPointInTimeRestore))]
 public sealed class InvokeDrPlanCommand : RunCmdlet
 {
     /// <summary>Path of the plan file.</summary>
@@ -50,19 +49,13 @@ public sealed class InvokeDrPlanCommand : RunCmdlet
     {
         var saved = Plan ?? PlanFile.Read(FileSystemPath(Path));
         var plan = await PlanControl.CheckAsync(Deployment, saved, cancellation);
-        if (plan.Plan.ModuleVersion != saved.ModuleVersion)
+        if (plan.ModuleVersion != saved.ModuleVersion)
         {
             WriteWarning(
                 "An earlier version of the module made this plan. Its facts are still true. "
                 + "This version does the same recovery with its own steps, which -WhatIf shows.");
         }
 
-        if (await TryAndAskAsync(plan.Plan, details: null, cancellation) is not { } permit)
-        {
-            return;
-        }
-
-        using var progress = Progress(plan.Plan.Title);
-        WriteObject(await RunControl.InvokeAsync(Deployment, plan, permit, Steps(progress), Messages(), cancellation));
+        await RunPlanAsync(plan, details: null, cancellation);
     }
 }

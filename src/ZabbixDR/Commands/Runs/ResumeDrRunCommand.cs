@@ -1,6 +1,5 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 
@@ -36,7 +35,7 @@ namespace ZabbixDR.Commands.Runs;
 /// <seealso cref="RemoveDrLockCommand"/>
 /// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsLifecycle.Resume, "DrRun", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
-[OutputType(typeof(DrRun))]
+[OutputType(typeof(DrRun), typeof(PgPointInTimeRestore))]
 public sealed class ResumeDrRunCommand : RunCmdlet
 {
     /// <summary>Id of the run, from Get-DrRun.</summary>
@@ -50,14 +49,5 @@ public sealed class ResumeDrRunCommand : RunCmdlet
     protected override bool TakesOneInput => true;
 
     /// <inheritdoc/>
-    protected override async Task ProcessAsync(CancellationToken cancellation)
-    {
-        if (AskToRun(await ResumableRun.FindRestAsync(Deployment, Id, cancellation)) is not { } permit)
-        {
-            return;
-        }
-
-        using var progress = Progress($"Continuing run {Id}");
-        WriteObject(await RunControl.ResumeAsync(Deployment, Id, permit, Steps(progress), Messages(), cancellation));
-    }
+    protected override Task ProcessAsync(CancellationToken cancellation) => ResumeRunAsync(Id, cancellation);
 }

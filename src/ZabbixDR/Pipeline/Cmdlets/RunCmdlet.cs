@@ -1,5 +1,4 @@
 using System.Globalization;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Runs;
 
@@ -9,10 +8,63 @@ namespace ZabbixDR.Pipeline.Cmdlets;
 public abstract class RunCmdlet : ArchiveCmdlet
 {
     /// <summary>
+    /// Tries the logins and programs that a plan needs. Then shows the plan, asks, and runs it. Writes the result.
+    /// </summary>
+    /// <param name="plan">The plan.</param>
+    /// <param name="details">What is shown above the plan; null for nothing.</param>
+    /// <param name="cancellation">Stops the run.</param>
+    /// <returns>False after a no, and with -WhatIf.</returns>
+    protected async Task<bool> RunPlanAsync(DrPlan plan, string? details, CancellationToken cancellation)
+    {
+        await PlanPrerequisites.TryAsync(Deployment, plan, Messages(), cancellation);
+        return AskToRun(plan, details) is { } permit && await FollowAsync(
+            plan,
+            onStep => RunControl.StartAsync(Deployment, plan, permit, onStep, Messages(), cancellation),
+            cancellation);
+    }
+
+    /// <summary>Shows the remaining steps of a run, asks, and runs them. Writes the result.</summary>
+    /// <param name="run">The run's id.</param>
+    /// <param name="cancellation">Stops the run.</param>
+    /// <returns>False after a no, and with -WhatIf.</returns>
+    protected async Task<bool> ResumeRunAsync(string run, CancellationToken cancellation)
+    {
+        var rest = await ResumableRun.FindRestAsync(Deployment, run, cancellation);
+        return AskToRun(rest) is { } permit && await FollowAsync(
+            rest,
+            onStep => RunControl.ResumeAsync(Deployment, run, permit, onStep, Messages(), cancellation),
+            cancellation);
+    }
+
+    private async Task<bool> FollowAsync(
+        DrPlan plan, Func<Action<DrStepResult>, Task<DrRun?>> run, CancellationToken cancellation)
+    {
+        DrRun? result;
+        using (var progress = Progress(plan.Title))
+        {
+            result = await run(Steps(progress));
+        }
+
+        if (result is null)
+        {
+            Say("The run is undone. The service runs as before.");
+            return false;
+        }
+
+        WriteObject(result);
+        await foreach (var task in TasksAfterRun.FindAsync(Deployment, plan, this, cancellation))
+        {
+            WriteWarning(task);
+        }
+
+        return true;
+    }
+
+    /// <summary>
     /// Creates a sink for steps. It shows the total progress, and a line for each step that has ended. The host shows
     /// these lines, and <c>6></c> redirects them.
     /// </summary>
-    protected Action<DrStepResult> Steps(IProgress<Engine.OperationProgress> progress)
+    private Action<DrStepResult> Steps(IProgress<Engine.OperationProgress> progress)
     {
         var pipeline = SynchronizationContext.Current!;
         return step =>
@@ -25,31 +77,6 @@ public abstract class RunCmdlet : ArchiveCmdlet
                 pipeline.Post(_ => Say(Line(step), step.Run), null);
             }
         };
-    }
-
-    /// <summary>Shows a plan, asks, and runs it. Writes the run.</summary>
-    /// <param name="plan">The plan.</param>
-    /// <param name="details">What is shown above the plan; null for nothing.</param>
-    /// <param name="cancellation">Stops the run.</param>
-    /// <returns>False after a no, and with -WhatIf.</returns>
-    protected async Task<bool> RunPlanAsync(DrPlan plan, string? details, CancellationToken cancellation)
-    {
-        if (await TryAndAskAsync(plan, details, cancellation) is not { } permit)
-        {
-            return false;
-        }
-
-        using var progress = Progress(plan.Title);
-        WriteObject(await RunControl.StartAsync(Deployment, plan, permit, Steps(progress), Messages(), cancellation));
-        return true;
-    }
-
-    /// <summary>Tries the logins and programs that a new plan needs. Then shows the plan, and asks.</summary>
-    /// <returns>Null after a no, and with -WhatIf.</returns>
-    protected async Task<ChangePermit?> TryAndAskAsync(DrPlan plan, string? details, CancellationToken cancellation)
-    {
-        await PlanPrerequisites.TryAsync(Deployment, plan, Messages(), cancellation);
-        return AskToRun(plan, details);
     }
 
     private static string Line(DrStepResult step)

@@ -26,7 +26,7 @@ public sealed class TargetNameAttribute : ArgumentTransformationAttribute
             ("a member of Patroni", [.. s_nodes, "PatroniMember.Name", "PatroniPendingRestart.Member"]),
         [TargetKind.PatroniCluster] = ("a Patroni cluster", ["PatroniCluster.Scope", "PatroniConfiguration.Scope"]),
         [TargetKind.LockedNode] = ("a lock or a node", [.. s_nodes, "DrLock.Node"]),
-        [TargetKind.Run] = ("a run", ["DrRun.Id"]),
+        [TargetKind.Run] = ("a run", ["DrRun.Id", "PgPointInTimeRestore.Id"]),
         [TargetKind.EtcdSnapshot] = ("an etcd snapshot", ["EtcdSnapshotFile.Path", "EtcdSnapshot.Path"]),
         [TargetKind.ConfigurationBackup] = ("a configuration archive", ["DrConfigurationBackup.Path"]),
         [TargetKind.BackupSet] = ("a backup set", ["PgBackRestBackup.Label"]),

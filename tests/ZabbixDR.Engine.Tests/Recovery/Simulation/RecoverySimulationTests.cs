@@ -23,6 +23,25 @@ public sealed class RecoverySimulationTests
     }
 
     [Fact]
+    public async Task A_resumed_recovery_returns_the_result_of_an_undisturbed_one_and_that_is_a_run_too()
+    {
+        var (points, _) = await UndisturbedAsync();
+        foreach (var life in new[] { int.MaxValue, points / 2 })
+        {
+            var world = new SimulatedDeployment(0);
+            var (runs, plan) = (new SimulatedRuns(world), SimulatedPlans.Recovery(world, "one"));
+
+            var run = await runs.LiveAsync(plan, life) ?? await runs.LiveAsync(plan, int.MaxValue);
+
+            var result = Assert.IsType<PgPointInTimeRestore>(run);
+            Assert.Equal(("pg-a", 3, "20261130-020000F"), (result.Node, result.Timeline, result.Set));
+            Assert.All(
+                typeof(DrRun).GetProperties(),
+                property => Assert.Equal(property.GetValue(result.Run), property.GetValue(result)));
+        }
+    }
+
+    [Fact]
     public Task A_recovery_that_dies_again_and_again_while_nodes_are_started_anew_ends_as_one_that_nobody_disturbs() =>
         DieAndResumeAsync(Seeds);
 

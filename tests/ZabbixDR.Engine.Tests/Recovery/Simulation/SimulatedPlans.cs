@@ -173,7 +173,7 @@ internal static class SimulatedPlans
                 run)),
         ];
         var request = new PointInTimeRequest(
-            RecoveryTarget.To(DateTimeOffset.UnixEpoch, exclusive: false), null, null, null, null);
+            RecoveryTarget.To(DateTimeOffset.UnixEpoch, exclusive: false), set.Label, null, null, null);
         var found = new PointInTimeFound(
             request,
             new RecoveryPath(set, 1, "", NeedsMoreWal: false),

@@ -112,6 +112,31 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [Fact]
+    public async Task A_saved_plan_and_a_resumed_run_clean_up_after_a_no_and_return_the_result_of_the_recovery()
+    {
+        const string Undone = "The run is undone. The service runs as before.";
+        var started = await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_postmaster_start_time()");
+        var invoke = $"New-DrPlan {{ Restore-PgPointInTime '{await LoseAsync():O}' }} | Invoke-DrPlan";
+
+        Assert.Contains(Undone, await AnswerAsync(invoke, "Y", "N"), StringComparison.Ordinal);
+        await LeftNothingAsync();
+
+        // Without an answer, the run stops at the question.
+        Assert.Contains("Or undo the run with: Undo-DrRun", await AnswerAsync(invoke, "Y"), StringComparison.Ordinal);
+        var resumed = await AnswerAsync("Get-DrRun | Where-Object CanUndo | Resume-DrRun", "Y", "N");
+        Assert.Contains(Undone, resumed, StringComparison.Ordinal);
+        await LeftNothingAsync();
+        Assert.Equal(started, await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_postmaster_start_time()"));
+
+        var result = Assert.Single(
+            Fixture.Session.Run($"{invoke} -Confirm:$false").Require().As<PgPointInTimeRestore>());
+        Assert.Equal((DrRunStatus.Succeeded, Leader), (result.Status, result.Node));
+        await IsBackAsync();
+        var listed = Fixture.Session.Run("param($run) $run | Get-DrRun", result).Require().As<DrRun>();
+        Assert.Equal(result.Id, Assert.Single(listed).Id);
+    }
+
+    [Fact]
     [Trait("Category", "Campaign")]
     public async Task Declined_after_a_look_it_leaves_the_service_as_it_was()
     {

@@ -1,0 +1,25 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Runs.Journals;
+
+namespace ZabbixDR.Engine.Runs.Plans;
+
+/// <summary>The options of a recovery that has an undo.</summary>
+public abstract record UndoableRequest : RecoveryRequest
+{
+    /// <summary>Creates the plan that undoes a run of this recovery.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="undone">The run to undo.</param>
+    /// <param name="run">The id of the new run.</param>
+    /// <param name="cancellation">Cancels the planning.</param>
+    internal abstract Task<DrPlan> PlanUndoAsync(
+        DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation);
+
+    /// <summary>What the user can do instead of an undo, once that is impossible; null for nothing special.</summary>
+    internal virtual string? InsteadOfUndo() => null;
+
+    /// <summary>Whether the failure of a step is the user's no. The run is then undone, and is no error.</summary>
+    internal virtual bool IsDeclined(DrException failure) => false;
+
+    /// <summary>Whether the failure of a step leaves nothing to resume, so that the run is undone at once.</summary>
+    internal virtual bool IsUndoneAfter(DrException failure) => false;
+}

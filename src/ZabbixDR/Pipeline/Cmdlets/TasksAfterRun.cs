@@ -1,0 +1,46 @@
+using System.Runtime.CompilerServices;
+using ZabbixDR.Commands.Recovery;
+using ZabbixDR.Engine.Checks;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.Everything;
+using ZabbixDR.Engine.Recovery.PointInTime;
+using ZabbixDR.Engine.Recovery.Site;
+
+namespace ZabbixDR.Pipeline.Cmdlets;
+
+/// <summary>What is left for the user after a run has succeeded, whichever command has run it.</summary>
+internal static class TasksAfterRun
+{
+    /// <summary>The tasks, each as the text of a warning.</summary>
+    public static async IAsyncEnumerable<string> FindAsync(
+        DeploymentSession deployment,
+        DrPlan plan,
+        RunCmdlet command,
+        [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        switch (plan.Request)
+        {
+            case PointInTimeRequest { Fenced.Count: > 0 } request:
+                yield return $"{string.Join(", ", request.Fenced)} was left out. When a database host is back, start "
+                    + "Patroni there: it rewinds the old data. If it cannot, rebuild the member with "
+                    + "Reset-PatroniMember.";
+                break;
+            case HostFilesRequest or UndeleteRequest when command is not RestoreDrClusterCommand:
+                yield return "This run was only a part of Restore-DrCluster. Run that command again for the rest.";
+                break;
+            case SiteRestoreRequest:
+                var checks = CheckRun.ReadinessAsync(
+                    deployment, ReadinessChecks.Ids, new CheckThresholds(), cancellation);
+                await foreach (var check in checks)
+                {
+                    if (check.Status is CheckStatus.Fail or CheckStatus.Error)
+                    {
+                        yield return
+                            $"Not ready for the next disaster ({check.Id}): {check.Finding}. {check.Remediation}";
+                    }
+                }
+
+                break;
+        }
+    }
+}
