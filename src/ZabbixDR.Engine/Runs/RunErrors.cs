@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs;
 
@@ -20,7 +21,7 @@ internal sealed class RunErrors(RunHistory history)
 
     private string UndoHint()
     {
-        if (Plan.Undoes is not null)
+        if (Plan.Request is not UndoableRequest)
         {
             return "";
         }

@@ -21,6 +21,12 @@ public record DrRun
     /// <summary>The run that undoes this one; null if there is none.</summary>
     public string? UndoneBy { get; init; }
 
+    /// <summary>
+    /// Whether the recovery has an undo, and the run has neither passed its point of no return nor been undone.
+    /// The undo checks the nodes too.
+    /// </summary>
+    public bool CanUndo { get; init; }
+
     /// <summary>The start, in UTC.</summary>
     public required DateTimeOffset StartedAt { get; init; }
 

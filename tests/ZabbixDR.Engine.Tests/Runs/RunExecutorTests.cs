@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Recovery.EtcdRestore;
+using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 
@@ -66,6 +68,24 @@ public sealed class RunExecutorTests
         Assert.Equal((DrRunStatus.Succeeded, 3, null), (resumed.Status, resumed.Done, resumed.At?.Step));
         Assert.Empty(world.Violations);
         Assert.Null(world.Holder);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_failed_run_offers_the_undo_only_if_its_recovery_has_one(bool hasUndo)
+    {
+        var world = new SimulatedWorld(1);
+        var history = RunHistory.Begin(Plan("one", 3) with
+        {
+            Request = hasUndo ? new EtcdRestoreRequest("etcd.db", false) : new ClusterRestoreRequest(null, null),
+        });
+        var executor = new RunExecutor(new FailingRunbook(world, "step-2").Work, history, world, world, _ => { });
+
+        var error = await Assert.ThrowsAsync<DrException>(() => executor.RunAsync(null, CancellationToken.None));
+
+        Assert.Equal(hasUndo, error.Message.Contains("Undo-DrRun one", StringComparison.Ordinal));
+        Assert.Equal(hasUndo, history.Describe().CanUndo);
     }
 
     // A standby that lost its power kept the service down on the lab: neither going on nor going

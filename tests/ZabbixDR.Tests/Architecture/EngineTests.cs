@@ -51,6 +51,19 @@ public sealed class EngineTests
     [Fact]
     public void No_cmdlet_leaves_the_pipeline_thread() => Assert.Empty(CallersOf("ConfigureAwait", Staged.Cmdlets));
 
+    // The error of a run adds the advice where it holds. The two steps on files get another text in other plans.
+    [Fact]
+    public void Only_runs_and_recoveries_with_an_undo_advise_Undo_DrRun()
+    {
+        string[] allowed = ["Runs", "Recovery.PointInTime", "Recovery.EtcdRestore", "Recovery.Steps.Configuration"];
+
+        var advising = Staged.Engine.Literals
+            .Where(literal => literal.Text.Contains("Undo-DrRun", StringComparison.Ordinal))
+            .Select(literal => literal.Namespace["ZabbixDR.Engine.".Length..]);
+
+        Assert.Empty(advising.Except(allowed));
+    }
+
     internal static IEnumerable<string> CallersOf(string method, params CompiledCode[] codes) =>
         codes.SelectMany(code => code.References)
             .Where(reference => reference.Member == method).Select(reference => reference.From.FullName).Distinct();

@@ -39,6 +39,5 @@ internal sealed class LockFree : ICheck
             Expected,
             $"held by run {held.Run}",
             $"run {held.Run} of {held.Owner} has held the lock since {held.Since:u}: it blocks backups and recoveries",
-            $"See Get-DrRun {held.Run}. If the run was interrupted, use Resume-DrRun or Undo-DrRun. "
-            + "Remove-DrLock abandons it.");
+            $"See Get-DrRun {held.Run}. If the run was interrupted, use Resume-DrRun. Remove-DrLock abandons it.");
 }

@@ -49,8 +49,7 @@ public static class KnownRuns
             }
         }
 
-        var histories = Merge(copies, deployment.Topology).ToList();
-        RunHistory.Relate(histories);
+        var histories = Merge(copies, deployment.Topology);
         failures.AddRange(
             from history in histories from node in history.DisputedBy select JournalDisputed(history, node));
         return (histories, failures);
@@ -59,13 +58,16 @@ public static class KnownRuns
     private static IEnumerable<JournalCopy> CopiesHere(ILineFiles journals, ICollection<DrException> failures) =>
         RunJournals.ReadHere(journals, failures).Select(journal => (journal.Run, RunHistory.Here, journal.Lines));
 
-    private static IEnumerable<RunHistory> Merge(IEnumerable<JournalCopy> copies, DrTopology topology)
+    private static List<RunHistory> Merge(IEnumerable<JournalCopy> copies, DrTopology topology)
     {
         var deployment = DeploymentIdentity.Of(topology);
-        return copies.GroupBy(copy => copy.Run, StringComparer.Ordinal)
+        var histories = copies.GroupBy(copy => copy.Run, StringComparer.Ordinal)
             .Select(run => RunHistory.Merge(run.Select(copy => (copy.Place, copy.Lines))))
             .OfType<RunHistory>()
-            .Where(history => DeploymentIdentity.Of(history.Plan).IsSameAs(deployment));
+            .Where(history => DeploymentIdentity.Of(history.Plan).IsSameAs(deployment))
+            .ToList();
+        RunHistory.Relate(histories);
+        return histories;
     }
 
     /// <error>A copy of the journal has another plan than the other copies, and was ignored.</error>

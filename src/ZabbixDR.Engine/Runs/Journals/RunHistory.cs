@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs.Journals;
 
@@ -150,6 +151,7 @@ internal sealed class RunHistory
         Title = Plan.Title,
         Undoes = Plan.Undoes,
         UndoneBy = UndoneBy,
+        CanUndo = Plan.Request is UndoableRequest && PastReturn is null && UndoneBy is null,
         Status = UndoneBy is not null ? DrRunStatus.Undone : LastOfRun?.Outcome ?? DrRunStatus.Unfinished,
         StartedAt = _lines.Count == 0 ? Plan.CreatedAt : _lines[0].At,
         EndedAt = LastOfRun is { Event: JournalEvent.Closed } closed ? closed.At : null,

@@ -16,6 +16,8 @@ namespace ZabbixDR.Commands.Runs;
 /// <para>The rollback is a run of its own, with a plan, a journal and an id. It takes over the lock of the first run,
 /// which can then change nothing more and cannot be resumed. If the rollback is interrupted or fails, resume it with
 /// Resume-DrRun.</para>
+/// <para>Restore-DrSite, Restore-DrCluster, Invoke-DrSwitchback and Remove-PgForeignTimeline have no undo, nor has an
+/// undo itself (UndoUnknown). The property CanUndo from Get-DrRun tells it for each run.</para>
 /// <para>After Restore-EtcdSnapshot: if no data was moved yet, it starts etcd where the run had stopped it, replaces a
 /// frozen Patroni with a new process, and deletes what the run left. If data was moved, it freezes Patroni (PostgreSQL
 /// continues to run), stops etcd on all members, puts the old data back, starts etcd and verifies it. It replaces
@@ -33,7 +35,8 @@ namespace ZabbixDR.Commands.Runs;
 /// <para>Shows the rollback of a run. Changes nothing.</para>
 /// </example>
 /// <example>
-/// <code>Get-DrRun | Where-Object Status -eq Failed | Select-Object -First 1 | Undo-DrRun</code>
+/// <code>Get-DrRun | Where-Object { $_.Status -eq 'Failed' -and $_.CanUndo } | Select-Object -First 1 |
+///     Undo-DrRun</code>
 /// <para>Rolls back the newest run that failed.</para>
 /// </example>
 /// <example>
@@ -51,7 +54,7 @@ public sealed class UndoDrRunCommand : RunCmdlet
     /// <summary>Id of the run, from Get-DrRun.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true)]
     [TargetName(TargetKind.Run)]
-    [ArgumentCompleter(typeof(RunCompleter))]
+    [ArgumentCompleter(typeof(UndoCompleter))]
     [ValidateNotNullOrEmpty]
     public string Id { get; set; } = "";
 

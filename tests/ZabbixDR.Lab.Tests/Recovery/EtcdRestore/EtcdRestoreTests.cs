@@ -483,7 +483,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
 
         Assert.Equal("StepFailed", failed.FullyQualifiedErrorId.Split(',')[0]);
         Assert.Contains(
-            $"{standby} takes writes; the plan makes {leader} the leader. Roll back with Undo-DrRun",
+            $"{standby} takes writes; the plan makes {leader} the leader. Roll the run back",
             failed.Exception.ToString(),
             StringComparison.Ordinal);
         Assert.Equal(

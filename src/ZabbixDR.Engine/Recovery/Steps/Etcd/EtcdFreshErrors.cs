@@ -82,7 +82,7 @@ internal static class EtcdFreshErrors
         null,
         "Reading Patroni's dynamic configuration",
         found is null ? "no source has it any more" : $"{found.Source} has changed since the plan was made",
-        "Undo the run with Undo-DrRun, and start again.");
+        "Do not resume the run: start a new one.");
 
     /// <error>Patroni's configuration has no password for its etcd user.</error>
     public static DrException PatroniPasswordMissing(string node, string file) => DrException.Of(

@@ -94,7 +94,7 @@ internal static class EtcdRestoreErrors
         first,
         "Checking that the primary is still the one of the plan",
         $"{found}; the plan makes {first} the leader",
-        advice ?? "Roll back with Undo-DrRun, and start again. "
+        advice ?? "Roll the run back, and start again. "
             + "The undo makes the server that takes writes now the leader, or else the one with the newest data. "
             + "If this run is an undo itself, abandon it with Remove-DrLock, and start another.");
 }

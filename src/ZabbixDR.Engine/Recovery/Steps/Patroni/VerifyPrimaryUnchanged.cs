@@ -111,7 +111,7 @@ internal sealed record VerifyPrimaryUnchanged : RunStep
         First,
         What,
         "Patroni was paused since the plan was made, and would start no server",
-        $"Run patronictl resume on {First}, and resume the run with Resume-DrRun. Or roll back with Undo-DrRun.");
+        $"Run patronictl resume on {First}, and resume the run with Resume-DrRun.");
 
     // Patroni demotes the primary when etcd is gone. If no server takes writes, it is still the primary as long as no
     // other is ahead of it.

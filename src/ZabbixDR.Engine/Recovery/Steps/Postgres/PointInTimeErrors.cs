@@ -45,8 +45,9 @@ internal static class PointInTimeErrors
             node,
             what,
             $"the recovered server has no usable database {database}: {failure.Finding}",
-            "If that database was dropped: PostgreSQL deletes its files just before the commit. Run Undo-DrRun, "
-                + "find the transaction with Find-PgRecoveryTarget, and pipe it into Restore-PgPointInTime -Exclusive.",
+            "If that database was dropped: PostgreSQL deletes its files just before the commit. Then do not "
+                + "resume the run. Find the transaction with Find-PgRecoveryTarget, "
+                + "and pipe it into Restore-PgPointInTime -Exclusive.",
             failure);
 
     /// <error>The user declined the cutover to the recovered data.</error>

@@ -135,7 +135,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
         What,
         missing,
         $"The last commits are in {Server.Elsewhere}/pg_wal only. "
-            + "Undo the run with Undo-DrRun. Then find out why archiving does not work (Get-PgArchiverStatus).");
+            + "Do not use this data. Find out why archiving does not work (Get-PgArchiverStatus).");
 
     private static string Describe(RecoveryLog log)
     {
@@ -177,8 +177,8 @@ internal sealed record RecoverToTarget : StandaloneServerStep
 
         var exitCode = reading.ExitCode is { } code ? $", exit code {code}" : "";
         var old = Server.Elsewhere is null
-            ? $"{Server.DataDirectory} has the restored data. Fix the cause and resume the run, or see Undo-DrRun."
-            : "The data in use is kept: see Undo-DrRun.";
+            ? $"{Server.DataDirectory} has the restored data. Fix the cause and resume the run."
+            : "The data in use is kept.";
         return DrException.Of(
             DrErrorKind.InvalidData,
             Node,
@@ -198,7 +198,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
         log.Stop is null
             ? "PostgreSQL recovered, and its log names no target where it stopped"
             : $"PostgreSQL did not stop at the target: it stopped {log.Stop}",
-        "Do not use this data. Undo the run with Undo-DrRun.");
+        "Do not use this data, and do not resume the run: start a new recovery.");
 
     /// <error>It cannot be verified where the recovery stopped, because its log was lost.</error>
     private DrException RecoveryUnproven() => DrException.Of(
@@ -207,7 +207,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
         What,
         "PostgreSQL accepts connections, and its log reports no recovery: "
             + "the recovery had ended before, and the log with the stop position was lost when the node lost power",
-        "Do not use this unverified data. Undo the run with Undo-DrRun. Then recover again.");
+        "Do not use this unverified data, and do not resume the run: start a new recovery.");
 
     private static string Tail(string output)
     {

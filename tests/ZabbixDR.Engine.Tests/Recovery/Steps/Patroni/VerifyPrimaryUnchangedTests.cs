@@ -48,7 +48,7 @@ public sealed class VerifyPrimaryUnchangedTests
         Assert.Equal(("PrimaryMoved", DrErrorKind.Precondition, First), (refused.Id, refused.Kind, refused.Node));
         Assert.Contains(
             $"pg-a takes none, timeline 1, at 0/3000000; pg-b takes none, timeline {timeline}, "
-                + $"at {new PgLsn(position)}; the plan makes pg-a the leader. Roll back with Undo-DrRun",
+                + $"at {new PgLsn(position)}; the plan makes pg-a the leader. Roll the run back",
             refused.Message,
             StringComparison.Ordinal);
     }
