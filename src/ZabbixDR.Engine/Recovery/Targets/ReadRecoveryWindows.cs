@@ -29,7 +29,7 @@ public static class ReadRecoveryWindows
         RunAsync(deployment, repository, null, timeLimit, cancellation);
 
     /// <summary>Reads the windows, and includes one backup set even if it has page errors.</summary>
-    internal static async Task<RecoveryWindows> RunAsync(
+    public static async Task<RecoveryWindows> RunAsync(
         DeploymentSession deployment, int? repository, string? set, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var read = await ReadRepositories.RunAsync(deployment, repository, timeLimit, cancellation)

@@ -31,7 +31,7 @@ public static class RecoveryJudge
     {
         var windows = await ReadRecoveryWindows.RunAsync(
             deployment, null, ReadRepositories.DefaultTimeLimit, cancellation).ConfigureAwait(false);
-        return await RunAsync(deployment, target, windows, null, cancellation).ConfigureAwait(false);
+        return await RunAsync(deployment, target, windows, null, null, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -40,14 +40,15 @@ public static class RecoveryJudge
     /// <param name="deployment">The deployment.</param>
     /// <param name="target">The target.</param>
     /// <param name="windows">The recovery windows, from <see cref="ReadRecoveryWindows"/>.</param>
+    /// <param name="set">The backup set to restore; null for the last one that reaches the target.</param>
     /// <param name="timeline">The timeline to follow; null for the cluster's current one.</param>
     /// <param name="cancellation">Cancels the check.</param>
     /// <exception cref="DrException">Archived WAL that the answer depends on could not be read.</exception>
     public static async Task<PgRecoveryTarget> RunAsync(
-        DeploymentSession deployment, RecoveryTarget target, RecoveryWindows windows, int? timeline,
+        DeploymentSession deployment, RecoveryTarget target, RecoveryWindows windows, string? set, int? timeline,
         CancellationToken cancellation)
     {
-        var search = new RecoverySearch(target, null, null, timeline);
+        var search = new RecoverySearch(target, set, null, timeline);
         var verdict = await JudgeAsync(deployment, search, windows, archiving: null, cancellation)
             .ConfigureAwait(false);
         return new PgRecoveryTarget

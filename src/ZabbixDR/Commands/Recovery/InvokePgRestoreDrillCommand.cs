@@ -93,7 +93,7 @@ public sealed class InvokePgRestoreDrillCommand : RecoveryTargetCmdlet
     public TimeSpan Timeout { get; set; } = DrillRequest.DefaultTimeLimit;
 
     /// <inheritdoc/>
-    protected override async Task RecoverAsync(CancellationToken cancellation)
+    protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
         var drill = await RunDrill.PrepareAsync(Deployment, Request(), cancellation);
         if (AskToChange(drill.Node.Name, drill.Action) is not { } permit)

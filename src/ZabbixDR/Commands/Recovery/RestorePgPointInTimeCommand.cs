@@ -150,7 +150,7 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     protected override bool TakesOneInput => true;
 
     /// <inheritdoc/>
-    protected override async Task RecoverAsync(CancellationToken cancellation)
+    protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
         var request = new PointInTimeRequest(
             Target?.Target ?? GivenTarget(), BackupSet ?? Target?.Set, Repository ?? Target?.Repository,

@@ -104,7 +104,7 @@ public sealed class RestorePgTableCommand : RecoveryTargetCmdlet
     protected override bool TakesOneInput => true;
 
     /// <inheritdoc/>
-    protected override async Task RecoverAsync(CancellationToken cancellation)
+    protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
         var restore = await RestoreTable.PrepareAsync(Deployment, Request(), cancellation);
         if (AskToChange(restore.Description, "Restore the table?", $"Restore table {Table}") is not { } permit)

@@ -1,5 +1,4 @@
 using System.Management.Automation;
-using ZabbixDR.Completers;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
@@ -35,9 +34,13 @@ namespace ZabbixDR.Commands.Recovery;
 /// <seealso cref="GetPgRecoveryWindowCommand"/>
 /// <seealso cref="FindPgRecoveryTargetCommand"/>
 /// <seealso cref="RestorePgPointInTimeCommand"/>
+/// <example>
+/// <code>Get-PgBackRestBackup -Type Full -Latest | Test-PgRecoveryTarget -Immediate</code>
+/// <para>Tells if the cluster can be restored to the end of the newest full backup.</para>
+/// </example>
 [Cmdlet(VerbsDiagnostic.Test, "PgRecoveryTarget", DefaultParameterSetName = "Time")]
 [OutputType(typeof(PgRecoveryTarget))]
-public sealed class TestPgRecoveryTargetCommand : DeploymentCmdlet
+public sealed class TestPgRecoveryTargetCommand : RecoveryTargetCmdlet
 {
     /// <summary>
     /// Time to recover to, with its offset: 2026-03-14 02:40:00+00. Everything committed up to and including this time
@@ -47,33 +50,7 @@ public sealed class TestPgRecoveryTargetCommand : DeploymentCmdlet
     [Moment]
     [ValidateNotNullOrEmpty]
     [Alias("Time")]
-    public string TargetTime { get; set; } = "";
-
-    /// <summary>Time zone of -TargetTime if it has no offset, such as Europe/Berlin.</summary>
-    [Parameter(ParameterSetName = "Time")]
-    [ArgumentCompleter(typeof(TimeZoneCompleter))]
-    [ValidateNotNullOrEmpty]
-    public string? TimeZone { get; set; }
-
-    /// <summary>LSN (WAL position) to recover to, as PostgreSQL writes it: 0/1F000028.</summary>
-    [Parameter(Mandatory = true, ParameterSetName = "Lsn")]
-    [Form(TextForm.WalPosition)]
-    [Alias("Lsn")]
-    public string TargetLsn { get; set; } = "";
-
-    /// <summary>Number of the transaction to recover to, 3 or higher.</summary>
-    [Parameter(Mandatory = true, ParameterSetName = "Xid", ValueFromPipelineByPropertyName = true)]
-    [ValidateRange(3u, uint.MaxValue)]
-    [Alias("Xid")]
-    public uint TargetXid { get; set; }
-
-    /// <summary>
-    /// Restore point to recover to, by the name given to pg_create_restore_point(). Up to 63 characters.
-    /// </summary>
-    [Parameter(Mandatory = true, ParameterSetName = "Name")]
-    [ValidateLength(1, RecoveryTarget.LongestName)]
-    [Alias("Name")]
-    public string TargetName { get; set; } = "";
+    public override string TargetTime { get; set; } = "";
 
     /// <summary>Transaction from Find-PgRecoveryTarget. Add -Exclusive to test the point just before it.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Transaction", ValueFromPipeline = true)]
@@ -85,17 +62,7 @@ public sealed class TestPgRecoveryTargetCommand : DeploymentCmdlet
     [Parameter(ParameterSetName = "Time")]
     [Parameter(ParameterSetName = "Lsn")]
     [Parameter(ParameterSetName = "Xid")]
-    public SwitchParameter Exclusive { get; set; }
-
-    /// <summary>Timeline to follow. Default: the one that the cluster is on.</summary>
-    [Parameter(ValueFromPipelineByPropertyName = true)]
-    [ValidateRange(1, int.MaxValue)]
-    public int? TargetTimeline { get; set; }
-
-    /// <summary>Number of the repository, 1 to 256. Default: all repositories.</summary>
-    [Parameter]
-    [ValidateRange(1, 256)]
-    public int? Repository { get; set; }
+    public override SwitchParameter Exclusive { get; set; }
 
     /// <summary>
     /// Maximum time to list one repository, such as 10m; up to 49d. More files need more time. Default: 5 minutes.
@@ -105,29 +72,24 @@ public sealed class TestPgRecoveryTargetCommand : DeploymentCmdlet
     public TimeSpan Timeout { get; set; } = TimeSpan.FromMinutes(5);
 
     /// <inheritdoc/>
-    protected override async Task ProcessAsync(CancellationToken cancellation)
+    protected override void CheckPipedTarget()
     {
         if (Transaction is not null && !Exclusive)
         {
-            throw RecoveryTargetCmdlet.ExclusiveMissing(Transaction.Xid);
+            throw ExclusiveMissing(Transaction.Xid);
         }
+    }
 
-        var target = GivenTarget();
-        var windows = await ReadRecoveryWindows.RunAsync(Deployment, Repository, Timeout, cancellation);
+    /// <inheritdoc/>
+    protected override async Task ProcessTargetAsync(CancellationToken cancellation)
+    {
+        var target = Transaction is null ? GivenTarget() : RecoveryTarget.ToTransaction(Transaction.Xid, Exclusive);
+        var windows = await ReadRecoveryWindows.RunAsync(Deployment, Repository, BackupSet, Timeout, cancellation);
         foreach (var failure in windows.Failures)
         {
             WriteFailure(failure);
         }
 
-        WriteObject(await RecoveryJudge.RunAsync(Deployment, target, windows, TargetTimeline, cancellation));
+        WriteObject(await RecoveryJudge.RunAsync(Deployment, target, windows, BackupSet, TargetTimeline, cancellation));
     }
-
-    private RecoveryTarget GivenTarget() => ParameterSetName switch
-    {
-        "Time" => RecoveryTarget.To(Engine.Recovery.Targets.TargetTime.Parse(TargetTime, TimeZone), Exclusive),
-        "Lsn" => RecoveryTarget.To(PgLsn.Parse(TargetLsn), Exclusive),
-        "Xid" => RecoveryTarget.ToTransaction(TargetXid, Exclusive),
-        "Transaction" => RecoveryTarget.ToTransaction(Transaction!.Xid, Exclusive),
-        _ => RecoveryTarget.ToName(TargetName),
-    };
 }

@@ -5,7 +5,7 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Pipeline.Cmdlets;
 
-/// <summary>A cmdlet that recovers PostgreSQL to a target.</summary>
+/// <summary>A cmdlet that takes a recovery target.</summary>
 public abstract class RecoveryTargetCmdlet : RunCmdlet
 {
     /// <summary>
@@ -14,7 +14,8 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = "Time")]
     [Moment]
     [ValidateNotNullOrEmpty]
-    public string TargetTime { get; set; } = "";
+    [Alias("Time")]
+    public virtual string TargetTime { get; set; } = "";
 
     /// <summary>Time zone of -TargetTime if it has no offset, such as Europe/Berlin.</summary>
     [Parameter(ParameterSetName = "Time")]
@@ -25,6 +26,7 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     /// <summary>LSN (WAL position) to recover to, as PostgreSQL writes it: 0/1F000028.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Lsn")]
     [Form(TextForm.WalPosition)]
+    [Alias("Lsn")]
     public string TargetLsn { get; set; } = "";
 
     /// <summary>
@@ -42,6 +44,7 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     [Parameter(Mandatory = true, ParameterSetName = "Name")]
     [ValidateLength(1, RecoveryTarget.LongestName)]
     [Form(TextForm.OneLine)]
+    [Alias("Name")]
     public string TargetName { get; set; } = "";
 
     /// <summary>Recovers to the end of the backup, where the set is consistent for the first time.</summary>
@@ -59,7 +62,7 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     [Parameter(ParameterSetName = "Time")]
     [Parameter(ParameterSetName = "Lsn")]
     [Parameter(ParameterSetName = "Xid")]
-    public SwitchParameter Exclusive { get; set; }
+    public virtual SwitchParameter Exclusive { get; set; }
 
     /// <summary>
     /// Label of the backup set to restore. Default: the last one that was complete at the target. A drill without a
@@ -71,8 +74,9 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     [Form(TextForm.BackupLabel)]
     public string? BackupSet { get; set; }
 
-    /// <summary>Number of the repository to use. Default: any repository.</summary>
+    /// <summary>Number of the repository to use, 1 to 256. Default: any repository.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
+    [ValidateRange(1, 256)]
     public int? Repository { get; set; }
 
     /// <summary>Timeline to follow. Default: the one that the cluster is on.</summary>
@@ -83,27 +87,36 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     /// <inheritdoc/>
     protected sealed override Task ProcessAsync(CancellationToken cancellation)
     {
+        CheckPipedTarget();
+        return ProcessTargetAsync(cancellation);
+    }
+
+    /// <summary>Refuses an object from the pipeline that does not say clearly where to recover to.</summary>
+    protected virtual void CheckPipedTarget()
+    {
         if (ParameterSetName == "Xid" && MyInvocation.ExpectingInput && BackupSet is null && !Exclusive)
         {
             throw ExclusiveMissing(TargetXid);
         }
 
         // Many objects have a Repository, such as a recovery window. That alone names neither a set nor a target.
-        var isNamed = !MyInvocation.ExpectingInput || BackupSet is not null || ParameterSetName is "Xid" or "Target";
-        return isNamed ? RecoverAsync(cancellation) : throw TargetUnset();
+        if (MyInvocation.ExpectingInput && BackupSet is null && ParameterSetName is not ("Xid" or "Target"))
+        {
+            throw TargetUnset();
+        }
     }
 
     /// <summary>The error for a transaction from the pipeline without <c>-Exclusive</c>.</summary>
     /// <error>A piped transaction needs -Exclusive, or the recovery would keep its changes.</error>
-    internal static DrException ExclusiveMissing(uint transaction) => DrException.Of(
+    private protected static DrException ExclusiveMissing(uint transaction) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
         $"Reading the recovery target, transaction {transaction}",
         "a recovery to this transaction would keep its changes",
         $"Add -Exclusive to recover to just before it. To keep them, use -TargetXid {transaction}.");
 
-    /// <summary>Recovers to the target.</summary>
-    protected abstract Task RecoverAsync(CancellationToken cancellation);
+    /// <summary>Does the work for one target.</summary>
+    protected abstract Task ProcessTargetAsync(CancellationToken cancellation);
 
     /// <summary>The target from the parameters.</summary>
     protected RecoveryTarget GivenTarget() => ParameterSetName switch

@@ -112,6 +112,29 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [Fact]
+    public async Task A_target_is_tested_with_the_parameters_that_restore_it()
+    {
+        var time = await LoseAsync();
+        await new LabPgBackRest(Lab).ArchiveWalAsync(Leader);
+        const string Script =
+            """
+            param($t)
+            $t | Test-PgRecoveryTarget
+            (Find-PgRecoveryTarget $t)[-1] | Test-PgRecoveryTarget -Exclusive
+            Get-PgBackRestBackup -Latest | Test-PgRecoveryTarget -Immediate
+            Test-PgRecoveryTarget -Latest
+            Test-PgRecoveryTarget -Time $t -BackupSet 20200101-000000F
+            Restore-PgPointInTime -Time $t -WhatIf
+            """;
+
+        var targets = Fixture.Session.Run(Script, time).Require().As<PgRecoveryTarget>();
+
+        Assert.Equal(
+            ["Time True", "Xid True", "Immediate True", "Latest True", "Time False"],
+            targets.Select(one => $"{one.Target.Kind} {one.IsReachable}"));
+    }
+
+    [Fact]
     public async Task A_saved_plan_and_a_resumed_run_clean_up_after_a_no_and_return_the_result_of_the_recovery()
     {
         const string Undone = "The run is undone. The service runs as before.";
