@@ -24,6 +24,10 @@ internal sealed class CompiledCode
     public IEnumerable<TypeDefinition> PublicTypes =>
         _module.GetTypes().Where(type => type.IsPublic || type.IsNestedPublic);
 
+    /// <summary>Its types that declare an accessor to a private member of another type.</summary>
+    public IEnumerable<TypeDefinition> Accessors => _module.GetTypes().Where(type => type.Methods
+        .SelectMany(method => method.CustomAttributes).Any(one => one.AttributeType.Name == "UnsafeAccessorAttribute"));
+
     /// <summary>Its string literals, each with its namespace and the method that takes it as last argument.</summary>
     public IEnumerable<(string Text, string Namespace, MethodReference? TakenBy)> Literals =>
         from type in _module.GetTypes()

@@ -64,6 +64,14 @@ public sealed class EngineTests
         Assert.Empty(advising.Except(allowed));
     }
 
+    [Fact]
+    public void One_type_reaches_the_private_members_of_the_SSH_library()
+    {
+        var reflecting = Staged.Engine.References.Where(use => use.To.Name == "BindingFlags").Select(use => use.From);
+
+        Assert.Equal(["SshNetInternals"], reflecting.Union(Staged.Engine.Accessors).Select(type => type.Name));
+    }
+
     internal static IEnumerable<string> CallersOf(string method, params CompiledCode[] codes) =>
         codes.SelectMany(code => code.References)
             .Where(reference => reference.Member == method).Select(reference => reference.From.FullName).Distinct();

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using System.Reflection;
 using Renci.SshNet;
 
 namespace ZabbixDR.Engine.Nodes.Ssh;
@@ -10,25 +9,15 @@ namespace ZabbixDR.Engine.Nodes.Ssh;
 /// </summary>
 internal static class SilenceLimit
 {
-    private const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;
     private const int TcpLevel = 6;
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
-
-    private static readonly PropertyInfo? s_session = typeof(BaseClient).GetProperty("Session", Private);
-    private static readonly FieldInfo? s_socket =
-        typeof(BaseClient).Assembly.GetType("Renci.SshNet.Session")?.GetField("_socket", Private);
-
-    /// <summary>
-    /// Whether this version of SSH.NET has the members that are read here. Otherwise a dead host is only noticed late.
-    /// </summary>
-    public static bool IsKnown => s_session is not null && s_socket?.FieldType == typeof(Socket);
 
     /// <summary>
     /// Sets the limit for a connected client. Something must be sent regularly: its keep-alive messages.
     /// </summary>
     public static void Set(SshClient client)
     {
-        if (SocketOf(client) is not { } socket)
+        if (SshNetInternals.SocketOf(client) is not { } socket)
         {
             return;
         }
@@ -52,7 +41,8 @@ internal static class SilenceLimit
         Span<byte> info = stackalloc byte[8];
         try
         {
-            return OperatingSystem.IsLinux() && SocketOf(client)?.GetRawSocketOption(TcpLevel, Info, info) > 2
+            return OperatingSystem.IsLinux()
+                && SshNetInternals.SocketOf(client)?.GetRawSocketOption(TcpLevel, Info, info) > 2
                 && info[2] >= Repeats;
         }
         catch (Exception error) when (error is SocketException or ObjectDisposedException)
@@ -60,7 +50,4 @@ internal static class SilenceLimit
             return false;
         }
     }
-
-    private static Socket? SocketOf(SshClient client) =>
-        IsKnown && s_session!.GetValue(client) is { } session ? s_socket!.GetValue(session) as Socket : null;
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Renci.SshNet;
 using Renci.SshNet.Common;
 using ZabbixDR.Engine.Nodes.Processes;
@@ -8,6 +7,10 @@ namespace ZabbixDR.Engine.Nodes.Ssh;
 /// <summary>A command on a channel of an SSH connection.</summary>
 internal sealed class SshProcess : INodeProcess
 {
+    // SSH.NET announces 2 GiB. sshd then keeps the unread data in a buffer that it moves for every 32 KiB, which makes
+    // a stream many times slower. This is OpenSSH's default (channels.h, CHAN_SES_WINDOW_DEFAULT). SSH.NET renews it
+    // when it is nearly used up. At a round trip of 40 ms, that allows 50 MB/s.
+    private const uint Window = 2 * 1024 * 1024;
     private readonly SshCommand _command;
     private readonly ChannelOutput _output;
     private readonly ChannelOutput _error;
@@ -18,9 +21,9 @@ internal sealed class SshProcess : INodeProcess
         _command = command;
         _output = new ChannelOutput(line.OutputMark);
         _error = new ChannelOutput(line.ErrorMark);
-        SetOutput(command, _output);
-        SetError(command, _error);
-        ChannelWindow.Narrow(command);
+        SshNetInternals.SetOutput(command, _output);
+        SshNetInternals.SetError(command, _error);
+        SshNetInternals.SetWindow(command, Window);
 
         // The task ends with the channel. Cancelling uses Abort, which does not wait for the program.
         Ended = EndAsync(command.ExecuteAsync(CancellationToken.None));
@@ -82,13 +85,6 @@ internal sealed class SshProcess : INodeProcess
             return Stream.Null;
         }
     }
-
-    // SSH.NET has no public member to replace a channel's streams. The lock file pins its version.
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "set_OutputStream")]
-    private static extern void SetOutput(SshCommand command, Stream output);
-
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "set_ExtendedOutputStream")]
-    private static extern void SetError(SshCommand command, Stream error);
 
     private async Task<ProcessEnd> EndAsync(Task execution)
     {

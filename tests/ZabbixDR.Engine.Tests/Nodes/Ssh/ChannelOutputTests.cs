@@ -98,10 +98,6 @@ public sealed class ChannelOutputTests
         await Assert.ThrowsAsync<NotSupportedException>(() => copy.WaitAsync(s_limit));
     }
 
-    [Fact]
-    public void The_SSH_library_has_the_members_that_we_set() =>
-        Assert.True(ChannelWindow.IsKnown && SilenceLimit.IsKnown);
-
     private sealed class SlowStream : MemoryStream
     {
         public TaskCompletionSource Reached { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
