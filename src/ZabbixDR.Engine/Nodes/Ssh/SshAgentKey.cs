@@ -1,41 +1,32 @@
-using System.Text;
 using Renci.SshNet;
 using Renci.SshNet.Security;
 
 namespace ZabbixDR.Engine.Nodes.Ssh;
 
-/// <summary>A key in an agent.</summary>
-internal sealed class SshAgentKey : IPrivateKeySource
+/// <summary>A key or certificate in an agent. A failed signature is told apart from a failed connection.</summary>
+internal sealed class SshAgentKey(SshAgent agent, IPrivateKeySource key) : IPrivateKeySource
 {
-    // The agent's flags for RSA (draft-ietf-sshm-ssh-agent, 3.6.1). SHA-1 is not offered: current servers reject it.
-    private const uint Sha256 = 2;
-    private const uint Sha512 = 4;
+    public IReadOnlyCollection<HostAlgorithm> HostKeyAlgorithms { get; } =
+        [.. key.HostKeyAlgorithms.Select(algorithm => new Algorithm(agent, algorithm))];
 
-    public SshAgentKey(SshAgent agent, byte[] publicKey)
+    public byte[] PublicKey => HostKeyAlgorithms.First().Data;
+
+    private sealed class Algorithm(SshAgent agent, HostAlgorithm inner) : HostAlgorithm(inner.Name)
     {
-        PublicKey = publicKey;
-        HostKeyAlgorithms = Encoding.ASCII.GetString(new SshReader(publicKey).String()) switch
+        public override byte[] Data => inner.Data;
+
+        public override byte[] Sign(byte[] data)
         {
-            "ssh-rsa" =>
-            [
-                new Algorithm("rsa-sha2-512", agent, publicKey, Sha512),
-                new Algorithm("rsa-sha2-256", agent, publicKey, Sha256),
-            ],
-            var type => [new Algorithm(type, agent, publicKey, 0)],
-        };
-    }
+            try
+            {
+                return inner.Sign(data);
+            }
+            catch (Exception error) when (agent.FailureOf(error) is { } failure)
+            {
+                throw failure;
+            }
+        }
 
-    public byte[] PublicKey { get; }
-
-    public IReadOnlyCollection<HostAlgorithm> HostKeyAlgorithms { get; }
-
-    private sealed class Algorithm(string name, SshAgent agent, byte[] key, uint flags) : HostAlgorithm(name)
-    {
-        public override byte[] Data => key;
-
-        public override byte[] Sign(byte[] data) => agent.Sign(key, data, flags);
-
-        public override bool VerifySignature(byte[] data, byte[] signature) =>
-            throw new NotSupportedException("An agent cannot verify signatures.");
+        public override bool VerifySignature(byte[] data, byte[] signature) => inner.VerifySignature(data, signature);
     }
 }

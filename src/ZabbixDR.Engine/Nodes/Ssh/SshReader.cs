@@ -14,9 +14,6 @@ internal sealed class SshReader
     /// <exception cref="InvalidDataException">The data is too short. This holds for all methods.</exception>
     public uint Number() => BinaryPrimitives.ReadUInt32BigEndian(Take(4));
 
-    /// <summary>Reads a byte.</summary>
-    public byte Byte() => Take(1)[0];
-
     /// <summary>Reads a string: its length and its bytes.</summary>
     public byte[] String() => Number() is var length && length <= int.MaxValue
         ? Take((int)length).ToArray()
@@ -24,15 +21,6 @@ internal sealed class SshReader
 
     /// <summary>Skips bytes.</summary>
     public void Skip(int count) => Take(count);
-
-    /// <summary>Encodes a string.</summary>
-    public static byte[] Of(byte[] value)
-    {
-        var data = new byte[4 + value.Length];
-        BinaryPrimitives.WriteUInt32BigEndian(data, (uint)value.Length);
-        value.CopyTo(data, 4);
-        return data;
-    }
 
     private ReadOnlySpan<byte> Take(int count)
     {
