@@ -144,18 +144,9 @@ public sealed record PgBackRestFile
     private static Dictionary<(string Section, string Name), string> Options(string text)
     {
         var options = new Dictionary<(string, string), string>();
-        var section = "";
-        var lines = text.Split('\n').Select(line => line.Trim()).Where(line => line is [not ('#' or ';'), ..]);
-        foreach (var line in lines)
+        foreach (var (section, name, value) in ConfigurationText.Parse(text).Options.Where(one => !IsSecret(one.Name)))
         {
-            if (line is ['[', .. var name, ']'])
-            {
-                section = name;
-            }
-            else if (line.Split('=', 2) is [var key, var value] && !IsSecret(key.Trim()))
-            {
-                options[(section, WithNumber(key.Trim()))] = value.Trim();
-            }
+            options[(section, WithNumber(name))] = value;
         }
 
         return options;
