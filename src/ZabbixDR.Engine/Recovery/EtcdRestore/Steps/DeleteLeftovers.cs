@@ -1,20 +1,12 @@
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Recovery.Steps.Files;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 
 /// <summary>Stops what an undone restore still does beside a member's data, and deletes its files there.</summary>
-internal sealed record DeleteLeftovers : NodeStep
+internal sealed record DeleteLeftovers : DeleteWorkFiles
 {
-    private UnitName Unit => new(Run, Step);
-
-    public required string Run { get; init; }
-    public required string Step { get; init; }
-    public required string Copy { get; init; }
-    public required string New { get; init; }
-
     public static DeleteLeftovers Plan(MemberToPutBack member, string undone)
     {
         var unit = new UnitName(undone, $"restore-{member.Node.Name}");
@@ -36,20 +28,6 @@ internal sealed record DeleteLeftovers : NodeStep
         };
     }
 
-    public override async Task<StepState> LookAsync(CancellationToken cancellation)
-    {
-        if ((await NodeUnits.FindAsync(Seen, Unit, cancellation).ConfigureAwait(false)).State != UnitState.Absent)
-        {
-            return StepState.NotDone($"{Unit} exists");
-        }
-
-        var copy = await NodeFiles.StatAsync(Seen, Copy, cancellation).ConfigureAwait(false);
-        var left = copy ?? await NodeFiles.StatAsync(Seen, New, cancellation).ConfigureAwait(false);
-        return left is null
-            ? StepState.Done("nothing of the run is left there")
-            : StepState.NotDone($"{left.Path} exists");
-    }
-
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         var reading = await NodeUnits.FindAsync(Seen, Unit, cancellation).ConfigureAwait(false);
@@ -58,11 +36,6 @@ internal sealed record DeleteLeftovers : NodeStep
             await NodeUnits.CancelAsync(Changed, Unit, cancellation).ConfigureAwait(false);
         }
 
-        if (reading.State != UnitState.Absent)
-        {
-            await NodeUnits.ForgetAsync(Changed, Unit, cancellation).ConfigureAwait(false);
-        }
-
-        await Changed.RunAsync(AsOwner.Remove(Copy, New), cancellation).ConfigureAwait(false);
+        await base.DoAsync(messages, cancellation).ConfigureAwait(false);
     }
 }

@@ -6,9 +6,9 @@ using ZabbixDR.Engine.Runs;
 namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 
 /// <summary>Deletes the run's own files beside a member's data. The old data stays.</summary>
-internal sealed record DeleteWorkFiles : NodeStep
+internal record DeleteWorkFiles : NodeStep
 {
-    private UnitName Unit => new(Run, Step);
+    protected UnitName Unit => new(Run, Step);
 
     public required string Copy { get; init; }
     public required string New { get; init; }
