@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Postgres;
 
@@ -11,7 +10,7 @@ namespace ZabbixDR.Engine.Observation;
 /// </summary>
 /// <param name="IsPossible">Whether commits can be lost; null if that is not known.</param>
 /// <param name="Why">The reason, as a clause.</param>
-internal sealed partial record CommitLoss(bool? IsPossible, string Why)
+internal sealed record CommitLoss(bool? IsPossible, string Why)
 {
     /// <summary>The bytes of WAL that the server is known to lack: 0 if nothing is lost; null if unknown.</summary>
     public long? Bytes { get; private init; }
@@ -69,12 +68,6 @@ internal sealed partial record CommitLoss(bool? IsPossible, string Why)
         (primary.Senders.FirstOrDefault(sender => sender.Name == state.MemberName(standby))
             ?? primary.Senders.FirstOrDefault(sender => sender.Address == standby.Node.Address))?.State;
 
-    /// <summary>How many of a quorum of standbys a commit waits for: the number after ANY.</summary>
-    public static int QuorumOf(ServerFacts primary) =>
-        Any().Match(primary.SynchronousStandbyNames) is { Success: true } any
-            ? int.Parse(any.Groups[1].Value, CultureInfo.InvariantCulture)
-            : 1;
-
     // The primary itself knows best for whom it waits.
     private static CommitLoss Before(
         DeploymentState state, ServerReading primary, ServerReading next, IReadOnlyCollection<ServerReading> left)
@@ -87,14 +80,15 @@ internal sealed partial record CommitLoss(bool? IsPossible, string Why)
         var voters = facts.Senders.Count(sender => sender.State == PgSyncState.Quorum);
         var votersLeft = left.Count(server => SyncStateOf(state, facts, server) == PgSyncState.Quorum);
         var own = SyncStateOf(state, facts, next);
-        if (own == PgSyncState.Sync || (own == PgSyncState.Quorum && votersLeft > voters - QuorumOf(facts)))
+        var needed = StandbyNames.Parse(facts.SynchronousStandbyNames).Needed;
+        if (own == PgSyncState.Sync || (own == PgSyncState.Quorum && votersLeft > voters - needed))
         {
             return IfCommitsWait(state, primary, $"{next} is synchronous");
         }
 
         return new(true, own switch
         {
-            PgSyncState.Quorum => $"a commit needs only {QuorumOf(facts)} of {voters} standbys",
+            PgSyncState.Quorum => $"a commit needs only {needed} of {voters} standbys",
             _ when facts.SynchronousStandbyNames.Length == 0
                 && state.Patroni?.SynchronousMode is null or PatroniSynchronousMode.Off =>
                 "replication is asynchronous",
@@ -170,7 +164,4 @@ internal sealed partial record CommitLoss(bool? IsPossible, string Why)
         var size = bytes is { } known ? $", at least {ByteSize.ToText(known)} of WAL" : "";
         return IsPossible is null ? $"not known, at most {what}: {Why}" : $"{what}{size}: {Why}";
     }
-
-    [GeneratedRegex(@"^\s*ANY\s+(\d{1,4})", RegexOptions.IgnoreCase)]
-    private static partial Regex Any();
 }

@@ -26,9 +26,9 @@ internal sealed class EtcdClusters
         IsDisputed = _own.Count < newest.Count;
         Rivals = [.. serving.Where(member => _own.TrueForAll(one => !AreTogether(one, member)))];
 
-        var unknown = members.Count(member => member.Endpoint.HasLeader is not false && !isDown(member.Name));
-        var mayHaveQuorum = members.Count == 0 || unknown * 2 > members.Count;
-        Unheard = [.. members.Except(serving).Where(one => one.Endpoint.HasLeader is not false && !isDown(one.Name))];
+        var mayServe = members.Where(member => member.Endpoint.HasLeader is not false && !isDown(member.Name)).ToList();
+        var mayHaveQuorum = members.Count == 0 || mayServe.Count * 2 > members.Count;
+        Unheard = [.. mayServe.Except(serving)];
         HasQuorum = _own.Count == 0 && mayHaveQuorum ? null : _own.Count > 0;
     }
 

@@ -111,7 +111,7 @@ public static class JudgeScenario
     {
         var state = now.State;
         if (state is not { Primary.Facts.Value: { SynchronousStandbyNames.Length: > 0 } facts, Etcd.HasQuorum: true }
-            || CountConfirming(now, facts) >= CommitLoss.QuorumOf(facts)
+            || CountConfirming(now, facts) >= StandbyNames.Parse(facts.SynchronousStandbyNames).Needed
             || CommitLoss.OfSettings(state, state.Primary).IsPossible is true
             || Remainder.WhyCommitsStayBlocked(state) is not { } remedy)
         {

@@ -173,9 +173,8 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
     private bool CommitsWait()
     {
         var left = Standbys.Select(one => CommitLoss.SyncStateOf(state, Facts, one)).ToList();
-        var needed = Math.Max(CommitLoss.QuorumOf(Facts), Facts.Senders.Count(one => one.State == PgSyncState.Sync));
-        return Facts.SynchronousStandbyNames.Length > 0
-            && left.Count(one => one is PgSyncState.Sync or PgSyncState.Quorum) < needed;
+        var needed = StandbyNames.Parse(Facts.SynchronousStandbyNames).Needed;
+        return left.Count(one => one is PgSyncState.Sync or PgSyncState.Quorum) < needed;
     }
 
     // Patroni gives up a synchronous standby when its key in etcd expires, or when PostgreSQL has closed its

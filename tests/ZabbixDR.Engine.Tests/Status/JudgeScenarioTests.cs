@@ -318,6 +318,19 @@ public sealed class JudgeScenarioTests
         Assert.Equal(title, JudgeScenario.Of(state).Title);
     }
 
+    [Theory]
+    [InlineData("2 (pg-siteB, *)")]
+    [InlineData("FIRST 2 (pg-siteB, *)")]
+    [InlineData("ANY 2 (pg-siteB, *)")]
+    public void Commits_that_need_two_standbys_are_blocked_with_one(string names)
+    {
+        var strict = s_healthy with { Config = """ "synchronous_mode_strict": true """ };
+
+        var state = strict.WhereFacts(A, facts => facts with { SynchronousStandbyNames = names });
+
+        Assert.Contains("accepts no commit", JudgeScenario.Of(state).Title, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Commits_that_wait_for_no_standby_are_neither_blocked_nor_safe()
     {
