@@ -1,3 +1,4 @@
+
 namespace ZabbixDR.Engine.Checks;
 
 /// <summary>Makes results. Whoever runs the check adds its id.</summary>
@@ -24,4 +25,18 @@ internal static class Verdict
 
     private static DrCheck Of(CheckStatus status, string? node, string finding) =>
         new() { Id = "", Status = status, Node = node, Finding = finding };
+
+    /// <summary>Passes if the age is within the limit.</summary>
+    /// <param name="node">The node; null if the check is not about one node.</param>
+    /// <param name="subject">The beginning of the finding: "the newest backup, LABEL,".</param>
+    /// <param name="age">The age.</param>
+    /// <param name="limit">The maximum age.</param>
+    /// <param name="remediation">What to do if it is older.</param>
+    public static DrCheck OfAge(string? node, string subject, TimeSpan age, TimeSpan limit, string remediation)
+    {
+        var (expected, actual) = (Ages.Limit(limit), Ages.Text(age));
+        return age <= limit
+            ? Pass(node, expected, actual)
+            : Fail(node, expected, actual, $"{subject} is {actual} old", remediation);
+    }
 }

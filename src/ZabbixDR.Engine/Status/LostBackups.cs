@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Backups.Mounting;
-using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Status;

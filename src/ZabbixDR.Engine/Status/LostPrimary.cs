@@ -1,5 +1,4 @@
 using ZabbixDR.Engine.Backups.Archiving;
-using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Promotion;
 

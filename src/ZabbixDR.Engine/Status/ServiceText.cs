@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Observation;
 

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Promotion;
 

@@ -1,3 +1,4 @@
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>
@@ -52,7 +53,7 @@ internal sealed class ArchiverState : ICheck
             ? "Run Enable-PgWalArchiving: it sets archive_timeout. Without it, a segment waits until it is full."
             : Remedy;
         var result = archiver.LastArchivedTime is { } archived
-            ? Ages.Judge(
+            ? Verdict.OfAge(
                 archiver.Node,
                 $"the last archived segment, {archiver.LastArchivedWal},",
                 archiver.ObservedAt - archived,

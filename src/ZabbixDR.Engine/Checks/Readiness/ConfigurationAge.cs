@@ -1,3 +1,4 @@
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>The newest archive of the configuration files is recent and contains every node.</summary>
@@ -32,6 +33,6 @@ internal sealed class ConfigurationAge : ICheck
         }
 
         var subject = $"the newest archive, {Path.GetFileName(newest.Path)},";
-        return [Ages.Judge(null, subject, age, limit, Remedy) with { Expected = expected }];
+        return [Verdict.OfAge(null, subject, age, limit, Remedy) with { Expected = expected }];
     }
 }

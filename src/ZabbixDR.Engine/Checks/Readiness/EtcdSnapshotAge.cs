@@ -28,7 +28,7 @@ internal sealed class EtcdSnapshotAge : ICheck
             if (snapshot.Status == EtcdSnapshotStatus.Valid)
             {
                 var subject = $"the newest valid snapshot, {file.Name},";
-                var result = Ages.Judge(null, subject, context.Now - file.LastWriteTimeUtc, limit, Remedy);
+                var result = Verdict.OfAge(null, subject, context.Now - file.LastWriteTimeUtc, limit, Remedy);
                 return [damaged is null || result.Status != CheckStatus.Pass ? result : Warn(result, damaged)];
             }
 

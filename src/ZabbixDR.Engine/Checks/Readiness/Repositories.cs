@@ -50,6 +50,6 @@ internal static class Repositories
 
         var subject = $"the newest {kind}, {newest.Label},";
         var remedy = $"Run Invoke-PgBackRestBackup -Type {type}, and find out why the schedule did not run.";
-        return Ages.Judge(null, subject, now - newest.StoppedAt, limit, remedy);
+        return Verdict.OfAge(null, subject, now - newest.StoppedAt, limit, remedy);
     }
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;

@@ -66,19 +66,6 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
     public static string Text(DateTimeOffset time) =>
         string.Create(CultureInfo.InvariantCulture, $"{time.UtcDateTime:yyyy-MM-dd HH:mm:ss.ffffff}Z");
 
-    /// <summary>A duration in its two largest units.</summary>
-    public static string Duration(TimeSpan time)
-    {
-        var culture = CultureInfo.InvariantCulture;
-        return time switch
-        {
-            { TotalMinutes: < 2 } => string.Create(culture, $"{Math.Max(0, time.TotalSeconds):0} s"),
-            { TotalHours: < 2 } => string.Create(culture, $"{time.TotalMinutes:0} min"),
-            { TotalDays: < 2 } => string.Create(culture, $"{(int)time.TotalHours} h {time.Minutes} min"),
-            _ => string.Create(culture, $"{(int)time.TotalDays} d {time.Hours} h"),
-        };
-    }
-
     private static IReadOnlyList<PgRecoveryWindow> Follow(RecoveryWindows windows, RecoverySearch search)
     {
         var followed = windows.Windows.Where(window => IsFollowed(window, search))
@@ -270,7 +257,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
     {
         var sinceThen = windows.Read.Cluster.Primary is null
             ? ""
-            : $" ({Duration(DateTimeOffset.UtcNow - window.UpperEdge)} by now). The primary still has all of it";
+            : $" ({Ages.Text(DateTimeOffset.UtcNow - window.UpperEdge)} by now). The primary still has all of it";
         var accept = window.UpperEdgeLsn is { } last
             ? $"To recover to the state before the gap and lose the rest, use -TargetLsn {last}. "
             : "";

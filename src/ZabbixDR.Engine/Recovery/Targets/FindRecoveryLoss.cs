@@ -52,7 +52,7 @@ internal sealed class FindRecoveryLoss(
             return Unknown;
         }
 
-        var duration = ChooseRecoveryPath.Duration((primary is null ? own.Window.UpperEdge : now) - from);
+        var duration = Ages.Text((primary is null ? own.Window.UpperEdge : now) - from);
         return $"all that was committed since {ChooseRecoveryPath.Text(from)}: {duration}{Transactions(lost)}";
     }
 
