@@ -148,7 +148,7 @@ public static class BackUpConfiguration
     private static long SizeLimit(string directory, int nodes)
     {
         const long Least = 1024 * 1024;
-        var free = FreeSpace.Of(directory);
+        var free = LocalDisk.FreeSpace(directory);
         var share = free / 3 / Math.Max(1, nodes);
         return share >= Least
             ? Math.Min(share, NodeTar.Largest)

@@ -71,7 +71,7 @@ public sealed class EtcdSnapshotSource
         catch (IOException error) when (SnapshotErrors.IsDiskFull(error))
         {
             var needed = status.DbSize + SnapshotHash.ChecksumSize;
-            throw SnapshotErrors.SnapshotDiskFull(_target, folder, needed, FreeSpace.Of(folder));
+            throw SnapshotErrors.SnapshotDiskFull(_target, folder, needed, LocalDisk.FreeSpace(folder));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -81,7 +81,7 @@ public sealed class EtcdSnapshotSource
 
     private void RequireSpace(string folder, long needed)
     {
-        if (FreeSpace.Of(folder) is var free && free < needed)
+        if (LocalDisk.FreeSpace(folder) is var free && free < needed)
         {
             throw SnapshotErrors.SnapshotDiskFull(_target, folder, needed, free);
         }
