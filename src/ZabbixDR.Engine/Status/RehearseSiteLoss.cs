@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Recovery.Failover;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -142,14 +143,9 @@ public sealed class RehearseSiteLoss
         Remediation = hook.IsFound ? null : "Install the program, or correct hooks in the topology file.",
     };
 
-    private static string SiteOf(DrTopology topology, string? site, string? primary)
-    {
-        var sites = topology.Sites.Select(one => one.Name).ToList();
-        return site is null
-            ? topology.Nodes.FirstOrDefault(node => node.Name == primary)?.Site ?? sites[0]
-            : sites.Find(one => one.Equals(site, StringComparison.OrdinalIgnoreCase))
-                ?? throw FailoverErrors.SiteUnknown(site, sites);
-    }
+    private static string SiteOf(DrTopology topology, string? site, string? primary) => site is null
+        ? topology.Nodes.FirstOrDefault(node => node.Name == primary)?.Site ?? topology.Sites[0].Name
+        : SiteNames.Require(topology, site);
 
     // A repository on a host of the lost site is lost with it. Null if none is: pgBackRest then takes the first.
     private static int? RepositoryLeft(DrTopology topology, string lost)

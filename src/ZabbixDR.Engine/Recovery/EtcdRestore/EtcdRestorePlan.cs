@@ -141,7 +141,9 @@ public static class EtcdRestorePlan
         var writable = patronis.Where(patroni => patroni.IsWritable).ToList();
         if (writable.Count > 0)
         {
-            return writable.Count == 1 ? writable[0] : throw EtcdRestoreErrors.SeveralServersWrite(writable);
+            return writable.Count == 1
+                ? writable[0]
+                : throw PointInTimeErrors.SeveralServersWrite(writable.Select(one => one.Node.Name));
         }
 
         if (Array.Find(patronis, patroni => patroni.IsStarting) is { } starting)

@@ -87,7 +87,11 @@ internal static class MembersToRestore
         }
 
         var free = await FreeAsync(node, config.DataDirectory, cancellation).ConfigureAwait(false);
-        return free >= needed ? member : throw EtcdRestoreErrors.EtcdRoomMissing(member, needed, free);
+        const string Purpose = "the snapshot's copy, the restored database and its WAL. The old data is kept";
+        var directory = member.Config.DataDirectory;
+        return free >= needed
+            ? member
+            : throw EtcdRestoreErrors.EtcdRoomMissing(member.Node.Name, directory, needed, free, Purpose);
     }
 
     private static string Describe(EtcdEndpoint endpoint) => endpoint switch

@@ -15,14 +15,6 @@ internal static class FailoverErrors
 
     private const string NothingChanged = "Nothing was changed.";
 
-    /// <error>The topology has no such site, or no node there.</error>
-    public static DrException SiteUnknown(string site, IEnumerable<string> known) => DrException.Of(
-        DrErrorKind.InvalidInput,
-        null,
-        Tried(site),
-        "the topology has no such site",
-        $"It has: {string.Join(", ", known)}.");
-
     /// <error>No PostgreSQL node answers at the site that should take over.</error>
     public static DrException SiteHasNoServer(string site, IEnumerable<string> servers) => DrException.Of(
         DrErrorKind.Unreachable,

@@ -11,6 +11,7 @@ using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Failover;
 
@@ -41,7 +42,7 @@ public static class FailoverPlan
     internal static async Task<(DrPlan Plan, IReadOnlyList<string> Warnings)> MakeAsync(
         DeploymentSession deployment, FailoverRequest request, string run, CancellationToken cancellation)
     {
-        var site = RequireSite(deployment.Topology, request.To);
+        var site = SiteNames.Require(deployment.Topology, request.To);
 
         // All at the same time, since each waits for the nodes that are off.
         string[] known = [.. request.Fenced.Where(name => FencedNodes.IsKnown(deployment.Topology, name))];
@@ -135,13 +136,6 @@ public static class FailoverPlan
     {
         var members = found.Repair?.Steps.OfType<VerifyMembersFenced>().SelectMany(step => step.Members) ?? [];
         return [.. members.Concat(FencedNodes.Members(deployment, found.Off)).DistinctBy(member => member.Name)];
-    }
-
-    private static string RequireSite(DrTopology topology, string name)
-    {
-        var sites = topology.Sites.Select(site => site.Name).ToList();
-        return sites.Find(site => string.Equals(site, name, StringComparison.OrdinalIgnoreCase))
-            ?? throw FailoverErrors.SiteUnknown(name, sites);
     }
 
     private static List<ServerReading> RequireLeft(string site, DeploymentState state, bool hasQuorum)

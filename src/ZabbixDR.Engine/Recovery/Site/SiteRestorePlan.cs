@@ -13,6 +13,7 @@ using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Site;
 
@@ -52,7 +53,7 @@ public static class SiteRestorePlan
     {
         var nodes = deployment.Nodes.All.Where(
             node => string.Equals(node.Definition.Site, site, StringComparison.OrdinalIgnoreCase)).ToList();
-        return nodes.Count > 0 ? nodes : throw SiteErrors.SiteUnknown(site, deployment.Topology);
+        return nodes.Count > 0 ? nodes : throw SiteNames.SiteUnknown(deployment.Topology, site);
     }
 
     /// <summary>Makes the plan for a given run id.</summary>

@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Site;
 
@@ -70,7 +71,7 @@ internal sealed record SiteToRebuild(IReadOnlyList<HostToRebuild> Hosts)
 
         if (services.IsPaused && hosts.Exists(host => host.Server is not null))
         {
-            throw SiteErrors.ClusterPaused();
+            throw PointInTimeErrors.ClusterPaused();
         }
 
         var site = new SiteToRebuild(hosts)

@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Switchback;
 
@@ -32,9 +33,7 @@ public static class SwitchbackPlan
     internal static async Task<DrPlan> MakeAsync(
         DeploymentSession deployment, SwitchbackRequest request, string run, CancellationToken cancellation)
     {
-        var sites = deployment.Topology.Sites.Select(one => one.Name).ToList();
-        var site = sites.Find(one => one.Equals(request.To, StringComparison.OrdinalIgnoreCase))
-            ?? throw SiteUnknown(request.To, sites);
+        var site = SiteNames.Require(deployment.Topology, request.To);
         var primary = await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
         var switchover = primary.Node.Definition.Site == site
             ? null
@@ -100,14 +99,6 @@ public static class SwitchbackPlan
 
     private static bool IsSynchronous(PgStandby standby) =>
         standby.SyncState is PgSyncState.Sync or PgSyncState.Quorum;
-
-    /// <error>The topology has no such site, or no node there.</error>
-    private static DrException SiteUnknown(string site, List<string> sites) => DrException.Of(
-        DrErrorKind.NotFound,
-        null,
-        $"Looking for the site {site}",
-        "the topology has no such site",
-        $"Use one of these names: {string.Join(", ", sites)}.");
 
     /// <error>The site has no synchronous standby for the failback.</error>
     private static DrException SiteNotSynchronous(string site, List<PgStandby> standbys)

@@ -33,15 +33,6 @@ internal static class EtcdRestoreErrors
         $"{(programs.Length == 1 ? "it is not" : "neither is")} on the PATH",
         "Install one of the same version as etcd (Debian: etcd-client). Since 3.6, only etcdutl restores.");
 
-    /// <error>An etcd member has too little disk space for the recovery.</error>
-    public static DrException EtcdRoomMissing(MemberToRestore member, long needed, long free) => DrException.Of(
-        DrErrorKind.DiskFull,
-        member.Node.Name,
-        $"Checking the free space in {member.Config.DataDirectory}",
-        $"{ByteSize.ToText(free)} are free, and {ByteSize.ToText(needed)} are needed for the snapshot's copy, "
-            + "the restored database and its WAL. The old data is kept",
-        "Free some space. Nothing was changed.");
-
     /// <error>etcd's member directory is a mount point and cannot be renamed.</error>
     public static DrException EtcdDataIsMountPoint(MemberToRestore member) => DrException.Of(
         DrErrorKind.Precondition,
@@ -58,13 +49,14 @@ internal static class EtcdRestoreErrors
         $"it holds {device}. A frozen Patroni does not feed the watchdog, which would then reset the node",
         "For the time of the restore, set watchdog.mode to off in Patroni's configuration and reload it.");
 
-    /// <error>Split brain: more than one server accepts writes, so the recovery does not start.</error>
-    public static DrException SeveralServersWrite(IEnumerable<PatroniToReplace> writable) => DrException.Of(
-        DrErrorKind.Precondition,
-        null,
-        "Finding the primary",
-        $"more than one server takes writes: {string.Join(", ", writable.Select(one => one.Node.Name))}",
-        "This is a split brain. Fence all but the right one at once: their data diverges with every write.");
+    /// <error>An etcd member has too little disk space for the recovery.</error>
+    public static DrException EtcdRoomMissing(string node, string directory, long needed, long free, string purpose) =>
+        DrException.Of(
+            DrErrorKind.DiskFull,
+            node,
+            $"Checking the free space in {directory}",
+            $"{ByteSize.ToText(free)} are free, and {ByteSize.ToText(needed)} are needed for {purpose}",
+            "Free some space. Nothing was changed.");
 
     /// <error>No server accepts writes, and one that may be the primary is still starting.</error>
     public static DrException ServerStarting(PatroniToReplace server) => DrException.Of(

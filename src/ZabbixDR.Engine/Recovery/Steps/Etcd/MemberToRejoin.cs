@@ -86,6 +86,7 @@ internal sealed record MemberToRejoin(INode Node, string Unit, EtcdMemberConfig 
         var needed = size + WalSegment;
         return free >= needed
             ? size
-            : throw EtcdRepairErrors.EtcdRoomMissing(Node.Name, Config.DataDirectory, needed, free);
+            : throw EtcdRestoreErrors.EtcdRoomMissing(
+                Node.Name, Config.DataDirectory, needed, free, "a copy of the survivor's data");
     }
 }

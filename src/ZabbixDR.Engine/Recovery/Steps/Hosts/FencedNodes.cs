@@ -87,11 +87,11 @@ internal static class FencedNodes
         string.Equals(one, other, StringComparison.OrdinalIgnoreCase);
 
     /// <error>-Fenced names an unknown site, node or member.</error>
-    private static DrException FencedUnknown(string name, IEnumerable<string> known) => DrException.Of(
+    public static DrException FencedUnknown(string name, IEnumerable<string> known) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
         "Checking what is fenced",
-        $"-Fenced {name} is neither a site nor a node",
+        $"-Fenced {name} is neither a site nor a node that can be fenced",
         $"Known names: {string.Join(", ", known)}.");
 
     /// <summary>The error for a node that is on although the operator has fenced it.</summary>

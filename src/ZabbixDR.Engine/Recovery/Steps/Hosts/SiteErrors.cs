@@ -29,22 +29,6 @@ internal static class SiteErrors
         $"everything on {string.Join(", ", nodes.Select(node => node.Name))} works",
         "There is nothing to rebuild. To rebuild a node all the same, stop its services first.");
 
-    /// <error>Patroni is paused, and the recovery needs it to act.</error>
-    public static DrException ClusterPaused() => DrException.Of(
-        DrErrorKind.Precondition,
-        null,
-        Tried,
-        "Patroni is paused, and would build no replica",
-        "Run Resume-PatroniCluster first. Nothing was changed.");
-
-    /// <error>The topology has no such site, or no node there.</error>
-    public static DrException SiteUnknown(string site, DrTopology topology) => DrException.Of(
-        DrErrorKind.NotFound,
-        null,
-        $"Finding the nodes of site {site}",
-        "the topology has no node there",
-        $"Use one of these sites: {string.Join(", ", topology.Sites.Select(one => one.Name))}.");
-
     /// <summary>The error for several hosts that do not answer, or that are not those of the topology.</summary>
     /// <error>A new host cannot be used yet: it does not answer, or lacks packages.</error>
     public static DrException HostsNotPrepared(NodeFailures hosts, DrErrorKind kind) => DrException.Of(

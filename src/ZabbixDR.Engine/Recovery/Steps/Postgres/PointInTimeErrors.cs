@@ -87,7 +87,7 @@ internal static class PointInTimeErrors
     public static DrException SeveralServersWrite(IEnumerable<string> servers) => DrException.Of(
         DrErrorKind.Precondition,
         null,
-        Tried,
+        "Finding the primary",
         $"more than one server takes writes: {string.Join(", ", servers)}",
         "This is a split brain. Fence all but the right one at once: their data diverges with every write. "
             + $"{NothingChanged}");
@@ -96,8 +96,8 @@ internal static class PointInTimeErrors
     public static DrException ClusterPaused() => DrException.Of(
         DrErrorKind.Precondition,
         null,
-        Tried,
-        "Patroni is paused, and would promote no server afterwards",
+        "Checking Patroni",
+        "Patroni is paused, and would neither promote a server nor build a replica",
         $"Run Resume-PatroniCluster first. {NothingChanged}");
 
     /// <error>The target time is in the future.</error>

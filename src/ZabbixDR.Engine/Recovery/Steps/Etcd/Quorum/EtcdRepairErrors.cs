@@ -68,14 +68,6 @@ internal static class EtcdRepairErrors
         "Make sure that it stays off, or that nothing can reach its etcd: switch off its power, or use a firewall. "
             + $"Then confirm it with -Fenced {member}.");
 
-    /// <error>-Fenced names an unknown site, node or member.</error>
-    public static DrException FencedUnknown(string name, IEnumerable<string> known) => DrException.Of(
-        DrErrorKind.InvalidInput,
-        null,
-        Tried,
-        $"-Fenced {name} is neither a site nor a member",
-        $"Known names: {string.Join(", ", known)}.");
-
     /// <error>An etcd member that -Fenced names is still on.</error>
     public static DrException EtcdMemberAnswers(string member, string seen) => DrException.Of(
         DrErrorKind.Precondition,
@@ -100,14 +92,6 @@ internal static class EtcdRepairErrors
         Tried,
         $"how etcd is started on the survivor is not known: {survivor.Obstacle}",
         "Fix that, or name another survivor: -Survivor NAME.");
-
-    /// <error>An etcd member has too little disk space for the recovery.</error>
-    public static DrException EtcdRoomMissing(string node, string directory, long needed, long free) => DrException.Of(
-        DrErrorKind.DiskFull,
-        node,
-        $"Checking the free space in {directory}",
-        $"{ByteSize.ToText(free)} are free, and {ByteSize.ToText(needed)} are needed for a copy of the survivor's data",
-        "Free some space. Nothing was changed.");
 
     /// <error>An etcd member still knows a leader, so the quorum is not lost.</error>
     public static DrException EtcdHasLeader(EtcdEndpoint member) => DrException.Of(

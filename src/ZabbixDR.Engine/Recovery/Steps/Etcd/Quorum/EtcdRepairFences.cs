@@ -43,7 +43,7 @@ internal static class EtcdRepairFences
         ];
         if (fenced.FirstOrDefault(name => !names.Any(known => IsSame(known, name))) is { } unknown)
         {
-            throw EtcdRepairErrors.FencedUnknown(unknown, names);
+            throw FencedNodes.FencedUnknown(unknown, names);
         }
 
         if (silent.Find(one => !IsFenced(one.Name) && !IsFenced(one.Node.Definition.Site)) is { } open)
