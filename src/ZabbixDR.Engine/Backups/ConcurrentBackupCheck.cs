@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
@@ -55,7 +54,7 @@ internal sealed record ConcurrentBackupCheck(IReadOnlyList<RunningBackRest> Runn
         IProgress<OperationProgress>? progress,
         CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         while ((await ReadAsync(deployment, cancellation).ConfigureAwait(false)).Running is [var other, ..])
         {
             if (clock.Elapsed >= limit)
@@ -65,7 +64,7 @@ internal sealed record ConcurrentBackupCheck(IReadOnlyList<RunningBackRest> Runn
 
             var elapsed = clock.Elapsed;
             progress?.Report(new OperationProgress($"Waiting for {other}", elapsed / limit, limit - elapsed));
-            await Task.Delay(Interval, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(Interval, cancellation).ConfigureAwait(false);
         }
     }
 }

@@ -225,7 +225,7 @@ public sealed class InstallPgBackRestConfiguration
 
     private async Task<string> CopyOldAsync(SharedNode node, CancellationToken cancellation)
     {
-        var copy = $"{Path}.{DateTimeOffset.UtcNow.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}";
+        var copy = $"{Path}.{Clock.Now.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}";
         var command = AsOwner.Run(AsOwner.FolderOf(Path), "cp", "-pT", "--", Path, copy);
         await node.RunAsync(command, cancellation).ConfigureAwait(false);
         return copy;

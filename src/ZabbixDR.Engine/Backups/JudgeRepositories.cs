@@ -35,7 +35,7 @@ public static class JudgeRepositories
         var checks = read.Failures.Select(failure => Unread(stanza, failure)).ToList();
         foreach (var repository in read.Repositories)
         {
-            var now = DateTimeOffset.UtcNow;
+            var now = Clock.Now;
             var judge = new RepositoryJudge(stanza, repository, read.Waiting, request.ArchiveDelay, now);
             checks.AddRange(judge.Judge());
             if (request.Full)

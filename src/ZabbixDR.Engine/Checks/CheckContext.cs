@@ -48,7 +48,7 @@ internal sealed class CheckContext
     public CheckThresholds Thresholds { get; }
 
     /// <summary>The time at the start of the run.</summary>
-    public DateTimeOffset Now { get; } = DateTimeOffset.UtcNow;
+    public DateTimeOffset Now { get; } = Clock.Now;
 
     /// <summary>The nodes with a PostgreSQL server.</summary>
     public IReadOnlyList<INode> Servers => Deployment.Nodes.With(NodeRole.Postgres);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
@@ -49,7 +48,7 @@ public static class CheckRun
     internal static async Task<IReadOnlyList<DrCheck>> RunAsync(
         ICheck check, CheckContext context, CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         var results = await TryAsync(check, context, cancellation).ConfigureAwait(false);
         return [.. results.Select(result => Complete(result, check, clock.Elapsed))];
     }
@@ -70,8 +69,7 @@ public static class CheckRun
             return [Verdict.Skipped(null, reason)];
         }
 
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(context.Thresholds.TimeLimit);
+        using var limit = Clock.Limit(context.Thresholds.TimeLimit, cancellation);
         try
         {
             return await check.RunAsync(context, limit.Token).ConfigureAwait(false);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Deployment;
@@ -69,7 +68,7 @@ public static class NodeReadiness
         var results = new List<DrCheck> { Reached(reached, node) with { Duration = found.Elapsed } };
         foreach (var check in checks)
         {
-            var clock = Stopwatch.StartNew();
+            var clock = ElapsedTimer.StartNew();
             var result = isReached
                 ? await AskAsync(context, check, node, cancellation).ConfigureAwait(false)
                 : Verdict.Skipped(node.Name, "the node cannot be reached");

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Security.Cryptography;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Zabbix;
@@ -59,7 +58,7 @@ public static class TestFrontends
     internal static async Task<ZabbixFrontend> TestAsync(
         DrTopology topology, Uri uri, FrontendLogin? login, TimeSpan timeLimit, CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         var authority = topology.Zabbix?.TlsCa;
         Version? version = null;
         string? reason = null;

@@ -59,16 +59,16 @@ public sealed class ConfigurePatroni
         {
             await work.Changes.PatchConfigurationAsync(_patch.Patch, cancellation).ConfigureAwait(false);
             // Patroni answers /config with what its last loop read.
-            for (var end = DateTimeOffset.UtcNow + Found.LoopWait + Found.LoopWait + TimeSpan.FromSeconds(5); ;)
+            for (var end = Clock.Now + Found.LoopWait + Found.LoopWait + TimeSpan.FromSeconds(5); ;)
             {
-                await Task.Delay(s_settling, cancellation).ConfigureAwait(false);
+                await Clock.DelayAsync(s_settling, cancellation).ConfigureAwait(false);
                 var now = await _deployment.Patroni.GetConfigurationAsync(cancellation).ConfigureAwait(false);
                 if (PatroniPatch.IsIn(now.Document, _desired))
                 {
                     return now.Configuration;
                 }
 
-                if (DateTimeOffset.UtcNow > end)
+                if (Clock.Now > end)
                 {
                     throw PatroniConfigurationNotKept(PatroniPatch.Between(now.Document, _desired).Lines);
                 }

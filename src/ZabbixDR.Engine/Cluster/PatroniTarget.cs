@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
@@ -37,8 +36,8 @@ public sealed record PatroniTarget(PatroniMember Member, INode Node)
         Action<string> report,
         CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
-        for (; clock.Elapsed < limit; await Task.Delay(s_pause, cancellation).ConfigureAwait(false))
+        var clock = ElapsedTimer.StartNew();
+        for (; clock.Elapsed < limit; await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false))
         {
             var (status, failure) = await DrException.TryAsync(() => patroni.GetStatusAsync(node, cancellation))
                 .ConfigureAwait(false);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
@@ -61,7 +60,7 @@ public sealed class ResetPatroniMember
         IProgress<OperationProgress> progress,
         CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         var longest = (wait ?? TimeSpan.Zero) + TimeSpan.FromMinutes(2);
         var work = await PatroniWork.BeginAsync(_deployment, [_target.Node], permit, longest, cancellation)
             .ConfigureAwait(false);

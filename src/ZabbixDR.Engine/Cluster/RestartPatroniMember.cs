@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
@@ -70,7 +69,7 @@ public sealed class RestartPatroniMember
         IProgress<OperationProgress> progress,
         CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         var longest = timeLimit + s_settling;
         var work = await PatroniWork.BeginAsync(_deployment, [_target.Node], permit, longest, cancellation)
             .ConfigureAwait(false);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
@@ -109,7 +108,7 @@ public sealed class SwitchPatroniOver
             .ConfigureAwait(false);
         await using (work.ConfigureAwait(false))
         {
-            var clock = Stopwatch.StartNew();
+            var clock = ElapsedTimer.StartNew();
             var result = await RunAsync(work.Changes, timeLimit, progress, cancellation).ConfigureAwait(false);
             await OldLeaderBackAsync(timeLimit, progress, cancellation).ConfigureAwait(false);
             return result with { Elapsed = clock.Elapsed };
@@ -123,9 +122,9 @@ public sealed class SwitchPatroniOver
         IProgress<OperationProgress> progress,
         CancellationToken cancellation)
     {
-        var startedAt = DateTimeOffset.UtcNow;
+        var startedAt = Clock.Now;
         using var watching = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         var lastWrite = LastWriteAsync(clock, watching.Token);
         var firstWrite = FirstWriteAsync(clock, watching.Token);
         try
@@ -134,7 +133,8 @@ public sealed class SwitchPatroniOver
             await changes.SwitchoverAsync(Leader, Candidate, timeLimit, cancellation).ConfigureAwait(false);
             progress.Report(new OperationProgress($"Waiting for PostgreSQL on {Candidate}"));
             var primary = await NewPrimaryAsync(timeLimit, cancellation).ConfigureAwait(false);
-            await Task.WhenAll(lastWrite, firstWrite).WaitAsync(timeLimit, cancellation).ConfigureAwait(false);
+            await Task.WhenAll(lastWrite, firstWrite).WaitAsync(timeLimit, Clock.Provider, cancellation)
+                .ConfigureAwait(false);
             return new PatroniSwitchover
             {
                 Scope = _cluster.Scope,
@@ -156,9 +156,9 @@ public sealed class SwitchPatroniOver
     }
 
     // Takes the time before each question, not after its answer, so that the outage is never reported too short.
-    private async Task<TimeSpan> LastWriteAsync(Stopwatch clock, CancellationToken cancellation)
+    private async Task<TimeSpan> LastWriteAsync(ElapsedTimer clock, CancellationToken cancellation)
     {
-        for (var last = TimeSpan.Zero; ; await Task.Delay(s_pause, cancellation).ConfigureAwait(false))
+        for (var last = TimeSpan.Zero; ; await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false))
         {
             var asked = clock.Elapsed;
             var status = await StatusAsync(_leader, cancellation).ConfigureAwait(false);
@@ -171,7 +171,7 @@ public sealed class SwitchPatroniOver
         }
     }
 
-    private async Task<TimeSpan> FirstWriteAsync(Stopwatch clock, CancellationToken cancellation)
+    private async Task<TimeSpan> FirstWriteAsync(ElapsedTimer clock, CancellationToken cancellation)
     {
         while (true)
         {
@@ -181,7 +181,7 @@ public sealed class SwitchPatroniOver
                 return clock.Elapsed;
             }
 
-            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
         }
     }
 
@@ -192,8 +192,8 @@ public sealed class SwitchPatroniOver
     private async Task<PrimaryNode> NewPrimaryAsync(TimeSpan limit, CancellationToken cancellation)
     {
         DrException? last = null;
-        var clock = Stopwatch.StartNew();
-        for (; clock.Elapsed < limit; await Task.Delay(s_pause, cancellation).ConfigureAwait(false))
+        var clock = ElapsedTimer.StartNew();
+        for (; clock.Elapsed < limit; await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false))
         {
             var (primary, failure) = await DrException.TryAsync(() => FindPrimary.RunAsync(_deployment, cancellation))
                 .ConfigureAwait(false);

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
@@ -40,8 +39,8 @@ public static class BackUpConfiguration
         CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(archives);
-        var clock = Stopwatch.StartNew();
-        var createdAt = DateTimeOffset.UtcNow;
+        var clock = ElapsedTimer.StartNew();
+        var createdAt = Clock.Now;
         var key = archives.Key(cancellation);
         MakeDirectory(directory);
         var made = new ConcurrentBag<NodeSpool>();

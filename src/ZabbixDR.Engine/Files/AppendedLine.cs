@@ -112,7 +112,7 @@ internal static partial class AppendedLine
             }
             catch (IOException) when (waited < s_patience)
             {
-                Thread.Sleep(s_pause);
+                Clock.DelayAsync(s_pause, CancellationToken.None).Wait();
             }
         }
     }

@@ -66,7 +66,7 @@ internal static class PemFiles
         {
             SslPolicyErrors.None => null,
             _ when certificate is null => "it sent no certificate",
-            _ when certificate.NotAfter.ToUniversalTime() < DateTime.UtcNow =>
+            _ when certificate.NotAfter.ToUniversalTime() < Clock.Now.UtcDateTime =>
                 $"its certificate ({certificate.Subject}) expired on {certificate.NotAfter.ToUniversalTime():u}",
             SslPolicyErrors.RemoteCertificateNameMismatch =>
                 $"its certificate ({certificate.Subject}) is not for {host}",

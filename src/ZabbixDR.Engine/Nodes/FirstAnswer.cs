@@ -19,7 +19,7 @@ public static class FirstAnswer
         TimeSpan grace,
         CancellationToken cancellation)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var stop = Clock.Limit(Timeout.InfiniteTimeSpan, cancellation);
         return await Task.WhenAll(nodes.Select(AskOneAsync)).ConfigureAwait(false);
 
         async Task<NodeOutcome<T>> AskOneAsync(INode node)

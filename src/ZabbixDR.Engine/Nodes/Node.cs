@@ -160,8 +160,7 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         NodeCommand command, ChannelUse use, Func<INodeProcess, CancellationToken, Task> drain,
         Func<bool> startAgain, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(command.TimeLimit);
+        using var limit = Clock.Limit(command.TimeLimit, cancellation);
         var start = command.Input is { CanSeek: true } input ? input.Position : 0;
         var hadTerminal = _needsTerminal;
         try

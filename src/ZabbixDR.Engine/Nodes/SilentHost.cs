@@ -21,7 +21,7 @@ internal static class SilentHost
     /// <returns>Whether the host is silent.</returns>
     public static async Task<bool> IsSilentAsync(string host, int port, Task answered)
     {
-        if (await EndsFirstAsync(Task.Delay(s_usual)).ConfigureAwait(false))
+        if (await EndsFirstAsync(Clock.DelayAsync(s_usual, CancellationToken.None)).ConfigureAwait(false))
         {
             return false;
         }
@@ -35,7 +35,8 @@ internal static class SilentHost
 
         using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         var connecting = socket.ConnectAsync(address, port);
-        await Task.WhenAny(connecting, answered, Task.Delay(Limit - s_usual)).ConfigureAwait(false);
+        await Task.WhenAny(connecting, answered, Clock.DelayAsync(Limit - s_usual, CancellationToken.None))
+            .ConfigureAwait(false);
 
         // On a busy machine, the socket knows of an answer before its task does.
         return !answered.IsCompleted && !connecting.IsCompleted && !socket.Poll(0, SelectMode.SelectWrite);

@@ -16,8 +16,7 @@ internal sealed class Deadline : IDisposable
     public Deadline(TimeSpan limit, CancellationToken cancellation)
     {
         (_limit, _cancellation) = (limit, cancellation);
-        _late = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        _late.CancelAfter(limit);
+        _late = Clock.Limit(limit, cancellation);
     }
 
     /// <summary>The time for all answers.</summary>
@@ -66,8 +65,7 @@ internal sealed class Deadline : IDisposable
     public Task<Fact<T>> AskTwiceAsync<T>(string? node, string tried, Func<CancellationToken, Task<T>> question)
         where T : class => AskAsync(node, tried, async late =>
         {
-            using var first = CancellationTokenSource.CreateLinkedTokenSource(late);
-            first.CancelAfter(_limit * 2 / 3);
+            using var first = Clock.Limit(_limit * 2 / 3, late);
             try
             {
                 return await question(first.Token).ConfigureAwait(false);
@@ -83,7 +81,7 @@ internal sealed class Deadline : IDisposable
     /// </summary>
     public async Task<bool> IsOnAsync(INode node, Task<bool> login)
     {
-        await Task.WhenAny(login, Task.Delay(_limit > s_greeting ? _limit - s_greeting : default, _cancellation))
+        await Task.WhenAny(login, Clock.DelayAsync(_limit > s_greeting ? _limit - s_greeting : default, _cancellation))
             .ConfigureAwait(false);
         if (login.IsCompletedSuccessfully && await login.ConfigureAwait(false))
         {
@@ -96,8 +94,7 @@ internal sealed class Deadline : IDisposable
         }
 
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(_cancellation);
-        stop.CancelAfter(s_greeting);
+        using var stop = Clock.Limit(s_greeting, _cancellation);
         try
         {
             await socket.ConnectAsync(address, port, stop.Token).ConfigureAwait(false);

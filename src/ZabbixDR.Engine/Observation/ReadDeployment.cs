@@ -65,7 +65,7 @@ public static class ReadDeployment
             topology, NodeRole.ZabbixServer, node => ZabbixReading.ReadAsync(topology, node, deadline));
         var backups = ReadBackupsAsync(deployment, deadline);
         await Task.WhenAll(nodes, servers, etcd, zabbix, backups).ConfigureAwait(false);
-        return new DeploymentState(new Readings(topology, DateTimeOffset.UtcNow)
+        return new DeploymentState(new Readings(topology, Clock.Now)
         {
             Nodes = await nodes.ConfigureAwait(false),
             Etcd = await etcd.ConfigureAwait(false),

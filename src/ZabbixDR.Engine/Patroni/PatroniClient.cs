@@ -76,7 +76,7 @@ public sealed class PatroniClient : IDisposable
             .Select(outcome => outcome.Value ?? PatroniView.Failed(outcome.Node.Definition, outcome.Failure)).ToList();
         return views.TrueForAll(view => view.Status is null && view.Cluster is null)
             ? throw PatroniSilent(new NodeFailures(views.Select(view => (view.Node.Name, view.Failure!))))
-            : PatroniReading.Cluster(Settings.Scope, views, DateTimeOffset.UtcNow);
+            : PatroniReading.Cluster(Settings.Scope, views, Clock.Now);
     }
 
     /// <summary>
@@ -201,7 +201,7 @@ public sealed class PatroniClient : IDisposable
         catch (DrException closed) when (closed is { Kind: DrErrorKind.Remote, InnerException: HttpRequestException })
         {
             // A healthy Patroni may drop one request right after a change of its configuration.
-            await Task.Delay(TimeSpan.FromMilliseconds(300), cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(TimeSpan.FromMilliseconds(300), cancellation).ConfigureAwait(false);
             status = await ask().ConfigureAwait(false);
         }
 

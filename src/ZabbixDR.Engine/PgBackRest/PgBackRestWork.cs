@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Output;
 
@@ -33,7 +32,7 @@ internal sealed class PgBackRestWork(PgBackRestCommands commands, IChangingNode 
     public async Task MakeStanzaAsync(bool upgrade, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var command = commands.MakeStanza(upgrade, timeLimit);
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         while (true)
         {
             var begun = clock.Elapsed;
@@ -48,7 +47,7 @@ internal sealed class PgBackRestWork(PgBackRestCommands commands, IChangingNode 
                 return;
             }
 
-            await Task.Delay(PushInterval, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(PushInterval, cancellation).ConfigureAwait(false);
         }
     }
 

@@ -61,8 +61,8 @@ internal static class DatabaseProbe
         {
             await stream.WriteAsync(s_request, cancellation).ConfigureAwait(false);
             await stream.FlushAsync(cancellation).ConfigureAwait(false);
-            var count = await stream.ReadAsync(answer, cancellation).AsTask().WaitAsync(s_patience, cancellation)
-                .ConfigureAwait(false);
+            var count = await stream.ReadAsync(answer, cancellation).AsTask()
+                .WaitAsync(s_patience, Clock.Provider, cancellation).ConfigureAwait(false);
             return count == 1 && (char)answer[0] is 'S' or 'N' ? null : Closed;
         }
         catch (TimeoutException)

@@ -188,7 +188,7 @@ internal sealed record StandaloneServer(
         StandaloneState? state;
         do
         {
-            await Task.Delay(s_askInterval, reached.Token).ConfigureAwait(false);
+            await Clock.DelayAsync(s_askInterval, reached.Token).ConfigureAwait(false);
             (state, _) = await DrException.TryAsync(() => StandaloneState.ReadAsync(this, node, reached.Token))
                 .ConfigureAwait(false);
         }

@@ -35,7 +35,7 @@ public static class RunControl
     {
         // The deployment may have changed while the question was open. A run that is being undone may also be active in
         // another session. A saved plan may come from a machine whose clock is ahead.
-        if (plan.Undoes is not null || (DateTimeOffset.UtcNow - plan.CreatedAt).Duration() > s_fresh)
+        if (plan.Undoes is not null || (Clock.Now - plan.CreatedAt).Duration() > s_fresh)
         {
             await PlanControl.RequireFitAsync(deployment, plan, cancellation).ConfigureAwait(false);
         }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
@@ -187,7 +186,7 @@ internal sealed class RunExecutor
         }
 
         cancellation.ThrowIfCancellationRequested();
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         var watch = Watch(step, messages);
         try
         {
@@ -238,7 +237,7 @@ internal sealed class RunExecutor
     private async Task<DrException> TimeOutAsync(DrPlanStep step, WaitReport services, Exception error)
     {
         var state = await LastStateAsync(step).ConfigureAwait(false);
-        using var limit = new CancellationTokenSource(s_lastCheck);
+        using var limit = Clock.Limit(s_lastCheck, CancellationToken.None);
         await TryAsync(() => _work(step).AbandonAsync(limit.Token)).ConfigureAwait(false);
         return RunErrors.StepTimedOut(step, string.Join("; ", services.Errors.Prepend(state)), error);
     }
@@ -256,7 +255,7 @@ internal sealed class RunExecutor
         var unwritten = await TryAsync(() => CloseAsync(outcome)).ConfigureAwait(false);
         var at = _history.Describe().At is { } next ? Plan.Steps.First(step => step.Id == next.Step) : null;
         failure ??= _errors.StepStopped(at, null);
-        using var limit = new CancellationTokenSource(s_release);
+        using var limit = Clock.Limit(s_release, CancellationToken.None);
         if (!isUntouched)
         {
             if (LockAdvice.In(failure.Remedy) is [_, ..] advised)
@@ -286,7 +285,7 @@ internal sealed class RunExecutor
 
     private async Task<string> LastStateAsync(DrPlanStep step)
     {
-        using var limit = new CancellationTokenSource(s_lastCheck);
+        using var limit = Clock.Limit(s_lastCheck, CancellationToken.None);
         try
         {
             return (await _work(step).LookAsync(limit.Token).ConfigureAwait(false)).Detail;
@@ -328,7 +327,7 @@ internal sealed class RunExecutor
             }
             catch (DrException failure) when (attempt < Attempts && mayPass(failure))
             {
-                await Task.Delay(attempt * s_pause, limit).ConfigureAwait(false);
+                await Clock.DelayAsync(attempt * s_pause, limit).ConfigureAwait(false);
             }
         }
     }
@@ -354,7 +353,7 @@ internal sealed class RunExecutor
         {
             Run = Plan.Id,
             Number = Interlocked.Increment(ref _lastNumber),
-            At = DateTimeOffset.UtcNow,
+            At = Clock.Now,
             Event = what,
             Operator = RunIdentity.Operator,
             Step = step?.Id,

@@ -37,7 +37,7 @@ internal sealed class CronTimers(string deployment) : JobTimers(deployment)
         INode node, IReadOnlyList<JobTime> times, CancellationToken cancellation)
     {
         var states = new Dictionary<DrScheduledJob, TimerState>();
-        var now = DateTimeOffset.UtcNow;
+        var now = Clock.Now;
         foreach (var (job, calendar) in times)
         {
             var file = await NodeFiles.StatAsync(node, PathOf(job), cancellation, user: null).ConfigureAwait(false);

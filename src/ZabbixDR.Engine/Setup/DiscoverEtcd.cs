@@ -61,8 +61,7 @@ internal sealed class DiscoverEtcd(DiscoveredDeployment found, PatroniOnNode pat
     /// <summary>Whether all hosts accept a connection from this machine. A firewall may refuse or drop it.</summary>
     internal static async Task<bool> AreOpenAsync(IEnumerable<string> hosts, int port, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_patience);
+        using var limit = Clock.Limit(s_patience, cancellation);
         try
         {
             foreach (var host in hosts)

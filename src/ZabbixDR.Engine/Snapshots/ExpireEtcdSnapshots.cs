@@ -31,7 +31,7 @@ public static class ExpireEtcdSnapshots
 
         // Verification reads every file, so it runs only if a snapshot is old enough. The failures of this first list
         // are ignored: a node that cannot be listed did not receive its copy either, and that was reported.
-        var before = DateTimeOffset.UtcNow - TimeSpan.FromDays(days);
+        var before = Clock.Now - TimeSpan.FromDays(days);
         var (listed, _) = await KeptEtcdSnapshots.ListAsync(deployment, folder, verify: false, progress, cancellation)
             .ConfigureAwait(false);
         if (!listed.Any(file => file.CreatedAt < before))

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
@@ -13,7 +12,7 @@ public static class ReadStatus
     public static async Task<DrStatus> RunAsync(
         DeploymentSession deployment, TimeSpan timeLimit, CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         var reading = ReadDeployment.RunAsync(deployment, timeLimit, cancellation);
         var drill = ReadDrillAsync(deployment, reading, cancellation);
         var frontends = Task.WhenAll(deployment.Topology.Sites.Select(site => site.Frontend).OfType<Uri>()

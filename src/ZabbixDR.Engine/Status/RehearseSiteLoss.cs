@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
@@ -89,7 +88,7 @@ public sealed class RehearseSiteLoss
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         var restore = await _restore.RunAsync(permit, progress, messages, cancellation).ConfigureAwait(false);
         return new DrDrill
         {

@@ -196,7 +196,7 @@ public sealed class EnableWalArchiving
     private async Task<IReadOnlyList<string>> WaitForSettingsAsync(CancellationToken cancellation)
     {
         var limit = (2 * _configuration.Found.LoopWait) + TimeSpan.FromSeconds(20);
-        for (var until = DateTimeOffset.UtcNow + limit; ; await Task.Delay(s_pause, cancellation).ConfigureAwait(false))
+        for (var until = Clock.Now + limit; ; await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false))
         {
             var pending = await PendingAsync(_deployment, cancellation).ConfigureAwait(false);
             var wrong = await FindWrongSettingAsync(pending, cancellation).ConfigureAwait(false);
@@ -205,7 +205,7 @@ public sealed class EnableWalArchiving
                 return pending;
             }
 
-            if (DateTimeOffset.UtcNow > until)
+            if (Clock.Now > until)
             {
                 throw ArchivingNotInEffect(wrong.Value.Node, wrong.Value.Finding, limit);
             }
@@ -274,16 +274,16 @@ public sealed class EnableWalArchiving
 
     private async Task<SwitchPatroniOver> PrepareSwitchoverAsync(CancellationToken cancellation)
     {
-        for (var until = DateTimeOffset.UtcNow + s_settling; ;)
+        for (var until = Clock.Now + s_settling; ;)
         {
             var (switchover, failure) = await DrException.TryAsync(
                 () => SwitchPatroniOver.PrepareAsync(_deployment, null, cancellation)).ConfigureAwait(false);
-            if (switchover is not null || DateTimeOffset.UtcNow > until)
+            if (switchover is not null || Clock.Now > until)
             {
                 return switchover ?? throw failure!;
             }
 
-            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
         }
     }
 

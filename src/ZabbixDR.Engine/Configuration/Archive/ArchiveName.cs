@@ -42,7 +42,7 @@ internal sealed partial class ArchiveName
     public IOrderedEnumerable<T> NewestFirst<T>(IEnumerable<T> archives, Func<T, string> nameOf)
     {
         // Another machine that makes archives may be a little ahead.
-        var latest = DateTimeOffset.UtcNow.AddDays(1);
+        var latest = Clock.Now.AddDays(1);
         return archives.OrderBy(archive => TimeOf(nameOf(archive)) > latest)
             .ThenByDescending(archive => TimeOf(nameOf(archive)))
             .ThenByDescending(archive => nameOf(archive).Length)

@@ -63,7 +63,7 @@ public static class RemoveConfigurationBackup
         // was reported.
         var (kept, _) = await KeptConfigurationBackups.ListAsync(archives, directory, cancellation)
             .ConfigureAwait(false);
-        var before = DateTimeOffset.UtcNow - TimeSpan.FromDays(days);
+        var before = Clock.Now - TimeSpan.FromDays(days);
         var rules = await RetentionAsync(archives, directory, cancellation).ConfigureAwait(false);
         var chosen = await rules.ChooseAsync(kept, null, before, null, cancellation).ConfigureAwait(false);
         var (removed, failures) = (new List<DrConfigurationBackup>(), chosen.Failures.ToList());

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Diagnostics;
 using System.Threading.Channels;
 
 namespace ZabbixDR.Engine.Configuration.Tar;
@@ -54,8 +53,8 @@ internal sealed class NodePipe : Stream
     /// <param name="over">Ends the watch.</param>
     public async Task WatchAsync(TimeSpan patience, CancellationToken over)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
-        var (before, unchanged) = (-1L, Stopwatch.StartNew());
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), Clock.Provider);
+        var (before, unchanged) = (-1L, ElapsedTimer.StartNew());
         try
         {
             while (await timer.WaitForNextTickAsync(over).ConfigureAwait(false))

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Etcdserverpb;
 using ZabbixDR.Engine.Etcd.Transport;
@@ -20,7 +19,7 @@ internal static class EndpointProbe
     public static async Task<EndpointFinding> LookAsync(
         EtcdTarget target, Func<EtcdConnection, Task>? more, CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         var found = new EtcdEndpoint
         {
             Name = target.Name,
@@ -109,7 +108,7 @@ internal static class EndpointProbe
         EtcdConnection connection, EtcdEndpoint found, CancellationToken cancellation)
     {
         await connection.LogInAsync(cancellation).ConfigureAwait(false);
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         var revision = await connection.ReadRevisionAsync(cancellation).ConfigureAwait(false);
         var latency = clock.Elapsed;
         var alarms = await connection.AlarmsAsync(cancellation).ConfigureAwait(false);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Grpc.Core;
 using ZabbixDR.Engine.Etcd.Bolt;
@@ -39,8 +38,8 @@ public sealed class EtcdSnapshotSource
     public async Task<EtcdSnapshot> SaveAsync(
         string folder, IProgress<OperationProgress> progress, CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
-        var started = DateTimeOffset.UtcNow;
+        var clock = ElapsedTimer.StartNew();
+        var started = Clock.Now;
         using var connection = await EtcdConnection.ToAsync(_target, cancellation).ConfigureAwait(false);
         var status = await connection.StatusAsync(cancellation).ConfigureAwait(false);
         await connection.LogInAsync(cancellation).ConfigureAwait(false);

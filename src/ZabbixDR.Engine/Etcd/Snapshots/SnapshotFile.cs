@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Diagnostics;
 using Microsoft.Win32.SafeHandles;
 using ZabbixDR.Engine.Etcd.Bolt;
 
@@ -40,7 +39,7 @@ public static class SnapshotFile
     private static async Task<EtcdSnapshotCheck> ReadAsync(
         string path, SafeFileHandle file, CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         var length = RandomAccess.GetLength(file);
         var check = new EtcdSnapshotCheck
         {

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace ZabbixDR.Engine.Etcd.Snapshots;
 
 /// <summary>The progress of a snapshot's stream. Each message has the size of the rest.</summary>
@@ -8,7 +6,7 @@ internal sealed class SnapshotProgress
     // More often than a display that shows five reports a second, but cheap for 30,000 messages per gigabyte.
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
     private readonly IProgress<OperationProgress> _sink;
-    private readonly long _started = Stopwatch.GetTimestamp();
+    private readonly long _started = Clock.Provider.GetTimestamp();
     private long _reported;
 
     public SnapshotProgress(IProgress<OperationProgress> sink) => _sink = sink;
@@ -24,16 +22,16 @@ internal sealed class SnapshotProgress
     {
         Received += bytes;
         Total ??= Received + (long)remaining;
-        if (_reported != 0 && Stopwatch.GetElapsedTime(_reported) < s_interval)
+        if (_reported != 0 && Clock.Provider.GetElapsedTime(_reported) < s_interval)
         {
             return;
         }
 
-        _reported = Stopwatch.GetTimestamp();
+        _reported = Clock.Provider.GetTimestamp();
         var fraction = Math.Min(1, Received / (double)Math.Max(1, Total.Value));
         _sink.Report(new OperationProgress(
             $"{ByteSize.ToText(Received)} of {ByteSize.ToText(Total)}",
             fraction,
-            Stopwatch.GetElapsedTime(_started) * ((1 - fraction) / fraction)));
+            Clock.Provider.GetElapsedTime(_started) * ((1 - fraction) / fraction)));
     }
 }

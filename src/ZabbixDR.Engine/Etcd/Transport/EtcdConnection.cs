@@ -277,7 +277,7 @@ internal sealed class EtcdConnection : IDisposable
     private async Task<T> SendAsync<T>(
         string tried, Func<CallOptions, AsyncUnaryCall<T>> start, CancellationToken cancellation)
     {
-        var deadline = DateTime.UtcNow + Target.ConnectTimeout + AnswerTimeout;
+        var deadline = Clock.Now.UtcDateTime + Target.ConnectTimeout + AnswerTimeout;
         while (true)
         {
             try

@@ -13,8 +13,7 @@ internal static class EtcdDialer
     public static async ValueTask<Stream> ConnectAsync(
         EtcdTarget target, int port, EtcdTls? tls, CancellationToken cancellation)
     {
-        using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limited.CancelAfter(target.ConnectTimeout);
+        using var limited = Clock.Limit(target.ConnectTimeout, cancellation);
         try
         {
             var stream = target.Tunnel is { } tunnel

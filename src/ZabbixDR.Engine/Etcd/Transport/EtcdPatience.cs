@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace ZabbixDR.Engine.Etcd.Transport;
 
 /// <summary>Repeats calls that etcd refuses only temporarily.</summary>
@@ -28,7 +26,7 @@ internal static class EtcdPatience
     private static async Task WhileAsync(
         string refusal, TimeSpan limit, Func<Task> change, Func<Task> wait, CancellationToken cancellation)
     {
-        for (var clock = Stopwatch.StartNew(); ;)
+        for (var clock = ElapsedTimer.StartNew(); ;)
         {
             try
             {
@@ -37,7 +35,7 @@ internal static class EtcdPatience
             }
             catch (DrException failure) when (failure.Id == refusal && clock.Elapsed < limit)
             {
-                await Task.Delay(s_interval, cancellation).ConfigureAwait(false);
+                await Clock.DelayAsync(s_interval, cancellation).ConfigureAwait(false);
                 await wait().ConfigureAwait(false);
             }
         }

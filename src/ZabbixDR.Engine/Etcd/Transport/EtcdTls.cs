@@ -94,7 +94,7 @@ internal sealed class EtcdTls
         }
 
         var certificate = Reading(target, certFile, () => PemFiles.Certificate(certFile, keyFile));
-        if (certificate.NotAfter.ToUniversalTime() < DateTime.UtcNow)
+        if (certificate.NotAfter.ToUniversalTime() < Clock.Now.UtcDateTime)
         {
             throw EtcdErrors.EtcdClientCertificateExpired(target, certFile, certificate.NotAfter.ToUniversalTime());
         }
@@ -119,7 +119,7 @@ internal sealed class EtcdTls
     private bool Accept(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         CertificateExpiresAt = certificate?.NotAfter.ToUniversalTime();
-        if (_target.Listener?.ServerCertificate is { } own && CertificateExpiresAt > DateTimeOffset.UtcNow)
+        if (_target.Listener?.ServerCertificate is { } own && CertificateExpiresAt > Clock.Now)
         {
             // SSH has verified the host, so the name need not match. The certificate in the member's own file needs no
             // CA: trusted-ca-file is for its clients, and may be another one.

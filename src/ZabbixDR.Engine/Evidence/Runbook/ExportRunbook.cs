@@ -31,7 +31,7 @@ public static class ExportRunbook
         var pages = await MakeRunbook.RunAsync(deployment, facts, cancellation).ConfigureAwait(false);
         List<(string Name, string Text)> texts =
         [
-            (RunbookText.First, RunbookText.Cover(facts, pages, DateTimeOffset.UtcNow)),
+            (RunbookText.First, RunbookText.Cover(facts, pages, Clock.Now)),
             .. pages.Select(page => (page.Name, RunbookText.Of(page))),
         ];
         var html = RunbookHtml.Of($"Recovery of {deployment.Topology.Name}", texts);

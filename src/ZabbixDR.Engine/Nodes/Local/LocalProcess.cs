@@ -52,7 +52,8 @@ internal sealed class LocalProcess : INodeProcess
 
     private async Task KillLaterAsync()
     {
-        await ((Task)Ended).WaitAsync(s_lifelineLimit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)Ended).WaitAsync(s_lifelineLimit, Clock.Provider)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!Ended.IsCompleted)
         {
             Try(() => _process.Kill(entireProcessTree: true));

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 
 namespace ZabbixDR.Engine.Nodes.Probes;
@@ -15,8 +14,8 @@ public sealed record NodeClock(TimeSpan Skew, TimeSpan Uncertainty)
     /// <exception cref="DrException"><c>ClockUnreadable</c>, and those of <see cref="INode"/>.</exception>
     public static async Task<NodeClock> ReadAsync(INode node, CancellationToken cancellation)
     {
-        var asked = DateTimeOffset.UtcNow;
-        var watch = Stopwatch.StartNew();
+        var asked = Clock.Now;
+        var watch = ElapsedTimer.StartNew();
         var result = await node.RunAsync(new ObservingCommand("date", "+%s.%N"), cancellation).ConfigureAwait(false);
         var answer = result.Output.Trim();
         var half = watch.Elapsed / 2;

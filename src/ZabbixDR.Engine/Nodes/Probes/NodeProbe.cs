@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using ZabbixDR.Engine.Topology;
 
@@ -22,7 +21,7 @@ public static class NodeProbe
     /// </summary>
     public static async Task<DrNode> LookAsync(INode node, CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         try
         {
             var command = new ObservingCommand("sh", "-c", Script);

@@ -78,8 +78,7 @@ internal sealed class SshConnection : IDisposable
         };
 
         // SSH.NET's timeout applies to each step. A host that hangs between two steps needs a limit for all of them.
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(target.ConnectTimeout);
+        using var limit = Clock.Limit(target.ConnectTimeout, cancellation);
         try
         {
             var greeted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

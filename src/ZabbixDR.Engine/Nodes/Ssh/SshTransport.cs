@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Renci.SshNet;
 using Renci.SshNet.Common;
 using ZabbixDR.Engine.Nodes.Processes;
@@ -80,13 +79,13 @@ internal sealed class SshTransport : INodeTransport
         _last = process;
         try
         {
-            if (await process.Begun.WaitAsync(s_loginLimit, cancellation).ConfigureAwait(false))
+            if (await process.Begun.WaitAsync(s_loginLimit, Clock.Provider, cancellation).ConfigureAwait(false))
             {
                 return process;
             }
 
             // If the connection broke, the end is unknown. The caller reports that.
-            var end = await process.Ended.WaitAsync(s_loginLimit, cancellation).ConfigureAwait(false);
+            var end = await process.Ended.WaitAsync(s_loginLimit, Clock.Provider, cancellation).ConfigureAwait(false);
             return end is { ExitCode: null, Signal: null }
                 ? process
                 : throw SshErrors.LoginShellEnded(_target.Value, end, process.Preamble);
@@ -115,7 +114,7 @@ internal sealed class SshTransport : INodeTransport
         try
         {
             // A host that was connected when it lost its power is given up as soon as one that was not.
-            await ((Task)starting.WaitAsync(SilentHost.Limit, cancellation))
+            await ((Task)starting.WaitAsync(SilentHost.Limit, Clock.Provider, cancellation))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!starting.IsCompleted && !cancellation.IsCancellationRequested
                 && _target.Value.ConnectTimeout == AccessSettings.DefaultConnectTimeout
@@ -158,7 +157,7 @@ internal sealed class SshTransport : INodeTransport
     // then.
     private static SshProcess StartWhenAdmitted(SshClient client, StartLine line, CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         while (true)
         {
             try

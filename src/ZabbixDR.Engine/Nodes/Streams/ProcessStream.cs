@@ -102,7 +102,7 @@ internal sealed class ProcessStream : Stream
 
     private async Task ThrowIfFailedAsync(CancellationToken cancellation)
     {
-        await ((Task)Task.WhenAll(_process.Ended, _errors)).WaitAsync(EndLimit, cancellation)
+        await ((Task)Task.WhenAll(_process.Ended, _errors)).WaitAsync(EndLimit, Clock.Provider, cancellation)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellation.ThrowIfCancellationRequested();
         var end = _process.Ended.IsCompletedSuccessfully

@@ -66,8 +66,7 @@ public static class SocketRelay
         INode node, string target, string? user, CancellationToken cancellation, params string[] vector)
     {
         var stream = await node.ConverseAsync(Relay(target, user, vector), cancellation).ConfigureAwait(false);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(AnswerLimit);
+        using var limit = Clock.Limit(AnswerLimit, cancellation);
         try
         {
             using var abort = limit.Token.Register(stream.Dispose);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 
 namespace ZabbixDR.Engine.Nodes.Units;
@@ -33,7 +32,7 @@ internal static class UnitOutput
         INode node, UnitName name, long offset, Stream destination, CancellationToken cancellation)
     {
         using var counted = new CountingStream(destination);
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         while (true)
         {
             // First the state, then the output: then the output of an ended unit is complete.
@@ -52,7 +51,7 @@ internal static class UnitOutput
 
             if (process == 0)
             {
-                await Task.Delay(Interval(clock.Elapsed), cancellation).ConfigureAwait(false);
+                await Clock.DelayAsync(Interval(clock.Elapsed), cancellation).ConfigureAwait(false);
             }
             else
             {
@@ -68,7 +67,7 @@ internal static class UnitOutput
     /// <param name="cancellation">Ends the wait.</param>
     public static async Task<UnitReading> WaitAsync(INode node, UnitName name, CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         while (true)
         {
             if (!await UnitReader.IsActiveAsync(node, name, cancellation).ConfigureAwait(false)
@@ -78,7 +77,7 @@ internal static class UnitOutput
                 return reading;
             }
 
-            await Task.Delay(Interval(clock.Elapsed), cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(Interval(clock.Elapsed), cancellation).ConfigureAwait(false);
         }
     }
 
@@ -125,7 +124,7 @@ internal static class UnitOutput
         try
         {
             await node.RunAsync(follow, destination, cancellation).ConfigureAwait(false);
-            await Task.Delay(RecordingTime, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(RecordingTime, cancellation).ConfigureAwait(false);
         }
         catch (DrException cut) when (NodeErrors.IsCutOff(cut))
         {

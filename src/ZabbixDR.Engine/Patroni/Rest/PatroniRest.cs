@@ -229,8 +229,7 @@ internal sealed class PatroniRest : IDisposable
     private async Task<HttpResponseMessage> ExchangeAsync(
         HttpRequestMessage request, string tried, TimeSpan timeLimit, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(timeLimit);
+        using var limit = Clock.Limit(timeLimit, cancellation);
         try
         {
             return await _http.Value.SendAsync(request, limit.Token).ConfigureAwait(false);
@@ -291,8 +290,7 @@ internal sealed class PatroniRest : IDisposable
 
     private async Task<Stream> ConnectDirectlyAsync(string address, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(ConnectLimit);
+        using var limit = Clock.Limit(ConnectLimit, cancellation);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace ZabbixDR.Engine.PgBackRest.Info;
 
 /// <summary>
@@ -26,10 +24,10 @@ internal sealed class SeparateReads(
     /// <exception cref="DrException">Those of the reading, if no repository could be read.</exception>
     public async Task<StanzaContent> RunAsync(TimeSpan? patience, CancellationToken cancellation)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var clock = Stopwatch.StartNew();
+        using var stop = Clock.Limit(Timeout.InfiniteTimeSpan, cancellation);
+        var clock = ElapsedTimer.StartNew();
         var whole = read(null, stop.Token);
-        await Task.WhenAny(whole, Task.Delay(s_usual, stop.Token)).ConfigureAwait(false);
+        await Task.WhenAny(whole, Clock.DelayAsync(s_usual, stop.Token)).ConfigureAwait(false);
         if (whole.IsCompleted)
         {
             return await whole.ConfigureAwait(false);

@@ -25,7 +25,7 @@ public static class ConfigurationRestorePlan
     /// </exception>
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, ConfigurationRestoreRequest request, CancellationToken cancellation) =>
-        MakeAsync(deployment, request, RunIdentity.NewId(DateTimeOffset.UtcNow), cancellation);
+        MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
 
     /// <summary>Tells whether a path may be restored on a node: whether a backup covers it.</summary>
     internal static Func<string, bool> Covers(DrTopology topology, INode node, NodeReferences? references = null)

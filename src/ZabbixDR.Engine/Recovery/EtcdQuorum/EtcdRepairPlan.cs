@@ -40,7 +40,7 @@ public static class EtcdRepairPlan
     /// </exception>
     public static Task<(DrPlan Plan, IReadOnlyList<string> Warnings)> MakeAsync(
         DeploymentSession deployment, EtcdRepairRequest request, CancellationToken cancellation) =>
-        MakeAsync(deployment, request, RunIdentity.NewId(DateTimeOffset.UtcNow), cancellation);
+        MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
 
     /// <summary>Makes the plan for a given run id.</summary>
     internal static async Task<(DrPlan Plan, IReadOnlyList<string> Warnings)> MakeAsync(

@@ -32,7 +32,7 @@ internal static class SiteLossPlan
     public static Task<DrPlan> RepairAsync(
         DeploymentSession deployment, string site, CancellationToken cancellation) =>
         RepairAsync(
-            deployment, site, RunIdentity.NewId(DateTimeOffset.UtcNow), survivorOnly: false, cancellation);
+            deployment, site, RunIdentity.NewId(Clock.Now), survivorOnly: false, cancellation);
 
     /// <summary>Plans it for a lost site or node, with or without the return of the other members.</summary>
     public static async Task<DrPlan> RepairAsync(
@@ -68,7 +68,7 @@ internal static class SiteLossPlan
     public static async Task<DrPlan> ReturnAsync(
         DeploymentSession deployment, string site, CancellationToken cancellation)
     {
-        var run = RunIdentity.NewId(DateTimeOffset.UtcNow);
+        var run = RunIdentity.NewId(Clock.Now);
         var found = await FindAsync(deployment, _ => true, run, cancellation).ConfigureAwait(false);
         var unknown = found.Find(one => one.Member is null);
         var members = unknown is null

@@ -38,7 +38,7 @@ public static class EtcdFreshPlan
         DeploymentSession deployment, string? snapshot, bool force, CancellationToken cancellation)
     {
         var request = new EtcdFreshRequest(snapshot ?? FindNewestSnapshot(deployment), force);
-        return MakeAsync(deployment, request, RunIdentity.NewId(DateTimeOffset.UtcNow), cancellation);
+        return MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
     }
 
     /// <summary>Makes the plan for a given run id.</summary>

@@ -42,7 +42,7 @@ public static class EtcdRestorePlan
         DeploymentSession deployment, string snapshot, bool force, CancellationToken cancellation)
     {
         var request = new EtcdRestoreRequest(snapshot, force);
-        return MakeAsync(deployment, request, RunIdentity.NewId(DateTimeOffset.UtcNow), cancellation);
+        return MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
     }
 
     /// <summary>Makes the plan for a given run id.</summary>

@@ -25,7 +25,7 @@ public static class AssumedFailover
     public static async Task<DrPlan> MakeAsync(
         DeploymentSession deployment, DeploymentState state, string lost, CancellationToken cancellation)
     {
-        var run = RunIdentity.NewId(DateTimeOffset.UtcNow);
+        var run = RunIdentity.NewId(Clock.Now);
         var left = state.Servers.Where(server => IsLeft(server.Name) && state.Answers(server.Name)).ToList();
         if (Succession.Among(state, left) is not { } succession)
         {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Postgres;
@@ -120,7 +119,7 @@ internal sealed record PromoteSurvivor : RunStep
         await using var bypass = Begin(new(Servers) { Consequence = Unread }, messages);
         await new PatroniLogins(Deployment, RunNodes, Voter, messages).RenewAsync(Servers, cancellation)
             .ConfigureAwait(false);
-        var (waited, leaderless) = (Stopwatch.StartNew(), new Stopwatch());
+        var (waited, leaderless) = (ElapsedTimer.StartNew(), new ElapsedTimer());
         var (isRequested, isTold) = (false, false);
         while (true)
         {
@@ -164,7 +163,7 @@ internal sealed record PromoteSurvivor : RunStep
                 messages?.Report(new OperationMessage(IsWarning: true, StillNone));
             }
 
-            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
         }
 
         async Task<(string Name, PatroniStatus? Status)> AskAsync(string name)

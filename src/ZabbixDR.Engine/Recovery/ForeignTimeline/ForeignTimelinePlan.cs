@@ -27,7 +27,7 @@ public static class ForeignTimelinePlan
     /// </exception>
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, ForeignTimelineRequest request, CancellationToken cancellation) =>
-        MakeAsync(deployment, request, RunIdentity.NewId(DateTimeOffset.UtcNow), cancellation);
+        MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
 
     /// <summary>Makes the plan for a given run id.</summary>
     internal static async Task<DrPlan> MakeAsync(

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using ZabbixDR.Engine.Cluster;
@@ -112,7 +111,7 @@ public sealed class RestoreHost
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
 
         // A server that still knows the host would take its old problems for reported. So it forgets the host first.
         var hasForgotten = await ReloadZabbixServer.RunAsync(_deployment, permit, cancellation).ConfigureAwait(false);

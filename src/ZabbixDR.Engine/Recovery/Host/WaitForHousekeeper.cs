@@ -26,7 +26,7 @@ internal static class WaitForHousekeeper
         while (await servers.AnyAsync(IsDeletingAsync, cancellation).ConfigureAwait(false))
         {
             progress?.Report(new OperationProgress("Waiting for Zabbix's housekeeper: it deletes values"));
-            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
         }
     }
 

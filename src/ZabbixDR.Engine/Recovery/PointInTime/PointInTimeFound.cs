@@ -66,7 +66,7 @@ internal sealed record PointInTimeFound(
         DeploymentSession deployment, PointInTimeRequest request, string run, CancellationToken cancellation)
     {
         _ = (deployment.Patroni, deployment.Postgres, deployment.PgBackRest);
-        if (request.Target.AsTime > DateTimeOffset.UtcNow)
+        if (request.Target.AsTime > Clock.Now)
         {
             throw PointInTimeErrors.TargetInFuture(request.Target);
         }

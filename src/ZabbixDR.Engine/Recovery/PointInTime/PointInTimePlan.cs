@@ -50,7 +50,7 @@ public static class PointInTimePlan
     /// </exception>
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, PointInTimeRequest request, CancellationToken cancellation) =>
-        MakeAsync(deployment, request, RunIdentity.NewId(DateTimeOffset.UtcNow), cancellation);
+        MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
 
     /// <summary>Makes the plan for a given run id.</summary>
     internal static async Task<DrPlan> MakeAsync(

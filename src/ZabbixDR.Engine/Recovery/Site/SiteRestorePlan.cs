@@ -45,7 +45,7 @@ public static class SiteRestorePlan
     /// </exception>
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, SiteRestoreRequest request, CancellationToken cancellation) =>
-        MakeAsync(deployment, request, RunIdentity.NewId(DateTimeOffset.UtcNow), cancellation);
+        MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
 
     /// <summary>The nodes of a site. Upper and lower case do not matter.</summary>
     /// <exception cref="DrException"><c>SiteUnknown</c>.</exception>

@@ -84,7 +84,7 @@ internal sealed record MoveZabbixServer : RunStep
     // the standby, and leave the server active.
     private static UnitRequest PauseOf(string unit)
     {
-        var name = new UnitName(RunIdentity.NewId(DateTimeOffset.UtcNow), "zabbix-pause");
+        var name = new UnitName(RunIdentity.NewId(Clock.Now), "zabbix-pause");
         var seconds = s_stopped.TotalSeconds.ToString(CultureInfo.InvariantCulture);
         return new UnitRequest(name, "sh", "-c", "systemctl stop \"$1\" && sleep \"$2\"", "sh", unit, seconds)
         {
@@ -96,7 +96,7 @@ internal sealed record MoveZabbixServer : RunStep
     private async Task<IReadOnlyList<ZabbixHaNode>> UntilActiveAsync(
         Predicate<ZabbixHaNode> isWanted, CancellationToken cancellation)
     {
-        for (; ; await Task.Delay(s_pause, cancellation).ConfigureAwait(false))
+        for (; ; await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false))
         {
             var nodes = await ReadAsync(cancellation).ConfigureAwait(false);
             if (nodes.Any(node => IsActive(node) && isWanted(node)) && !nodes.Any(IsReconnecting))

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
@@ -82,7 +81,7 @@ public sealed class RestoreTable
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
-        var clock = Stopwatch.StartNew();
+        var clock = ElapsedTimer.StartNew();
         var (drill, (name, read, written)) = await _drill.UseAsync(
             permit, copy => LoadAsync(copy, permit, progress, messages, cancellation), progress, messages, cancellation)
             .ConfigureAwait(false);

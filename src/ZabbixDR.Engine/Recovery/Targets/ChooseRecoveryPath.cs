@@ -194,7 +194,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
     // Extends the primary's own window to its current time and position, which are beyond the archived WAL.
     private PgRecoveryWindow Extend(PgRecoveryWindow window)
     {
-        var (now, exact) = (DateTimeOffset.UtcNow, PgWindowEdge.Exact);
+        var (now, exact) = (Clock.Now, PgWindowEdge.Exact);
         return window.IsCurrent && window.Timeline == archiving!.Timeline
             ? window with { UpperEdge = now, UpperEdgeIs = exact, UpperEdgeLsn = archiving.Lsn }
             : window;
@@ -257,7 +257,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
     {
         var sinceThen = windows.Read.Cluster.Primary is null
             ? ""
-            : $" ({Ages.Text(DateTimeOffset.UtcNow - window.UpperEdge)} by now). The primary still has all of it";
+            : $" ({Ages.Text(Clock.Now - window.UpperEdge)} by now). The primary still has all of it";
         var accept = window.UpperEdgeLsn is { } last
             ? $"To recover to the state before the gap and lose the rest, use -TargetLsn {last}. "
             : "";

@@ -148,7 +148,7 @@ public static class RecoveryJudge
         {
             var next = await NextTransactionAsync(deployment, windows, cancellation).ConfigureAwait(false);
             var commits = Commits(deployment, windows, cancellation);
-            return await new FindRecoveryLoss(windows, commits, next, DateTimeOffset.UtcNow)
+            return await new FindRecoveryLoss(windows, commits, next, Clock.Now)
                 .RunAsync(search.Target, path).ConfigureAwait(false);
         }
         catch (DrException failure)

@@ -78,7 +78,7 @@ internal static class NodeLock
     public static async Task TakeAsync(
         IChangingNode node, string run, string? instead, long number, CancellationToken cancellation)
     {
-        var owner = new LockOwner(run, RunIdentity.Operator, DateTimeOffset.UtcNow).ToJson();
+        var owner = new LockOwner(run, RunIdentity.Operator, Clock.Now).ToJson();
         string[] arguments = [run, number.ToString(CultureInfo.InvariantCulture), owner, instead ?? ""];
         var result = await RunAsync(node, "the taking of the lock", s_takeScript, arguments, cancellation)
             .ConfigureAwait(false);

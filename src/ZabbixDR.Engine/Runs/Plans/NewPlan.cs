@@ -19,7 +19,7 @@ internal static class NewPlan
             Title = title,
             Deployment = deployment.Topology.Name,
             Servers = DeploymentIdentity.Of(deployment.Topology).Servers,
-            CreatedAt = DateTimeOffset.UtcNow,
+            CreatedAt = Clock.Now,
             CreatedBy = RunIdentity.Operator,
             ModuleVersion = RunIdentity.ModuleVersion,
             Observed = [],

@@ -19,7 +19,7 @@ public static class UndoPlan
     /// the errors of a node that cannot be reached.
     /// </exception>
     public static Task<DrPlan> MakeAsync(DeploymentSession deployment, string run, CancellationToken cancellation) =>
-        MakeAsync(deployment, run, RunIdentity.NewId(DateTimeOffset.UtcNow), cancellation);
+        MakeAsync(deployment, run, RunIdentity.NewId(Clock.Now), cancellation);
 
     /// <summary>Makes the plan for a given run id.</summary>
     internal static async Task<DrPlan> MakeAsync(

@@ -49,7 +49,7 @@ internal sealed class BypassWatch : IAsyncDisposable
     {
         for (var round = 0; ; round++)
         {
-            await Task.Delay(s_pause, end).ConfigureAwait(false);
+            await Clock.DelayAsync(s_pause, end).ConfigureAwait(false);
             try
             {
                 if ((_bypass.ReloadsSystemd && round > 0)

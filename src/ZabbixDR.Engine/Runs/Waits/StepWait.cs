@@ -12,7 +12,7 @@ internal static class StepWait
     {
         while (!(await work.LookAsync(cancellation).ConfigureAwait(false)).IsDone)
         {
-            await Task.Delay(pause, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(pause, cancellation).ConfigureAwait(false);
         }
     }
 }

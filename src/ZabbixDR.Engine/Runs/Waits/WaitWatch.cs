@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace ZabbixDR.Engine.Runs.Waits;
 
 /// <summary>
@@ -44,9 +42,8 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
     /// <exception cref="OperationCanceledException">It was cancelled, or the limit has passed.</exception>
     public async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> work, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var limit = Clock.Limit(Limit, cancellation);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(limit.Token);
-        limit.CancelAfter(Limit);
         var watching = ReadServices is null ? Task.CompletedTask : WatchAsync(limit, over.Token);
         try
         {
@@ -66,12 +63,12 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
 
     private async Task WatchAsync(CancellationTokenSource limit, CancellationToken over)
     {
-        var idle = Stopwatch.StartNew();
+        var idle = ElapsedTimer.StartNew();
         var (message, told, readings) = (_lastMessage, "", 0);
         while (true)
         {
             // Progress is the difference between two readings.
-            await Task.Delay(Patience / 2, over).ConfigureAwait(false);
+            await Clock.DelayAsync(Patience / 2, over).ConfigureAwait(false);
             Last = await AskAsync(ReadServices, over).ConfigureAwait(false) ?? WaitReport.Nothing;
             if (Last.IsHopeless)
             {
@@ -112,8 +109,7 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
     private static async Task<T?> AskAsync<T>(Func<CancellationToken, Task<T>>? ask, CancellationToken over)
         where T : class
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(over);
-        limit.CancelAfter(s_answer);
+        using var limit = Clock.Limit(s_answer, over);
         try
         {
             return ask is null ? null : await ask(limit.Token).ConfigureAwait(false);

@@ -143,7 +143,7 @@ public sealed class HostCron
     {
         var changing = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
         var node = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
-        var time = DateTime.UtcNow.ToString("yyyyMMdd'T'HHmmss.fff'Z'", CultureInfo.InvariantCulture);
+        var time = Clock.Now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss.fff'Z'", CultureInfo.InvariantCulture);
         await node.RunAsync(AsOwner.MakeFolder(AsOwner.FolderOf(Copies), RunAs.Root, "0755"), cancellation)
             .ConfigureAwait(false);
         await node.RunAsync(AsOwner.MakeFolder(Copies, RunAs.Root, "0700"), cancellation).ConfigureAwait(false);

@@ -79,7 +79,7 @@ public sealed class RunDrill
             .ConfigureAwait(false);
         var place = await DrillPlace.FindAsync(deployment, request, path.Set, cancellation).ConfigureAwait(false);
         var target = path.TargetFor(search.Target);
-        var script = new DrillScript(RunIdentity.NewId(DateTimeOffset.UtcNow), place, path, target, request);
+        var script = new DrillScript(RunIdentity.NewId(Clock.Now), place, path, target, request);
         return new RunDrill(deployment, script, windows);
     }
 
@@ -106,7 +106,7 @@ public sealed class RunDrill
         }
 
         var changing = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
-        var started = DateTimeOffset.UtcNow;
+        var started = Clock.Now;
         var output = new DrillOutput(progress, messages);
         try
         {

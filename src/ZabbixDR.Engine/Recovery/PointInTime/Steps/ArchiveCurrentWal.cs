@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
@@ -74,7 +73,7 @@ internal sealed record ArchiveCurrentWal : NodeStep
         await using var bypass = Begin(new([Node!]) { NeedsPush = true }, messages);
         var written = await Changed.RunAsync(Psql.Command(User, Write), cancellation).ConfigureAwait(false);
         var (time, segment) = (written.Lines[^2], written.Lines[^1]);
-        var (stalled, first, nextLook) = (Stopwatch.StartNew(), "", s_usual);
+        var (stalled, first, nextLook) = (ElapsedTimer.StartNew(), "", s_usual);
         while (await ReadWaitingAsync().ConfigureAwait(false) is var waiting && !ArchivedWal.IsIn(segment, waiting))
         {
             if (waiting.Min(StringComparer.Ordinal) is { } oldest && oldest != first)
@@ -97,7 +96,7 @@ internal sealed record ArchiveCurrentWal : NodeStep
                 nextLook = stalled.Elapsed < s_longestStall ? stalled.Elapsed + s_usual : throw ArchivingStalled(first);
             }
 
-            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
         }
 
         _look = StepState.Done($"{segment} is archived, with a commit at {time}Z") with

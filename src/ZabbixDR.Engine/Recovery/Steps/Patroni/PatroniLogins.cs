@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
@@ -39,15 +38,15 @@ internal sealed class PatroniLogins(
         }
 
         var clock = await NodeClock.ReadAsync(node, cancellation).ConfigureAwait(false);
-        if (DateTimeOffset.UtcNow + clock.Skew - seen < s_loop)
+        if (Clock.Now + clock.Skew - seen < s_loop)
         {
             return;
         }
 
         messages?.Report(new OperationMessage(IsWarning: false, $"Patroni on {node.Name} last saw etcd at {seen:u}."));
-        for (var waited = Stopwatch.StartNew(); waited.Elapsed < s_patience;)
+        for (var waited = ElapsedTimer.StartNew(); waited.Elapsed < s_patience;)
         {
-            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
             if (await LastSeenAsync(node, cancellation).ConfigureAwait(false) > seen)
             {
                 return;
@@ -83,7 +82,7 @@ internal sealed class PatroniLogins(
         await nodes.Change(node.Name).RunAsync(restart, cancellation).ConfigureAwait(false);
         while (await LastSeenAsync(node, cancellation).ConfigureAwait(false) is null)
         {
-            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
         }
 
         void Warn(string text) => messages?.Report(

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
@@ -85,7 +84,7 @@ internal sealed record WaitForPatroniLeader : RunStep
             .WithAsync(Voter, etcd => EtcdKeys.ReadAsync(etcd, Sync, linearizable: true, cancellation), cancellation)
             .ConfigureAwait(false);
         var named = PatroniSync.Parse(sync);
-        var (waited, isTold) = (Stopwatch.StartNew(), false);
+        var (waited, isTold) = (ElapsedTimer.StartNew(), false);
         while (true)
         {
             var (servers, silent) = await AskAsync(cancellation).ConfigureAwait(false);
@@ -110,7 +109,7 @@ internal sealed record WaitForPatroniLeader : RunStep
                 messages?.Report(new OperationMessage(IsWarning: true, StillNone));
             }
 
-            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
@@ -60,7 +59,7 @@ internal sealed record WaitForPrimary : NodeStep
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         await using var bypass = Begin(new([Node!]), messages);
-        var runsWithoutLead = new Stopwatch();
+        var runsWithoutLead = new ElapsedTimer();
         while (await ReadAsync(cancellation).ConfigureAwait(false) is ({ IsDone: false }, var status))
         {
             // PatroniState.Streaming cannot occur: there is no primary. Patroni may report archive recovery instead.
@@ -74,7 +73,7 @@ internal sealed record WaitForPrimary : NodeStep
                 }
             }
 
-            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs;
@@ -73,7 +72,7 @@ internal sealed record WaitForReplica : NodeStep
     {
         // A standby that catches up may fill the link to a repository that is well.
         await using var bypass = Begin(new([Node!]) { Patience = TimeSpan.FromSeconds(30) }, messages);
-        var (waited, diverged, nextCheck) = (Stopwatch.StartNew(), new Stopwatch(), TimeSpan.Zero);
+        var (waited, diverged, nextCheck) = (ElapsedTimer.StartNew(), new ElapsedTimer(), TimeSpan.Zero);
         while (!(await LookAsync(cancellation).ConfigureAwait(false)).IsDone)
         {
             var (status, _) = await DrException.TryAsync(() => Deployment.Patroni.GetStatusAsync(Seen, cancellation))
@@ -91,12 +90,12 @@ internal sealed record WaitForReplica : NodeStep
                 nextCheck = waited.Elapsed + s_betweenChecks;
             }
 
-            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
         }
     }
 
     private async Task RebuildIfStuckAsync(
-        Stopwatch diverged, IProgress<OperationMessage>? messages, CancellationToken cancellation)
+        ElapsedTimer diverged, IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         var finding = StandbyDivergence.FindAsync(Deployment, Seen, Deployment.Nodes.Get(Primary), cancellation);
         if (await finding.ConfigureAwait(false) is not { } evidence)

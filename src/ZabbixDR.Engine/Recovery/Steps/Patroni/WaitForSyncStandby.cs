@@ -51,7 +51,7 @@ internal sealed record WaitForSyncStandby : RunStep
                 messages?.Report(new OperationMessage(IsWarning: false, $"The standby is {lag} bytes behind."));
             }
 
-            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
         }
     }
 }

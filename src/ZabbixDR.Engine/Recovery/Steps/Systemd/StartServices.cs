@@ -81,7 +81,7 @@ internal sealed record StartServices : NodeStep
 
     private async Task RequireRunningAsync(string unit, CancellationToken cancellation)
     {
-        await Task.Delay(s_settle, cancellation).ConfigureAwait(false);
+        await Clock.DelayAsync(s_settle, cancellation).ConfigureAwait(false);
         if ((await UnitReport.ReadAsync(Seen, unit, cancellation).ConfigureAwait(false)).ActiveState != "active")
         {
             var log = new ObservingCommand("journalctl", "-o", "cat", "-n", "5", "-u", unit) { User = "root" };

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Runs.Locks;
@@ -40,9 +39,9 @@ internal sealed record EtcdFound(EtcdNodeFound[] Nodes, EtcdEndpoint[] Endpoints
         var endpoints = await Task.WhenAll(looking).ConfigureAwait(false);
 
         // The time counts from here: the first answers may be old once the members that are off have timed out.
-        for (var clock = Stopwatch.StartNew(); IsUnsettled() && clock.Elapsed < s_settling;)
+        for (var clock = ElapsedTimer.StartNew(); IsUnsettled() && clock.Elapsed < s_settling;)
         {
-            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
             var again = endpoints.Select(one => one.Version is null ? Task.FromResult(one) : LookAsync(one.Name));
             endpoints = await Task.WhenAll(again).ConfigureAwait(false);
         }
