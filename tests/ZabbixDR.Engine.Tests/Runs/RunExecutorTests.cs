@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Tests.Time;
 
 namespace ZabbixDR.Engine.Tests.Runs;
 
@@ -136,9 +137,11 @@ public sealed class RunExecutorTests
         var executor = new RunExecutor(
             step => new SlowFirstLook(world.Work(step)), RunHistory.Begin(Plan("one", 1)), world, world, _ => { });
 
-        var run = await executor.RunAsync(null, CancellationToken.None);
+        var time = new TestTime();
+        var running = executor.RunAsync(null, CancellationToken.None);
+        await time.PassAsync(TimeSpan.FromSeconds(1));
 
-        Assert.Equal(DrRunStatus.Succeeded, run.Status);
+        Assert.Equal(DrRunStatus.Succeeded, (await running).Status);
     }
 
     [Fact]

@@ -28,6 +28,13 @@ internal sealed class CompiledCode
     public IEnumerable<TypeDefinition> Accessors => _module.GetTypes().Where(type => type.Methods
         .SelectMany(method => method.CustomAttributes).Any(one => one.AttributeType.Name == "UnsafeAccessorAttribute"));
 
+    /// <summary>The methods that it calls, each with the name of the outermost type that calls it.</summary>
+    public IEnumerable<(string Caller, MethodReference Method)> Calls =>
+        from type in _module.GetTypes()
+        from method in type.Methods.Where(method => method.HasBody)
+        from called in method.Body.Instructions.Select(instruction => instruction.Operand).OfType<MethodReference>()
+        select (type.FullName.Split('/')[0].Split('.')[^1], called);
+
     /// <summary>Its string literals, each with its namespace and the method that takes it as last argument.</summary>
     public IEnumerable<(string Text, string Namespace, MethodReference? TakenBy)> Literals =>
         from type in _module.GetTypes()

@@ -13,10 +13,10 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
     // An unchanged warning is repeated after so many readings, which is a minute.
     private const int Reminder = 8;
     private static readonly TimeSpan s_answer = TimeSpan.FromSeconds(20);
-    private volatile string? _lastMessage;
 
-    /// <summary>The time without progress before the first warning.</summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(15);
+    // The time without progress before the first warning.
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(15);
+    private volatile string? _lastMessage;
 
     /// <summary>The longest time without progress. Default: no limit.</summary>
     public TimeSpan Limit { get; init; } = Timeout.InfiniteTimeSpan;
@@ -68,7 +68,7 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
         while (true)
         {
             // Progress is the difference between two readings.
-            await Clock.DelayAsync(Patience / 2, over).ConfigureAwait(false);
+            await Clock.DelayAsync(s_patience / 2, over).ConfigureAwait(false);
             Last = await AskAsync(ReadServices, over).ConfigureAwait(false) ?? WaitReport.Nothing;
             if (Last.IsHopeless)
             {

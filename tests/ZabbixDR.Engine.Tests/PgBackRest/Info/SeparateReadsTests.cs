@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Wal;
+using ZabbixDR.Engine.Tests.Time;
 
 namespace ZabbixDR.Engine.Tests.PgBackRest.Info;
 
@@ -9,7 +10,10 @@ public sealed class SeparateReadsTests
     [Fact]
     public async Task A_repository_that_hangs_is_unknown_and_hides_no_other()
     {
-        var content = await Reads(hanging: 1).RunAsync(TimeSpan.Zero, default);
+        var time = new TestTime();
+        var reading = Reads(hanging: 1).RunAsync(TimeSpan.Zero, default);
+        await time.PassAsync(TimeSpan.FromMinutes(1));
+        var content = await reading;
 
         Assert.Equal([2], content.Repositories);
         Assert.Contains("repository 1", Assert.Single(content.Failures).Message, StringComparison.Ordinal);
@@ -43,7 +47,7 @@ public sealed class SeparateReadsTests
         async (asked, stop) =>
         {
             int[] repositories = asked is { } one ? [one] : [1, 2];
-            await Task.Delay(repositories.Contains(hanging) ? Timeout.Infinite : 0, stop);
+            await Task.Delay(repositories.Contains(hanging) ? Timeout.Infinite : 0, stop).ConfigureAwait(false);
             return new StanzaContent([], []) { Repositories = repositories };
         },
         (repository, waited) => PgBackRestErrors.RepositoryLate("pg-siteA", "zabbix", repository, waited));

@@ -1,0 +1,35 @@
+using Mono.Cecil;
+
+namespace ZabbixDR.Tests.Architecture;
+
+public sealed class ClockTests
+{
+    [Fact]
+    public void The_engine_reads_the_time_and_waits_only_through_its_clock()
+    {
+        // The last three move the end of a limit that the clock has made.
+        string[] allowed =
+            ["Clock get_System", "FirstAnswer CancelAfter", "SeparateReads CancelAfter", "WaitWatch CancelAfter"];
+
+        var direct = Staged.Engine.Calls.Where(call => UsesSystemTime(call.Method))
+            .Select(call => $"{call.Caller} {call.Method.Name}");
+
+        Assert.Equal(allowed, direct.Distinct().Order());
+    }
+
+    private static bool UsesSystemTime(MethodReference method)
+    {
+        var (owner, takes) = (method.DeclaringType, method.Parameters.Select(one => one.ParameterType.Name).ToList());
+        return (owner.Name, method.Name) switch
+        {
+            ("DateTime" or "DateTimeOffset", "get_Now" or "get_UtcNow" or "get_Today") => true,
+            ("Stopwatch", _) or ("TimeProvider", "get_System") => true,
+            (_, "get_TickCount" or "get_TickCount64") => true,
+            _ when !owner.Namespace.StartsWith("System.Threading", StringComparison.Ordinal) => false,
+            _ when takes.Contains("TimeProvider") => false,
+            (_, "Delay" or "Sleep" or "CancelAfter") or ("Timer", _) => true,
+            ("CancellationTokenSource", ".ctor") => takes.Count > 0,
+            _ => takes.Contains("TimeSpan"),
+        };
+    }
+}
