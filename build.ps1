@@ -5,19 +5,28 @@
 .PARAMETER Task
     Build:   compile everything and stage the module into out/ZabbixDR.
     Package: make what users install, in out/package.
-    Test:    every test suite, on a fresh lab.
+    Test:    all tests but the extended suite, on two fresh labs. Needs root.
     Demo:    the lab, and a first backup on it.
     Clean:   everything that a build made.
+.PARAMETER Unit
+    With Test: only the tests that need no lab and no root.
+.PARAMETER All
+    With Test: the extended suite too. With labs it takes hours.
 #>
 [CmdletBinding()]
 param(
     [Parameter(Position = 0)]
     [ValidateSet('Build', 'Package', 'Test', 'Demo', 'Clean')]
-    [string] $Task = 'Build'
+    [string] $Task = 'Build',
+
+    [switch] $Unit,
+
+    [switch] $All
 )
 
 $ErrorActionPreference = 'Stop'
 $PSNativeCommandUseErrorActionPreference = $true
+if (($Unit -or $All) -and $Task -ne 'Test') { throw '-Unit and -All belong to the task Test.' }
 Push-Location $PSScriptRoot
 try {
     switch ($Task) {
@@ -26,7 +35,10 @@ try {
             dotnet build src/ZabbixDR -t:Stage --no-restore
         }
         Package { dotnet build src/ZabbixDR -t:Package }
-        Test { dotnet run --project tests/ZabbixDR.Lab -- test }
+        Test {
+            $options = @(if ($Unit) { '--unit' }; if ($All) { '--all' })
+            dotnet run --project tests/ZabbixDR.Lab -- test @options
+        }
         Demo { dotnet run --project tests/ZabbixDR.Lab -- demo }
         Clean { Get-Item out, TestResults, src/*/bin, src/*/obj, tests/*/bin, tests/*/obj -ErrorAction Ignore | Remove-Item -Recurse -Force }
     }

@@ -5,7 +5,8 @@ BeforeDiscovery {
 }
 
 Describe 'Import-Module' {
-    It 'opens no connection and reads nothing but the module and PowerShell itself' -Skip:(-not $traces) {
+    It 'opens no connection and reads nothing but the module and PowerShell itself' -ForEach @{ Traces = $traces } {
+        if (-not $Traces) { Set-ItResult -Skipped -Because 'strace is not installed, or may not trace' }
         $module = (Resolve-Path (Join-Path $PSScriptRoot '../../out/ZabbixDR')).Path
         $trace = Join-Path $TestDrive 'trace'
         $shell = (Get-Command pwsh).Source

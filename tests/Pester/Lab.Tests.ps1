@@ -3,7 +3,14 @@ BeforeDiscovery {
     $topology = $env:ZABBIXDR_LAB_TOPOLOGY
 }
 
-Describe 'The lab' -Skip:(-not $topology) -ForEach @{ Topology = $topology } {
+if (-not $topology) {
+    Describe 'The lab' {
+        It 'all of Lab.Tests.ps1' { Set-ItResult -Skipped -Because 'there is no lab: ZABBIXDR_LAB_TOPOLOGY is not set' }
+    }
+    return
+}
+
+Describe 'The lab' -ForEach @{ Topology = $topology } {
     BeforeAll {
         Import-Module (Join-Path $PSScriptRoot '../../out/ZabbixDR/ZabbixDR.psd1')
         $null = Connect-DrDeployment $Topology -WarningAction SilentlyContinue
@@ -47,12 +54,5 @@ Describe 'The lab' -Skip:(-not $topology) -ForEach @{ Topology = $topology } {
         foreach ($header in 'Name +Site +Roles', 'Member +Site +Role', 'Label +Type +Stopped', 'Name +Status +Address', 'Status +Id +Node +Finding') {
             $log -match "^ *$header" | Should -Not -BeNullOrEmpty
         }
-    }
-}
-
-# A skipped block says nothing by itself.
-Describe 'Without ZABBIXDR_LAB_TOPOLOGY' -Skip:([bool]$topology) {
-    It 'the lab''s tests are skipped' {
-        Set-ItResult -Skipped -Because 'ZABBIXDR_LAB_TOPOLOGY is not set: dotnet run --project tests/ZabbixDR.Lab -- test sets it'
     }
 }

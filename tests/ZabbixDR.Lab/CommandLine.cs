@@ -265,7 +265,12 @@ internal static class CommandLine
 
     private static Command Test()
     {
-        var all = new Option<bool>("--all") { Description = "The whole campaign: every disaster, for hours." };
+        var unit = new Option<bool>("--unit") { Description = "Only the tests that need no lab and no root." };
+        var all = new Option<bool>("--all") { Description = "The extended suite too. With labs it takes hours." };
+        var exhaustive = new Option<bool>("--exhaustive")
+        {
+            Description = "As --all, with 10,000 seeds for each simulation and a kill after every line of a journal.",
+        };
         var filter = new Option<string?>("--filter")
         {
             Description = "Only these xunit tests, as dotnet test takes it.",
@@ -277,23 +282,25 @@ internal static class CommandLine
         };
         var command = new Command(
             "test",
-            "Builds everything and runs every test suite, those of the lab on two fresh labs named test "
-                + "and test2 (or --name). Without --generation, the second is the reference deployment.")
+            "Builds everything and runs all tests but the extended suite, those of the lab on two fresh labs named "
+                + "test and test2 (or --name). Without --generation, the second is the reference deployment.")
         {
-            all,
-            filter,
-            GenerationName,
-            byCertificate,
+            unit, all, exhaustive, filter, GenerationName, byCertificate,
         };
-        command.SetAction((parsed, cancellation) => new TestRun(
-            TestLab(parsed),
-            parsed.GetResult(GenerationName) is { Implicit: false }
-                ? Generation.Find(parsed.GetValue(GenerationName)!)
-                : null,
-            parsed.GetValue(byCertificate),
-            parsed.GetValue(all),
-            parsed.GetValue(filter),
-            cancellation).RunAsync());
+        command.SetAction((parsed, cancellation) =>
+        {
+            var size = parsed.GetValue(all) ? TestSize.Extended : TestSize.Regular;
+            var options = new TestOptions(
+                TestLab(parsed),
+                parsed.GetResult(GenerationName) is { Implicit: false }
+                    ? Generation.Find(parsed.GetValue(GenerationName)!)
+                    : null,
+                parsed.GetValue(byCertificate),
+                parsed.GetValue(unit),
+                parsed.GetValue(exhaustive) ? TestSize.Exhaustive : size,
+                parsed.GetValue(filter));
+            return new TestRun(options, cancellation).RunAsync();
+        });
         return command;
     }
 

@@ -28,7 +28,7 @@ internal static class Examples
         ["logs"] = ["logs pg-siteA patroni", "logs etcd-1"],
         ["shell"] = ["shell"],
         ["demo"] = ["demo", "demo --script my-script.ps1"],
-        ["test"] = ["test", "test --filter FullyQualifiedName~Snapshot", "test --all"],
+        ["test"] = ["test", "test --unit", "test --filter FullyQualifiedName~Snapshot", "test --all"],
         ["exec"] = ["exec etcd-1 -- etcdctl member list", "exec pg-siteA -- bash"],
     };
 

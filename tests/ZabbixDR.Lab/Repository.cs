@@ -19,6 +19,10 @@ internal static class Repository
 
     public static Task BuildSolutionAsync(CancellationToken cancellation) => BuildAsync(cancellation, In(Solution));
 
+    /// <summary>The analyzers take most of a build's time. The next build with them compiles again.</summary>
+    public static Task BuildWithoutAnalyzersAsync(string project, CancellationToken cancellation) =>
+        BuildAsync(cancellation, project, "-p:RunAnalyzers=false");
+
     private static async Task BuildAsync(CancellationToken cancellation, params IReadOnlyList<string> arguments) =>
         await new ExternalCommand(
             [

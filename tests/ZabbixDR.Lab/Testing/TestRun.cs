@@ -1,263 +1,269 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
-using System.Text.Json;
 
 namespace ZabbixDR.Lab;
 
 /// <summary>
 /// All test suites, one summary. The tests on the lab wait more than they compute, so two labs take them from one pile.
 /// Unless a generation is named, one lab is the default one and the other the reference deployment.
-/// The labs are taken down when everything passed, and left for a look when something failed.
+/// The labs are taken down when everything passed, and stay up for a look when something failed.
 /// </summary>
-internal sealed class TestRun(
-    string labName,
-    Generation? generation,
-    bool byCertificate,
-    bool campaign,
-    string? filter,
-    CancellationToken cancellation)
+internal sealed class TestRun
 {
-    /// <summary>The trait of tests for only the reference deployment (reference), or the others (plain).</summary>
-    public const string GenerationTrait = "Generation";
-
-    private const string CampaignTag = "Campaign";
-    private const string LabSuite = "ZabbixDR.Lab.Tests";
+    /// <inheritdoc cref="TestMethod.GenerationTrait"/>
+    public const string GenerationTrait = TestMethod.GenerationTrait;
 
     // Where more fail, the fault is not a test's.
     private const int MostRetried = 5;
 
+    private static readonly TimeSpan s_upLimit = TimeSpan.FromMinutes(65);
+
     private readonly Phases _phases = Phases.OnConsole();
-    private readonly ConcurrentQueue<SuiteResult> _results = [];
+    private readonly ConcurrentQueue<SuiteResult> _parts = [];
+    private readonly TestOptions _options;
+    private readonly CancellationToken _cancellation;
+    private readonly XunitSuite[] _unitSuites;
+    private readonly XunitSuite[] _labSuites;
+    private readonly PesterSuite _pester;
 
-    // A campaign breaks the cluster in every way that there is, and waits for each to heal.
-    private readonly TimeSpan _suiteLimit = campaign ? TimeSpan.FromHours(6) : TimeSpan.FromMinutes(65);
-
-    private static string ResultsFolder => Repository.In("TestResults");
-
-    /// <summary>Where the classes of lab tests are marked that one of the labs has taken.</summary>
-    private static string TakenFolder => Path.Combine(ResultsFolder, "taken");
+    public TestRun(TestOptions options, CancellationToken cancellation)
+    {
+        (_options, _cancellation) = (options, cancellation);
+        var process = new SuiteProcess(options, cancellation);
+        _unitSuites = [new("ZabbixDR.Engine.Tests", process), new("ZabbixDR.Tests", process)];
+        _labSuites = [new("ZabbixDR.Lab.Tests", process), new("ZabbixDR.Engine.Lab.Tests", process)];
+        _pester = new PesterSuite(process);
+    }
 
     // A few tests are not worth a second lab.
-    private IEnumerable<(string Name, Generation Generation)> Labs => filter is null
-        ? [(labName, generation ?? Generation.Default), (labName + "2", generation ?? Generation.Reference)]
-        : [(labName, generation ?? Generation.Default)];
+    private (string Name, Generation Generation)[] Labs => _options switch
+    {
+        { UnitOnly: true } => [],
+        { Filter: not null } => [(_options.LabName, _options.Generation ?? Generation.Default)],
+        _ =>
+        [
+            (_options.LabName, _options.Generation ?? Generation.Default),
+            (_options.LabName + "2", _options.Generation ?? Generation.Reference),
+        ],
+    };
+
+    private bool HasExtended => _options.Size != TestSize.Regular;
+
+    // The extended suite takes hours. It comes last and class by class, so that each result is kept as it comes.
+    private bool IsExtendedByClass => HasExtended && _options.Filter is null;
 
     public async Task<int> RunAsync()
     {
         ShortLivedRuntime.SetForChildren();
-        if (Directory.Exists(ResultsFolder)) Directory.Delete(ResultsFolder, recursive: true);
-        Directory.CreateDirectory(TakenFolder);
+        if (Directory.Exists(SuiteProcess.ResultsFolder)) Directory.Delete(SuiteProcess.ResultsFolder, recursive: true);
+        Directory.CreateDirectory(SuiteProcess.TakenFolder);
+        await (_options.UnitOnly ? RunWithoutLabAsync() : RunWithLabsAsync());
+
+        var summary = new TestSummary(
+            [.. _unitSuites.Select(Account), .. _labSuites.Select(Account), AccountForPester()]);
+        if (summary.IsGood && Labs.Length > 0)
+            await _phases.RunAsync(
+                "labs taken down",
+                () => Task.WhenAll(Labs.Select(lab => Lifecycle.DownAsync(lab.Name, _cancellation))));
+        else if (Labs.Length > 0)
+            _phases.Say($"still up, for a look: {string.Join(" and ", Labs.Select(lab => lab.Name))}");
+        Console.WriteLine($"\n{summary}");
+        return summary.IsGood ? 0 : 1;
+    }
+
+    private async Task RunWithoutLabAsync()
+    {
+        foreach (var suite in _unitSuites)
+            await _phases.RunAsync(
+                $"{suite.Name} built", () => Repository.BuildWithoutAnalyzersAsync(suite.Project, _cancellation));
+        await RunUnitSuitesAsync();
+        await RunPesterAsync(lab: null);
+        await RunExtendedAsync(_unitSuites, [null]);
+    }
+
+    private async Task RunWithLabsAsync()
+    {
         // Before the first suite: some compare with ssh itself, and would be skipped without it.
-        await Prerequisites.EnsureAsync(_phases, cancellation);
+        await Prerequisites.EnsureAsync(_phases, _cancellation);
         // Here, since the lab's network has no way out.
-        await Prerequisites.EnsureS3Async(_phases, cancellation);
-        await Prerequisites.EnsureEdgeAsync(_phases, cancellation);
-        if (campaign) await Prerequisites.EnsureNfsAsync(_phases, cancellation);
-        if (campaign) await Prerequisites.EnsureXfsAsync(_phases, cancellation);
-        await _phases.RunAsync("solution built", () => Repository.BuildSolutionAsync(cancellation));
-        await _phases.RunAsync("module staged into out/ZabbixDR", () => Repository.StageModuleAsync(cancellation));
+        await Prerequisites.EnsureS3Async(_phases, _cancellation);
+        await Prerequisites.EnsureEdgeAsync(_phases, _cancellation);
+        if (HasExtended) await Prerequisites.EnsureNfsAsync(_phases, _cancellation);
+        if (HasExtended) await Prerequisites.EnsureXfsAsync(_phases, _cancellation);
 
-        // The first packages for the hosts are fetched meanwhile.
-        var coming = Task.WhenAll(Labs.Select(lab => FreshLabAsync(lab.Name, lab.Generation)));
-        await RunXunitAsync("ZabbixDR.Engine.Tests", lab: null);
-        await RunXunitAsync("ZabbixDR.Tests", lab: null);
-
-        var labs = await coming;
-        var afterwards = new ConcurrentQueue<Func<TwoSiteLab, Task>>(
-            [lab => RunXunitAsync("ZabbixDR.Engine.Lab.Tests", lab), RunPesterAsync]);
-        await Task.WhenAll(labs.Select(async lab =>
+        // A new machine fetches packages for the second lab for minutes, so that lab begins with the build.
+        using var failed = CancellationTokenSource.CreateLinkedTokenSource(_cancellation);
+        var coming = Labs.Skip(1).Select(lab => FreshLabAsync(lab.Name, lab.Generation, failed.Token)).ToList();
+        try
         {
-            await RunXunitAsync(LabSuite, lab);
-            while (afterwards.TryDequeue(out var suite)) await suite(lab);
+            // The build of the test projects stages the module.
+            await _phases.RunAsync("solution built", () => Repository.BuildSolutionAsync(_cancellation));
+        }
+        catch (LabException)
+        {
+            await failed.CancelAsync();
+            await ((Task)Task.WhenAll(coming)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+
+        coming.Insert(0, FreshLabAsync(Labs[0].Name, Labs[0].Generation, _cancellation));
+        await RunUnitSuitesAsync();
+
+        var once = new ConcurrentQueue<Func<TwoSiteLab, Task>>([RunPesterAsync]);
+        var labs = await Task.WhenAll(coming.Select(async up =>
+        {
+            if (await up is not { } lab) return null;
+            foreach (var suite in _labSuites) await RunAsync(suite, lab);
+            if (once.TryDequeue(out var run)) await run(lab);
+            return lab;
         }));
-        return await SummariseAsync(labs);
+        await RunExtendedAsync(_labSuites, [.. labs.OfType<TwoSiteLab>()]);
+        await RunExtendedAsync(_unitSuites, [null]);
     }
 
     // In a process of its own: who makes a root tree ends all that was started meanwhile.
-    private Task<TwoSiteLab> FreshLabAsync(string name, Generation kind) =>
-        _phases.RunAsync($"lab {name} up as {kind.Name}", async () =>
+    private async Task<TwoSiteLab?> FreshLabAsync(string name, Generation kind, CancellationToken cancellation)
+    {
+        var up = new ExternalCommand([.. ThisProgram.Argv, "up", "--generation", kind.Name, "--name", name]);
+        var isUp = await TryAsync($"lab {name} up as {kind.Name}", async () =>
         {
             if (LabFolder.Read(name) is not null) await Lifecycle.DownAsync(name, cancellation);
-            var up = new ExternalCommand([.. ThisProgram.Argv, "up", "--generation", kind.Name, "--name", name]);
-            await (up with { Limit = _suiteLimit }).RunCheckedAsync(cancellation);
-            return TwoSiteLab.Open(name);
+            await (up with { Limit = s_upLimit }).RunCheckedAsync(cancellation);
         });
-
-    private Task RunXunitAsync(string suite, TwoSiteLab? lab) => RunSuiteAsync(suite, lab, async clock =>
-    {
-        if (lab is null) return await XunitAsync(suite, lab, filter, suite, clock);
-        var result = await XunitAsync(suite, lab, filter, $"{suite} on {lab.Plan.Name}", clock);
-        return Environment.GetEnvironmentVariable("CI") == "true" ? await RetryAsync(result, lab) : result;
-    });
-
-    private async Task<SuiteResult> XunitAsync(
-        string suite, TwoSiteLab? lab, string? chosen, string title, Stopwatch clock)
-    {
-        var folder = Path.Combine(ResultsFolder, title);
-        string[] ofUser = chosen is null ? [] : [$"({chosen})"];
-        string[] ofSample = campaign ? [] : [$"(Category!={CampaignTag})"];
-        string[] ofLab = lab is null
-            ? []
-            : [$"({GenerationTrait}!={(lab.Plan.Generation.IsReference ? "plain" : "reference")})"];
-        string[] test =
-        [
-            "dotnet", "test", Repository.In("tests/" + suite), "--no-build", "--nologo", "--results-directory", folder,
-            "--logger", "trx;LogFileName=results.trx",
-        ];
-        string[] filters = [.. ofUser, .. ofSample, .. ofLab];
-        if (filters.Length > 0) test = [.. test, "--filter", string.Join('&', filters)];
-        var outcome = await OutcomeAsync(title, lab, test, isShared: chosen == filter);
-        var trx = Path.Combine(folder, "results.trx");
-        if (File.Exists(trx)) return SuiteResult.FromTrx(suite, trx, clock.Elapsed);
-        return outcome.Succeeded
-            ? new SuiteResult(suite, 0, [], 0, clock.Elapsed)
-            : SuiteResult.Broken(
-                suite, clock.Elapsed, $"ended with exit code {outcome.ExitCode}; see TestResults/{title}.log");
+        return isUp ? TwoSiteLab.Open(name) : null;
     }
 
-    private async Task RunPesterAsync(TwoSiteLab lab)
+    private async Task RunUnitSuitesAsync()
     {
-        const string suite = "Pester";
-        if (Prerequisites.FindOnPath("pwsh") is null)
-        {
-            const string reason = "no pwsh on PATH";
-            _phases.Say($"{suite} skipped: {reason}");
-            _results.Enqueue(SuiteResult.NotHere(suite, "skipped: " + reason));
-            return;
-        }
-
-        await RunSuiteAsync(suite, lab, async clock =>
-        {
-            var file = Path.Combine(ResultsFolder, suite + ".json");
-            var script = $$"""
-                Import-Module '{{Path.Combine(AppContext.BaseDirectory, "Pester", "Pester.psd1")}}'
-                $configuration = New-PesterConfiguration
-                $configuration.Run.Path = '{{Repository.In("tests/Pester")}}'
-                $configuration.Run.PassThru = $true
-                $configuration.Output.Verbosity = 'Detailed'
-                $configuration.Filter.ExcludeTag = {{(campaign ? "@()" : $"'{CampaignTag}'")}}
-                $run = Invoke-Pester -Configuration $configuration
-                $failed = @($run.Failed; $run.FailedBlocks) | ForEach-Object { @{ Test = $_.ExpandedPath; Said = "$($_.ErrorRecord)" } }
-                $broken = $run.FailedContainers | ForEach-Object { @{ Test = "$($_.Item)"; Said = "$($_.ErrorRecord)" } }
-                @{ Passed = $run.PassedCount; Skipped = $run.SkippedCount; Failed = @($failed; $broken) } | ConvertTo-Json -Depth 3 | Set-Content '{{file}}'
-                """;
-            var outcome = await OutcomeAsync(
-                suite, lab, isShared: false, argv: ["pwsh", "-NoProfile", "-NonInteractive", "-Command", script]);
-            if (!File.Exists(file))
-                return SuiteResult.Broken(
-                    suite, clock.Elapsed, $"ended with exit code {outcome.ExitCode}; see TestResults/{suite}.log");
-            using var run = JsonDocument.Parse(await File.ReadAllTextAsync(file, cancellation));
-            var failed = run.RootElement.GetProperty("Failed").EnumerateArray()
-                .Select(one => SuiteResult.Failure(
-                    one.GetProperty("Test").GetString()!, one.GetProperty("Said").GetString()!)).ToList();
-            return new SuiteResult(
-                suite,
-                run.RootElement.GetProperty("Passed").GetInt32(),
-                failed,
-                run.RootElement.GetProperty("Skipped").GetInt32(),
-                clock.Elapsed);
-        });
+        foreach (var suite in _unitSuites) await RunAsync(suite, lab: null);
     }
 
-    private async Task RunSuiteAsync(string suite, TwoSiteLab? lab, Func<Stopwatch, Task<SuiteResult>> run)
+    private async Task RunPesterAsync(TwoSiteLab? lab)
     {
-        var clock = Stopwatch.StartNew();
-        try
-        {
-            _results.Enqueue(
-                await _phases.RunAsync(lab is null ? suite : $"{suite} on {lab.Plan.Name}", () => run(clock)));
-        }
-        catch (LabException e)
-        {
-            _results.Enqueue(SuiteResult.Broken(suite, clock.Elapsed, e.Message));
-        }
+        if (_options.Filter is not null) return;
+        _parts.Enqueue(await _phases.RunAsync(Title(PesterSuite.Name, lab), () => _pester.RunAsync(lab)));
     }
 
-    /// <summary>Runs a suite's program, on the lab's network where there is a lab, and keeps what it said.</summary>
-    private async Task<CommandOutcome> OutcomeAsync(
-        string title, TwoSiteLab? lab, IReadOnlyList<string> argv, bool isShared)
+    private async Task RunAsync(XunitSuite suite, TwoSiteLab? lab)
     {
-        var variables = new Dictionary<string, string>
-        {
-            ["ZABBIXDR_CAMPAIGN"] = campaign ? "1" : "",
-            ["ZABBIXDR_ETCD_CERTIFICATE"] = byCertificate ? "1" : "",
-        };
-        if (lab is not null)
-        {
-            variables["ZABBIXDR_LAB"] = lab.Plan.Name;
-            variables["ZABBIXDR_LAB_TOPOLOGY"] = lab.TopologyFile;
-            variables["ZABBIXDR_LAB_TAKEN"] = isShared ? TakenFolder : "";
-        }
-
-        var command = (lab?.Network.Inside(argv) ?? new ExternalCommand(argv)) with
-        {
-            Limit = _suiteLimit,
-            Variables = variables,
-            WorkingDirectory = Repository.Root,
-        };
-        var outcome = await command.RunAsync(cancellation);
-        await File.WriteAllTextAsync(
-            Path.Combine(ResultsFolder, title + ".log"), outcome.Output + outcome.Error, cancellation);
-        return outcome;
+        List<string> conditions = [.. OfLab(lab)];
+        if (_options.Filter is { } filter) conditions.Add(filter);
+        if (!HasExtended || IsExtendedByClass) conditions.Add($"Category!={TestMethod.ExtendedCategory}");
+        var title = Title(suite.Name, lab);
+        var result = await _phases.RunAsync(title, () => suite.RunAsync(title, lab, conditions, lab is not null));
+        if (lab is not null && Environment.GetEnvironmentVariable("CI") == "true")
+            result = await RetryAsync(suite, result, lab);
+        _parts.Enqueue(result);
     }
 
-    private async Task<int> SummariseAsync(IReadOnlyList<TwoSiteLab> labs)
+    /// <summary>Each lab takes the next class that it can run. A failed class is followed by a reset.</summary>
+    private async Task RunExtendedAsync(XunitSuite[] suites, IReadOnlyList<TwoSiteLab?> labs)
     {
-        var results = _results.GroupBy(result => result.Name)
-            .Select(parts => Judge(SuiteResult.Of([.. parts]))).ToList();
-        var failures = results.SelectMany(result => result.Failures).ToList();
-        var passed = results.Sum(result => result.Passed);
-        var good = failures.Count == 0 && passed > 0;
-        if (good)
-            await _phases.RunAsync(
-                "labs taken down",
-                () => Task.WhenAll(labs.Select(lab => Lifecycle.DownAsync(lab.Plan.Name, cancellation))));
-
-        Console.WriteLine($"\n  {"suite",-24} {"passed",6} {"failed",6} {"skipped",7} {"seconds",8}");
-        foreach (var result in results) Console.WriteLine(result);
-        if (failures.Count > 0)
+        if (!IsExtendedByClass) return;
+        var pile = (
+            from suite in suites
+            from method in suite.Methods
+            where method.IsExtended && labs.Any(lab => Takes(lab, method.Generation))
+            group method by (Suite: suite, method.FullClass, method.Class, method.Generation) into methods
+            orderby methods.Key.Generation is null, methods.Count() descending
+            select methods.Key).ToList();
+        var (all, done) = (pile.Count, 0);
+        await Task.WhenAll(labs.Select(async lab =>
         {
-            Console.WriteLine(
-                "\nFailed; what each said is in TestResults/, "
-                    + $"and {string.Join(" and ", labs.Select(lab => lab.Plan.Name))} are left as they were:");
-            foreach (var failure in failures) Console.WriteLine("  " + failure.Said);
-        }
-
-        Console.WriteLine(
-            $"\n{passed} passed, {failures.Count} failed, {results.Sum(result => result.Skipped)} skipped");
-        return good ? 0 : 1;
+            while (Take(pile, one => Takes(lab, one.Generation)) is var (suite, fullClass, name, generation))
+            {
+                string[] conditions =
+                [
+                    $"FullyQualifiedName~{fullClass}.",
+                    $"Category={TestMethod.ExtendedCategory}",
+                    generation is null
+                        ? $"{GenerationTrait}!=plain&{GenerationTrait}!=reference"
+                        : $"{GenerationTrait}={generation}",
+                ];
+                var title = Title(generation is null ? $"extended {name}" : $"extended {name} ({generation})", lab);
+                var result = await _phases.RunAsync(title, () => suite.RunAsync(title, lab, conditions));
+                _parts.Enqueue(result);
+                _phases.Say($"  class {Interlocked.Increment(ref done)} of {all}: {TestSummary.Counts(result)}");
+                if (result.Failed > 0 && lab is not null && !await TryResetAsync(lab)) return;
+            }
+        }));
     }
-
-    private SuiteResult Judge(SuiteResult result) => result is not { Passed: 0, Failures.Count: 0, Note: null } ? result
-        : filter is null ? SuiteResult.Broken(result.Name, result.Duration, "ran no test")
-        : result with { Note = "the filter leaves no test" };
 
     /// <summary>
-    /// Runs each lab test that failed once more, alone and on a reset lab. One that passes then is reported as unsteady
+    /// Runs each lab test that failed once more, alone and on a reset lab. One that passes then is reported as flaky
     /// and does not refuse the work of others; by hand nothing is run again, and its cause is looked for.
     /// </summary>
-    private async Task<SuiteResult> RetryAsync(SuiteResult result, TwoSiteLab lab)
+    private async Task<SuiteResult> RetryAsync(XunitSuite suite, SuiteResult result, TwoSiteLab lab)
     {
-        var failed = result.Failures.Select(failure => failure.Test).Distinct().ToList();
-        if (result.Note is not null || failed.Count > MostRetried) return result;
-        foreach (var test in failed)
+        var failed = result.Tests.Where(test => test.Outcome == TestOutcome.Failed && test.Name != suite.Name)
+            .Select(test => test.Method).Distinct().ToList();
+        if (failed.Count > MostRetried) return result;
+        foreach (var method in failed)
         {
-            var title = $"once more {test}";
-            await _phases.RunAsync("lab reset", () => Lifecycle.ResetAsync(lab, Phases.Silent(), cancellation));
+            if (!await TryResetAsync(lab)) break;
+            var title = $"retry of {method}";
             var again = await _phases.RunAsync(
-                title, () => XunitAsync(result.Name, lab, $"FullyQualifiedName={test}", title, Stopwatch.StartNew()));
-            if (again is not { Passed: > 0, Failures.Count: 0 }) continue;
-            var first = result.Failures.Where(failure => failure.Test == test).ToList();
-            result = result with
-            {
-                Passed = result.Passed + first.Count,
-                Failures = [.. result.Failures.Except(first)],
-            };
-            Console.WriteLine($"\nunsteady: {test}\n  first:");
-            foreach (var failure in first) Console.WriteLine("  " + failure.Said);
-            Console.WriteLine($"  then, alone on a reset lab:\n  {again}");
+                title, () => suite.RunAsync(title, lab, [$"FullyQualifiedName={method}"]));
+            if (again is { Passed: > 0, Failed: 0 }) result = result.PassedOnRetry(method);
         }
 
         return result;
+    }
+
+    private Task<bool> TryResetAsync(TwoSiteLab lab) =>
+        TryAsync($"lab {lab.Plan.Name} reset", () => Lifecycle.ResetAsync(lab, Phases.Silent(), _cancellation));
+
+    // A lab that does not come up counts as a failure, and must not cost the summary of all the rest.
+    private async Task<bool> TryAsync(string title, Func<Task> work)
+    {
+        try
+        {
+            await _phases.RunAsync(title, work);
+            return true;
+        }
+        catch (LabException e)
+        {
+            _parts.Enqueue(SuiteResult.Broken(_labSuites[0].Name, TimeSpan.Zero, $"{title}: {e.Message}"));
+            return false;
+        }
+    }
+
+    private SuiteResult Account(XunitSuite suite) => _options.UnitOnly && _labSuites.Contains(suite)
+        ? SuiteResult.LeftOutWhole(suite.Name, "needs a lab, and so test without --unit")
+        : Joined(suite.Name).Against(suite.Methods, WhyLeftOut);
+
+    private SuiteResult AccountForPester() => _options.Filter is null
+        ? Joined(PesterSuite.Name)
+        : SuiteResult.LeftOutWhole(PesterSuite.Name, "a filter selects xunit tests only");
+
+    private SuiteResult Joined(string suite) => SuiteResult.Of(suite, [.. _parts.Where(part => part.Name == suite)]);
+
+    private string? WhyLeftOut(TestMethod method)
+    {
+        if (method.IsExtended && !HasExtended) return LeftOutTest.Extended;
+        if (method.Generation is { } only && Labs.All(lab => Kind(lab.Generation) != only))
+            return LeftOutTest.OtherGeneration;
+        return _options.Filter is null ? null : LeftOutTest.Filtered;
+    }
+
+    private static string Kind(Generation generation) => generation.IsReference ? "reference" : "plain";
+
+    private static bool Takes(TwoSiteLab? lab, string? generation) =>
+        generation is null || (lab is not null && Kind(lab.Plan.Generation) == generation);
+
+    private static string[] OfLab(TwoSiteLab? lab) =>
+        lab is null ? [] : [$"{GenerationTrait}!={(lab.Plan.Generation.IsReference ? "plain" : "reference")}"];
+
+    private static string Title(string what, TwoSiteLab? lab) => lab is null ? what : $"{what} on {lab.Plan.Name}";
+
+    private static T? Take<T>(List<T> pile, Predicate<T> fits) where T : struct
+    {
+        lock (pile)
+        {
+            var index = pile.FindIndex(fits);
+            if (index < 0) return null;
+            var taken = pile[index];
+            pile.RemoveAt(index);
+            return taken;
+        }
     }
 }

@@ -1,0 +1,52 @@
+using System.Reflection;
+
+namespace ZabbixDR.Lab;
+
+/// <summary>A test method of an xunit suite.</summary>
+/// <param name="Name">Its namespace, class and name.</param>
+/// <param name="IsExtended">Whether it belongs to the extended suite.</param>
+/// <param name="Generation">The only kind of lab that it runs on; null for any.</param>
+internal sealed record TestMethod(string Name, bool IsExtended = false, string? Generation = null)
+{
+    /// <summary>The trait of tests for only the reference deployment (reference), or the others (plain).</summary>
+    public const string GenerationTrait = "Generation";
+
+    /// <summary>The value of the trait Category that marks the extended suite.</summary>
+    public const string ExtendedCategory = "Campaign";
+
+    private const BindingFlags Any =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
+
+    /// <summary>Its class, with the namespace.</summary>
+    public string FullClass => Name[..Math.Max(Name.LastIndexOf('.'), 0)];
+
+    public string Class => FullClass[(FullClass.LastIndexOf('.') + 1)..];
+
+    /// <summary>The methods that xunit finds in an assembly. No code of the assembly runs.</summary>
+    public static IReadOnlyList<TestMethod> In(Assembly suite) =>
+    [
+        .. from type in suite.GetExportedTypes()
+           where !type.IsAbstract || type.IsSealed
+           from method in type.GetMethods(Any)
+           where method.CustomAttributes.Any(attribute => IsFact(attribute.AttributeType))
+           select Of(type, method),
+    ];
+
+    private static TestMethod Of(Type type, MethodInfo method)
+    {
+        var traits = method.CustomAttributes.Concat(Attributes(type))
+            .Where(attribute => attribute.AttributeType.FullName == "Xunit.TraitAttribute")
+            .Select(attribute => attribute.ConstructorArguments)
+            .ToLookup(trait => $"{trait[0].Value}", trait => $"{trait[1].Value}");
+        return new TestMethod(
+            $"{type.FullName}.{method.Name}",
+            traits["Category"].Contains(ExtendedCategory),
+            traits[GenerationTrait].FirstOrDefault());
+    }
+
+    private static IEnumerable<CustomAttributeData> Attributes(Type? type) =>
+        type is null ? [] : type.CustomAttributes.Concat(Attributes(type.BaseType));
+
+    private static bool IsFact(Type? attribute) =>
+        attribute is not null && (attribute.FullName == "Xunit.FactAttribute" || IsFact(attribute.BaseType));
+}

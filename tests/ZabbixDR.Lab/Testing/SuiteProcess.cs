@@ -1,0 +1,47 @@
+namespace ZabbixDR.Lab;
+
+/// <summary>Runs the program of a suite, on the network of a lab if there is one, and keeps its output.</summary>
+internal sealed class SuiteProcess(TestOptions options, CancellationToken cancellation)
+{
+    public static string ResultsFolder => Repository.In("TestResults");
+
+    /// <summary>Where the classes of lab tests are marked that one of the labs has taken.</summary>
+    public static string TakenFolder => Path.Combine(ResultsFolder, "taken");
+
+    // The limit of one process: a suite, or one class of the extended suite.
+    private TimeSpan Limit => options.Size switch
+    {
+        TestSize.Regular => TimeSpan.FromMinutes(65),
+        TestSize.Extended => TimeSpan.FromHours(3),
+        _ => TimeSpan.FromHours(8),
+    };
+
+    /// <summary>The reason to give where a program ended badly and no test says why.</summary>
+    public static string Ended(string title, CommandOutcome outcome) =>
+        $"ended with exit code {outcome.ExitCode}; see TestResults/{title}.log";
+
+    /// <param name="title">The name of its log file.</param>
+    /// <param name="lab">Its lab, or null.</param>
+    /// <param name="argv">The program and its arguments.</param>
+    /// <param name="isShared">Whether it passes by the classes that another lab has taken.</param>
+    public async Task<CommandOutcome> RunAsync(string title, TwoSiteLab? lab, IReadOnlyList<string> argv, bool isShared)
+    {
+        var command = (lab?.Network.Inside(argv) ?? new ExternalCommand(argv)) with
+        {
+            Limit = Limit,
+            WorkingDirectory = Repository.Root,
+            Variables = new Dictionary<string, string>
+            {
+                ["ZABBIXDR_TEST_SIZE"] = $"{options.Size}",
+                ["ZABBIXDR_ETCD_CERTIFICATE"] = options.ByCertificate ? "1" : "",
+                ["ZABBIXDR_LAB"] = lab?.Plan.Name ?? "",
+                ["ZABBIXDR_LAB_TOPOLOGY"] = lab?.TopologyFile ?? "",
+                ["ZABBIXDR_LAB_TAKEN"] = isShared ? TakenFolder : "",
+            },
+        };
+        var outcome = await command.RunAsync(cancellation);
+        await File.WriteAllTextAsync(
+            Path.Combine(ResultsFolder, title + ".log"), outcome.Output + outcome.Error, cancellation);
+        return outcome;
+    }
+}

@@ -1,0 +1,24 @@
+namespace ZabbixDR.Lab;
+
+/// <summary>How much is tested. The tests read its name from ZABBIXDR_TEST_SIZE.</summary>
+internal enum TestSize
+{
+    /// <summary>What CI runs.</summary>
+    Regular,
+
+    /// <summary>The extended suite too.</summary>
+    Extended,
+
+    /// <summary>The extended suite with many more seeds, and an interruption after every line of a journal.</summary>
+    Exhaustive,
+}
+
+/// <summary>The options of the command test.</summary>
+/// <param name="LabName">The name of the first lab.</param>
+/// <param name="Generation">The generation of all labs; null for a default one and a reference one.</param>
+/// <param name="ByCertificate">Whether the lab tests log in to etcd with root's certificate.</param>
+/// <param name="UnitOnly">Whether only the tests run that need no lab.</param>
+/// <param name="Size">How much is tested.</param>
+/// <param name="Filter">Which xunit tests run, as dotnet test takes it; null for all.</param>
+internal sealed record TestOptions(
+    string LabName, Generation? Generation, bool ByCertificate, bool UnitOnly, TestSize Size, string? Filter);
