@@ -185,7 +185,6 @@ public sealed class EtcdFreshTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
     public async Task A_planned_one_is_run_and_gone_back_from()
     {
         var snapshot = Save();

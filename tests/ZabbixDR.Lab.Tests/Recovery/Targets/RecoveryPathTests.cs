@@ -5,6 +5,43 @@ namespace ZabbixDR.Lab.Tests;
 public sealed class RecoveryPathTests(LabFixture fixture) : PointInTimeGround(fixture)
 {
     private const string Copy = "/var/tmp/copy";
+    private const string Archive = "/mnt/backup/pgbackrest/archive/zabbix-cluster";
+
+    [Fact]
+    public async Task The_timeline_that_a_restored_copy_archived_is_removed_and_its_WAL_is_kept()
+    {
+        const string Check = "Test-DrReadiness recovery.timeline";
+        var foreign = FormattableString.Invariant($"{await TimelineAsync() + 1:X8}");
+        var isRemoved = false;
+        try
+        {
+            await RestoreCopyAsync();
+            await ArchiveFromCopyAsync();
+            await RemoveCopyAsync();
+            Assert.Contains($"{foreign}.history", await FilesAsync(Archive), StringComparison.Ordinal);
+            Assert.Equal(CheckStatus.Fail, One<DrCheck>(Check).Status);
+
+            Assert.Equal(DrRunStatus.Succeeded, One<DrRun>("Remove-PgForeignTimeline -Confirm:$false").Status);
+
+            Assert.DoesNotContain($"/{foreign}", await FilesAsync(Archive), StringComparison.Ordinal);
+            Assert.Equal(CheckStatus.Pass, One<DrCheck>(Check).Status);
+            var kept = await FilesAsync(One<PgKeptData>("Get-PgKeptData").Path);
+            Assert.Contains($"{foreign}.history", kept, StringComparison.Ordinal);
+            Assert.Matches($"/{foreign}[0-9A-F]{{16}}", kept);
+            Fixture.Session.Run("Get-PgKeptData | Remove-PgKeptData -Confirm:$false").Require();
+            isRemoved = true;
+        }
+        finally
+        {
+            // With that timeline in the archive, no server would start again.
+            if (!isRemoved) await Lab.ResetAsync();
+        }
+
+        T One<T>(string command) => Assert.Single(Fixture.Session.Run(command).Require().As<T>());
+
+        async Task<string> FilesAsync(string folder) =>
+            (await Lab.ExecCheckedAsync(Leader, "find", folder, "-type", "f")).Output;
+    }
 
     [Fact]
     [Trait("Category", "Campaign")]
@@ -20,10 +57,7 @@ public sealed class RecoveryPathTests(LabFixture fixture) : PointInTimeGround(fi
             var hole = await SwitchAsync("CREATE TABLE later()");
             await SwitchAsync("DROP TABLE later");
             await WaitArchivedAsync(Leader, Lab.HostPaths.PostgresData);
-            await Lab.ExecCheckedAsync(
-                Standby, "runuser", "-u", "postgres", "--", "psql", "-h", "/var/tmp", "-p", "5499", "-d", "zabbix",
-                "-c", "CREATE TABLE copied()", "-c", "SELECT pg_switch_wal()");
-            await WaitArchivedAsync(Standby, Copy);
+            await ArchiveFromCopyAsync();
 
             var windows = Fixture.Session.Run("Get-PgRecoveryWindow").Require().As<PgRecoveryWindow>();
             Assert.Equal([timeline], windows.Where(window => window.IsCurrent).Select(window => window.Timeline));
@@ -60,9 +94,7 @@ public sealed class RecoveryPathTests(LabFixture fixture) : PointInTimeGround(fi
         }
         finally
         {
-            await Lab.ExecAsync(
-                Standby, "sh", "-c",
-                $"kill -INT $(head -n 1 {Copy}/postmaster.pid); sleep 1; rm -rf {Copy} {Copy}.lock {Copy}.log");
+            await RemoveCopyAsync();
         }
     }
 
@@ -80,7 +112,7 @@ public sealed class RecoveryPathTests(LabFixture fixture) : PointInTimeGround(fi
     private async Task<ScriptRun> RunWithoutAsync(string file, string command)
     {
         var path = (await Lab.ExecCheckedAsync(
-            Leader, "sh", "-c", $"ls /mnt/backup/pgbackrest/archive/zabbix-cluster/*/{file}")).Output.Trim();
+            Leader, "sh", "-c", $"ls {Archive}/*/{file}")).Output.Trim();
         await Lab.ExecCheckedAsync(Leader, "mv", path, "/mnt/backup/away");
         try
         {
@@ -100,6 +132,19 @@ public sealed class RecoveryPathTests(LabFixture fixture) : PointInTimeGround(fi
             host, "sh", "-c",
             $"for attempt in $(seq 100); do ls {data}/pg_wal/archive_status/*.ready >/dev/null 2>&1 || exit 0; "
                 + "sleep 0.2; done; exit 1");
+
+    private async Task ArchiveFromCopyAsync()
+    {
+        await Lab.ExecCheckedAsync(
+            Standby, "runuser", "-u", "postgres", "--", "psql", "-h", "/var/tmp", "-p", "5499", "-d", "zabbix",
+            "-c", "CREATE TABLE copied()", "-c", "SELECT pg_switch_wal()");
+        await WaitArchivedAsync(Standby, Copy);
+    }
+
+    private Task<CommandOutcome> RemoveCopyAsync() => Lab.ExecAsync(
+        Standby, "sh", "-c",
+        $"pid=$(head -n 1 {Copy}/postmaster.pid); kill -INT $pid; while kill -0 $pid; do sleep 0.2; done; "
+            + $"rm -rf {Copy} {Copy}.lock {Copy}.log");
 
     // A test restore as it goes wrong: in the place and with the configuration of production, so that it archives what
     // it writes once it is promoted.
