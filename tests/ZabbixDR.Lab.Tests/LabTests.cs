@@ -13,6 +13,7 @@ public sealed class LabTests(LabFixture fixture)
     private readonly TwoSiteLab _lab = fixture.Lab;
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_killed_host_falls_silent_and_comes_back_with_its_files()
     {
         await _lab.ExecCheckedAsync("zbx-siteB", "touch", "/var/tmp/kept");

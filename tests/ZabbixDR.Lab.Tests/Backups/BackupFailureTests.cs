@@ -52,6 +52,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_pgBackRest_on_the_other_node_is_told_and_can_be_waited_for_in_bounded_time()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -185,6 +186,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     }
 
     [Theory]
+    [Trait("Category", "Campaign")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_repository_that_is_not_there_is_told_and_nothing_is_written_in_its_place(bool emptyMountPoint)
@@ -366,6 +368,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_repository_that_fills_up_is_told_and_the_sets_before_it_stay()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -396,6 +399,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task WAL_that_does_not_reach_the_repository_ends_the_backup_in_time_and_makes_no_set()
     {
         var leader = await fixture.Lab.LeaderAsync();
@@ -425,6 +429,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Old_sets_that_cannot_be_expired_are_told_with_the_new_one_that_was_made()
     {
         var leader = await fixture.Lab.LeaderAsync();

@@ -90,6 +90,7 @@ public sealed class RepositoryTests(LabFixture fixture, RepositoryCopy copy) : I
     }
 
     [Theory]
+    [Trait("Category", "Campaign")]
     [InlineData(
         "flip backup/zabbix-cluster/$1/backup.manifest 2000; flip backup/zabbix-cluster/$1/backup.manifest.copy 2000",
         "-Full",
@@ -137,6 +138,7 @@ public sealed class RepositoryTests(LabFixture fixture, RepositoryCopy copy) : I
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task WAL_that_waits_on_the_primary_is_told_as_late()
     {
         var folder = Path.Combine(fixture.Lab.SharedRepositoryFolder, "archive", "zabbix-cluster", "archive.info");

@@ -108,6 +108,7 @@ public sealed class WalArchivingTests(LabFixture fixture) : IAsyncLifetime
 
     // Many guides put these settings into the file.
     [Theory]
+    [Trait("Category", "Campaign")]
     [InlineData("s/^    shared_buffers:/    archive_timeout: 0\\n&/", "postgresql.parameters.archive_timeout: 0")]
     [InlineData("$ a postgresql: [", "is not valid YAML")]
     public async Task Settings_in_patroni_yml_that_prevent_archiving_are_named_and_nothing_is_changed(

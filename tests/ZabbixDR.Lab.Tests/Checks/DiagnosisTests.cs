@@ -164,6 +164,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task An_archiver_that_fails_names_the_stop_that_it_follows_from()
     {
         var leader = await fixture.Lab.LeaderAsync();

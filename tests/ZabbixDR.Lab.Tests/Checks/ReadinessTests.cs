@@ -107,6 +107,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task What_the_next_failure_would_need_fails_beforehand()
     {
         var standby = await fixture.Lab.LeaderAsync() == "pg-siteA" ? "pg-siteB" : "pg-siteA";
@@ -311,6 +312,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_member_of_etcd_without_power_is_an_error_with_its_reason_and_the_others_pass()
     {
         await fixture.Lab.KillAsync("etcd-3");

@@ -200,6 +200,7 @@ public sealed class PatroniChangeTests(LabFixture fixture)
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_pause_is_seen_by_every_member_and_ends_so_too()
     {
         try

@@ -170,6 +170,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_tar_that_is_killed_on_the_node_leaves_no_half_of_it_in_the_archive()
     {
         await ShellAsync(Host, $"truncate -s 20G {BigFile}");
@@ -215,6 +216,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_file_that_changes_while_it_is_read_makes_the_archive_partial_and_not_corrupt()
     {
         await ShellAsync(
@@ -413,6 +415,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Old_archives_go_also_after_a_partial_backup_and_the_last_complete_one_stays()
     {
         const string Main = "/etc/zabbix/zabbix_server.conf";
@@ -437,6 +440,7 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Host_keys_are_in_the_archive_only_if_asked_for()
     {
         const string Command = "param($d) Backup-DrConfiguration -Directory $d";

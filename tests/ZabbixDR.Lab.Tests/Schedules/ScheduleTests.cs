@@ -133,6 +133,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_piped_job_is_removed_and_comes_back_and_the_others_stay()
     {
         Run("Install-DrSchedule pg-site*");

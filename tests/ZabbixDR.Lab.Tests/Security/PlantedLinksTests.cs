@@ -24,6 +24,7 @@ public sealed class PlantedLinksTests(LabFixture fixture) : IAsyncLifetime
     public Task DisposeAsync() => Lab.WaitHealthyAsync();
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_configuration_and_a_drill_lead_root_to_no_file_of_its_own()
     {
         await using var kept = await NodeFileKept.OfAsync(Lab, Configuration, s_servers);

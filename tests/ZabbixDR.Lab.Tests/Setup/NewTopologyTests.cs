@@ -52,6 +52,7 @@ public sealed class NewTopologyTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public void What_was_discovered_works_with_its_secrets_and_each_wrong_one_is_named()
     {
         var found = Found(FromNode("10.77.2.22").Require());

@@ -102,6 +102,7 @@ public sealed class EtcdCopyTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_place_without_power_hides_no_other()
     {
         Run("Save-EtcdSnapshot").Require();
@@ -167,6 +168,7 @@ public sealed class EtcdCopyTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_snapshot_of_the_administrators_script_is_listed_and_fetched_for_a_restore()
     {
         const string Theirs = $"{ByHand}/etcd-snapshot-20260314_020000.db";

@@ -148,6 +148,7 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Nodes_that_need_different_archives_are_restored_in_one_run()
     {
         var topology = _fixture.TopologyWith("directory: zabbix-config", $"directory: {_folder}");
@@ -164,6 +165,7 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task What_is_piped_is_restored_and_nothing_else()
     {
         await ShellAsync(
@@ -182,6 +184,7 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task The_archive_that_a_script_left_on_a_node_is_compared_and_restored_and_never_removed()
     {
         const string Name = "zabbix-config-20200314_030000.tar.gz";
@@ -228,6 +231,7 @@ public sealed class ConfigurationRestoreTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_missing_owner_is_told_before_anything_is_changed()
     {
         await ShellAsync(ZabbixHost, "useradd gone; cd /etc/zabbix; echo x >theirs; chown gone theirs");

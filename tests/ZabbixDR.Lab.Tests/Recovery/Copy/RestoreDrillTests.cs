@@ -170,6 +170,7 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task One_that_chance_names_passes_every_check_and_clears_what_a_lost_drill_left()
     {
         await Lab.ExecCheckedAsync(
@@ -277,6 +278,7 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Where_the_room_is_too_small_it_is_refused_and_where_the_recovery_fills_it_it_ends()
     {
         // Into the archive goes more than the second one has room for; into the first the set does not fit.

@@ -48,6 +48,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_quorum_that_is_there_is_left_alone()
     {
         var before = await MembersAsync("etcd-1");

@@ -243,6 +243,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_damaged_snapshot_and_a_member_that_cannot_be_reached_are_refused_with_nothing_changed()
     {
         var damaged = Path.Combine(_folder, "damaged.db");

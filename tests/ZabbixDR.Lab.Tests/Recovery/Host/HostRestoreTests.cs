@@ -302,6 +302,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Theory]
+    [Trait("Category", "Campaign")]
     [InlineData(
         "CREATE VIEW auditlog AS SELECT 4 AS resourcetype, public.planted(1) AS clock",
         "view SCHEMA.auditlog",

@@ -140,6 +140,7 @@ public sealed class TableRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task No_function_of_the_owner_runs_as_a_superuser()
     {
         var before = await TargetAsync();
@@ -205,6 +206,7 @@ public sealed class TableRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Ctrl_C_in_the_midst_of_the_transaction_changes_nothing_and_removes_the_copy()
     {
         var target = await TargetAsync();

@@ -139,6 +139,7 @@ public sealed class FindTargetTests(LabFixture fixture, RepositoryCopy copy) : I
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_damaged_segment_and_a_repository_that_is_away_are_errors_and_leave_nothing()
     {
         var stop = copy.Sets[^1].WalStop!;
@@ -172,6 +173,7 @@ public sealed class FindTargetTests(LabFixture fixture, RepositoryCopy copy) : I
     }
 
     [Theory]
+    [Trait("Category", "Campaign")]
     [InlineData("")]
     [InlineData("/0*")]
     public async Task Ctrl_C_ends_the_reading_on_the_node_and_leaves_nothing_there(string whenThereIs)
