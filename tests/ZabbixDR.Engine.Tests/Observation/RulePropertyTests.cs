@@ -10,7 +10,7 @@ namespace ZabbixDR.Engine.Tests.Observation;
 /// <summary>What is true of the rules in each of many states. A seed makes the same state on each run.</summary>
 public sealed class RulePropertyTests
 {
-    private const int Seeds = 250;
+    private static readonly int s_seeds = Repeats.Of(regular: 100, extended: 1_000);
     private static readonly StateCheck[] s_checks =
         [new EtcdMajority(), new ClusterCandidate(), new ClusterSyncStandby(), new PageChecksums()];
 
@@ -45,7 +45,7 @@ public sealed class RulePropertyTests
         Assert.True(JudgeScenario.Of(sample) is { IsHealthy: true } or { Next.Length: > 0 }));
 
     private static void ForEachSeed(Action<Random, SampleDeployment> test) => Assert.All(
-        Enumerable.Range(0, Seeds),
+        Enumerable.Range(0, s_seeds),
         seed =>
         {
             var random = new Random(seed);

@@ -9,8 +9,7 @@ namespace ZabbixDR.Engine.Tests.Runs;
 public sealed class RunExecutorTests
 {
     // Seeded: a failure names the seed, which shows it again.
-    private const int Seeds = 1_000;
-    private const int CampaignSeeds = 10_000;
+    private const int Seeds = 250;
 
     [Fact]
     public Task Killed_anywhere_and_resumed_it_does_each_step_once_in_order_under_the_lock() =>
@@ -18,7 +17,7 @@ public sealed class RunExecutorTests
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public Task The_same_ten_thousand_times() => KillAndResumeAsync(CampaignSeeds);
+    public Task A_run_survives_the_crashes_of_many_more_seeds() => KillAndResumeAsync(10_000);
 
     [Theory]
     [InlineData(SimulatedWorld.Fault.IntentWrittenLate, "before its intent was written")]

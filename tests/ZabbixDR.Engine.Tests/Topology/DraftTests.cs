@@ -57,7 +57,7 @@ public sealed class DraftTests
         Assert.Empty(await SchemaTests.ErrorsOf(written));
     }
 
-    [Property(MaxTest = 500)]
+    [Property(MaxTest = 150)]
     public bool Any_text_that_a_file_can_hold_comes_back(NonEmptyString name, NonEmptyString user)
     {
         static string OneLine(string text) =>

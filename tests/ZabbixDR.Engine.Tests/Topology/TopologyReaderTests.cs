@@ -579,7 +579,7 @@ public sealed class TopologyReaderTests
     {
         var bomb = new StringBuilder(
             "version: 1\nname: n\nsites: { A: &s {} }\nnodes:\n  n: &n { site: A, address: x, roles: [scratch] }\n");
-        for (var node = 0; bomb.Length < 900_000; node++)
+        for (var node = 0; bomb.Length < Repeats.Of(regular: 250_000, extended: 900_000); node++)
         {
             bomb.Append(CultureInfo.InvariantCulture, $"  n{node}: *n\n");
         }

@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Tests.Nodes.Ssh;
 /// <summary>The lines that count for a host, beside those that <c>ssh-keygen -F</c> finds.</summary>
 public sealed class KnownHostsAgainstSshKeygenTests : IDisposable
 {
-    private const int Files = 40;
+    private static int Files => Repeats.Of(regular: 20, extended: 40);
     private static readonly (string Name, int Port)[] Hosts =
     [
         ("pg-sitea", 22), ("pg-siteb", 2222), ("a.example.org", 22), ("10.1.0.11", 22), ("fe80::1", 22), ("web", 2222),

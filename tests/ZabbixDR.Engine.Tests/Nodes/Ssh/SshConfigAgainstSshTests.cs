@@ -9,7 +9,7 @@ namespace ZabbixDR.Engine.Tests.Nodes.Ssh;
 /// </summary>
 public sealed class SshConfigAgainstSshTests : IDisposable
 {
-    private const int Files = 200;
+    private static int Files => Repeats.Of(regular: 80, extended: 200);
     private readonly string _folder = Directory.CreateTempSubdirectory("zdr-ssh").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

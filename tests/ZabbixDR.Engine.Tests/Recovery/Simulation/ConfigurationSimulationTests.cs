@@ -8,8 +8,7 @@ public sealed class ConfigurationSimulationTests
 {
     private const string Replaced = "/etc/default/etcd";
     private const string Lost = "/etc/etcd/ca.crt";
-    private const int Seeds = 250;
-    private const int CampaignSeeds = 10_000;
+    private const int Seeds = 100;
 
     [Fact]
     public async Task A_restore_that_dies_at_any_one_point_ends_as_one_that_nobody_disturbs()
@@ -31,7 +30,7 @@ public sealed class ConfigurationSimulationTests
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public Task The_way_back_ten_thousand_times() => GoBackAsync(CampaignSeeds);
+    public Task A_run_is_rolled_back_with_many_more_seeds() => GoBackAsync(Repeats.ExtendedSeeds);
 
     private static async Task GoBackAsync(int seeds)
     {

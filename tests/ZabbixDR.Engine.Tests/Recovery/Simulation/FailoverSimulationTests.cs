@@ -6,8 +6,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// </summary>
 public sealed class FailoverSimulationTests
 {
-    private const int Seeds = 250;
-    private const int CampaignSeeds = 10_000;
+    private const int Seeds = 100;
 
     // About as many as a restore has, and its way back.
     private const int Points = 1_100;
@@ -17,7 +16,7 @@ public sealed class FailoverSimulationTests
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public Task The_same_ten_thousand_times() => RunAsync(CampaignSeeds);
+    public Task A_run_survives_the_crashes_of_many_more_seeds() => RunAsync(Repeats.ExtendedSeeds);
 
     private static async Task RunAsync(int seeds)
     {

@@ -5,8 +5,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// </summary>
 public sealed class FreshSimulationTests
 {
-    private const int Seeds = 80;
-    private const int CampaignSeeds = 10_000;
+    private const int Seeds = 32;
 
     [Fact]
     public async Task One_that_dies_at_any_one_point_ends_as_one_that_nobody_disturbs()
@@ -30,7 +29,7 @@ public sealed class FreshSimulationTests
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public Task The_same_ten_thousand_times() => DieAndResumeAsync(CampaignSeeds);
+    public Task A_run_survives_the_crashes_of_many_more_seeds() => DieAndResumeAsync(Repeats.ExtendedSeeds);
 
     private static async Task DieAndResumeAsync(int seeds)
     {

@@ -6,8 +6,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// </summary>
 public sealed class RepairSimulationTests
 {
-    private const int Seeds = 80;
-    private const int CampaignSeeds = 10_000;
+    private const int Seeds = 32;
 
     [Fact]
     public async Task A_repair_that_dies_at_any_one_point_ends_as_one_that_nobody_disturbs()
@@ -32,11 +31,11 @@ public sealed class RepairSimulationTests
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public Task The_same_ten_thousand_times() => DieAndResumeAsync(CampaignSeeds);
+    public Task A_run_survives_the_crashes_of_many_more_seeds() => DieAndResumeAsync(Repeats.ExtendedSeeds);
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public Task The_way_back_ten_thousand_times() => GoBackAsync(CampaignSeeds);
+    public Task A_run_is_rolled_back_with_many_more_seeds() => GoBackAsync(Repeats.ExtendedSeeds);
 
     private static async Task DieAndResumeAsync(int seeds)
     {

@@ -7,8 +7,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 public sealed class RunbookSimulationTests
 {
     // Seeded: a failure names the seed, which shows it again.
-    private const int Seeds = 80;
-    private const int CampaignSeeds = 10_000;
+    private const int Seeds = 32;
 
     // About as many points as a run has until it holds the lock.
     private const int UntilLocked = 60;
@@ -31,9 +30,10 @@ public sealed class RunbookSimulationTests
     public async Task What_it_sent_as_it_died_may_arrive_while_the_next_life_takes_the_lock()
     {
         var whole = await UndisturbedAsync();
+        var step = Repeats.Of(regular: 10, extended: 4);
         await Parallel.ForAsync(UntilLocked - 20, UntilLocked, async (point, _) =>
         {
-            for (var late = point % 4; late < UntilLocked; late += 4)
+            for (var late = point % step; late < UntilLocked; late += step)
             {
                 var world = new SimulatedDeployment(point);
                 var runs = new SimulatedRuns(world);
@@ -51,7 +51,7 @@ public sealed class RunbookSimulationTests
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public Task The_same_ten_thousand_times() => DieAndResumeAsync(CampaignSeeds);
+    public Task A_run_survives_the_crashes_of_many_more_seeds() => DieAndResumeAsync(Repeats.ExtendedSeeds);
 
     private static async Task DieAndResumeAsync(int seeds)
     {

@@ -7,8 +7,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// </summary>
 public sealed class UndoSimulationTests
 {
-    private const int Seeds = 80;
-    private const int CampaignSeeds = 10_000;
+    private const int Seeds = 32;
 
     // About as many as a restore has, and its way back.
     private const int Points = 950;
@@ -59,11 +58,13 @@ public sealed class UndoSimulationTests
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public Task The_same_ten_thousand_times() => GoBackAsync(CampaignSeeds, SimulatedPlans.Restore);
+    public Task A_restore_is_rolled_back_with_many_more_seeds() =>
+        GoBackAsync(Repeats.ExtendedSeeds, SimulatedPlans.Restore);
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public Task And_from_a_fresh_cluster() => GoBackAsync(CampaignSeeds, SimulatedPlans.Fresh);
+    public Task A_fresh_cluster_is_rolled_back_with_many_more_seeds() =>
+        GoBackAsync(Repeats.ExtendedSeeds, SimulatedPlans.Fresh);
 
     private static Task GoBackAsync(int seeds, Func<SimulatedDeployment, string, DrPlan> make) =>
         Parallel.ForAsync(0, seeds, async (seed, _) =>

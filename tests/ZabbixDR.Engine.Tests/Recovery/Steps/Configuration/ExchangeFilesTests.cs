@@ -34,8 +34,8 @@ public sealed class ExchangeFilesTests
         Assert.Equal(damaged, await StateAsync(here));
     }
 
-    // Each point takes half a second. The campaign takes all of them.
-    private static readonly int s_step = Environment.GetEnvironmentVariable("ZABBIXDR_CAMPAIGN") == "1" ? 1 : 7;
+    // Each point takes half a second. A run with the extended suite takes all of them.
+    private static readonly int s_step = Repeats.Of(regular: 7, extended: 1);
 
     [RootFact]
     public async Task Broken_off_at_any_command_and_repeated_it_ends_as_if_nothing_had_happened()
