@@ -252,9 +252,9 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task Killed_after_each_line_it_is_resumed()
+    public async Task Killed_after_a_line_of_its_journal_it_is_resumed()
     {
-        for (var line = 1; line <= 34; line++)
+        foreach (var line in JournalLines.UpTo(34))
         {
             await KillAndResumeAsync(line);
             await TidyAsync();

@@ -499,17 +499,17 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
     }
 
     // The lines: 1 the plan, 2 the lock, then two for each of 25 steps and one for each of two looks. 43 is the intent
-    // of the new leader's Patroni; the campaign takes each.
+    // of the new leader's Patroni; test --exhaustive takes each.
     [Fact]
     [Trait("Category", "Campaign")]
     public Task Killed_it_is_resumed_from_another_host() => KillAndResumeAsync(43, elsewhere: true);
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task Killed_after_each_line_it_is_resumed()
+    public async Task Killed_after_a_line_of_its_journal_it_is_resumed()
     {
         // The 54th is the outcome of the last step; the run's end follows at once, and there is nothing to resume.
-        for (var line = 1; line < 54; line++)
+        foreach (var line in JournalLines.UpTo(53))
         {
             await KillAndResumeAsync(line, elsewhere: line > 2 && line % 17 == 0);
             await DisposeAsync();

@@ -18,7 +18,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     private readonly string? _stateHome = Environment.GetEnvironmentVariable("XDG_STATE_HOME");
 
     /// <summary>The lines of a failover's journal.</summary>
-    public static TheoryData<int> EachLine => [.. Enumerable.Range(1, 19)];
+    public static TheoryData<int> Lines => [.. JournalLines.UpTo(19)];
 
     private TwoSiteLab Lab => fixture.Lab;
 
@@ -235,9 +235,9 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Theory]
-    [MemberData(nameof(EachLine))]
+    [MemberData(nameof(Lines))]
     [Trait("Category", "Campaign")]
-    public async Task Killed_after_each_line_of_its_journal_the_failover_is_resumed(int line)
+    public async Task Killed_after_a_line_of_its_journal_the_failover_is_resumed(int line)
     {
         await LeadAsync("pg-siteA");
         await InsertAsync("pg-siteA", 1, 100);

@@ -374,13 +374,13 @@ public sealed class PointInTimeCampaignTests(LabFixture fixture) : PointInTimeGr
     // Lines of the journal: 2 a step that does something, 1 a step that was done already, and the plan, the lock
     // and the end. The last but one is the outcome of the last step; the run's end follows at once, and there is
     // nothing to go on with.
-    public static TheoryData<int> EachLine => [.. Enumerable.Range(1, 53)];
+    public static TheoryData<int> Lines => [.. JournalLines.UpTo(53, 26, 32, 49)];
 
     // From another host right after a step was done, which the nodes do not know yet: the server has recovered, the
     // timeline is archived, the set is made.
     [Theory]
-    [MemberData(nameof(EachLine))]
-    public async Task Killed_after_each_line_of_its_journal_it_ends_well(int line)
+    [MemberData(nameof(Lines))]
+    public async Task Killed_after_a_line_of_its_journal_it_ends_well(int line)
     {
         var pgBackRest = new LabPgBackRest(Lab);
         var sets = (await pgBackRest.LabelsAsync(Leader)).Count;
