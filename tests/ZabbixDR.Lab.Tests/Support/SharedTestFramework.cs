@@ -2,12 +2,10 @@ using System.Reflection;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
-[assembly: TestFramework("ZabbixDR.Lab.Tests.SharedTestFramework", "ZabbixDR.Lab.Tests")]
-
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>
-/// Lets processes with a lab each share this project's tests: whoever comes to a class first takes it, and the others
+/// Lets processes with a lab each share a project's tests: whoever comes to a class first takes it, and the others
 /// pass it by. Without <c>ZABBIXDR_LAB_TAKEN</c>, the folder of marks, every test is run as ever.
 /// </summary>
 public sealed class SharedTestFramework(IMessageSink diagnostics) : XunitTestFramework(diagnostics)
