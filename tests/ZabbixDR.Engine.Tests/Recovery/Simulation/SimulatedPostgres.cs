@@ -31,7 +31,7 @@ internal sealed class PostgresData(string name)
 
 /// <summary>PostgreSQL's data directories, and the servers that a run starts itself.</summary>
 /// <remarks>
-/// Observed on the lab: under Patroni a restored set replays to the end of the archive (PointInTimeCampaignTests, the
+/// Observed on the lab: under Patroni a restored set replays to the end of the archive (PointInTimeExtendedTests, the
 /// usual manual recipe); a server that has recovered begins a timeline, and so does Patroni's that takes the lead;
 /// a standby is rewound (PointInTimeTests).
 /// </remarks>

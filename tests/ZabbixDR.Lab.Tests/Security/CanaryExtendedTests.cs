@@ -9,7 +9,7 @@ namespace ZabbixDR.Lab.Tests;
 /// </summary>
 [Collection(LabTestGroup.Name)]
 [Trait("Category", "Campaign")]
-public sealed class CanaryCampaignTests(LabFixture fixture) : IAsyncLifetime, IDisposable
+public sealed class CanaryExtendedTests(LabFixture fixture) : IAsyncLifetime, IDisposable
 {
     private const string Host = "zbx-siteB";
     private const string PgBackRest = "/etc/pgbackrest/pgbackrest.conf";

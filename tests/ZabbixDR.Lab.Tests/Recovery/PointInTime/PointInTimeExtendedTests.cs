@@ -3,7 +3,7 @@ namespace ZabbixDR.Lab.Tests;
 /// <summary>The rarer ways of a point-in-time recovery, and what the well-known runbook does instead.</summary>
 [Collection(LabTestGroup.Name)]
 [Trait("Category", "Campaign")]
-public sealed class PointInTimeCampaignTests(LabFixture fixture) : PointInTimeGround(fixture)
+public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGround(fixture)
 {
     [Theory]
     [InlineData("-TargetXid {0} -Exclusive", "1000|1000", "before commit of transaction ")]
