@@ -66,7 +66,7 @@ public sealed class RestoreHost
     public string Description =>
         $"""
         Bring back {_hosts}, with items, triggers and values
-          from: {_drill.Set}, restored and recovered on {_drill.Node.Name}, beside the service; removed afterwards
+          from: {_drill.Set}, restored and recovered on {_drill.Node.Name}, in a temporary instance; removed afterwards
           into: database {Server.Database} on {_primary.Name}
           Zabbix and PostgreSQL keep running.
         """;

@@ -39,7 +39,7 @@ public sealed class RestoreTable
     public string Description =>
         $"""
         Restore table {_request.Table} as it was at {_request.Copy.Target}
-          from: {_drill.Set}, restored and recovered on {_drill.Node.Name}, beside the service; removed afterwards
+          from: {_drill.Set}, restored and recovered on {_drill.Node.Name}, in a temporary instance; removed afterwards
           into: database {Server.Database} on {_primary.Name}, as {_request.FullName}{OrInPublic}
           Zabbix and PostgreSQL keep running.
         """;

@@ -37,7 +37,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// </example>
 /// <example>
 /// <code>Restore-ZabbixHost db01 -WhatIf</code>
-/// <para>Shows which transaction would be undone, and where the temporary instance would run. Changes nothing.</para>
+/// <para>Shows which hosts would come back, and where the temporary instance would run. Changes nothing.</para>
 /// </example>
 /// <example>
 /// <code>Restore-ZabbixHost -TargetXid 48112</code>
