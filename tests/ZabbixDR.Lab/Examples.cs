@@ -23,7 +23,7 @@ internal static class Examples
         ["hang"] = ["hang pg-siteB"],
         ["resume"] = ["resume pg-siteB"],
         ["s3"] = ["s3", "s3 --hang", "s3 --stop"],
-        ["nfs"] = ["nfs", "nfs --hang"],
+        ["nfs"] = ["nfs", "nfs --selinux", "nfs --hang"],
         ["edge"] = ["edge"],
         ["logs"] = ["logs pg-siteA patroni", "logs etcd-1"],
         ["shell"] = ["shell"],

@@ -34,11 +34,12 @@ internal static class StorageCommands
 
     public static Command Nfs(Option<string> name)
     {
+        var selinux = new Option<bool>("--selinux") { Description = "The guests boot with SELinux enforcing." };
         var hang = new Option<bool>("--hang") { Description = "Drops the server's packets until its next start." };
         var command = new Command(
             "nfs", "Starts an NFS server for the repository, and boots the PostgreSQL hosts as guests that mount it.")
         {
-            hang,
+            selinux, hang,
         };
         command.SetAction(async (parsed, cancellation) =>
         {
@@ -49,7 +50,7 @@ internal static class StorageCommands
                 return;
             }
 
-            var topology = await server.ServeGuestsAsync(Phases.OnConsole(), cancellation);
+            var topology = await server.ServeGuestsAsync(parsed.GetValue(selinux), Phases.OnConsole(), cancellation);
             Console.WriteLine($"Topology with this server: {topology}");
         });
         return command;

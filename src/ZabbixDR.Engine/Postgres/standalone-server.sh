@@ -5,6 +5,9 @@ bin=$1 data=$2 elsewhere=$3 folder=$5
 [ -e "$elsewhere/PG_VERSION" ] || elsewhere=
 in_use=${4:-${elsewhere:-$data}}/postgresql.conf
 shift 5
+# Under SELinux, a file keeps the label of the place where it was made, and a confined PostgreSQL needs that of its data.
+# The copy was made beside it, and WAL comes by a spool in the folder.
+if id -Z >/dev/null 2>&1; then chcon -R --reference="${elsewhere:-$data}" -- "$folder" ${elsewhere:+"$data"} || :; fi
 setting() { "$bin/postgres" -C "$1" -D "$3" -c "data_directory=$3" -c "config_file=$2" 2>/dev/null; }
 # Debian keeps postgresql.conf in /etc, and a file may include others that this host lacks. The last resort has only the
 # libraries, also from the copies that Patroni keeps in the data directory.

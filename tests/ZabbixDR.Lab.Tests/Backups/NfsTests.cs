@@ -10,10 +10,19 @@ public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : Sto
 {
     private const string Diagnose = "Debug-DrDeployment Storage | Format-List Id, Node, Finding, Remediation";
 
+    private const string Automount =
+        """
+        umount -l /mnt/backup
+        sed -i 's/nofail/nofail,x-systemd.automount/' /etc/fstab
+        systemctl daemon-reload
+        systemctl start mnt-backup.automount
+        runuser -u postgres -- ls /mnt/backup/pgbackrest
+        """;
+
     [PowerShellFact]
     public async Task A_failover_gets_past_a_server_that_was_lost_with_the_site()
     {
-        await ServeAsync();
+        await ServeAsync(isEnforcing: false);
 
         await LoseSiteWithStorageAsync(() => Lab.FileServer.HangAsync(default));
 
@@ -23,19 +32,34 @@ public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : Sto
     }
 
     [PowerShellFact]
-    public async Task Each_recovery_works_from_the_server()
+    public async Task Everything_is_rebuilt_from_the_server()
     {
-        await ServeAsync();
-
-        await BackUpAndRecoverAsync();
+        await ServeAsync(isEnforcing: false);
+        await TypeAsync("Backup-DrConfiguration");
 
         await LoseEverythingAsync(() => TypeAsync("Mount-PgBackRestRepository; Restore-DrCluster"));
     }
 
     [PowerShellFact]
+    public async Task Configuration_and_database_are_restored_with_SELinux_enforcing()
+    {
+        const string Label = "stat -c %C /etc/pgbackrest/pgbackrest.conf /etc/ssh/sshd_config";
+        await ServeAsync(isEnforcing: true);
+        var labels = await Lab.ExecCheckedAsync("pg-siteB", "sh", "-ec", Label);
+        await TypeAsync("Backup-DrConfiguration");
+        await Lab.ExecCheckedAsync("pg-siteB", "rm", "/etc/pgbackrest/pgbackrest.conf");
+
+        await TypeAsync("Restore-DrConfiguration -Node pg-siteB");
+        await BackUpAndRecoverAsync();
+
+        Assert.Equal(labels.Output, (await Lab.ExecCheckedAsync("pg-siteB", "sh", "-ec", Label)).Output);
+        await OnServersAsync("[ $(getenforce) = Enforcing ]; ps -o label= -C postgres | grep :postgresql_t:");
+    }
+
+    [PowerShellFact]
     public async Task Another_uid_a_stale_handle_and_a_lost_server_each_get_a_remedy_that_works()
     {
-        await ServeAsync();
+        await ServeAsync(isEnforcing: false);
         var uid = (await Lab.ExecCheckedAsync("pg-siteB", "id", "-u", "postgres")).Output.Trim();
         await Lab.ExecCheckedAsync("pg-siteB", "sh", "-ec", "systemctl stop patroni; usermod -u 26 postgres");
         await Lab.FileServer.StartAsync(squashesRoot: false, Phases.Silent(), default);
@@ -55,12 +79,13 @@ public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : Sto
         await TypeAsync("Dismount-PgBackRestRepository -Force; Mount-PgBackRestRepository");
         Assert.Equal("storage.ok", await TypeAsync("(Debug-DrDeployment Storage).Id | Select-Object -Unique"));
 
+        await Lab.ExecCheckedAsync("pg-siteB", ["sh", "-ec", Automount], Patience);
         await Lab.FileServer.HangAsync(default);
         Assert.Contains("Dismount-PgBackRestRepository -Force", await TypeAsync(Diagnose), StringComparison.Ordinal);
         await TypeAsync("Dismount-PgBackRestRepository -Force");
         await OnServersAsync("! grep ' /mnt/backup ' /proc/mounts");
     }
 
-    private async Task ServeAsync() =>
-        await ConnectAsync(await Lab.FileServer.ServeGuestsAsync(Phases.Silent(), default));
+    private async Task ServeAsync(bool isEnforcing) =>
+        await ConnectAsync(await Lab.FileServer.ServeGuestsAsync(isEnforcing, Phases.Silent(), default));
 }

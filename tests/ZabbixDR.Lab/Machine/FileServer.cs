@@ -19,7 +19,7 @@ internal sealed class FileServer(TwoSiteLab lab)
 
     /// <summary>Starts it, and boots the PostgreSQL hosts as guests that mount it.</summary>
     /// <returns>A topology file that names it, at site A.</returns>
-    public async Task<string> ServeGuestsAsync(Phases phases, CancellationToken cancellation)
+    public async Task<string> ServeGuestsAsync(bool isEnforcing, Phases phases, CancellationToken cancellation)
     {
         if (lab.Plan.Generation != Generation.Default)
             throw new LabException($"only the hosts of {Generation.Default.Name} can be guests");
@@ -31,7 +31,7 @@ internal sealed class FileServer(TwoSiteLab lab)
             var script = $"systemctl stop patroni; echo '{Listed}' >>/etc/fstab";
             await lab.ExecCheckedAsync(host.Name, ["sh", "-ec", script], cancellation: cancellation);
             await lab.KillAsync(host.Name, cancellation);
-            lab.Machine(host.Name).Guest.Want();
+            lab.Machine(host.Name).Guest.Want(isEnforcing);
         }
 
         await phases.RunAsync("PostgreSQL hosts boot as guests", () => lab.StartAsync(servers, cancellation));

@@ -1,8 +1,8 @@
 namespace ZabbixDR.Lab;
 
 /// <summary>
-/// A host with a kernel of its own, user-mode-linux, since this machine's kernel may lack an NFS client.
-/// Its disk is made from the layers of the container whose place it takes.
+/// A host with a kernel of its own, user-mode-linux, for what this machine's kernel may lack: an NFS client and
+/// SELinux. Its disk is made from the layers of the container whose place it takes.
 /// </summary>
 internal sealed class GuestKernel(LabFolder folder, LabNetwork network, LabHost host)
 {
@@ -16,7 +16,7 @@ internal sealed class GuestKernel(LabFolder folder, LabNetwork network, LabHost 
     private string Tap => $"g-{host.Name}";
 
     /// <summary>Makes the host a guest from its next boot until the lab is reset.</summary>
-    public void Want() => File.WriteAllText(Mark, "");
+    public void Want(bool isEnforcing) => File.WriteAllText(Mark, isEnforcing ? "1" : "0");
 
     /// <summary>Makes its disk and its link if they are missing.</summary>
     /// <param name="layers">The host's own layers, the newest first.</param>
@@ -25,11 +25,12 @@ internal sealed class GuestKernel(LabFolder folder, LabNetwork network, LabHost 
     public async Task<ExternalCommand> PrepareAsync(IEnumerable<string> layers, CancellationToken cancellation)
     {
         var (tree, home) = (LabHome.Tree(Generation.WithNfs), Path.GetDirectoryName(Disk)!);
+        var selinux = await File.ReadAllTextAsync(Mark, cancellation);
         if (!File.Exists(Disk))
         {
             await new ExternalCommand(
                 "unshare", "--mount", "--propagation", "private", "sh", LabHome.Description("storage/make-disk.sh"),
-                home, string.Join(':', layers.Append(tree)), host.Address, LabPlan.Gateway(host.Site))
+                home, string.Join(':', layers.Append(tree)), host.Address, LabPlan.Gateway(host.Site), selinux)
             {
                 Limit = TimeSpan.FromMinutes(10),
             }.RunCheckedAsync(cancellation);
@@ -49,7 +50,7 @@ internal sealed class GuestKernel(LabFolder folder, LabNetwork network, LabHost 
         return network.Inside(
             "sh", LabHome.Description("storage/in-tree.sh"), tree, home, "linux.uml", "mem=1024M", "uml_dir=/tmp",
             "ubd0=/mnt/disk", "root=/dev/ubda", "rw", $"vec0:transport=tap,ifname={Tap},mac={hardware}",
-            "con=null", "con0=null,fd:1", "lsm=capability");
+            "con=null", "con0=null,fd:1", selinux == "1" ? "security=selinux" : "lsm=capability");
     }
 
     /// <summary>A program on the guest, as root. No namespace leads there, so it takes SSH.</summary>

@@ -28,9 +28,10 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
     /// <summary>The deployment that the public guide builds, with backups set up by hand.</summary>
     public static Generation Reference => Find("reference");
 
-    /// <summary>The default one, with an NFS server, and a kernel that has an NFS client.</summary>
+    /// <summary>The default one, with an NFS server, a kernel that has an NFS client, and SELinux.</summary>
     internal static Generation WithNfs { get; } = new(
-        "nfs", 17, "nfs-ganesha", "nfs-ganesha-vfs", "nfs-common", "kmod", "user-mode-linux")
+        "nfs", 17, "nfs-ganesha", "nfs-ganesha-vfs", "nfs-common", "kmod", "user-mode-linux",
+        "selinux-policy-default", "policycoreutils", "selinux-utils")
     {
         Release = "trixie",
         Shapes = ["nfs"],

@@ -1,8 +1,8 @@
 #!/bin/sh
-# Packs a host that is off into the disk of a guest; called as: make-disk.sh FOLDER LAYERS ADDRESS GATEWAY
+# Packs a host that is off into the disk of a guest; called as: make-disk.sh FOLDER LAYERS ADDRESS GATEWAY SELINUX
 # It needs a mount namespace of its own.
 set -eu
-folder=$1 layers=$2 address=$3 gateway=$4
+folder=$1 layers=$2 address=$3 gateway=$4 selinux=$5
 scratch=$folder/packing root=$folder/root
 rm -rf "$scratch"
 mkdir -p "$scratch/upper" "$scratch/work" "$root"
@@ -30,6 +30,11 @@ for generator in "$root"/usr/lib/systemd/system-generators/*; do
     esac
 done
 
+if [ "$selinux" = 1 ]; then
+    chroot "$root" setfiles -m /etc/selinux/default/contexts/files/file_contexts /
+else
+    echo SELINUX=disabled >"$root/etc/selinux/config"
+fi
 mkfs.ext4 -q -F -E nodiscard -d "$root" "$folder/disk.part" 6G
 umount "$root"
 rm -rf "$scratch"

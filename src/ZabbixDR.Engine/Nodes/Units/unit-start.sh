@@ -22,6 +22,11 @@ if ! said=$(mv -T -- "$part" "$folder" 2>&1); then
     printf '%s\n' "$said" >&2; exit 1
 fi
 sync -- "${folder%/*}"
+# Under SELinux, a unit's PostgreSQL would be confined like the packaged service: no socket in our folders, and no
+# pgBackRest. So the unit gets the context of this login, as a command over SSH has, where the policy allows that.
+if context=$(id -Z 2>/dev/null) && systemd-run -qG --wait -p "SELinuxContext=$context" /bin/sh -c : 2>/dev/null; then
+    set -- "--property=SELinuxContext=$context" "$@"
+fi
 systemd-run "$@" && exit
 # If the program ends before systemd has seen it run, the start counts as failed. The exit codes from 200 to 249 are
 # those of systemd itself (systemd.exec(5)).

@@ -9,4 +9,8 @@ for modules in /usr/lib/uml/modules/*; do
 done
 
 # The server runs outside the hosts. NFS 4 needs none of the client's daemons.
-systemctl --quiet mask nfs-ganesha.service nfs-ganesha-lock.service rpcbind.service rpcbind.socket nfs-blkmap.service
+systemctl --quiet mask nfs-ganesha.service nfs-ganesha-lock.service rpcbind.service rpcbind.socket nfs-blkmap.service \
+    selinux-autorelabel-mark.service
+sed -i 's/^SELINUX=.*/SELINUX=enforcing/' /etc/selinux/config
+rm -f /.autorelabel
+semodule --noreload --install /reshape/deployment.cil
