@@ -26,7 +26,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
     {
         await ConnectAsync(AtSiteA());
         await TypeAsync("Enable-PgWalArchiving");
-        await Wait.UntilAsync("the new command", Patience, HasLimitAsync, default);
+        await UntilAsync("(Test-DrReadiness cluster.restore-command).Status", "Pass");
         Assert.Contains("Pass", await TypeAsync(Survival), StringComparison.Ordinal);
         await using var rows = await ConfirmedRows.BeginAsync(Lab, TimeSpan.FromSeconds(0.5));
         Assert.True(await rows.GrowsAsync(Patience));
@@ -37,11 +37,35 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
 
         Assert.True(await rows.GrowsAsync(Patience), "no row is written");
         Assert.Equal((0, "pg-siteB"), (await rows.CountLostAsync(), await Lab.LeaderAsync()));
+    }
 
-        async Task<string?> HasLimitAsync(CancellationToken stop) =>
-            await TypeAsync("(Test-DrReadiness cluster.restore-command).Status") is var status and not "Pass"
-                ? status
-                : null;
+    [PowerShellFact]
+    [Trait("Category", "Campaign")]
+    public async Task A_timeline_number_that_another_server_has_used_is_found_and_left_by_the_advice()
+    {
+        const string Check = "Test-DrReadiness recovery.timeline | Format-List Status, Finding, Remediation";
+        const string ArchiveAhead =
+            """
+            own=$(psql -XAtc 'SELECT pg_walfile_name(pg_current_wal_lsn())')
+            ahead=$(psql -XAtc 'SELECT pg_walfile_name(pg_current_wal_lsn() + 4 * 16777216)')
+            cd /mnt/backup/pgbackrest/archive/zabbix-cluster/17-1
+            any=$(find . -name '????????????????????????-*' | head -n 1)
+            mkdir -p "${own%????????}"
+            cp "$any" "${own%????????}/$ahead-${any##*-}"
+            """;
+        await ConnectAsync(Lab.TopologyFile);
+        await Lab.ExecCheckedAsync("pg-siteA", "runuser", "-u", "postgres", "--", "sh", "-ec", ArchiveAhead);
+
+        var found = await TypeAsync(Check);
+
+        Assert.Contains("another server had this timeline", found, StringComparison.Ordinal);
+        Assert.Contains("Invoke-PatroniSwitchover", found, StringComparison.Ordinal);
+        for (var segment = 0; segment < 6; segment++)
+            await Lab.QueryAsync("pg-siteA", "zabbix", "SELECT pg_create_restore_point('next'), pg_switch_wal()");
+        await UntilAsync("(Get-PgArchiverStatus).IsFailing", "True");
+        Assert.Contains("another server had this timeline", await TypeAsync(Check), StringComparison.Ordinal);
+        await TypeAsync("Invoke-PatroniSwitchover; Invoke-PgBackRestBackup Full");
+        Assert.Contains("Pass", await TypeAsync(Check), StringComparison.Ordinal);
     }
 
     [PowerShellFact]
@@ -75,6 +99,32 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
 
     [PowerShellFact]
     [Trait("Category", "Campaign")]
+    public async Task A_repository_that_hangs_keeps_neither_WAL_nor_backups_from_another_and_misses_no_WAL()
+    {
+        const string Check = "(Test-DrReadiness repository.archive-async).Status | Select-Object -Unique";
+        await Lab.StartS3Async();
+        await ConnectAsync(LabS3Topology.Of(Fixture));
+        await TypeAsync("Install-PgBackRestConfiguration; Initialize-PgBackRestStanza");
+        Assert.Equal("Warn", await TypeAsync(Check));
+        await TypeAsync("Enable-PgWalArchiving");
+        await UntilAsync(Check, "Pass");
+        Lab.ObjectStore.Hang();
+
+        await TypeAsync("Invoke-PgBackRestBackup Full -Repository 1");
+
+        await UntilAsync("(Get-PgArchiverStatus).IsFailing", "True");
+        await Lab.StartS3Async();
+        await Lab.QueryAsync("pg-siteA", "zabbix", "SELECT pg_create_restore_point('next'), pg_switch_wal()");
+        await UntilAsync("(Get-PgArchiverStatus).WaitingCount", "0");
+        await new FuseShare(Lab, "pg-siteA").HangAsync();
+
+        await TypeAsync("Invoke-PgBackRestBackup Full -Repository 2");
+
+        await UntilAsync("(Get-PgArchiverStatus).IsFailing", "True");
+    }
+
+    [PowerShellFact]
+    [Trait("Category", "Campaign")]
     public async Task A_recovery_to_an_archived_target_goes_on_while_archiving_fails()
     {
         await ConnectAsync(Lab.TopologyFile);
@@ -95,6 +145,12 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     private static string Next(string advice) => advice.Split(": ")[^1];
+
+    private Task UntilAsync(string command, string expected) => Wait.UntilAsync(
+        $"{command} to be {expected}",
+        Patience,
+        async stop => await TypeAsync(command) is var said && said == expected ? null : said,
+        default);
 
     private string AtSiteA() => Fixture.TopologyWith("site: external", "site: A");
 }

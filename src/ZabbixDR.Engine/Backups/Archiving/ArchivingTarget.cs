@@ -25,15 +25,21 @@ internal sealed partial record ArchivingTarget(string Stanza, TimeSpan? Timeout)
     /// <summary>The numbers of the repositories.</summary>
     public IReadOnlyList<int> Repositories { get; init; } = [1];
 
-    /// <summary>The value of archive_command.</summary>
-    public string Push => $"pgbackrest {Option} archive-push \"%p\"";
-
     /// <summary>The command of the replica method. Patroni runs it without a shell, so it needs no quotes.</summary>
     public string Restore => $"pgbackrest {Option} --delta --type=standby restore";
 
     private string Option => ShellQuoting.Quote([$"--stanza={Stanza}"]);
 
-    public bool IsPush(string? command) => Runs(command, "archive-push", "%p");
+    public bool IsPush(string? command) => Runs(PlainPush(command), "archive-push", "%p");
+
+    /// <summary>The archive_command that should replace one. It keeps the program and options of a right one.</summary>
+    public string PushInsteadOf(string? command)
+    {
+        var plain = IsPush(command) ? PlainPush(command)! : $"pgbackrest {Option} archive-push \"%p\"";
+        return Repositories.Count > 1
+            ? ArchiveCommand.For(PushArguments().Replace(plain, "").Trim(), Stanza, Repositories)
+            : plain;
+    }
 
     public bool IsGet(string? command) =>
         command == GetInsteadOf(command) || Runs(command, "archive-get", "%f", "%p");
@@ -81,6 +87,12 @@ internal sealed partial record ArchivingTarget(string Stanza, TimeSpan? Timeout)
         var call = RestoreCommand.ProgramIn(command) is { } own ? $"{own} archive-get %f %p" : command;
         return Runs(call, "archive-get", "%f", "%p") ? Arguments().Replace(call!, "").Trim() : $"pgbackrest {Option}";
     }
+
+    private static string? PlainPush(string? command) =>
+        ArchiveCommand.ProgramIn(command) is { } own ? $"{own} archive-push \"%p\"" : command;
+
+    [GeneratedRegex(@" +(archive-push|[""']?%p[""']?|--archive-timeout[= ]\S+)(?= |$)")]
+    private static partial Regex PushArguments();
 
     [GeneratedRegex(@" +(archive-get|[""']?%[fp][""']?|--repo[= ][0-9]+|--(no-)?archive-async)(?= |$)")]
     private static partial Regex Arguments();

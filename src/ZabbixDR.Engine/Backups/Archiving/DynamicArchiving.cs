@@ -28,9 +28,10 @@ internal static class DynamicArchiving
             parameters["archive_mode"] = "on";
         }
 
-        if (!target.IsPush(Parameter("archive_command")))
+        var push = Parameter("archive_command");
+        if (push != target.PushInsteadOf(push))
         {
-            parameters["archive_command"] = target.Push;
+            parameters["archive_command"] = target.PushInsteadOf(push);
         }
 
         if (!target.IsTimeout(ArchivingTarget.Seconds(Parameter("archive_timeout"))))

@@ -23,11 +23,15 @@ internal static partial class RestoreCommand
             ? (string.Join(' ', repositories), " --repo=$r --no-archive-async")
             : ("all", "");
         const string Get = "archive-get \"$1\" \"$2\"";
+
+        // With several, pgBackRest also says "not there" if the one that has the file fails.
+        var toTarget = repositories.Count > 1
+            ? $"e=1; for r in {loop}; do {pgBackRest}{alone} {Get} && exit; [ $? = 1 ] || e=126; done; exit $e"
+            : $"{pgBackRest} {Get}; exit $(($? < 2 ? $? : 126))";
         var script = string.Join(
             "; ",
             // A recovery to a target takes each exit code up to 125 for the end of the archive.
-            $"if [ -f recovery.signal ]; then {pgBackRest} {Get}",
-            "exit $(($? < 2 ? $? : 126))",
+            $"if [ -f recovery.signal ]; then {toTarget}",
             "fi",
             // A promotion asks five times, and a start once for each segment. No backup has this folder's files.
             $"for r in {loop}",
@@ -53,6 +57,7 @@ internal static partial class RestoreCommand
         && !(text.Contains("timeout ", StringComparison.Ordinal) && text.Contains("exit 1", StringComparison.Ordinal)
             && (text.Contains("KILL", StringComparison.Ordinal) || text.Contains(" -k", StringComparison.Ordinal)));
 
-    [GeneratedRegex(@"^sh -c 'if \[ -f recovery\.signal \]; then ([^;]*) archive-get ")]
+    [GeneratedRegex(
+        @"^sh -c 'if \[ -f recovery\.signal \]; then (?:e=1; [^;]*; do )?([^;]*?)(?: --repo=\$r \S+)? archive-get ")]
     private static partial Regex Own();
 }

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
@@ -23,14 +24,27 @@ internal sealed class AsynchronousArchiving : NodeCheck
         var own = await PgBackRestOnNode.ReadAsync(context.Deployment, node, cancellation).ConfigureAwait(false);
         var (text, stanza) = (own.Text, context.Deployment.PgBackRest.Stanza);
         string[] sections = [$"{stanza}:archive-push", stanza, "global:archive-push", "global"];
-        return sections.Select(section => text.Find(section, "archive-async")).OfType<string>().FirstOrDefault() is "y"
-            ? Verdict.Pass(node.Name, Expected, Expected)
-            : Verdict.Warn(
+        if (sections.Select(section => text.Find(section, "archive-async")).OfType<string>().FirstOrDefault() != "y")
+        {
+            return Verdict.Warn(
                 node.Name,
                 Expected,
                 "archive-async=n",
                 "while one repository fails, the others get no WAL either",
                 "Set pgbackrest.archiveAsync to true, and run Install-PgBackRestConfiguration -Merge.");
+        }
+
+        var archiver = await context.Deployment.Postgres.GetArchiverAsync(node, cancellation).ConfigureAwait(false);
+        var numbers = context.Deployment.Topology.PgBackRest!.Repositories.Select(one => one.Number);
+        var target = new ArchivingTarget(stanza, null) { Repositories = [.. numbers] };
+        return archiver.ArchiveCommand == target.PushInsteadOf(archiver.ArchiveCommand)
+            ? Verdict.Pass(node.Name, Expected, Expected)
+            : Verdict.Warn(
+                node.Name,
+                "an archive_command with a time limit for each repository",
+                archiver.ArchiveCommand ?? "none",
+                "while one repository hangs, the others get no WAL either",
+                "Run Enable-PgWalArchiving.");
     }
 
     protected override IReadOnlyList<INode> Nodes(CheckContext context) => context.Servers;

@@ -14,7 +14,8 @@ namespace ZabbixDR.Commands.Backups;
 /// nothing differs, it asks nothing and changes nothing.</para>
 /// <para>In Patroni's dynamic configuration it sets archive_mode, archive_command, archive_timeout, restore_command,
 /// wal_level, and the replica methods pgbackrest and basebackup. restore_command always gets a time limit, so that a
-/// dead repository does not block a promotion. Before PostgreSQL 14, Patroni restarts the standbys for it.</para>
+/// dead repository does not block a promotion. Before PostgreSQL 14, Patroni restarts the standbys for it. With several
+/// repositories, archive_command leaves out one that hangs, so that the others still get their WAL.</para>
 /// <para>It reads every node first. It changes nothing if a node does not answer, or if a node has settings that
 /// override these: in patroni.yml, or from ALTER SYSTEM (both ArchivingUnprepared). The error lists them, and says how
 /// to remove them. It also changes nothing if the stanza does not exist (RepositoryUnready).</para>

@@ -6,11 +6,11 @@ namespace ZabbixDR.Engine.Tests.Backups.Archiving;
 /// <summary>Runs the command in a shell, as PostgreSQL does, with a program that stands for pgBackRest.</summary>
 public sealed class LimitedRestoreCommandTests : IDisposable
 {
-    // Repository 1 hangs, and 2 has the file A only.
+    // Repository 1 fails after the time limit, and 2 has the file A only.
     private const string Program =
         """
         echo "$1" >>calls
-        case $* in --repo=1*) exec sleep 60 ;; --repo=2*' A '*) exit 0 ;; --repo=2*) exit 1 ;; esac
+        case $* in --repo=2*' A '*) exit 0 ;; --repo=2*) exit 1 ;; esac
         sleep 2; exit 49
         """;
 
@@ -31,8 +31,12 @@ public sealed class LimitedRestoreCommandTests : IDisposable
     {
         File.WriteAllText(Path.Combine(_data, "recovery.signal"), "");
 
-        Assert.Equal(126, Run("A"));
+        Assert.Equal((0, 126), (Run("A"), Run("B")));
     }
+
+    [Fact]
+    public void The_command_for_several_repositories_gives_its_program_back() =>
+        Assert.Equal("get --stanza=z", RestoreCommand.ProgramIn(RestoreCommand.For("get --stanza=z", [1, 2])));
 
     [Theory]
     [InlineData("/pgbackrest --config=/z --stanza=z archive-get %f \"%p\"", "/pgbackrest --config=/z --stanza=z")]

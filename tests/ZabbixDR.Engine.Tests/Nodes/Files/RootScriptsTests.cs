@@ -23,6 +23,7 @@ public sealed partial class RootScriptsTests
         ["standalone-server.sh"] = "run by the database's user",
         ["seed-copy.sh"] = "run by the database's user",
         ["RestoreCommand.cs"] = "run by PostgreSQL",
+        ["ArchiveCommand.cs"] = "run by PostgreSQL",
         ["WalDumpScript.cs"] = "run by the database's user",
         ["MountRepository.cs"] = "run by pgBackRest's user",
         ["unit-start.sh"] = "/var/lib/zabbixdr is root's",
