@@ -136,6 +136,15 @@ public sealed class PgBackRestClient
         return PgBackRestErrors.From(node.Name, command, result.ExitCode, result.Error).Kind != DrErrorKind.Unreachable;
     }
 
+    /// <summary>Whether a node finds the stanza in a repository within a time.</summary>
+    internal async Task<bool> FindsStanzaAsync(
+        INode node, int repository, TimeSpan limit, CancellationToken cancellation)
+    {
+        var command = On(node).Stanzas(repository) with { TimeLimit = limit };
+        var (result, _) = await DrException.TryAsync(() => node.RunAsync(command, cancellation)).ConfigureAwait(false);
+        return result is { ExitCode: 0 } && result.Lines.Contains(_stanza);
+    }
+
     private Task<StanzaContent> SeparatelyAsync(
         INode node,
         int? repository,

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Topology;
@@ -39,7 +40,7 @@ internal static class NextCommand
 
     /// <summary>Mounts a repository on a node.</summary>
     public static string Mount(DeploymentState state, string node, RepositorySettings repository) =>
-        repository is { Type: RepositoryType.Nfs } or { Device: not null }
+        RepositoryPlace.CanMount(repository)
             ? $"Mount-PgBackRestRepository {Names(node)} -Repository {repository.Number}"
             : Sudo(state, node, "mount", repository.Mount!);
 

@@ -13,6 +13,9 @@ namespace ZabbixDR.Engine.Backups.Mounting;
 /// </summary>
 public sealed class DismountRepository
 {
+    // With x-systemd.automount in fstab, it lies below the repository's mount, and mounts it again at each access.
+    private const string Automount = "autofs";
+
     private readonly DeploymentSession _deployment;
     private readonly RepositoryPlace _place;
     private readonly bool _force;
@@ -45,7 +48,7 @@ public sealed class DismountRepository
 
     /// <summary>The command that takes a dead mount away. The cmdlet knows only those that it can mount.</summary>
     internal static string ForceCommand(RepositorySettings repository) =>
-        repository is { Type: RepositoryType.Nfs } or { Device: not null }
+        RepositoryPlace.CanMount(repository)
             ? "Dismount-PgBackRestRepository -Force"
             : $"umount -f -l {repository.Mount} on its nodes";
 
@@ -69,7 +72,7 @@ public sealed class DismountRepository
         CancellationToken cancellation)
     {
         var place = await RepositoryPlace.ReadAsync(node, repository, cancellation).ConfigureAwait(false);
-        if (place.Mounted is not null)
+        if (place.Mounted is { Type: not Automount })
         {
             RepositoryGuard.DemandSame(node.Name, repository, place.Mounted);
         }
@@ -102,8 +105,12 @@ public sealed class DismountRepository
             var umount = (_force ? ArchiveCalls.Detach(directory) : gently) with { TimeLimit = timeLimit };
             var (_, failure) = await DrException.TryAsync(() => node.RunAsync(umount, cancellation))
                 .ConfigureAwait(false);
-            if (failure is not null
-                || await RepositoryGuard.FindAsync(node, directory, cancellation).ConfigureAwait(false) is not null)
+            if (failure is null && await FindAsync().ConfigureAwait(false) is { Type: Automount })
+            {
+                await node.RunAsync(ArchiveCalls.Detach(directory), cancellation).ConfigureAwait(false);
+            }
+
+            if (failure is not null || await FindAsync().ConfigureAwait(false) is not null)
             {
                 throw DismountFailed(failure);
             }
@@ -128,6 +135,8 @@ public sealed class DismountRepository
 
         var now = await RepositoryPlace.ReadAsync(node, _place.Repository, cancellation).ConfigureAwait(false);
         return now.Describe(changes);
+
+        Task<MountedFileSystem?> FindAsync() => RepositoryGuard.FindAsync(node, directory, cancellation);
     }
 
     /// <error>The repository could not be unmounted.</error>

@@ -23,6 +23,9 @@ internal sealed record RepositoryPlace(
     /// <summary>Whether fstab has that line, and no other one for the directory.</summary>
     public bool IsListed => Entry.In(Table ?? "") == Table;
 
+    /// <summary>Whether the topology says enough about a repository to mount it.</summary>
+    public static bool CanMount(RepositorySettings repository) => EntryOf(repository) is not null;
+
     /// <summary>
     /// The repositories that nodes mount themselves: those of type nfs, and directories whose device is in the
     /// topology.
@@ -34,7 +37,7 @@ internal sealed record RepositoryPlace(
     {
         _ = deployment.PgBackRest;
         var found = deployment.Topology.PgBackRest!.Repositories
-            .Where(one => EntryOf(one) is not null && (number is null || one.Number == number)).ToList();
+            .Where(one => CanMount(one) && (number is null || one.Number == number)).ToList();
         return found.Count > 0 ? found : throw NothingToMount(number);
     }
 

@@ -20,6 +20,7 @@ internal static class ArchiveCalls
     private const int LateSeconds = 4;
 
     private static readonly string s_end = NodeScript.Read("end-waits.sh");
+    private static readonly string s_detach = NodeScript.Read("detach.sh");
 
     /// <summary>Finds which of these have been running on a node for longer than usual.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
@@ -43,7 +44,7 @@ internal static class ArchiveCalls
 
     /// <summary>Takes a mount away without a question to its server, and fails the requests that wait there.</summary>
     public static ChangingCommand Detach(string directory) =>
-        new("umount", "--force", "--lazy", "--no-canonicalize", "--internal-only", "--", directory) { User = "root" };
+        new("sh", "-c", s_detach, "zabbixdr", directory) { User = "root", Title = $"umount -f -l {directory}" };
 
     internal static IReadOnlyList<string> Late(IEnumerable<string> processes, string stanza) =>
     [
@@ -52,8 +53,12 @@ internal static class ArchiveCalls
                 .Split(' ', StringSplitOptions.RemoveEmptyEntries))
             .Where(words => words.Contains($"--stanza={stanza}")
                 && int.TryParse(words[0], CultureInfo.InvariantCulture, out var age) && age >= LateSeconds
-                && !words.Any(word => word.Split('=')[0] == "--repo"))
+                && !IsOwn([.. words.Select(word => word.Split('=')[0])]))
             .SelectMany(words => words.Select(word => word.Split(':')[0]))
             .Intersect([Get, Push]),
     ];
+
+    // A recovery's own call, or one with a time limit. A user's restore_command may name a repository too.
+    private static bool IsOwn(string[] options) =>
+        options.Contains("--repo") && options.Intersect(["--no-archive-async", "--lock-path"]).Any();
 }

@@ -3,12 +3,13 @@
 # Arguments: the stanza, and an expression for the commands. It runs as their user.
 stanza=$1 commands=$2
 
-# A call of less than a second may not handle signals yet. One with --repo is a recovery's own, or has a time limit.
+# A call of less than a second may not handle signals yet. The module's own calls stay (ArchiveCalls.IsOwn).
 waiting() {
     ps -ww -C pgbackrest -o pid=,uid=,etimes=,args= | awk -v me="$(id -u)" -v stanza="$stanza" -v commands="$commands" '
         { gsub(/--stanza /, "--stanza="); $0 = $0 " " }
         $2 == me && $3 >= 1 && index($0, " --stanza=" stanza " ") && $0 ~ " (" commands ")[ :]" \
-            && ($0 !~ / --repo[= ]/ || $0 ~ /:(local|async) /) { print $1 }'
+            && ($0 !~ / --repo[= ]/ || $0 !~ / --(no-archive-async |lock-path=)/ || $0 ~ /:(local|async) /) \
+            { print $1 }'
 }
 
 # On TERM, pgBackRest exits with 63, which PostgreSQL takes for a file that is not there. A process that waits for NFS

@@ -25,6 +25,7 @@ internal sealed class BypassWatch : IAsyncDisposable
     private readonly RunNodes _nodes;
     private readonly IProgress<OperationMessage>? _messages;
     private readonly Task _watching;
+    private readonly Task<(string Node, int Repository)[][]> _unread;
 
     public BypassWatch(
         ArchiveBypass bypass, DeploymentSession deployment, RunNodes nodes, IProgress<OperationMessage>? messages)
@@ -32,7 +33,8 @@ internal sealed class BypassWatch : IAsyncDisposable
         (_bypass, _deployment, _nodes, _messages) = (bypass, deployment, nodes, messages);
         var watched = bypass.Servers.Where(nodes.IsReached).Select(nodes.Observe)
             .Where(node => deployment.Topology.PgBackRest is not null)
-            .Where(node => node.Definition.Roles.Contains(NodeRole.Postgres));
+            .Where(node => node.Definition.Roles.Contains(NodeRole.Postgres)).ToList();
+        _unread = Task.WhenAll(watched.Where(_ => bypass.Consequence is not null).Select(FindUnreadAsync));
         _watching = Task.WhenAll(watched.Select(node => WatchAsync(node, _end.Token)));
     }
 
@@ -43,6 +45,24 @@ internal sealed class BypassWatch : IAsyncDisposable
         await _end.CancelAsync().ConfigureAwait(false);
         await _watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _end.Dispose();
+        foreach (var (node, repository) in (await _unread.ConfigureAwait(false)).SelectMany(found => found))
+        {
+            if (!_told.Keys.Any(text => text.StartsWith(Waits(node, repository), StringComparison.Ordinal)))
+            {
+                Warn($"{node} cannot read repository {repository}. {_bypass.Consequence}");
+            }
+        }
+    }
+
+    private static string Waits(string node, int repository) => $"{node} waits for repository {repository},";
+
+    // A repository that fails at once, or a restore_command with a time limit, makes no call late.
+    private async Task<(string Node, int Repository)[]> FindUnreadAsync(INode node)
+    {
+        var all = _deployment.Topology.PgBackRest!.Repositories.Select(one => one.Number).ToList();
+        var asking = all.Select(one => Client.FindsStanzaAsync(node, one, _bypass.Patience, CancellationToken.None));
+        var found = await Task.WhenAll(asking).ConfigureAwait(false);
+        return [.. all.Where((_, index) => !found[index]).Select(one => (node.Name, one))];
     }
 
     private async Task WatchAsync(INode node, CancellationToken end)
@@ -90,7 +110,7 @@ internal sealed class BypassWatch : IAsyncDisposable
             var mount = await DetachAsync(node, repository, end).ConfigureAwait(false);
             var detached = mount is null ? "" : $"{mount} is unmounted there: mount it when its storage is back. ";
             isDetached |= mount is not null;
-            Warn($"{node.Name} waits for repository {repository.Number}, which does not answer. "
+            Warn($"{Waits(node.Name, repository.Number)} which does not answer. "
                 + $"It continues without it. {detached}{_bypass.Consequence}".TrimEnd());
         }
 

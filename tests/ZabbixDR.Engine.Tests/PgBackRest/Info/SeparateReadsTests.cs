@@ -42,6 +42,14 @@ public sealed class SeparateReadsTests
         Assert.Equal([ArchiveCalls.Get], ArchiveCalls.Late(processes, "zabbix"));
     }
 
+    [Theory]
+    [InlineData("--repo=1", true)]
+    [InlineData("--lock-path=/run/pgbackrest", true)]
+    [InlineData("--repo=1 --no-archive-async", false)]
+    [InlineData("--repo=1 --pg1-path=/data.new --lock-path=/var/lib/zabbixdr/server-1/lock", false)]
+    public void A_plain_restore_command_may_name_its_repository(string options, bool isLate) => Assert.Equal(
+        isLate, ArchiveCalls.Late([$"71 pgbackrest --stanza=z {options} archive-get 00000005.history x"], "z").Any());
+
     private static SeparateReads Reads(int hanging) => new(
         [1, 2],
         async (asked, stop) =>
