@@ -39,14 +39,18 @@ internal static class RecoveryBenchmark
                 + $"Connect-DrDeployment '{lab.TopologyFile}' -WarningAction Ignore; "
                 + $"Restore-PgPointInTime -TargetTime $env:{Target} -Confirm:$false",
         ];
-        var outages = await MeasureAsync(lab, "Restore-PgPointInTime", ours, rounds);
-        if (rival is not null)
+        var (outages, served) = await MeasureAsync(lab, "Restore-PgPointInTime", ours, rounds);
+        var isShort = Duel.Judge(
+            $"no outage of more than {s_mostOutage.TotalSeconds:0} s", outages.All(outage => outage <= s_mostOutage));
+        if (rival is null)
         {
-            await MeasureAsync(lab, "the rival", ["sh", "-c", rival], rounds);
+            return isShort;
         }
 
-        return Duel.Judge(
-            $"no outage of more than {s_mostOutage.TotalSeconds:0} s", outages.All(outage => outage <= s_mostOutage));
+        var (_, theirs) = await MeasureAsync(lab, "the rival", ["sh", "-c", rival], rounds);
+        var ratios = served.Zip(theirs, (own, other) => own / other).ToList();
+        Duel.Row("until Zabbix writes, against the rival", ratios);
+        return Duel.Judge("Zabbix writes no later than with the rival", ratios.All(ratio => ratio <= 1)) && isShort;
     }
 
     private static async Task GrowAsync(TwoSiteLab lab, int gibibytes)
@@ -63,7 +67,7 @@ internal static class RecoveryBenchmark
         }
     }
 
-    private static async Task<List<TimeSpan>> MeasureAsync(
+    private static async Task<(List<TimeSpan> Outages, List<TimeSpan> Served)> MeasureAsync(
         TwoSiteLab lab, string name, IReadOnlyList<string> command, int rounds)
     {
         var (times, outages, served) = (new List<TimeSpan>(), new List<TimeSpan>(), new List<TimeSpan>());
@@ -92,7 +96,7 @@ internal static class RecoveryBenchmark
         Duel.Row("  until Zabbix writes to the recovered data, s", served.Select(time => time.TotalSeconds));
         Duel.Row("  afterwards, with the closing backup, s", times.Zip(served, (all, up) => (all - up).TotalSeconds));
         Duel.Row("  without a commit, s", outages.Select(outage => outage.TotalSeconds));
-        return outages;
+        return (outages, served);
     }
 
     // Each server of Zabbix reports every 5 s. In the recovered data, no report is later than the target.
