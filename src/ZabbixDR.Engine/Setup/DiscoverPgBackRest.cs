@@ -108,6 +108,7 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
             UriStyle = file.UriStyle,
             StoragePort = file.StoragePort,
             CaFile = file.StorageCaFile,
+            VerifyTls = file.VerifiesTls ? null : false,
         };
     }
 }

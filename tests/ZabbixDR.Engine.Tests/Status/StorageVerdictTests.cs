@@ -67,10 +67,29 @@ public sealed class StorageVerdictTests
             PushQueueMax = queue,
         };
 
-        var check = WalRoom.Judge(archiver, 16 << 20, freeGibibytes << 30);
+        var check = WalRoom.Judge(archiver, 16 << 20, freeGibibytes << 30, []);
 
         Assert.Equal(status, check.Status);
         Assert.Contains(finding, check.Finding, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_months_of_a_new_primary_as_a_standby_do_not_lower_the_rate_of_WAL()
+    {
+        var archiver = new SampleDeployment().Readings.Servers[0].Facts.Value!.Archiver with
+        {
+            ArchivedCount = 3,
+            LastArchivedWal = "000000020000000100000010",
+            ObservedAt = Now,
+            StatisticsSince = Now.AddDays(-90),
+        };
+        (DateTimeOffset, string?)[] backups =
+            [(Now.AddHours(-2), "000000010000000000000090"), (Now.AddMinutes(-1), "00000002000000010000000F")];
+
+        var check = WalRoom.Judge(archiver, 16 << 20, 4L << 30, backups);
+
+        Assert.Equal(CheckStatus.Warn, check.Status);
+        Assert.Contains("pg_wal is full after about 4 h", check.Finding, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -86,12 +105,12 @@ public sealed class StorageVerdictTests
     }
 
     [Theory]
-    [InlineData("COMPLIANCE", 30, 6, CheckStatus.Pass)]
-    [InlineData("COMPLIANCE", 1, 6, CheckStatus.Warn)]
-    [InlineData("GOVERNANCE", 30, 6, CheckStatus.Warn)]
+    [InlineData("COMPLIANCE", 30, true, CheckStatus.Pass)]
+    [InlineData("COMPLIANCE", 30, false, CheckStatus.Warn)]
+    [InlineData("GOVERNANCE", 30, true, CheckStatus.Warn)]
     public void A_lock_counts_if_it_holds_the_last_full_backup_against_every_key(
-        string mode, int days, int age, CheckStatus status) =>
-        Assert.Equal(status, BucketProtection.Judge("the bucket", mode, days, TimeSpan.FromDays(age)).Status);
+        string mode, int days, bool isLocked, CheckStatus status) =>
+        Assert.Equal(status, BucketProtection.Judge("the bucket", mode, days, isLocked).Status);
 
     [Theory]
     [InlineData("/var/backup", "nfs4", "/var/backup", true)]

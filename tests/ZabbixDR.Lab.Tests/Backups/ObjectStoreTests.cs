@@ -20,6 +20,7 @@ public sealed class ObjectStoreTests(LabFixture fixture, ITestOutputHelper outpu
         await UseAsync(LabS3.LockedBucket);
         Assert.Contains("Object Lock COMPLIANCE for 30 days", await TypeAsync(Protection), StringComparison.Ordinal);
         await BackUpAndRecoverAsync();
+        Assert.Contains("Pass", await TypeAsync(Protection), StringComparison.Ordinal);
         var settings = await Lab.ExecCheckedAsync("pg-siteA", "cat", "/etc/pgbackrest/pgbackrest.conf");
         Assert.Contains("repo1-bundle=y", settings.Output, StringComparison.Ordinal);
 
@@ -27,8 +28,9 @@ public sealed class ObjectStoreTests(LabFixture fixture, ITestOutputHelper outpu
         {
             var time = DateTimeOffset.UtcNow;
             var attack = Regex.Replace(settings.Output, "repo1-storage-ca-file=.*", "repo1-storage-verify-tls=n");
-            const string Delete = "cat >/tmp/key.conf; for folder in archive backup; do "
-                + "pgbackrest --config=/tmp/key.conf --recurse repo-rm $folder; done";
+            const string Delete = "cat >/tmp/key.conf; as_node() { pgbackrest --config=/tmp/key.conf \"$@\"; }; "
+                + "echo overwritten | as_node --raw repo-put archive/zabbix-cluster/archive.info; "
+                + "as_node --recurse repo-rm archive; as_node --recurse repo-rm backup";
             await Lab.ExecCheckedAsync("pg-siteB", ["sh", "-ec", Delete], input: attack);
 
             var refused = await TryAsync("Restore-DrCluster");

@@ -9,7 +9,7 @@ namespace ZabbixDR.Engine.Backups.Buckets;
 /// <summary>The bucket of a repository, for what pgBackRest does not tell or do: versions and locks.</summary>
 internal sealed class Bucket : IDisposable
 {
-    private const string Rights = "The key's policy must allow s3:GetBucketVersioning and "
+    private const string Rights = "The key's policy must allow s3:GetBucketVersioning, s3:GetObjectRetention and "
         + "s3:GetBucketObjectLockConfiguration; for -RepositoryTime, s3:ListBucketVersions and s3:GetObjectVersion.";
 
     private readonly BucketRoute _route;
@@ -79,6 +79,21 @@ internal sealed class Bucket : IDisposable
             return null;
         }
     });
+
+    /// <summary>The lock of an object's newest version; null if it has none.</summary>
+    public Task<ObjectLockRetention?> ReadRetentionAsync(string key, CancellationToken cancellation) =>
+        AskAsync<ObjectLockRetention?>(async () =>
+        {
+            try
+            {
+                var request = new GetObjectRetentionRequest { BucketName = _name, Key = key };
+                return (await _client.GetObjectRetentionAsync(request, cancellation).ConfigureAwait(false)).Retention;
+            }
+            catch (AmazonS3Exception none) when (none.ErrorCode is "NoSuchObjectLockConfiguration")
+            {
+                return null;
+            }
+        });
 
     /// <summary>Lists all versions and delete markers below a prefix.</summary>
     public Task<List<ObjectVersion>> ListAsync(string prefix, CancellationToken cancellation) => AskAsync(async () =>

@@ -239,7 +239,10 @@ internal sealed class StorageDiagnosis : ICheck
     {
         // find returns to the directory where it started. The user may not be allowed to enter that.
         string[] find =
-            ["find", repository.Path, "-maxdepth", "3", "!", "-user", user, "-printf", "%U %p\\n", "-quit"];
+        [
+            "find", repository.Path, "-maxdepth", "3", "-name", "lost+found", "-prune",
+            "-o", "!", "-user", user, "!", "-writable", "-printf", "%U %p\\n", "-quit",
+        ];
         var command = new ObservingCommand("env", ["--chdir=/", .. find]) { User = user, TimeLimit = s_list };
         var found = await look.RunAsync(command, cancellation).ConfigureAwait(false);
         return found.Output.Trim().Split(' ', 2) is [var owner, var file]

@@ -10,7 +10,7 @@ internal sealed class BucketProtection : ICheck
     private const string Expected = "versioning, and Object Lock with a default retention";
 
     private const string Remedy = "Turn on versioning and Object Lock, with a default retention that is longer than "
-        + "the time between two full backups. Let a lifecycle rule remove older versions.";
+        + "the time between two full backups. Then take a full backup. Let a lifecycle rule remove older versions.";
 
     public string Id => "repository.protection";
 
@@ -53,7 +53,16 @@ internal sealed class BucketProtection : ICheck
             var sets = (await context.BackupsAsync(cancellation).ConfigureAwait(false)).Backups;
             var full = sets.Where(set => set.Repository == repository.Number && set.Type == PgBackRestBackupType.Full);
             var days = kept.Years > 0 ? kept.Years.Value * 365 : kept.Days ?? 0;
-            return Judge(name, $"{kept.Mode}", days, context.Now - full.Max(set => (DateTimeOffset?)set.StartedAt));
+            if (full.MaxBy(set => set.StartedAt) is not { } newest)
+            {
+                return Judge(name, $"{kept.Mode}", days, isLocked: true);
+            }
+
+            // A default retention locks only what is written after it.
+            var key = $"{repository.Path.Trim('/')}/backup/{newest.Stanza}/{newest.Label}/backup.manifest";
+            var own = await bucket.ReadRetentionAsync(key.TrimStart('/'), cancellation).ConfigureAwait(false);
+            var isLocked = own?.RetainUntilDate?.ToUniversalTime() - newest.Duration > context.Now.UtcDateTime;
+            return Judge(name, $"{own?.Mode ?? kept.Mode}", days, isLocked);
         }
         catch (DrException failure)
         {
@@ -68,13 +77,13 @@ internal sealed class BucketProtection : ICheck
     /// <param name="name">The bucket, in words.</param>
     /// <param name="mode">COMPLIANCE or GOVERNANCE.</param>
     /// <param name="days">How long each version is locked.</param>
-    /// <param name="age">The age of the newest full backup; null if there is none.</param>
-    internal static DrCheck Judge(string name, string mode, int days, TimeSpan? age)
+    /// <param name="isLocked">Whether the newest full backup is locked now; true if there is none.</param>
+    internal static DrCheck Judge(string name, string mode, int days, bool isLocked)
     {
         var actual = $"{name} has versioning, and Object Lock {mode} for {days} days";
-        if (age?.TotalDays > days)
+        if (!isLocked)
         {
-            return Warn(actual, $"{actual}, and its newest full backup is older: it is not locked any more", Remedy);
+            return Warn(actual, $"{actual}, but its newest full backup is not locked", Remedy);
         }
 
         const string Bypass = "Use the mode COMPLIANCE, or make sure that the nodes' key lacks that permission.";

@@ -1,7 +1,10 @@
 using System.Globalization;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
@@ -57,7 +60,9 @@ internal sealed class RecoveryTimeline : ICheck
         // After the listing, so that no segment of the primary's own can be ahead of it.
         var now = await context.Deployment.Postgres.GetStatusAsync(primary.Node, cancellation).ConfigureAwait(false);
         var ahead = windows.Read.Repositories.Select(one => Ahead(one.ArchiveOf(now.SystemIdentifier), now));
-        return (ahead.OfType<string>().FirstOrDefault(), windows.Failures) switch
+        var reused = ahead.OfType<string>().FirstOrDefault()
+            ?? await CollidingAsync(context, primary.Node, now, cancellation).ConfigureAwait(false);
+        return (reused, windows.Failures) switch
         {
             ({ } segment, _) => [Verdict.Fail(null, result.Expected!, segment, $"{segment} {Reused}", Leave)],
             (_, [var unread, ..]) => [Verdict.Unknown(unread)],
@@ -69,6 +74,31 @@ internal sealed class RecoveryTimeline : ICheck
     private static string? Ahead(WalArchive? archive, PostgresStatus primary) => archive?.Segments.Keys
         .Where(one => one.Timeline == primary.Timeline && one.Number > primary.Lsn?.Position / archive.SegmentSize)
         .Order().Select(one => one.Name(archive.SegmentSize)).FirstOrDefault();
+
+    // A primary that has passed those segments fails to archive its own. The name of a file has its content's SHA-1.
+    private static async Task<string?> CollidingAsync(
+        CheckContext context, INode node, PostgresStatus primary, CancellationToken cancellation)
+    {
+        var state = await context.StateAsync(cancellation).ConfigureAwait(false);
+        if (state.Primary?.Facts.Value?.Archiver is not { IsFailing: true, LastFailedWal: { } segment })
+        {
+            return null;
+        }
+
+        var archived = (await context.WindowsAsync(cancellation).ConfigureAwait(false)).Read.Repositories
+            .SelectMany(one => one.ArchiveOf(primary.SystemIdentifier)?.Segments.Values ?? [])
+            .Where(file => file.Path.Contains($"/{segment}-", StringComparison.Ordinal)).ToList();
+        if (archived.Count == 0)
+        {
+            return null;
+        }
+
+        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+        var path = $"{new NodePaths(state.Topology, platform).PostgresDataDirectory}/pg_wal/{segment}";
+        var hash = new ObservingCommand("sha1sum", "--", path) { User = state.Topology.Postgres!.User };
+        var own = (await node.RunAsync(hash, cancellation).ConfigureAwait(false)).Output.Split(' ')[0];
+        return archived.TrueForAll(file => file.Path.Contains(own, StringComparison.Ordinal)) ? null : segment;
+    }
 
     internal static DrCheck Judge(int timeline, IReadOnlyList<NewerTimeline> newer, string? why)
     {

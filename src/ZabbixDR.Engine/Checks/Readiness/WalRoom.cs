@@ -1,6 +1,8 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.PgBackRest.Wal;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
@@ -39,13 +41,20 @@ internal sealed class WalRoom : ICheck
             ? await StorageSpace.FreeAsync(node, topology.Postgres!.User, wal, cancellation).ConfigureAwait(false)
             : (await NodeRoom.ReadAsync(node, [wal], cancellation).ConfigureAwait(false))[0].Free;
         var queue = await ReadArchiver.PushQueueMaxAsync(topology, node, cancellation).ConfigureAwait(false);
-        return [Judge(facts.Archiver with { PushQueueMax = queue }, facts.SegmentSize, free)];
+        var (content, _) = await DrException.TryAsync(() => context.BackupsAsync(cancellation)).ConfigureAwait(false);
+        var sets = content is null
+            ? []
+            : await Repositories.OwnSetsAsync(context, content, cancellation).ConfigureAwait(false);
+        var starts = sets.Select(set => (set.StartedAt, set.WalStart));
+        return [Judge(facts.Archiver with { PushQueueMax = queue }, facts.SegmentSize, free, starts)];
     }
 
-    internal static DrCheck Judge(PgArchiver archiver, long segmentSize, long? free)
+    internal static DrCheck Judge(
+        PgArchiver archiver, long segmentSize, long? free, IEnumerable<(DateTimeOffset Time, string? Wal)> backups)
     {
-        var sample = archiver.ObservedAt - archiver.StatisticsSince;
-        var segments = archiver.ArchivedCount + archiver.WaitingCount;
+        var (sample, segments) = SinceBackup(archiver, segmentSize, backups)
+            ?? (archiver.ObservedAt - archiver.StatisticsSince, archiver.ArchivedCount);
+        segments += archiver.WaitingCount;
         if (archiver is { WaitingCount: > 1, OldestWaiting: { } waiting } && waiting > s_sample)
         {
             (sample, segments) = (waiting, archiver.WaitingCount);
@@ -68,5 +77,16 @@ internal sealed class WalRoom : ICheck
         return left < s_least && (time >= s_sample || archiver.IsFailing)
             ? Verdict.Warn(archiver.Node, expected, Ages.Text(left), finding, Remedy)
             : Verdict.Pass(archiver.Node, expected, Ages.Text(left)) with { Finding = finding };
+    }
+
+    // The archiver's own count also covers the time in which its server was off or a standby, and so promises too much.
+    private static (TimeSpan? Time, long Segments)? SinceBackup(
+        PgArchiver archiver, long segmentSize, IEnumerable<(DateTimeOffset Time, string? Wal)> backups)
+    {
+        var (time, wal) = backups.OrderBy(set => set.Time)
+            .LastOrDefault(set => archiver.ObservedAt - set.Time >= s_sample);
+        var first = WalSegment.Parse(wal, segmentSize);
+        var last = WalSegment.Parse(WalName.SegmentOf(archiver.LastArchivedWal), segmentSize);
+        return last?.Number - first?.Number is > 0 and { } segments ? (archiver.ObservedAt - time, segments) : null;
     }
 }

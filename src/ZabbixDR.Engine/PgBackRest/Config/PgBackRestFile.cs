@@ -30,6 +30,9 @@ public sealed record PgBackRestFile
     /// <summary>The CA file for the S3 endpoint; null for the system's.</summary>
     public string? StorageCaFile { get; init; }
 
+    /// <summary>Whether the certificate of the S3 endpoint is verified.</summary>
+    public bool VerifiesTls { get; init; } = true;
+
     /// <summary>Whether a backup fails without a standby (backup-standby=y).</summary>
     public bool BacksUpFromStandby { get; init; }
 
@@ -114,8 +117,10 @@ public sealed record PgBackRestFile
             RepositoryHostUser = OfRepository("host-user"),
             RetainsByTime = OfRepository("retention-full-type") == "time",
             Repositories = [.. numbers.Order()],
-            StoragePort = Number(OfRepository("storage-port")),
-            StorageCaFile = OfRepository("storage-ca-file"),
+            StoragePort = Number(OfRepository("storage-port") ?? OfRepository("s3-port")),
+            StorageCaFile = OfRepository("storage-ca-file") ?? OfRepository("s3-ca-file"),
+            VerifiesTls = (OfRepository("storage-verify-tls") ?? OfRepository("s3-verify-tls")
+                ?? OfRepository("s3-verify-ssl")) != "n",
             BacksUpFromStandby = OfCommand("backup", "backup-standby") == "y",
             RepositoryType = OfRepository("type") ?? "posix",
             RepositoryPath = OfRepository("path") ?? DefaultPath,

@@ -21,9 +21,8 @@ public static class UndeletePlan
         var named = request.Repository is { } number
             ? [RepositoryHost.Demand(deployment.Topology, number)]
             : deployment.Topology.PgBackRest!.Repositories;
-        return named.Where(one => one.Type == RepositoryType.S3).ToList() is [var only]
-            ? only
-            : throw RepositoryHasNoVersions();
+        var buckets = named.Where(one => one.Type == RepositoryType.S3).ToList();
+        return buckets is [var only] ? only : throw RepositoryHasNoVersions(buckets.Count);
     }
 
     /// <summary>Lists the bucket's versions, and makes the plan. Changes nothing.</summary>
@@ -58,12 +57,14 @@ public static class UndeletePlan
     }
 
     /// <error>-RepositoryTime needs exactly one repository of type s3.</error>
-    private static DrException RepositoryHasNoVersions() => DrException.Of(
+    private static DrException RepositoryHasNoVersions(int buckets) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
         "Choosing the repository for -RepositoryTime",
-        "it needs exactly one repository of type s3",
-        "Name it with -Repository. For a file system, restore a snapshot of the storage instead.");
+        buckets == 0 ? "only a repository of type s3 has versions" : $"{buckets} repositories are of type s3",
+        buckets == 0
+            ? "For a file system, restore a snapshot of the storage, and leave -RepositoryTime out."
+            : "Name one with -Repository.");
 
     /// <error>The bucket had no backups at -RepositoryTime.</error>
     private static DrException RepositoryEmptyThen(

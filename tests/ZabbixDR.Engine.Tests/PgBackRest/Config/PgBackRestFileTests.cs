@@ -8,6 +8,14 @@ namespace ZabbixDR.Engine.Tests.PgBackRest.Config;
 public sealed class PgBackRestFileTests
 {
     [Fact]
+    public void The_older_names_of_the_route_to_a_bucket_are_read()
+    {
+        var file = PgBackRestFile.Parse("[global]\nrepo1-s3-port=6780\nrepo1-s3-ca-file=/ca\nrepo1-s3-verify-tls=n\n");
+
+        Assert.Equal((6780, "/ca", false), (file.StoragePort, file.StorageCaFile, file.VerifiesTls));
+    }
+
+    [Fact]
     public void A_nodes_file_gives_its_facts_and_not_its_passphrase()
     {
         var text = File.ReadAllText(
