@@ -55,7 +55,8 @@ public sealed class EngineTests
     [Fact]
     public void Only_runs_and_recoveries_with_an_undo_advise_Undo_DrRun()
     {
-        string[] allowed = ["Runs", "Recovery.PointInTime", "Recovery.EtcdRestore", "Recovery.Steps.Configuration"];
+        string[] allowed =
+            ["Runs", "Recovery.PointInTime", "Recovery.EtcdRestore.Steps", "Recovery.Steps.Configuration"];
 
         var advising = Staged.Engine.Literals
             .Where(literal => literal.Text.Contains("Undo-DrRun", StringComparison.Ordinal))
