@@ -6,6 +6,9 @@ namespace ZabbixDR.Lab;
 /// </summary>
 internal sealed class GuestKernel(LabFolder folder, LabNetwork network, LabHost host)
 {
+    /// <summary>How many times as long as in a container a program may take.</summary>
+    public const int Slowness = 5;
+
     /// <summary>Whether the host boots as a guest.</summary>
     public bool IsWanted => File.Exists(Mark);
 

@@ -106,7 +106,12 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
     public ExternalCommand Command(IReadOnlyList<string> argv, TimeSpan limit, string? input = null)
     {
         var variables = folder.EnvironmentOf(host).Concat(CleanEnvironment);
-        if (Guest.IsWanted && IsRunning) return Guest.Command(argv, variables) with { Limit = limit, Input = input };
+        if (Guest.IsWanted && IsRunning)
+        {
+            var longer = limit == Timeout.InfiniteTimeSpan ? limit : limit * GuestKernel.Slowness;
+            return Guest.Command(argv, variables) with { Limit = longer, Input = input };
+        }
+
         var init = FindInit() ?? throw new LabException($"{host.Name} is off");
         return new ExternalCommand(
             [
