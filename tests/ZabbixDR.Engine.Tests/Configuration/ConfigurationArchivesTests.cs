@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Configuration.Tar;
+using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Tests.Nodes;
 
@@ -46,14 +47,12 @@ public sealed partial class ConfigurationArchivesTests
 
         Assert.True(backup.IsEncrypted);
         Assert.Equal(-1, File.ReadAllBytes(backup.Path).AsSpan().IndexOf("canary"u8));
-        var commands = DocumentedCommands();
-        Assert.Equal(2, commands.Count);
-        var script = $"cd '{local.Target}'; FILE='{backup.Path}'; KEYFILE='{local.Topology.Configuration!.Key!.Name}'\n"
-            + $"{string.Concat(commands)}\ntar -xzOf archive.tar.gz localhost{local.Content}/zabbix/agent.psk\n";
-        var lines = (await ShellAsync(script)).Split('\n');
-        Assert.Matches("^hmac-sha256:[0-9a-f]{64}$", lines[0]);
-        Assert.EndsWith(lines[0]["hmac-sha256:".Length..], lines[1], StringComparison.Ordinal);
-        Assert.Equal("canary", lines[2]);
+        var home = Directory.CreateDirectory(Path.Combine(local.Target, "home")).FullName;
+        File.Copy(backup.Path, Path.Combine(home, "config.enc"));
+        var script = $"{DocumentedCommands()}tar -xzOf ~/config.tar.gz localhost{local.Content}/zabbix/agent.psk";
+        var type = """printf '%s\n' "$1" | HOME=$2 bash -ec "$3" """;
+        var typing = new ObservingCommand("sh", "-c", type, "sh", key, home, script);
+        Assert.Equal("valid\ncanary", (await LocalNode.Here().RunAsync(typing, CancellationToken.None)).Output);
     }
 
     [Theory]
@@ -196,11 +195,10 @@ public sealed partial class ConfigurationArchivesTests
         Assert.Equal("here", error.Node);
     }
 
-    private static List<string> DocumentedCommands()
+    private static string DocumentedCommands()
     {
-        var text = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Configuration", "archives.md"));
-        var section = text[text.IndexOf("## Open an archive without", StringComparison.Ordinal)..];
-        return [.. ShellBlock().Matches(section).Select(block => block.Groups[1].Value)];
+        var text = EmbeddedText.Read("by-hand.md");
+        return ShellBlock().Match(text, text.IndexOf("# Decrypt the", StringComparison.Ordinal)).Groups[1].Value;
     }
 
     private static async Task<string> ExpandAsync(LocalArchives local, string archive)

@@ -1,54 +1,132 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Evidence.Runbook;
-using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Recovery.EtcdQuorum;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.Tests.Nodes;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Tests.Evidence;
 
-public sealed class RunbookTests
+public sealed partial class RunbookTests
 {
-    private static readonly string[] s_siteWords = ["site", "lost", "left", "frontends"];
+    private const string OddPath = "/_backup_/*x* <b>&amp; [a](b) `c` it's {{host}}";
 
-    [Fact]
-    public void Each_step_is_on_the_page_with_its_commands_its_proof_and_its_way_back()
+    [Theory]
+    [InlineData("Debian")]
+    [InlineData("Rocky")]
+    [InlineData("odd")]
+    public async Task Each_command_has_a_host_fits_the_page_and_is_valid_in_bash(string kind)
     {
-        var plan = SimulatedPlans.Repair(new SimulatedDeployment(1), "one");
-        var text = RunbookText.Of(Page(new RunbookPart("Repair", "Repair-EtcdQuorum", plan, null)));
+        var facts = Facts(kind);
+        var runbook = RunbookText.Of(facts, DateTimeOffset.UnixEpoch);
+        var text = string.Concat(runbook.Pages.Select(page => page.Text));
+        var blocks = PrintedBlock.In(text).ToList();
+        var commands = blocks.SelectMany(block => block.Commands).ToList();
 
-        foreach (var (step, index) in plan.Steps.Select((step, index) => (step, index)))
+        Assert.Empty(runbook.Gaps);
+        Assert.All(runbook.Pages, page => Assert.NotEmpty(PrintedBlock.In(page.Text)));
+        Assert.Equal(blocks.Count * 2, text.Split("```").Length - 1);
+        Assert.All(blocks, block =>
         {
-            Assert.Contains($"### ☐ {index + 1}. ", text, StringComparison.Ordinal);
-            Assert.All(step.Commands, command => Assert.Contains(command, text, StringComparison.Ordinal));
-        }
-
-        Assert.Equal(plan.Steps.Count, text.Split("\n- Proof: ").Length - 1);
-        Assert.Equal(plan.Steps.Count, text.Split("\n- Way back: ").Length - 1);
-        Assert.Contains("From here on, there is no way back.", text, StringComparison.Ordinal);
+            Assert.NotEmpty(block.Hosts);
+            Assert.Empty(block.Hosts.Except(facts.Hosts.Select(host => host.Node.Name)));
+        });
+        Assert.All(
+            text.Split("```").Where((_, index) => index % 2 == 1).SelectMany(block => block.Split('\n')),
+            line => Assert.True(line.Length <= PaperLine.Width, line));
+        Assert.All(
+            commands.SelectMany(command => command.Comments),
+            comment => Assert.Matches("^(Type|Expect|Repeat until): ", comment));
+        Assert.DoesNotMatch(kind == "odd" ? "→|## With the module" : "→|## With the module|[{]{2}", text);
+        await BashAsync("""for line; do bash -nc "$line"; done""", [.. commands.Select(one => one.Text).Distinct()]);
     }
 
     [Fact]
-    public void A_procedure_that_cannot_be_planned_says_why()
+    public void The_index_and_the_links_name_the_numbers_of_the_sections()
     {
-        var part = new RunbookPart("Recover", "Restore-PgPointInTime", null, "No backup is left.");
-        var text = RunbookText.Of(Page(part));
+        var pages = RunbookText.Of(Facts("Rocky"), DateTimeOffset.UnixEpoch).Pages;
 
-        Assert.Contains("**There is no plan.** No backup is left.", text, StringComparison.Ordinal);
+        Assert.Equal(
+            "README data-deleted no-primary site-A-lost site-B-lost etcd-data-lost host-lost backups-fail "
+                + "everything-lost",
+            string.Join(' ', pages.Select(page => page.Name)));
+        Assert.All(pages.Skip(1), (page, index) =>
+        {
+            Assert.StartsWith($"# {index + 1}. ", page.Text, StringComparison.Ordinal);
+            Assert.Contains($"### ☐ {index + 1}.1 ", page.Text, StringComparison.Ordinal);
+            Assert.Matches($@"\| \w.+ \| \[{index + 1}\. .+\]\({page.Name}\.md\) \|", pages[0].Text);
+        });
+        Assert.Contains("(etcd-data-lost.md) (section 5)", pages[2].Text, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Every_word_of_the_texts_is_known()
+    public void Only_the_loss_of_the_majority_forces_a_new_cluster_and_only_after_the_fence()
     {
-        var words = new RunbookFacts(SimulatedTopology.Of, new Dictionary<string, NodePaths>(), null).Words.Keys
-            .Concat(s_siteWords).ToList();
-        var texts = typeof(RunbookPage).Assembly.GetManifestResourceNames()
-            .Where(name => name.EndsWith(".md", StringComparison.Ordinal)).ToList();
+        var steps = PrintedBlock.In(Page("Rocky", "site-A-lost")).ToList();
+        var forced = Assert.Single(
+            steps, block => block.Commands.Any(one => one.Text.Contains("force-new", StringComparison.Ordinal)));
 
-        Assert.Equal(9, texts.Count);
-        Assert.All(texts, name => Assert.DoesNotContain(
-            "{{",
-            words.Aggregate(EmbeddedText.Read(name), (text, word) => text.Replace($"{{{{{word}}}}}", "")),
-            StringComparison.Ordinal));
+        Assert.Equal("Fence the lost site", steps[0].Step);
+        Assert.Equal(["etcd-2"], forced.Hosts);
+        Assert.DoesNotContain("force-new-cluster", Page("Rocky", "site-B-lost"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Rocky", "everything-lost", "etcdctl user add patroni")]
+    [InlineData("Rocky", "everything-lost", "grant-permission patroni --prefix readwrite /service/zabbix-cluster/")]
+    [InlineData("Rocky", "etcd-data-lost", "etcdctl user grant-role patroni patroni")]
+    [InlineData("Rocky", "host-lost", "export ETCDCTL_CERT=/etc/etcd/etcd-3.crt")]
+    [InlineData("Rocky", "host-lost", "echo 'initial-cluster-state: existing'")]
+    [InlineData("Rocky", "data-deleted", "/usr/pgsql-17/bin/pg_ctl -D /var/lib/pgsql/17/data")]
+    [InlineData("Debian", "data-deleted", "patronictl -c /etc/patroni/config.yml list")]
+    [InlineData("Debian", "site-A-lost", "echo ETCD_FORCE_NEW_CLUSTER=true")]
+    [InlineData("odd", "site-A-lost", "'ExecStart=/opt/etcd/etcd --name=etcd-1'")]
+    [InlineData("odd", "site-A-lost", "cp -a /wal /wal.old-")]
+    [InlineData("odd", "backups-fail", "runuser -u pgbackrest -- pgbackrest --stanza=zabbix-cluster backup")]
+    public void The_commands_are_those_of_the_deployment(string kind, string page, string command) =>
+        Assert.Contains(command, Page(kind, page), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_host_that_cannot_be_read_is_named_and_gets_no_guessed_commands()
+    {
+        var facts = Facts("Rocky");
+        var hosts = facts.Hosts.Select(
+            host => host.Node.Name == "pg-b" ? new RunbookHost(host.Node, null) { Failure = "No route." } : host);
+
+        var runbook = RunbookText.Of(facts with { Hosts = [.. hosts] }, DateTimeOffset.UnixEpoch);
+
+        Assert.Equal(["Commands for pg-b are missing. No route."], runbook.Gaps);
+        Assert.Contains(runbook.Gaps[0], runbook.Pages[0].Text, StringComparison.Ordinal);
+        Assert.Contains("No commands for pg-b", runbook.Pages[1].Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Paths_stay_text_in_prose_and_in_commands()
+    {
+        var runbook = RunbookText.Of(Facts("odd"), DateTimeOffset.UnixEpoch);
+        var html = RunbookHtml.Of("A & B", runbook.Pages);
+        var set = PrintedBlock.In(Page("odd", "data-deleted")).SelectMany(block => block.Commands)
+            .First(command => command.Text.StartsWith("DIR=", StringComparison.Ordinal));
+
+        var places = Repository().Matches(html).Select(place => place.Groups[1].Value).ToList();
+        Assert.NotEmpty(places);
+        Assert.All(places, place => Assert.Equal(OddPath, WebUtility.HtmlDecode(place)));
+        Assert.DoesNotMatch("<(b|em)>", html);
+        Assert.Equal($"{OddPath}{OddPath}", await BashAsync($"{set.Text}\nprintf %s \"$DIR\""));
+    }
+
+    [Fact]
+    public async Task A_broken_line_means_the_same_to_the_shell_wherever_it_breaks()
+    {
+        var words = $"'{OddPath}'".Replace("it's", @"it'\''s", StringComparison.Ordinal) + " \"a \\\" \\\\ b\"";
+        var lines = Enumerable.Range(0, 200).Select(length => $"echo {new string('x', length)}{words}").ToList();
+        var broken = lines.ConvertAll(PaperLine.Command);
+
+        Assert.All(broken.SelectMany(one => one.Split('\n')), line => Assert.True(line.Length <= PaperLine.Width));
+        Assert.Equal(await BashAsync(string.Join('\n', lines)), await BashAsync(string.Join('\n', broken)));
     }
 
     [Fact]
@@ -63,11 +141,66 @@ public sealed class RunbookTests
         Assert.Contains("<td>b</td>", html, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("A", true)]
-    [InlineData("B", false)]
-    public void The_site_with_two_of_three_members_takes_the_quorum_with_it(string site, bool takes) =>
-        Assert.Equal(takes, SiteLossPlan.TakesQuorum(SimulatedTopology.Of, site));
+    private static string Page(string kind, string name) =>
+        RunbookText.Of(Facts(kind), DateTimeOffset.UnixEpoch).Pages.Single(page => page.Name == name).Text;
 
-    private static RunbookPage Page(RunbookPart part) => new("page", "Title", "Symptom") { Parts = [part] };
+    // Debian: etcd has variables. Rocky: it has a YAML file, and Patroni its own user. odd: all else that can differ.
+    private static RunbookFacts Facts(string kind)
+    {
+        var topology = SimulatedTopology.Of;
+        if (kind == "odd")
+        {
+            var repository = topology.PgBackRest!.Repository with { Path = OddPath, Host = "store" };
+            topology = topology with
+            {
+                Nodes = [.. topology.Nodes, new("store", "B", "store.invalid", null, [NodeRole.Repository])],
+                Postgres = topology.Postgres! with { DataDirectory = $"{OddPath}{OddPath}", SocketDirectory = "/tmp" },
+                PgBackRest = topology.PgBackRest with { Repository = repository },
+                Etcd = topology.Etcd! with { CertFile = "/root.crt" },
+                Configuration = new(OddPath, null) { Key = new SecretReference(SecretSource.File, OddPath) },
+            };
+        }
+
+        var paths = new NodePaths(topology, kind == "Rocky" ? PlatformLayout.RedHat : PlatformLayout.Debian);
+        return new RunbookFacts(topology, [.. topology.Nodes.Select(node => new RunbookHost(node, paths)
+        {
+            Etcd = node.Roles.Contains(NodeRole.Etcd) ? Member(kind, node) : null,
+            Patroni = new PatroniFile { EtcdUser = kind == "Rocky" ? "patroni" : null },
+            PatroniPath = paths.PatroniConfigFile,
+            PostgresConfigDirectory = kind == "Debian" ? "/etc/postgresql/17/main" : null,
+            OtherUnits = ["cron.service"],
+        })]);
+    }
+
+    private static EtcdMemberConfig Member(string kind, DrTopologyNode node)
+    {
+        var member = new EtcdMemberConfig(node.Name, "etcd", "/var/lib/etcd", "", $"https://{node.Address}:2380")
+        {
+            ClientUrls = $"https://{node.Address}:2379",
+        };
+        return kind switch
+        {
+            "Rocky" => member with
+            {
+                ConfigFile = "/etc/etcd/etcd.conf.yml",
+                Certificates = new("/etc/etcd/ca.crt", $"/etc/etcd/{node.Name}.crt", $"/etc/etcd/{node.Name}.key"),
+            },
+            "odd" => member with
+            {
+                CommandLine = new(["/opt/etcd/etcd"], [("name", node.Name), ("discovery-srv", "example.invalid")]),
+                Discovery = ["discovery-srv"],
+                WalDirectory = "/wal",
+            },
+            _ => member,
+        };
+    }
+
+    private static async Task<string> BashAsync(string script, params string[] arguments)
+    {
+        var bash = new ObservingCommand("bash", ["-ec", script, "bash", .. arguments]);
+        return (await LocalNode.Here().RunAsync(bash, CancellationToken.None)).Output;
+    }
+
+    [GeneratedRegex("(?:repository 1:</strong>|not full:) (.+?) on store")]
+    private static partial Regex Repository();
 }

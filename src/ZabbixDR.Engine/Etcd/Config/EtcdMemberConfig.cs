@@ -39,6 +39,9 @@ internal sealed record EtcdMemberConfig(
     /// <summary>Its WAL directory; null where that is in the data directory.</summary>
     public string? WalDirectory { get; init; }
 
+    /// <summary>Its client URLs, as it advertises them; null if not set, or known only when it starts.</summary>
+    public string? ClientUrls { get; init; }
+
     /// <summary>The files on its node with which a client there can reach it.</summary>
     public EtcdCertificatesOnNode Certificates { get; init; } = new(null, null, null);
 
@@ -97,6 +100,7 @@ internal sealed record EtcdMemberConfig(
             WalDirectory = wal == $"{data}/member/wal" ? null : wal,
             Discovery = [.. s_discovery.Where(flag => startup[flag] is not null)],
             Certificates = startup.Certificates,
+            ClientUrls = IsComputed(startup["advertise-client-urls"]) ? null : startup["advertise-client-urls"],
         };
 
         string Require(string flag) =>

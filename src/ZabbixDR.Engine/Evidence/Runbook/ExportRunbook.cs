@@ -11,14 +11,14 @@ public static class ExportRunbook
 {
     private const string HtmlFile = "runbook.html";
 
-    /// <summary>Makes the plans, and writes the files.</summary>
+    /// <summary>Reads the settings of the hosts, and writes the files.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="directory">The absolute path of the directory. It is created if it does not exist.</param>
     /// <param name="replace">Whether to replace an older runbook.</param>
-    /// <param name="cancellation">Cancels the planning.</param>
-    /// <returns>The files, and what could not be planned.</returns>
+    /// <param name="cancellation">Cancels the reading.</param>
+    /// <returns>The files, and the hosts for which commands are missing.</returns>
     /// <exception cref="DrException"><c>RunbookExists</c>, and those of the file system.</exception>
-    public static async Task<(IReadOnlyList<FileInfo> Files, IReadOnlyList<string> Unplanned)> RunAsync(
+    public static async Task<(IReadOnlyList<FileInfo> Files, IReadOnlyList<string> Gaps)> RunAsync(
         DeploymentSession deployment, string directory, bool replace, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(deployment);
@@ -28,19 +28,10 @@ public static class ExportRunbook
         }
 
         var facts = await RunbookFacts.ReadAsync(deployment, cancellation).ConfigureAwait(false);
-        var pages = await MakeRunbook.RunAsync(deployment, facts, cancellation).ConfigureAwait(false);
-        List<(string Name, string Text)> texts =
-        [
-            (RunbookText.First, RunbookText.Cover(facts, pages, Clock.Now)),
-            .. pages.Select(page => (page.Name, RunbookText.Of(page))),
-        ];
-        var html = RunbookHtml.Of($"Recovery of {deployment.Topology.Name}", texts);
-        var files = texts.Select(page => ($"{page.Name}.md", page.Text)).Append((HtmlFile, html));
-        var unplanned = from page in pages
-                        from part in page.Parts
-                        where part.Plan is null
-                        select $"{page.Title}: there is no plan. {part.WhyNone}";
-        return (Write(directory, files), [.. unplanned]);
+        var runbook = RunbookText.Of(facts, Clock.Now);
+        var html = RunbookHtml.Of($"Recovery of {deployment.Topology.Name}", runbook.Pages);
+        var files = runbook.Pages.Select(page => ($"{page.Name}.md", page.Text)).Append((HtmlFile, html));
+        return (Write(directory, files), runbook.Gaps);
     }
 
     private static List<FileInfo> Write(string directory, IEnumerable<(string Name, string Text)> files)

@@ -1,11 +1,12 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using Markdig;
 using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Evidence.Runbook;
 
 /// <summary>Joins the pages into one HTML file, which needs no other file.</summary>
-internal static class RunbookHtml
+internal static partial class RunbookHtml
 {
     private static readonly MarkdownPipeline s_markdown =
         new MarkdownPipelineBuilder().UsePipeTables().DisableHtml().Build();
@@ -29,9 +30,13 @@ internal static class RunbookHtml
             {EmbeddedText.Read("runbook.css")}</style>
             </head>
             <body>
-            {body}</body>
+            {Comment().Replace(body, "<i>$0</i>")}</body>
             </html>
 
             """;
     }
+
+    // What is not typed looks different from what is. Only code has lines that begin so.
+    [GeneratedRegex("(?<=^|\"language-sh\">)# .*", RegexOptions.Multiline)]
+    private static partial Regex Comment();
 }

@@ -1,21 +1,37 @@
 namespace ZabbixDR.Engine.Evidence.Runbook;
 
-/// <summary>The page for one disaster.</summary>
+/// <summary>The section of the runbook for one disaster.</summary>
 /// <param name="Name">The name of its file, without the extension.</param>
-/// <param name="Title">The disaster.</param>
-/// <param name="Symptom">How it shows.</param>
-internal sealed record RunbookPage(string Name, string Title, string Symptom)
+/// <param name="Source">Its page in docs/recovery.</param>
+/// <param name="Values">What is filled in.</param>
+internal sealed record RunbookPage(string Name, ManualPage Source, RunbookValues Values)
 {
-    /// <summary>What to check and to decide first, as Markdown.</summary>
-    public string Text { get; init; } = "";
+    /// <summary>Its number in the index.</summary>
+    public int Number { get; init; }
 
-    /// <summary>The procedures, in order.</summary>
-    public IReadOnlyList<RunbookPart> Parts { get; init; } = [];
+    /// <summary>The disaster.</summary>
+    public string Title => Values.Site is { } site ? $"Site {site} is lost" : Source.Title;
+
+    /// <summary>The sections in their order. A new disaster gets its line here.</summary>
+    public static IReadOnlyList<RunbookPage> Of(RunbookFacts facts)
+    {
+        var values = new RunbookValues(facts);
+        RunbookPage[] pages =
+        [
+            Page("data-deleted"),
+            Page("no-primary"),
+            .. facts.Topology.Sites.Select(site => Page("site-lost") with
+            {
+                Name = $"site-{site.Name}-lost",
+                Values = values with { Site = site.Name },
+            }),
+            Page("etcd-data-lost"),
+            Page("host-lost") with { Values = values with { LostNote = " (only the new host)" } },
+            Page("backups-fail"),
+            Page("everything-lost"),
+        ];
+        return [.. pages.Select((page, index) => page with { Number = index + 1 })];
+
+        RunbookPage Page(string name) => new(name, new ManualPage(name), values);
+    }
 }
-
-/// <summary>A procedure on a page.</summary>
-/// <param name="Purpose">The purpose.</param>
-/// <param name="Command">The command of the module that does the same.</param>
-/// <param name="Plan">Its steps; null if it cannot be planned now.</param>
-/// <param name="WhyNone">Why it cannot be planned now.</param>
-internal sealed record RunbookPart(string Purpose, string Command, DrPlan? Plan, string? WhyNone);

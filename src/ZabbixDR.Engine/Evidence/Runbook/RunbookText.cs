@@ -1,117 +1,78 @@
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Runs;
+using static ZabbixDR.Engine.Evidence.Runbook.RunbookTemplate;
 
 namespace ZabbixDR.Engine.Evidence.Runbook;
 
-/// <summary>Writes the runbook as Markdown.</summary>
-internal static partial class RunbookText
+/// <summary>A runbook as Markdown.</summary>
+/// <param name="Pages">The texts by name, the cover first.</param>
+/// <param name="Gaps">The hosts for which commands are missing, each with the reason.</param>
+internal sealed partial record RunbookText(IReadOnlyList<(string Name, string Text)> Pages, IReadOnlyList<string> Gaps)
 {
-    /// <summary>The name of the first page, without the extension.</summary>
-    public const string First = "README";
-
-    /// <summary>Reads a text, and puts the words of this deployment into it.</summary>
-    public static string Read(string file, IReadOnlyDictionary<string, string> words) => words.Aggregate(
-        EmbeddedText.Read(file).Trim(),
-        (text, word) => text.Replace($"{{{{{word.Key}}}}}", word.Value, StringComparison.Ordinal));
-
-    /// <summary>The first page: which disaster, the hosts, and where everything is.</summary>
-    public static string Cover(RunbookFacts facts, IReadOnlyList<RunbookPage> pages, DateTimeOffset now)
+    /// <summary>Writes it.</summary>
+    public static RunbookText Of(RunbookFacts facts, DateTimeOffset now)
     {
-        var topology = facts.Topology;
+        var (pages, unknown) = (RunbookPage.Of(facts), new HashSet<string>());
+        var sections = pages.Select(page => (page.Name, Section(page, pages, unknown))).ToList();
+        List<string> gaps =
+        [
+            .. facts.Hosts.Where(host => unknown.Contains(host.Node.Name)).Select(host =>
+                $"Commands for {host.Node.Name} are missing. "
+                + (host.Failure ?? "They need a setting that neither the hosts nor the topology gave.")),
+        ];
+        return new RunbookText([("README", Cover(facts, pages, gaps, now)), .. sections], gaps);
+    }
+
+    // Paper has no links: one to another section gets its number, and one to the rest of the manual becomes text.
+    private static string Section(RunbookPage page, IReadOnlyList<RunbookPage> pages, ISet<string> unknown)
+    {
+        var text = Link().Replace(page.Source.ByHand, link =>
+            pages.FirstOrDefault(other => $"{other.Name}.md" == link.Groups["file"].Value) is { } target
+                ? $"[{link.Groups["text"]}]({target.Name}.md) (section {target.Number})"
+                : link.Groups["text"].Value);
+        return $"# {page.Number}. {Escape(page.Title)}\n\n"
+            + new RunbookTemplate(page.Values, unknown).Fill(text, page.Number);
+    }
+
+    private static string Cover(
+        RunbookFacts facts, IReadOnlyList<RunbookPage> pages, List<string> gaps, DateTimeOffset now)
+    {
         var text = new StringBuilder();
-        text.AppendLine(CultureInfo.InvariantCulture, $"# Recovery of {Escape(topology.Name)}\n");
-        text.AppendLine(
-            $"Made on {Show(now)} by {Escape(RunIdentity.Operator)}. Make it again after each change of hosts, "
+        var time = now.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
+        Line($"# Recovery of {Escape(facts.Topology.Name)}\n");
+        Line($"Made on {time} by {Escape(RunIdentity.Operator)}. Export it again after each change of hosts, "
             + "addresses or versions, and keep a printed copy outside both sites.\n");
-        text.AppendLine("## What has happened?\n\n| you see | page |\n|---|---|");
+        gaps.ForEach(gap => Line($"**Incomplete:** {Escape(gap)}\n"));
+        Line("## What has happened?\n\n| you see | section |\n|---|---|");
         foreach (var page in pages)
         {
-            text.AppendLine(CultureInfo.InvariantCulture, $"| {page.Symptom} | [{page.Title}]({page.Name}.md) |");
+            Line($"| {page.Source.Symptom} | [{page.Number}. {Escape(page.Title)}]({page.Name}.md) |");
         }
 
-        text.AppendLine("\n## Hosts\n\n| host | site | address | roles | service |\n|---|---|---|---|---|");
-        foreach (var node in topology.Nodes)
+        Line("\n## Hosts\n\n| host | site | address | roles | service |\n|---|---|---|---|---|");
+        foreach (var (node, paths) in facts.Hosts)
         {
-            var units = node.Roles.Select(role => facts.Paths.GetValueOrDefault(node.Name)?.UnitOf(role));
-            var services = string.Join(", ", units.OfType<string>());
-            string[] cells = [node.Name, node.Site, node.Address, string.Join(", ", node.Roles), services];
-            text.AppendLine(CultureInfo.InvariantCulture, $"| {string.Join(" | ", cells.Select(Escape))} |");
+            var units = string.Join(", ", node.Roles.Select(role => paths?.UnitOf(role)).OfType<string>());
+            string[] cells = [node.Name, node.Site, node.Address, string.Join(", ", node.Roles), units];
+            Line($"| {string.Join(" | ", cells.Select(Escape))} |");
         }
 
-        text.AppendLine("\n## Where things are\n");
+        Line("\n## Where things are\n");
         foreach (var (thing, place) in Places(facts))
         {
-            text.AppendLine(CultureInfo.InvariantCulture, $"- **{thing}:** {Escape(place)}");
+            Line($"- **{Escape(thing)}:** {Escape(place)}");
         }
 
-        text.AppendLine(CultureInfo.InvariantCulture, $"\n{Read("how-to-read.md", facts.Words)}");
-        text.AppendLine("\n## People\n\n| who | telephone |\n|---|---|");
-        foreach (var who in new[] { "Database", "Network, power", "Storage, backups", "Who decides what may be lost" })
-        {
-            text.AppendLine(CultureInfo.InvariantCulture, $"| {who} | |");
-        }
-
+        const string Rules = "How to type the commands";
+        var template = new RunbookTemplate(new RunbookValues(facts), new HashSet<string>());
+        Line($"\n## {Rules}\n\n{template.Fill(new ManualPage("by-hand").Section(Rules), 0)}");
+        Line("## People\n\n| who | telephone |\n|---|---|");
+        Line("| Database | |\n| Network, power | |\n| Storage, backups | |\n| Who decides what may be lost | |");
         return text.ToString();
-    }
 
-    /// <summary>The page for a disaster.</summary>
-    public static string Of(RunbookPage page)
-    {
-        var text = new StringBuilder();
-        text.AppendLine(CultureInfo.InvariantCulture, $"# {page.Title}\n\n**You see:** {page.Symptom}\n");
-        text.AppendLine(page.Text);
-        foreach (var part in page.Parts)
-        {
-            text.AppendLine(CultureInfo.InvariantCulture, $"\n## {part.Purpose}\n");
-            text.AppendLine(CultureInfo.InvariantCulture, $"With the module ZabbixDR: `{part.Command}`\n");
-            if (part.Plan is { } plan)
-            {
-                Append(text, plan);
-            }
-            else
-            {
-                text.AppendLine(CultureInfo.InvariantCulture, $"**There is no plan.** {Escape(part.WhyNone!)}");
-            }
-        }
-
-        return text.ToString();
-    }
-
-    private static void Append(StringBuilder text, DrPlan plan)
-    {
-        text.AppendLine($"{Escape(plan.Title)}. Planned on {Show(plan.CreatedAt)} for this state:\n");
-        foreach (var fact in plan.Observed)
-        {
-            text.AppendLine(CultureInfo.InvariantCulture, $"- {Escape(fact.Name)}: {Escape(fact.Value)}");
-        }
-
-        text.AppendLine("\nIf something of this is different now, think before each step.");
-        if (plan.Loses is { } loss)
-        {
-            text.AppendLine(CultureInfo.InvariantCulture, $"\n**Loses:** {Escape(loss)}");
-        }
-
-        foreach (var (step, index) in plan.Steps.Select((step, index) => (step, index)))
-        {
-            var node = step.Node is null ? "" : $"{step.Node}: ";
-            text.AppendLine(CultureInfo.InvariantCulture, $"\n### ☐ {index + 1}. {Escape(node + step.What)}\n");
-            if (step.PointOfNoReturn)
-            {
-                text.AppendLine("**From here on, there is no way back.**");
-            }
-
-            text.AppendLine(Escape(step.Why));
-            if (step.Commands.Count > 0)
-            {
-                text.AppendLine(CultureInfo.InvariantCulture, $"\n````sh\n{string.Join('\n', step.Commands)}\n````");
-            }
-
-            text.AppendLine(CultureInfo.InvariantCulture, $"\n- Proof: {Escape(step.Proof)}");
-            text.AppendLine(CultureInfo.InvariantCulture, $"- Way back: {Escape(step.Undo)}");
-        }
+        void Line(string line) => text.Append(line).Append('\n');
     }
 
     // Only the places of secrets are known here, never the secrets.
@@ -127,7 +88,7 @@ internal static partial class RunbookText
             }
         }
 
-        yield return ("Configuration archives", facts.Words["archives"]);
+        yield return ("Configuration archives", facts.Archives);
         if (topology.Configuration?.Key is { } key)
         {
             yield return ("Key of the configuration archives", $"{key}");
@@ -138,7 +99,7 @@ internal static partial class RunbookText
             var copies = etcd.SnapshotCopies.Count == 0
                 ? ""
                 : $", and {etcd.SnapshotNodeDirectory} on {string.Join(", ", etcd.SnapshotCopies)}";
-            yield return ("Snapshots of etcd", $"{etcd.SnapshotDirectory} on the host with the module{copies}");
+            yield return ("Snapshots of etcd", $"{etcd.SnapshotDirectory} on the management host{copies}");
             if (etcd.Password is { } password)
             {
                 yield return ($"Password of {etcd.User} in etcd", $"{password}");
@@ -151,11 +112,6 @@ internal static partial class RunbookText
         }
     }
 
-    private static string Show(DateTimeOffset time) =>
-        time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
-
-    private static string Escape(string text) => Special().Replace(text.ReplaceLineEndings(" "), @"\$0");
-
-    [GeneratedRegex(@"[\\`*<\[\]|]")]
-    private static partial Regex Special();
+    [GeneratedRegex(@"\[(?<text>[^\[\]\n]+)\]\((?<file>[^#)\s]*)[^)\s]*\)")]
+    private static partial Regex Link();
 }

@@ -63,33 +63,6 @@ internal static class SiteLossPlan
         };
     }
 
-    /// <summary>Plans the return of the site's members, one after the other, without their old data.</summary>
-    /// <exception cref="DrException">The settings of a member cannot be read now.</exception>
-    public static async Task<DrPlan> ReturnAsync(
-        DeploymentSession deployment, string site, CancellationToken cancellation)
-    {
-        var run = RunIdentity.NewId(Clock.Now);
-        var found = await FindAsync(deployment, _ => true, run, cancellation).ConfigureAwait(false);
-        var unknown = found.Find(one => one.Member is null);
-        var members = unknown is null
-            ? found.ToLookup(one => one.Node.Definition.Site == site, one => one.Member!)
-            : throw SettingsUnknown(unknown);
-        var cluster = string.Join(',', members[false].Select(member => member.InitialCluster));
-        var steps = EtcdReturnPlan.Steps(
-            deployment,
-            run,
-            [.. members[false].Select(member => member.Node.Name)],
-            cluster,
-            [.. members[true]],
-            EtcdReturnPlan.Limit(0));
-        var names = string.Join(", ", members[true].Select(member => member.Node.Name));
-        var request = new EtcdRepairRequest(null, [], SurvivorOnly: false);
-        return NewPlan.Of(deployment, run, request, $"Bring {names} back into etcd", steps) with
-        {
-            Observed = [new("assumed", $"the repair has succeeded, and the hosts of site {site} are back")],
-        };
-    }
-
     private static async Task<List<EtcdNodeFound>> FindAsync(
         DeploymentSession deployment, Predicate<DrTopologyNode> isAsked, string run, CancellationToken cancellation)
     {
@@ -110,12 +83,4 @@ internal static class SiteLossPlan
             ? "no other site has a member of etcd"
             : string.Join("; ", left.Select(one => $"{one.Name}: {one.Obstacle}")),
         "Without a member of etcd at another site, etcd has to be bootstrapped again from a snapshot.");
-
-    /// <error>The etcd settings of a node that should return cannot be read.</error>
-    private static DrException SettingsUnknown(EtcdNodeFound member) => DrException.Of(
-        DrErrorKind.Precondition,
-        member.Name,
-        "Planning the return to etcd",
-        member.Obstacle!,
-        "Plan it again when the node answers.");
 }

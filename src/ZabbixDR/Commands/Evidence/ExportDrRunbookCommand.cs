@@ -6,11 +6,11 @@ namespace ZabbixDR.Commands.Evidence;
 
 /// <summary>Writes a printable runbook for this deployment, for somebody who does not have the module.</summary>
 /// <remarks>
-/// <para>Each disaster has a page: what to check first, and the steps with their exact commands, reasons, expected
-/// results and rollbacks. The steps are those that the module itself would run now, with the names, addresses and paths
-/// of this deployment. Each plan says for which state it was made. If something cannot be planned now, the page says
-/// why, and so does a warning.</para>
-/// <para>For the loss of a site, it plans with the state that would follow. It changes nothing on the nodes.</para>
+/// <para>Each disaster has a numbered section: the steps "By hand" of the manual, with the hosts, paths and units of
+/// this deployment. Each command fits on paper, and says on which host to type it and what to expect. What changes,
+/// such as the primary or the newest backup, is looked up by a printed command.</para>
+/// <para>It reads the settings of etcd and Patroni, and changes nothing on the nodes. If a node cannot be read, its
+/// commands are missing. A warning and the first page then say so.</para>
 /// <para>It writes Markdown pages, and runbook.html with all of them, which prints well. Secrets are not included, only
 /// the places where they are stored. Make the runbook again after changes of the deployment, and keep a printed copy
 /// outside both sites.</para>
@@ -49,9 +49,9 @@ public sealed class ExportDrRunbookCommand : DeploymentCmdlet
             return;
         }
 
-        using var progress = Progress("Planning for each disaster");
-        var (files, unplanned) = await ExportRunbook.RunAsync(Deployment, directory, Force, cancellation);
-        foreach (var gap in unplanned)
+        using var progress = Progress("Reading the settings of the nodes");
+        var (files, gaps) = await ExportRunbook.RunAsync(Deployment, directory, Force, cancellation);
+        foreach (var gap in gaps)
         {
             WriteWarning(gap);
         }
