@@ -77,7 +77,8 @@ internal static class LostSite
             {
                 Alone = "nothing. Do not start its hosts as they are: without a network link to this site, their etcd "
                     + "has a majority, and Patroni promotes a second primary (split brain)",
-                Decision = "Start its hosts without etcd (kernel option systemd.mask=etcd.service), or replace them.",
+                Decision = "Start its etcd hosts one at a time, and stop etcd on each before you start the next. "
+                    + "Or replace its hosts.",
                 Next = NextCommand.RepairQuorum([]),
                 Note = $"On new hosts, run {rebuild} instead.",
             }

@@ -149,7 +149,7 @@ internal static class EtcdReturnPlan
         return node.Answers
             ? $"{node.Name} stays out of etcd{reason}, and is fenced. "
                 + "Run Repair-EtcdQuorum again to bring it back when that is possible."
-            : $"{node.Name} stays out of etcd. It must not start on its old data: "
-                + "start its host without etcd, and run Repair-EtcdQuorum again, which moves that data aside.";
+            : $"{node.Name} stays out of etcd. Two old members must never run together: "
+                + "start its host, stop its etcd, and run Repair-EtcdQuorum again, which moves its data aside.";
     }
 }

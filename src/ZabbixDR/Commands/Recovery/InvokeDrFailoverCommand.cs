@@ -25,7 +25,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// because no commit would succeed. Turn it on again when a standby is back.</para>
 /// <para>At the end, the command calls hooks.dnsUpdate and hooks.notify, if the topology has them, and waits until a
 /// Zabbix server is active. If the run is interrupted or fails, resume it with Resume-DrRun.</para>
-/// <para>When the lost site comes back, start its hosts with etcd off, and run Repair-EtcdQuorum.</para>
+/// <para>Before you start a host of the lost site, read "The site comes back" in site-lost.md.
+/// about_ZabbixDR_Recovery says where that page is.</para>
 /// </remarks>
 /// <example>
 /// <code>Invoke-DrFailover -To B -WhatIf</code>

@@ -23,8 +23,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// configuration is not edited.</para>
 /// <para>At the end it waits for Patroni's leader and commits a transaction there, if /sync names a server that
 /// answers. Otherwise it promotes nothing, and a warning says so.</para>
-/// <para>When a node that was left out is back, with its host on and its etcd off, run the command again. It adds this
-/// node and touches no other.</para>
+/// <para>Start the nodes that were left out as "The site comes back" in site-lost.md says (see
+/// about_ZabbixDR_Recovery). Then run the command again. It adds these nodes and touches no other.</para>
 /// <para>If the run is interrupted or fails, resume it with Resume-DrRun. This is not possible if a node was lost
 /// during the run: then abandon the run with Remove-DrLock, and run the command again.</para>
 /// <para>etcd may have its settings in variables, flags or a YAML file, and a WAL directory of its own. The settings
