@@ -6,7 +6,7 @@ using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 /// <summary>
 /// Saves the password hashes of the database roles. The recovered database has those of the target time.

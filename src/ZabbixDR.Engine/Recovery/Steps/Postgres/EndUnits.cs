@@ -4,7 +4,7 @@ using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 /// <summary>
 /// Stops the transient units that a run left on a node, and removes their files, the socket folder of the run's server
