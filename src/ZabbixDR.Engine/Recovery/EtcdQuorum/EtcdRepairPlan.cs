@@ -3,7 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.EtcdRestore;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
@@ -206,7 +206,7 @@ public static class EtcdRepairPlan
 
         try
         {
-            var key = $"{SnapshotFit.Folder(deployment.Patroni.Settings)}/sync";
+            var key = $"{DcsKeys.Folder(deployment.Patroni.Settings)}/sync";
             return await deployment.Etcd.ReadAsItIsAsync(survivor, key, cancellation).ConfigureAwait(false) ?? "none";
         }
         catch (DrException failure)

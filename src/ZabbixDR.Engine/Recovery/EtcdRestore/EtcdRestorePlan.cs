@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -160,7 +161,7 @@ public static class EtcdRestorePlan
 
     /// <summary>The key in etcd that names Patroni's leader.</summary>
     internal static string LeaderKey(DeploymentSession deployment) =>
-        $"{SnapshotFit.Folder(deployment.Patroni.Settings)}/leader";
+        $"{DcsKeys.Folder(deployment.Patroni.Settings)}/leader";
 
     /// <summary>
     /// The commits that may be lost; null if a server takes writes. If none does, the last commits may be only on a
@@ -201,7 +202,7 @@ public static class EtcdRestorePlan
     {
         var size = $"revision {content.Revision}, {content.TotalKeys} keys";
         yield return new("snapshot", $"{file.Path}, SHA-256 {file.Sha256}, {size}");
-        var folder = deployment.Topology.Patroni is null ? null : SnapshotFit.Folder(deployment.Patroni.Settings);
+        var folder = deployment.Topology.Patroni is null ? null : DcsKeys.Folder(deployment.Patroni.Settings);
         foreach (var scope in content.Patroni.Where(scope => scope.Path == folder))
         {
             var standbys = string.Join(", ", scope.SyncStandbys.DefaultIfEmpty("none"));

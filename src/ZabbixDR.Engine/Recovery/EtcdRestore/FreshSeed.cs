@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -61,7 +62,7 @@ internal sealed record FreshSeed(
         PatroniToReplace first,
         CancellationToken cancellation)
     {
-        var folder = SnapshotFit.Folder(deployment.Patroni.Settings);
+        var folder = DcsKeys.Folder(deployment.Patroni.Settings);
         Func<Task<EtcdSnapshotCheck>>? snapshot = content is null ? null : () => Task.FromResult(content);
         var configuration = await ConfigurationToKeep.FindAsync(deployment, healthy, first.Node, snapshot, cancellation)
             .ConfigureAwait(false) ?? throw EtcdFreshErrors.PatroniConfigurationUnknown(folder);

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Patroni;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 
@@ -20,7 +21,7 @@ internal static class OtherClusters
             return await deployment.Etcd.WithAsync(member, etcd => EtcdKeys.AllAsync(etcd, stop), stop)
                 .ConfigureAwait(false);
         }).ConfigureAwait(false);
-        var own = deployment.Topology.Patroni is { } settings ? SnapshotFit.Folder(settings) : null;
+        var own = deployment.Topology.Patroni is { } settings ? DcsKeys.Folder(settings) : null;
         return Loss(own, snapshot.Patroni.Select(scope => scope.Path), live.Value ?? []);
     }
 

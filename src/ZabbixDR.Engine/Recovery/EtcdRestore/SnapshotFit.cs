@@ -62,13 +62,10 @@ internal static class SnapshotFit
         }
     }
 
-    /// <summary>The folder of Patroni's keys.</summary>
-    public static string Folder(PatroniSettings settings) => DcsKeys.Folder(settings);
-
     private static string? FindDifference(
         PatroniSettings settings, EtcdSnapshotCheck snapshot, IEnumerable<PatroniToReplace> patronis)
     {
-        var folder = Folder(settings);
+        var folder = DcsKeys.Folder(settings);
         if (snapshot.Patroni.FirstOrDefault(scope => scope.Path == folder) is not { } found)
         {
             var others = string.Join(", ", snapshot.Patroni.Select(scope => scope.Path));

@@ -1,7 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
@@ -49,6 +49,6 @@ internal sealed record EtcdUsersToCreate(string Root, string? Patroni, string Pa
 
         var patroni = await PatroniOnNode.ReadAsync(deployment.Topology, node, cancellation).ConfigureAwait(false);
         var own = patroni?.File.EtcdUser == user ? null : patroni?.File.EtcdUser;
-        return new EtcdUsersToCreate(user, own, node.Name, SnapshotFit.Folder(deployment.Patroni.Settings));
+        return new EtcdUsersToCreate(user, own, node.Name, DcsKeys.Folder(deployment.Patroni.Settings));
     }
 }

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Snapshots;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
@@ -23,7 +23,7 @@ internal sealed record LastSnapshot(DateTimeOffset CreatedAt, EtcdSnapshotCheck 
             return null;
         }
 
-        var folder = SnapshotFit.Folder(deployment.Patroni.Settings);
+        var folder = DcsKeys.Folder(deployment.Patroni.Settings);
         var members = deployment.Nodes.With(NodeRole.Etcd).Select(node => node.Name).ToList();
         foreach (var file in SnapshotsHere.List(directory, members))
         {

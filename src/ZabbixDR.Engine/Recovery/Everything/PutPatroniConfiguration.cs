@@ -1,7 +1,7 @@
 using Etcdserverpb;
 using Google.Protobuf;
 using ZabbixDR.Engine.Etcd.Snapshots;
-using ZabbixDR.Engine.Recovery.EtcdRestore;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
 
@@ -43,7 +43,7 @@ internal sealed record PutPatroniConfiguration : RunStep
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         var content = await SnapshotFile.CheckAsync(Snapshot, cancellation).ConfigureAwait(false);
-        var settings = LastSnapshot.SettingsIn(content, SnapshotFit.Folder(Deployment.Patroni.Settings));
+        var settings = LastSnapshot.SettingsIn(content, DcsKeys.Folder(Deployment.Patroni.Settings));
         if (settings?.Digest != Configuration)
         {
             throw SnapshotReplaced();

@@ -2,9 +2,9 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
-using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -100,7 +100,7 @@ public static class FailoverPlan
     internal static IEnumerable<DrPlanStep> Steps(DeploymentSession deployment, string run, FailoverFound found)
     {
         var (hooks, postgres) = (deployment.Topology.Hooks, deployment.Topology.Postgres!);
-        var leaderKey = $"{SnapshotFit.Folder(deployment.Patroni.Settings)}/leader";
+        var leaderKey = $"{DcsKeys.Folder(deployment.Patroni.Settings)}/leader";
         var lostServers = found.Off.Where(node => node.Definition.Roles.Contains(NodeRole.Postgres)).ToList();
         var fenced = Fenced(deployment, found);
         IEnumerable<DrPlanStep?> steps =

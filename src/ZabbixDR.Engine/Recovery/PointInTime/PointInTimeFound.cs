@@ -5,8 +5,8 @@ using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Documents;
-using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -179,7 +179,7 @@ internal sealed record PointInTimeFound(
             .ConfigureAwait(false);
         if (found is null)
         {
-            throw EtcdFreshErrors.PatroniConfigurationUnknown(SnapshotFit.Folder(deployment.Patroni.Settings));
+            throw EtcdFreshErrors.PatroniConfigurationUnknown(DcsKeys.Folder(deployment.Patroni.Settings));
         }
 
         return found.IsPaused ? throw PointInTimeErrors.ClusterPaused() : (member, found);

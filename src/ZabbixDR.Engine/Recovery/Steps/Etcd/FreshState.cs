@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Recovery.EtcdRestore;
+using ZabbixDR.Engine.Patroni;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 
@@ -46,7 +46,7 @@ internal static class FreshState
         bool force,
         CancellationToken cancellation)
     {
-        var folder = SnapshotFit.Folder(deployment.Patroni.Settings);
+        var folder = DcsKeys.Folder(deployment.Patroni.Settings);
         if (healthy is null && snapshot is null)
         {
             return force

@@ -4,8 +4,8 @@ using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Recovery.EtcdRestore;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 
@@ -64,14 +64,14 @@ internal sealed record ConfigurationToKeep(string Source, string Json)
             return null;
         }
 
-        var folder = SnapshotFit.Folder(deployment.Patroni.Settings);
+        var folder = DcsKeys.Folder(deployment.Patroni.Settings);
         var content = await snapshot().ConfigureAwait(false);
         return Of("the snapshot", content.Patroni.FirstOrDefault(scope => scope.Path == folder)?.Configuration);
     }
 
     /// <summary>The configuration's key in etcd.</summary>
     public static string Key(DeploymentSession deployment) =>
-        $"{SnapshotFit.Folder(deployment.Patroni.Settings)}/config";
+        $"{DcsKeys.Folder(deployment.Patroni.Settings)}/config";
 
     /// <summary>Reads the configuration from etcd; null if the key does not exist.</summary>
     public static Task<string?> ReadAsync(
@@ -84,7 +84,7 @@ internal sealed record ConfigurationToKeep(string Source, string Json)
     /// </summary>
     public static Task<string?> ReadDatabaseAsync(
         DeploymentSession deployment, string member, CancellationToken cancellation) =>
-        ReadAsync(deployment, member, $"{SnapshotFit.Folder(deployment.Patroni.Settings)}/initialize", cancellation);
+        ReadAsync(deployment, member, $"{DcsKeys.Folder(deployment.Patroni.Settings)}/initialize", cancellation);
 
     private static Task<string?> ReadAsync(
         DeploymentSession deployment, string member, string key, CancellationToken cancellation) =>

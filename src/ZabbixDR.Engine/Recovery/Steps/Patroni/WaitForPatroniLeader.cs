@@ -4,7 +4,6 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Failover;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
@@ -42,7 +41,7 @@ internal sealed record WaitForPatroniLeader : RunStep
 
         var postgres = deployment.Topology.Postgres!;
         var write = CommitTestMessage.Arguments(postgres, run);
-        var syncKey = $"{SnapshotFit.Folder(deployment.Patroni.Settings)}/sync";
+        var syncKey = $"{DcsKeys.Folder(deployment.Patroni.Settings)}/sync";
         return new()
         {
             Id = "wait-leader",
