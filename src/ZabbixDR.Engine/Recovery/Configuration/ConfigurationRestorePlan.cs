@@ -1,9 +1,5 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Configuration;
-using ZabbixDR.Engine.Configuration.Paths;
-using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
@@ -26,34 +22,6 @@ public static class ConfigurationRestorePlan
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, ConfigurationRestoreRequest request, CancellationToken cancellation) =>
         MakeAsync(deployment, request, RunIdentity.NewId(Clock.Now), cancellation);
-
-    /// <summary>Tells whether a path may be restored on a node: whether a backup covers it.</summary>
-    internal static Func<string, bool> Covers(DrTopology topology, INode node, NodeReferences? references = null)
-    {
-        var obstacle = ObstacleOn(node, topology, references);
-        return path => obstacle(path) is null;
-    }
-
-    /// <summary>Tells why a path may not be restored on a node; null if it may.</summary>
-    internal static Func<string, string?> ObstacleOn(INode node, DrTopology topology, NodeReferences? references = null)
-    {
-        const string Disks = "/etc/fstab";
-        var source = ConfigurationSource.Of(node, topology, includeHostKeys: true).With(references);
-        var covered = new PathPatterns(source.Paths.Select(path => path.Path));
-        var excluded = new PathPatterns(source.Excluded);
-        var shared = new PathPatterns((references?.Folders ?? [])
-            .Where(folder => folder.IsShared() && NodeReferences.Permits(folder.Path)).Select(folder => folder.Path));
-        return path => path switch
-        {
-            // A rebuilt host has other disks, and does not start with the old list of them.
-            Disks => "it lists the disks of the old host",
-            _ when excluded.Include(path) => "configuration.exclude has it",
-            _ when shared.Include(path) => "several accounts may write in its folder, and root changes nothing there",
-            _ when covered.Include(path) => null,
-            _ => "Backup-DrConfiguration does not read this path: a link pointed there, "
-                + "or somebody changed the archive",
-        };
-    }
 
     /// <summary>Makes the plan for a given run id.</summary>
     internal static async Task<DrPlan> MakeAsync(

@@ -48,7 +48,7 @@ public sealed record FilesToRestore(
             var outcome = await comparison.BeforeRestoreAsync(archive, nodes, cancellation).ConfigureAwait(false);
             var obstacles = nodes.ToDictionary(
                 node => node.Name,
-                node => ConfigurationRestorePlan.ObstacleOn(
+                node => RestorablePaths.ObstacleOn(
                     node, deployment.Topology, manifest.Find(node.Name)?.References),
                 StringComparer.Ordinal);
             var chosen = outcome.Differences.Where(IsChosen).ToLookup(one => obstacles[one.Node](one.Path));

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 namespace ZabbixDR.Engine.Recovery.Configuration;
 
@@ -37,7 +38,7 @@ public sealed record NamedPath(string Name, Func<string, bool> Selects)
         var meant = archived.Find(IsTypedLike);
         var hint = meant is null ? "" : $" Did you mean {meant}?";
         var isElsewhere = archived.Exists(path => Selects(path));
-        if (!isElsewhere && !without.Exists(node => ConfigurationRestorePlan.Covers(own.Topology, node)(Name)))
+        if (!isElsewhere && !without.Exists(node => RestorablePaths.Covers(own.Topology, node)(Name)))
         {
             return ConfigurationPathNotCovered(hint);
         }

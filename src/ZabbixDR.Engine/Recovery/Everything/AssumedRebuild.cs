@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Targets;
@@ -23,7 +22,7 @@ internal static class AssumedRebuild
     {
         await TryAsync(deployment, deployment.Nodes.All, cancellation).ConfigureAwait(false);
         var search = new RecoverySearch(RecoveryTarget.Latest, null, null, null);
-        return (await PointInTimeFound.FindPathAsync(deployment, search, isArchiving: true, cancellation)
+        return (await FindRecoveryPath.RunAsync(deployment, search, isArchiving: true, cancellation)
             .ConfigureAwait(false)).Path;
     }
 

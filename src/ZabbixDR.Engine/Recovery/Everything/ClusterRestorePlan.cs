@@ -1,8 +1,6 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.PointInTime;
-using ZabbixDR.Engine.Recovery.Site;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
@@ -91,11 +89,9 @@ public static class ClusterRestorePlan
         var (target, replicas, set) = (found.Target, found.Replicas, found.Path.Set);
         var postgres = deployment.Topology.Postgres!;
         var (latest, timeline) = (RecoveryTarget.Latest, found.Path.Timeline);
-        var request = new PointInTimeRequest(latest, set.Label, set.Repository, timeline, target.Node.Name);
         var server = target.Standalone(deployment, set, target.DataDirectory);
         var restore = deployment.PgBackRest.RestoreCommand(target.Node, set, latest, timeline, target.DataDirectory);
         var backupNode = RepositoryHost.Of(deployment, set.Repository) ?? target.Node;
-        var backup = PointInTimePlan.BackupCommand(deployment, backupNode, set, run);
         var cluster = string.Join(',', found.Members.Select(member => member.InitialCluster));
         var etcd = found.Members.Select(member => member.Node.Name).ToList();
         IEnumerable<DrPlanStep?> steps =
@@ -104,7 +100,7 @@ public static class ClusterRestorePlan
             //    start together: each waits for a majority.
             .. PlanSteps.InParallel([
                 .. found.Units.Select(service => HostFilesPlan.Fence(service.Node, service.Unit, run)),
-                .. found.Members.SelectMany(SiteRestorePlan.MoveData),
+                .. found.Members.SelectMany(DataOnNewHost.MoveAside),
                 .. Start(node => !node.Definition.Roles.Contains(NodeRole.Postgres)),
                 .. found.Members.Select(member => JoinMember.Found(member, cluster)),
                 .. found.Replicas.Prepend(target).SelectMany(server => ClearData(server, found, postgres.User)),
@@ -119,8 +115,8 @@ public static class ClusterRestorePlan
                     ? PutPatroniConfiguration.Plan(etcd[0], ConfigurationToKeep.Key(deployment), settings)
                     : null,
                 RestoreBackupSet.Plan(target, target.DataDirectory, postgres.User, restore, set),
-                RecoverToTarget.Plan(target, server, request),
-                CheckRecoveredData.Plan(target, server, request, set, postgres),
+                RecoverToTarget.Plan(target, server, latest),
+                CheckRecoveredData.Plan(target, server, latest, set, postgres),
                 StopStandaloneServer.Plan(target, server),
             ]),
 
@@ -132,7 +128,7 @@ public static class ClusterRestorePlan
                 found.Zabbix.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp))),
 
             // 4. Take a full backup on the new timeline. Then Patroni builds the replicas from it.
-            TakeFullBackup.Plan(backupNode, backup, set.Repository, set.DatabaseSize, run),
+            FinalSteps.BackUp(deployment, backupNode, set.Repository, set.DatabaseSize, run),
             .. PlanSteps.InParallel([
                 .. replicas.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, BuildsReplica)),
                 .. Start(node => replicas.Any(server => server.Node.Name == node.Name)),
@@ -145,7 +141,7 @@ public static class ClusterRestorePlan
                 .. found.Units.GroupBy(service => service.Node, service => service.Unit)
                     .Select(units => EnableUnits.Plan("enable", units.Key, [.. units])),
                 .. found.Members.Select(RemoveDropIn.Tidy),
-                .. PointInTimePlan.DeleteWorkFiles(target, backupNode),
+                .. FinalSteps.DeleteWorkFiles(target, backupNode),
             ]),
             CommitTestMessage.Plan([target.Node, .. replicas.Select(server => server.Node)], postgres, run),
         ];
@@ -177,7 +173,7 @@ public static class ClusterRestorePlan
         yield return StopLeftoverServer.Plan(server.Node, server.DataDirectory, server.BinDirectory, user, NotYet);
         if (found.OldData.Contains(server))
         {
-            yield return SiteRestorePlan.MoveData(server, user);
+            yield return DataOnNewHost.MoveAside(server, user);
         }
 
         yield return MakeDataDirectory.Plan(server.Node, server.DataDirectory, user);

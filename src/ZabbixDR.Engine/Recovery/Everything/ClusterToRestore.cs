@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
@@ -85,7 +84,7 @@ internal sealed record ClusterToRestore(
         var search = new RecoverySearch(RecoveryTarget.Latest, null, request.Repository, request.Timeline);
         try
         {
-            return await PointInTimeFound.FindPathAsync(deployment, search, isArchiving: false, cancellation)
+            return await FindRecoveryPath.RunAsync(deployment, search, isArchiving: false, cancellation)
                 .ConfigureAwait(false);
         }
         catch (DrException failure) when (failure.Id == "RecoveryTargetUnreachable"

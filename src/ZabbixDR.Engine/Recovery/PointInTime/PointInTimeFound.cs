@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Nodes;
@@ -77,7 +76,8 @@ internal sealed record PointInTimeFound(
         var servers = await FindServersAsync(deployment, off, run, cancellation).ConfigureAwait(false);
         var primary = FindPrimary(servers);
         var target = FindTarget(servers, primary, request.Node);
-        var path = FindPathAsync(deployment, request.Search, isArchiving: primary is not null, cancellation);
+        var path = FindRecoveryPath.RunAsync(
+            deployment, request.Search, isArchiving: primary is not null, cancellation);
         var patroni = FindConfigurationAsync(deployment, target.Node, off, cancellation);
         var zabbix = FindZabbixAsync(deployment, off, cancellation);
 
@@ -143,25 +143,6 @@ internal sealed record PointInTimeFound(
 
         return primary
             ?? throw PointInTimeErrors.PrimaryUnknown(servers.Select(server => $"{server.Node.Name}: {server.Found}"));
-    }
-
-    /// <summary>Finds the path to a target, and what the recovery loses.</summary>
-    /// <exception cref="DrException">
-    /// <c>RecoveryTargetUnreachable</c>, <c>RecoveryPathAmbiguous</c>, and those of the repositories.
-    /// </exception>
-    internal static async Task<(RecoveryPath Path, string Loss)> FindPathAsync(
-        DeploymentSession deployment, RecoverySearch search, bool isArchiving, CancellationToken cancellation)
-    {
-        var read = await ReadRecoveryWindows
-            .RunAsync(deployment, search.Repository, search.Set, ReadRepositories.DefaultTimeLimit, cancellation)
-            .ConfigureAwait(false);
-        var path = await RecoveryJudge.RequireAsync(deployment, search, read, isArchiving, cancellation)
-            .ConfigureAwait(false);
-        var loss = await RecoveryJudge.LossAsync(deployment, search, read, path, cancellation).ConfigureAwait(false);
-        var unread = read.Failures.Select(failure => failure.Finding).ToList();
-        return search.Target.Kind == RecoveryTargetKind.Latest && unread.Count > 0
-            ? (path, $"{loss}. A repository that could not be read may have more: {string.Join("; ", unread)}")
-            : (path, loss);
     }
 
     private static async Task<(string Member, ConfigurationToKeep Found)> FindConfigurationAsync(

@@ -77,7 +77,6 @@ public static class PointInTimePlan
         var configurationKey = ConfigurationToKeep.Key(deployment);
         var backupNode = RepositoryHost.Of(deployment, set.Repository) ?? target.Node;
         var chosen = request with { Set = set.Label, Repository = set.Repository, Timeline = path.Timeline };
-        var backup = BackupCommand(deployment, backupNode, set, run);
         var waitForZabbix = zabbix.Count == 0 ? null : WaitForZabbix.Plan();
         var savePasswords = primary is null ? null : SavePasswords.Plan(target.Node, primary.Node, postgres, run);
         IEnumerable<DrPlanStep?> steps =
@@ -91,8 +90,8 @@ public static class PointInTimePlan
             // 2. Restore the backup beside the data in use, and recover it to the target. PostgreSQL runs there without
             //    Patroni and archiving. The user looks at the result.
             Restore(deployment, found, server),
-            RecoverToTarget.Plan(target, server, request),
-            CheckRecoveredData.Plan(target, server, request, set, postgres),
+            RecoverToTarget.Plan(target, server, request.Target),
+            CheckRecoveredData.Plan(target, server, request.Target, set, postgres),
             found.StopsFirst ? null : ConfirmExchange.Plan(target, server, primary!.Node, chosen),
             found.StopsFirst ? null : VerifyPrimary(found, "verify-primary", SwitchBack(primary!.Node.Name)),
             found.StopsFirst ? null : savePasswords,
@@ -119,7 +118,7 @@ public static class PointInTimePlan
             found.CommitsNeedStandby ? null : waitForZabbix,
 
             // 6. Back up the new timeline. Then wait for the replicas: one that must be rebuilt needs this backup.
-            TakeFullBackup.Plan(backupNode, backup, set.Repository, set.DatabaseSize, run) with
+            FinalSteps.BackUp(deployment, backupNode, set.Repository, set.DatabaseSize, run) with
             {
                 MayFail = found.IsArchivingBroken,
             },
@@ -127,7 +126,7 @@ public static class PointInTimePlan
                 server => WaitForReplica.Plan(server.Node, target.Node, set.DatabaseSize) with { MayWait = true }),
             found.CommitsNeedStandby ? waitForZabbix : null,
             CommitTestMessage.Plan([target.Node, .. replicas.Select(server => server.Node)], postgres, run),
-            .. DeleteWorkFiles(target, backupNode),
+            .. FinalSteps.DeleteWorkFiles(target, backupNode),
         ];
         return steps.OfType<DrPlanStep>();
     }
@@ -212,35 +211,6 @@ public static class PointInTimePlan
             Leaves = found.Leaves,
             Destructive = found.Request.InPlace,
         };
-    }
-
-    /// <summary>The command of the full backup after a recovery. It expires nothing, and needs no standby.</summary>
-    internal static ChangingCommand BackupCommand(
-        DeploymentSession deployment, INode node, PgBackRestBackup set, string run)
-    {
-        var request = new BackupRequest(PgBackRestBackupType.Full, set.Repository, BackupRequest.DefaultTimeLimit);
-        return deployment.PgBackRest.BackupCommand(
-            node, request with { KeepsAll = true, IsFromPrimary = true, Run = run });
-    }
-
-    /// <summary>
-    /// Deletes the files of the run's units. Most units do so at their end. Those of the server stay, and those of an
-    /// interrupted run may.
-    /// </summary>
-    internal static IEnumerable<DrPlanStep> DeleteWorkFiles(ServerToRecover target, INode backupNode)
-    {
-        string[] units = [RestoreBackupSet.IdOn(target.Node), StandaloneServer.Step];
-        var why = $"They are not needed any more. {target.AsidePath} stays: Remove-PgKeptData removes it.";
-        return backupNode.Name == target.Node.Name
-            ? [Delete(target.Node, why, [.. units, TakeFullBackup.Name])]
-            :
-            [
-                Delete(target.Node, why, units),
-                Delete(backupNode, "They are not needed any more. The backup stays.", TakeFullBackup.Name),
-            ];
-
-        EndUnits Delete(INode node, string why, params string[] units) =>
-            EndUnits.Plan(node, target.Run, "Delete the run's work files", why, units) with { Destructive = false };
     }
 
     private static StandaloneServer Standalone(DeploymentSession deployment, PointInTimeFound found)

@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Files;
@@ -25,8 +24,6 @@ public static class SiteRestorePlan
 {
     private const string NotYet = "Its package may have started it: with other settings, and on data of its own.";
     private const string FilesStay = "Not needed: the old files are kept beside the new ones.";
-    private const string OldEtcdData = "A new member must start without data. Nothing is deleted.";
-    private const string OldPostgresData = "Patroni builds the replica in an empty directory. Nothing is deleted.";
     private const string PatroniBuilds = "Patroni copies the data from a backup or from the primary.";
     private const string ZabbixFollows = "It becomes a standby: another server is active.";
 
@@ -118,8 +115,7 @@ public static class SiteRestorePlan
         DeploymentSession deployment, string run, SiteToRebuild site, PgBackRestBackup unfit)
     {
         var node = RepositoryHost.Of(deployment, unfit.Repository) ?? site.Primary!;
-        var command = PointInTimePlan.BackupCommand(deployment, node, unfit, run);
-        return TakeFullBackup.Plan(node, command, unfit.Repository, site.DatabaseSize, run) with
+        return FinalSteps.BackUp(deployment, node, unfit.Repository, site.DatabaseSize, run) with
         {
             Why = $"{unfit.Label}, the newest set, ended after the primary had left its timeline. "
                 + "Patroni would restore it, and the replica would never start.",
@@ -135,7 +131,7 @@ public static class SiteRestorePlan
             host.Files is { } files ? PutFilesInPlace.Plan(files, run) with { Undo = FilesStay } : null,
             .. host.Units.Select(unit => Fence(host.Node, unit, run)),
             host.OwnUnits.Count > 0 ? EnableUnits.Plan("own-units", host.Node, host.OwnUnits) : null,
-            .. host.Member is { } member ? MoveData(member) : [],
+            .. host.Member is { } member ? DataOnNewHost.MoveAside(member) : [],
             .. host.Server is { } server
                 ? BuildReplica(deployment.Topology.Postgres!.User, server, host.HasOldData)
                 : [],
@@ -163,28 +159,12 @@ public static class SiteRestorePlan
         yield return StopLeftoverServer.Plan(node, data, server.BinDirectory, user, NotYet);
         if (hasOldData)
         {
-            yield return MoveData(server, user);
+            yield return DataOnNewHost.MoveAside(server, user);
         }
 
         yield return MakeDataDirectory.Plan(node, data, user);
         yield return UnfenceUnit.Plan(node, server.Unit, PatroniBuilds);
     }
-
-    /// <summary>Moves a server's old data aside.</summary>
-    internal static DrPlanStep MoveData(ServerToRecover server, string user) => MoveDataAside.Plan(
-        server.Node,
-        server.Unit,
-        user,
-        server.DataDirectory,
-        server.AsidePath,
-        server.AsideMark,
-        OldPostgresData) with
-    {
-        Id = $"move-data-{server.Node.Name}",
-    };
-
-    /// <summary>Moves the data of a member of etcd aside.</summary>
-    internal static IEnumerable<DrPlanStep> MoveData(MemberToRejoin member) => member.MoveAside(OldEtcdData);
 
     // Each member starts as a learner, without a vote. The next one follows once it is a healthy voter.
     private static IEnumerable<DrPlanStep> Join(SiteToRebuild site)

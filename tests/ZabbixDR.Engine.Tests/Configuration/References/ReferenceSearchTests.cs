@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Configuration.Archive;
-using ZabbixDR.Engine.Recovery.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 namespace ZabbixDR.Engine.Tests.Configuration.References;
 
@@ -46,11 +46,11 @@ public sealed class ReferenceSearchTests
         Assert.Equal(
             ["bin", "issued", "live", "logs", "pg", "state"], Below(node.References!.Folders.Select(one => one.Path)));
         Assert.Equal(["timescaledb", "pg_cron"], node.References.Libraries);
-        var obstacle = ConfigurationRestorePlan.ObstacleOn(here.Nodes.Get("pg-a"), here.Topology, node.References);
+        var obstacle = RestorablePaths.ObstacleOn(here.Nodes.Get("pg-a"), here.Topology, node.References);
         Assert.All(files, path => Assert.Null(obstacle(path)));
 
         var shared = node.References with { Folders = [new($"{home}/bin", "root", "staff", "2775")] };
-        Assert.False(ConfigurationRestorePlan.Covers(here.Topology, here.Nodes.All[0], shared)($"{home}/bin/vip.env"));
+        Assert.False(RestorablePaths.Covers(here.Topology, here.Nodes.All[0], shared)($"{home}/bin/vip.env"));
         Assert.Contains($"{home}/etc/patroni.yml", node.References.WithOrigins([$"{home}/bin/vip.env"]));
 
         here.Write("../issued/1.crt", "renewed");

@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Recovery.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Configuration;
@@ -20,7 +20,7 @@ public sealed class ConfigurationRestorePlanTests
             Configuration = new ConfigurationSettings("/archives", null) { Exclude = ["/etc/apt/auth.conf"] },
         };
 
-        var obstacle = ConfigurationRestorePlan.ObstacleOn(session.Nodes.Get("etcd-1"), topology)(path);
+        var obstacle = RestorablePaths.ObstacleOn(session.Nodes.Get("etcd-1"), topology)(path);
 
         Assert.Equal(reason is null, obstacle is null);
         Assert.Contains(reason ?? "", obstacle ?? "", StringComparison.Ordinal);

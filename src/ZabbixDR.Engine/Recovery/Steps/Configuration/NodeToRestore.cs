@@ -5,7 +5,6 @@ using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Configuration;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 
@@ -77,7 +76,7 @@ internal sealed record NodeToRestore(
         }
 
         var references = archived.Files.References;
-        var obstacle = ConfigurationRestorePlan.ObstacleOn(node, deployment.Topology, references);
+        var obstacle = RestorablePaths.ObstacleOn(node, deployment.Topology, references);
         if (wanted.Find(entry => obstacle(entry.Path) is not null) is { } outside)
         {
             throw ConfigurationPathNotCovered(node, outside.Path, obstacle(outside.Path)!);

@@ -6,7 +6,6 @@ using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -152,7 +151,7 @@ internal sealed record HostToRebuild(INode Node)
 
     private static Func<string, bool> Restores(DeploymentSession deployment, ArchivedNode archived, NewHost host)
     {
-        var isCovered = ConfigurationRestorePlan.Covers(deployment.Topology, host.Node, archived.Files.References);
+        var isCovered = RestorablePaths.Covers(deployment.Topology, host.Node, archived.Files.References);
         return path => isCovered(path) && !path.StartsWith(SshServer, StringComparison.Ordinal)
             && !host.Unowned.Any(left => $"{path}/".StartsWith($"{left}/", StringComparison.Ordinal));
     }

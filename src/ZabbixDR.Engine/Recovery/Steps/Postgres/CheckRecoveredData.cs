@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Zabbix;
 
@@ -23,7 +22,7 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
     public static CheckRecoveredData Plan(
         ServerToRecover server,
         StandaloneServer standalone,
-        PointInTimeRequest request,
+        RecoveryTarget target,
         PgBackRestBackup set,
         PostgresSettings postgres) => new()
         {
@@ -37,7 +36,7 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
             Undo = "Nothing to undo: the step only reads.",
             TimeLimit = 2 * s_limit,
             Server = standalone,
-            Target = request.Target,
+            Target = target,
             PageChecksums = set.HasPageErrors switch
             {
                 true => "wrong in the backup",

@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -23,13 +22,13 @@ internal sealed record RecoverToTarget : StandaloneServerStep
 
     /// <param name="server">The server to recover.</param>
     /// <param name="standalone">How PostgreSQL is started.</param>
-    /// <param name="request">The request with the target.</param>
+    /// <param name="target">Where the recovery stops.</param>
     public static RecoverToTarget Plan(
-        ServerToRecover server, StandaloneServer standalone, PointInTimeRequest request) => new()
+        ServerToRecover server, StandaloneServer standalone, RecoveryTarget target) => new()
         {
             Id = $"recover-{server.Node.Name}",
             Node = server.Node.Name,
-            What = $"Start PostgreSQL without Patroni, and recover to {request.Target}",
+            What = $"Start PostgreSQL without Patroni, and recover to {target}",
             Why = "Patroni would start it as a standby and replay to the end of the archive, "
                 + "with the changes that must be undone. PostgreSQL does not listen on the network.",
             Commands =
@@ -43,7 +42,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
             Undo = $"{standalone.StopCommand()}",
             TimeLimit = s_limit,
             Server = standalone,
-            Target = request.Target,
+            Target = target,
         };
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)

@@ -1,0 +1,44 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.Postgres;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+/// <summary>The steps that follow the recovery of a server, once it is the primary.</summary>
+internal static class FinalSteps
+{
+    /// <summary>Takes a full backup. It expires nothing, and needs no standby.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="node">The node that runs the backup.</param>
+    /// <param name="repository">The repository's number.</param>
+    /// <param name="size">The size of the database, in bytes.</param>
+    /// <param name="run">The run.</param>
+    public static TakeFullBackup BackUp(DeploymentSession deployment, INode node, int repository, long size, string run)
+    {
+        var request = new BackupRequest(PgBackRestBackupType.Full, repository, BackupRequest.DefaultTimeLimit);
+        var command = deployment.PgBackRest.BackupCommand(
+            node, request with { KeepsAll = true, IsFromPrimary = true, Run = run });
+        return TakeFullBackup.Plan(node, command, repository, size, run);
+    }
+
+    /// <summary>
+    /// Deletes the files of the run's units. Most units do so at their end. Those of the server stay, and those of an
+    /// interrupted run may.
+    /// </summary>
+    public static IEnumerable<DrPlanStep> DeleteWorkFiles(ServerToRecover target, INode backupNode)
+    {
+        string[] units = [RestoreBackupSet.IdOn(target.Node), StandaloneServer.Step];
+        var why = $"They are not needed any more. {target.AsidePath} stays: Remove-PgKeptData removes it.";
+        return backupNode.Name == target.Node.Name
+            ? [Delete(target.Node, why, [.. units, TakeFullBackup.Name])]
+            :
+            [
+                Delete(target.Node, why, units),
+                Delete(backupNode, "They are not needed any more. The backup stays.", TakeFullBackup.Name),
+            ];
+
+        EndUnits Delete(INode node, string why, params string[] units) =>
+            EndUnits.Plan(node, target.Run, "Delete the run's work files", why, units) with { Destructive = false };
+    }
+}
