@@ -1,10 +1,8 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Members;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
-using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.EtcdQuorum;
@@ -15,8 +13,6 @@ namespace ZabbixDR.Engine.Recovery.EtcdQuorum;
 /// </summary>
 internal static class EtcdReturnPlan
 {
-    private const string OldCluster =
-        "If lost members meet again, they form the old cluster with its quorum, beside the new one: a split brain.";
     private const string OldData =
         "It belongs to the old cluster: etcd must not start on it again. Nothing is deleted.";
 
@@ -49,7 +45,7 @@ internal static class EtcdReturnPlan
 
         var voters = found.Endpoints.Where(QuorumRules.IsProvenBy);
         await JoiningVersion.RequireAsync(returning, voters, cancellation).ConfigureAwait(false);
-        var limit = Limit(found.Endpoints.Max(one => one.DbSize ?? 0));
+        var limit = OldMembers.Limit(found.Endpoints.Max(one => one.DbSize ?? 0));
         var steps = Steps(deployment, run, healthy, list.Members[0].InitialCluster!, returning, limit);
         var plan = NewPlan.Of(deployment, run, request, $"Bring {Names(returning)} back into etcd", steps) with
         {
@@ -81,7 +77,7 @@ internal static class EtcdReturnPlan
         IEnumerable<DrPlanStep?> steps =
         [
             // 1. Stop the old members, and keep them stopped.
-            .. returning.Select(member => Fence(member.Node, member.Unit, run)),
+            .. returning.Select(member => OldMembers.Fence(member.Node, member.Unit, run)),
 
             // 2. Bring them back, one after the other.
             .. Rejoin(healthy, cluster, returning, 0, limit),
@@ -119,19 +115,6 @@ internal static class EtcdReturnPlan
         }
     }
 
-    /// <summary>Stops a member's etcd, and keeps it stopped.</summary>
-    // Without a quorum, requests of Patroni never end, and etcd waits for them when it stops: up to 90 s (3.5.16).
-    public static FenceUnit Fence(INode node, string unit, string run, string why = OldCluster) => FenceUnit.Plan(
-        node,
-        unit,
-        run,
-        why,
-        "its data belongs to the old cluster, which was replaced.",
-        "start it only if you abandon the new cluster").OrKill();
-
-    // etcd reads its data when it starts, and a new member copies it over the network: one second per megabyte.
-    public static TimeSpan Limit(long size) => TimeSpan.FromMinutes(10) + TimeSpan.FromSeconds(size >> 20);
-
     public static string Names(IEnumerable<MemberToRejoin> members) =>
         string.Join(", ", members.Select(member => member.Node.Name));
 
@@ -140,16 +123,6 @@ internal static class EtcdReturnPlan
         EtcdFound found, List<MemberToRejoin> returning, IEnumerable<EtcdNodeFound> left)
     {
         var note = returning.Count == 0 ? null : LearnerPromotions.Note(found.Endpoints.Select(one => one.Version));
-        return [.. note is null ? Array.Empty<string>() : [note], .. left.Select(WarnOfLeftOut)];
-    }
-
-    private static string WarnOfLeftOut(EtcdNodeFound node)
-    {
-        var reason = node.Obstacle is null ? "" : $" ({node.Obstacle})";
-        return node.Answers
-            ? $"{node.Name} stays out of etcd{reason}, and is fenced. "
-                + "Run Repair-EtcdQuorum again to bring it back when that is possible."
-            : $"{node.Name} stays out of etcd. Two old members must never run together: "
-                + "start its host, stop its etcd, and run Repair-EtcdQuorum again, which moves its data aside.";
+        return [.. note is null ? Array.Empty<string>() : [note], .. left.Select(OldMembers.WarnOfLeftOut)];
     }
 }

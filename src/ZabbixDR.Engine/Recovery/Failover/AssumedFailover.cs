@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
@@ -19,8 +18,8 @@ public static class AssumedFailover
     /// <param name="lost">The site or node that is assumed to be lost.</param>
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
-    /// <c>SiteHasNoServer</c>, <c>SurvivorUnfit</c>, and those of <see cref="SiteLossPlan"/>: the failover would not be
-    /// possible, not even with -Force.
+    /// <c>SiteHasNoServer</c>, <c>SurvivorUnfit</c>, and those of <see cref="QuorumToRepair"/>: the failover would not
+    /// be possible, not even with -Force.
     /// </exception>
     public static async Task<DrPlan> MakeAsync(
         DeploymentSession deployment, DeploymentState state, string lost, CancellationToken cancellation)
@@ -38,16 +37,15 @@ public static class AssumedFailover
         FailoverPlan.RequirePromotable(to, succession, force: true);
         var repair = state.Etcd.KeepsQuorum(IsLeft) is true
             ? null
-            : await SiteLossPlan.RepairAsync(deployment, lost, run, survivorOnly: true, cancellation)
-                .ConfigureAwait(false);
-        var voter = repair?.Step<ForceNewCluster>().Node ?? state.Etcd.Healthy.First(IsLeft);
+            : await QuorumToRepair.AssumeAsync(deployment, lost, run, cancellation).ConfigureAwait(false);
+        var voter = repair?.Name ?? state.Etcd.Healthy.First(IsLeft);
         var off = deployment.Nodes.All.Where(node => !IsLeft(node.Name)).ToList();
         var servers = SurvivingServer.Of(deployment, state, left, succession.Next);
         var found = new FailoverFound(to, servers, voter, repair is null ? [] : [lost], off, AreOthersOff: true, repair)
             .With(state, succession, left);
         var steps = FailoverPlan.Steps(deployment, run, found with { IsForced = succession.NeedsForce });
         var request = new FailoverRequest(to, [lost], succession.NeedsForce);
-        var assumed = $"{SiteLossPlan.Describe(state.Topology, lost)} is lost, and you keep its hosts off";
+        var assumed = $"{AssumedLoss.Describe(state.Topology, lost)} is lost, and you keep its hosts off";
         var plan = NewPlan.Of(deployment, run, request, $"Fail over to site {to}", [.. steps]) with
         {
             Loses = succession.Loss.Text,
@@ -56,6 +54,6 @@ public static class AssumedFailover
         await PlanPrerequisites.TryAsync(deployment, plan, null, cancellation).ConfigureAwait(false);
         return plan;
 
-        bool IsLeft(string node) => !SiteLossPlan.IsLost(state.Node(node).Node, lost);
+        bool IsLeft(string node) => !AssumedLoss.IsLost(state.Node(node).Node, lost);
     }
 }

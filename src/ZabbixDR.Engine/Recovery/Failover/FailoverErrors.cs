@@ -1,18 +1,12 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Promotion;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
 
 namespace ZabbixDR.Engine.Recovery.Failover;
 
 /// <summary>The errors of planning a failover. Nothing was changed then.</summary>
 internal static class FailoverErrors
 {
-    /// <summary>How to find out why Patroni promotes no server.</summary>
-    public const string WhyNoLeader = "The logs of Patroni and PostgreSQL say why. "
-        + "If one has 'is not a child of this server's history' or waits for WAL again and again, "
-        + "another site continued without this one: start that site. If it is permanently lost, "
-        + "abandon this run with Remove-DrLock. Get-DrScenario then has the command that recovers its data from the "
-        + "archive.";
-
     private const string NothingChanged = "Nothing was changed.";
 
     /// <error>No PostgreSQL node answers at the site that should take over.</error>
@@ -89,7 +83,7 @@ internal static class FailoverErrors
         "Waiting for a new primary",
         $"there is no leader since {waited.TotalSeconds:0} s, and Patroni promotes none of {servers}",
         "If they may lack commits, abandon this run with Remove-DrLock: Get-DrScenario then says what would be lost, "
-            + $"and has the command with -Force. {WhyNoLeader}");
+            + $"and has the command with -Force. {WaitForPatroniLeader.WhyNoLeader}");
 
     private static string Tried(string site) => $"Planning the failover to site {site}";
 }

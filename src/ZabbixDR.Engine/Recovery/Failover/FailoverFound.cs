@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 
 namespace ZabbixDR.Engine.Recovery.Failover;
 
@@ -12,7 +13,7 @@ namespace ZabbixDR.Engine.Recovery.Failover;
 /// <param name="Lost">The sites to fence with the hook.</param>
 /// <param name="Off">The nodes that the operator has fenced.</param>
 /// <param name="AreOthersOff">Whether all other servers are among them.</param>
-/// <param name="Repair">The repair of etcd's quorum; null if it has one.</param>
+/// <param name="Repair">etcd's members and their survivor; null if etcd has a quorum.</param>
 internal sealed record FailoverFound(
     string Site,
     IReadOnlyList<SurvivingServer> Left,
@@ -20,7 +21,7 @@ internal sealed record FailoverFound(
     IReadOnlyList<string> Lost,
     IReadOnlyList<INode> Off,
     bool AreOthersOff,
-    DrPlan? Repair)
+    QuorumToRepair? Repair)
 {
     /// <summary>Whether the user accepts that a server is promoted that lacks commits, or that is barred.</summary>
     public bool IsForced { get; init; }

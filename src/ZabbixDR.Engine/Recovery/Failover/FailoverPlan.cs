@@ -4,10 +4,9 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Promotion;
-using ZabbixDR.Engine.Recovery.EtcdQuorum;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
-using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
@@ -32,7 +31,7 @@ public static class FailoverPlan
     /// <c>SiteUnknown</c>, <c>SiteHasNoServer</c>, <c>SiteNotLost</c>, <c>SiteStillAnswers</c>,
     /// <c>SurvivorMayLackCommits</c>, <c>SurvivorBarred</c>, <c>SurvivorUnfit</c>, <c>EtcdSplit</c>,
     /// <c>PausedServerNotFenced</c>, <c>FencedUnknown</c>, <c>FencedNodeAnswers</c>, and those of
-    /// <see cref="EtcdRepairPlan"/> if etcd has no quorum.
+    /// <see cref="QuorumToRepair"/> if etcd has no quorum.
     /// </exception>
     public static Task<(DrPlan Plan, IReadOnlyList<string> Warnings)> MakeAsync(
         DeploymentSession deployment, FailoverRequest request, CancellationToken cancellation) =>
@@ -73,11 +72,10 @@ public static class FailoverPlan
             throw FailoverErrors.PausedServerNotFenced(site, paused.Name);
         }
 
-        var (repair, warnings) = healthy is null
-            ? await RepairAsync(deployment, request, run, lost, found, off, cancellation)
-                .ConfigureAwait(false)
-            : (null, []);
-        var voter = healthy?.Name ?? repair!.Step<ForceNewCluster>().Node!;
+        var repair = healthy is null
+            ? await FindSurvivorAsync(deployment, request, lost, found, off, cancellation).ConfigureAwait(false)
+            : null;
+        var voter = healthy?.Name ?? repair!.Name;
         var areOthersOff = state.Servers.Except(left).All(server => off.Any(node => node.Name == server.Name));
         var servers = SurvivingServer.Of(deployment, state, left, succession.Next);
         var facts = new FailoverFound(site, servers, voter, lost, off, areOthersOff, repair)
@@ -93,7 +91,7 @@ public static class FailoverPlan
                 .. off.Select(node => new DrObservation(node.Name, "fenced; no node may reach it")),
             ],
         };
-        return (plan, [.. warnings, .. Warnings(state, succession, facts)]);
+        return (plan, [.. Warnings(state, succession, facts)]);
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
@@ -109,11 +107,12 @@ public static class FailoverPlan
             .. found.Lost.Select(lost => RunHook.Fence(hooks, lost, run)),
             fenced.Count == 0 ? null : VerifyMembersFenced.Plan(fenced),
 
-            // 2. Without a quorum, make the etcd member that is left the only one. The others return later.
+            // 2. Without a quorum, make the etcd member that is left the only one. The others return later, so that
+            //    writes return soonest.
             .. found.Repair is null || lostServers.Count == 0
                 ? []
                 : found.Left.Select(server => CloseLostConnections.Plan(server.Node, lostServers)),
-            .. found.Repair?.Steps.Where(step => step is not (VerifyMembersFenced or WaitForPatroniLeader)) ?? [],
+            .. found.Repair is { } repair ? KeepSurvivor(repair, run) : [],
 
             // 3. Let Patroni promote a server that is left.
             found.MayBlockCommits ? TurnPatroniModeOff.AcceptCommits(found.Left[0], found.Voter) : null,
@@ -131,10 +130,22 @@ public static class FailoverPlan
         return steps.OfType<DrPlanStep>();
     }
 
+    // The other members stay stopped. The survivor's data is copied, and it starts as a new cluster of one member.
+    private static IEnumerable<DrPlanStep?> KeepSurvivor(QuorumToRepair repair, string run) =>
+    [
+        .. repair.FenceOthers(run),
+        repair.FenceSurvivor(run),
+        CopyMember.Plan(repair.Survivor, repair.Size),
+        CopyMember.PlanWal(repair.Survivor),
+        ForceNewCluster.Plan(repair.Survivor, repair.Limit) with { PointOfNoReturn = true },
+        RemoveDropIn.Unflag(repair.Survivor, repair.Limit),
+        WaitForEtcdVoters.Plan("etcd-alone", [repair.Name], repair.Revision, repair.Limit),
+    ];
+
     // The repair also knows members that are not in the topology, and further addresses of the others.
     private static List<FencedMember> Fenced(DeploymentSession deployment, FailoverFound found)
     {
-        var members = found.Repair?.Steps.OfType<VerifyMembersFenced>().SelectMany(step => step.Members) ?? [];
+        var members = found.Repair?.Fenced ?? [];
         return [.. members.Concat(FencedNodes.Members(deployment, found.Off)).DistinctBy(member => member.Name)];
     }
 
@@ -184,6 +195,8 @@ public static class FailoverPlan
         var next = succession.Next;
         string?[] warnings =
         [
+            .. found.Repair?.Warnings ?? [],
+            .. found.Repair?.Others.Select(OldMembers.WarnOfLeftOut) ?? [],
             found.MayBlockCommits && state.Patroni?.SynchronousModeStrict is true
                 ? "synchronous_mode_strict is on, and no standby is left. The run turns it off."
                 : null,
@@ -206,11 +219,10 @@ public static class FailoverPlan
         return state.Topology.Sites.Select(one => one.Name).Except(answering.Select(node => node.Site).Append(site));
     }
 
-    // The survivor alone, so that writes return soonest. The hook fences the lost sites, if there is one.
-    private static async Task<(DrPlan? Plan, IReadOnlyList<string> Warnings)> RepairAsync(
+    // The hook fences the lost sites, if there is one.
+    private static Task<QuorumToRepair> FindSurvivorAsync(
         DeploymentSession deployment,
         FailoverRequest request,
-        string run,
         IEnumerable<string> lost,
         EtcdFound found,
         IReadOnlyList<INode> off,
@@ -219,8 +231,6 @@ public static class FailoverPlan
         var hooked = deployment.Topology.Hooks?.Fence is null ? [] : lost;
         var others = deployment.Topology.Nodes.Where(node => !node.Roles.Contains(NodeRole.Etcd));
         var members = request.Fenced.Except(others.Select(node => node.Name), StringComparer.OrdinalIgnoreCase);
-        var repair = new EtcdRepairRequest(null, [.. members, .. hooked], SurvivorOnly: true);
-        return await EtcdRepairPlan.PlanRepairAsync(deployment, repair, run, found, off, cancellation)
-            .ConfigureAwait(false);
+        return QuorumToRepair.FindAsync(deployment, found, null, [.. members, .. hooked], off, cancellation);
     }
 }

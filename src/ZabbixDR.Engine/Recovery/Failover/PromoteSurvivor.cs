@@ -21,7 +21,7 @@ internal sealed record PromoteSurvivor : RunStep
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_usual = TimeSpan.FromMinutes(1);
-    private const string StillNone = $"There is still no primary. {FailoverErrors.WhyNoLeader}";
+    private const string StillNone = $"There is still no primary. {WaitForPatroniLeader.WhyNoLeader}";
 
     // Patroni itself waits twice loop_wait, which is 20 s by default.
     private static readonly TimeSpan s_failoverLimit = TimeSpan.FromSeconds(60);

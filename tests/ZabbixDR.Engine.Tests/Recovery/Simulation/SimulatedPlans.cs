@@ -105,15 +105,8 @@ internal static class SimulatedPlans
                 new MemberToRejoin(node, SimulatedEtcd.Unit, Config(node), run),
                 null)),
         ];
-        var steps = EtcdRepairPlan.Steps(
-            session,
-            run,
-            members[^1].Member!,
-            1,
-            100,
-            members[..^1],
-            [],
-            [.. members[..^1].Select(one => one.Member!)]);
+        var repair = new QuorumToRepair(members[^1].Member!, 1, 100, members[..^1], []);
+        var steps = EtcdRepairPlan.Steps(session, run, repair, repair.Returning);
         return Plan(
             session,
             run,
@@ -144,8 +137,7 @@ internal static class SimulatedPlans
         var server = session.Nodes.With(NodeRole.Postgres)[0];
         var left = new SurvivingServer(server, server.Name);
         var request = new FailoverRequest("A", [], Force: false);
-        var steps = EtcdRepairPlan.Steps(session, run, members[^1].Member!, 1, 100, members[..^1], [], []);
-        var repair = Plan(session, run, request, "", steps);
+        var repair = new QuorumToRepair(members[^1].Member!, 1, 100, members[..^1], []);
         var found = new FailoverFound("A", [left], members[^1].Name, [], [], AreOthersOff: true, repair);
         return Plan(
             session,

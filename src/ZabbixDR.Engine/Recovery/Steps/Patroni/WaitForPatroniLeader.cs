@@ -4,7 +4,6 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery.Failover;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
@@ -18,12 +17,19 @@ namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 /// </summary>
 internal sealed record WaitForPatroniLeader : RunStep
 {
+    /// <summary>How to find out why Patroni promotes no server.</summary>
+    public const string WhyNoLeader = "The logs of Patroni and PostgreSQL say why. "
+        + "If one has 'is not a child of this server's history' or waits for WAL again and again, "
+        + "another site continued without this one: start that site. If it is permanently lost, "
+        + "abandon this run with Remove-DrLock. Get-DrScenario then has the command that recovers its data from the "
+        + "archive.";
+
     // Patroni notices that etcd is back within loop_wait, 10 s by default. It promotes a server once the leader key's
     // ttl is over, 30 s by default.
     private static readonly TimeSpan s_usual = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
-    private const string StillNone = $"Patroni still has no leader. {FailoverErrors.WhyNoLeader}";
+    private const string StillNone = $"Patroni still has no leader. {WhyNoLeader}";
     private string? _end;
 
     public required string Voter { get; init; }
