@@ -1,3 +1,5 @@
+using ZabbixDR.Tests.Hosting;
+
 namespace ZabbixDR.Tests.Architecture;
 
 public sealed class EngineTests
@@ -37,6 +39,20 @@ public sealed class EngineTests
     [Fact]
     public void In_the_engine_every_arrow_goes_down() =>
         Assert.Empty(Layers.Violations(Staged.Engine, "ZabbixDR.Engine"));
+
+    [Fact]
+    public void A_recovery_is_used_by_no_other_and_by_nothing_that_they_share() =>
+        Assert.Empty(Layers.AmongRecoveries(Staged.Engine, "ZabbixDR.Engine"));
+
+    [Fact]
+    public void No_constant_of_a_recovery_is_used_by_another_or_by_what_they_share()
+    {
+        var folder = Path.Combine(ModuleSession.RepositoryRoot, "src", "ZabbixDR.Engine", "Recovery");
+        var files = Directory.GetFiles(folder, "*.cs", SearchOption.AllDirectories);
+
+        Assert.NotEmpty(files);
+        Assert.All(files, file => Assert.Empty(Layers.AmongRecoveries(File.ReadAllLines(file), "ZabbixDR.Engine")));
+    }
 
     [Fact]
     public void Every_folder_of_the_engine_has_its_floor() =>

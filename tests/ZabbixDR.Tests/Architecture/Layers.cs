@@ -24,6 +24,9 @@ internal static class Layers
         ["Setup", "Evidence", "Status"],
     ];
 
+    // The folders of Recovery that all recoveries may use. Each other one is a recovery.
+    private static readonly string[] SharedByRecoveries = ["Steps", "Targets", "Copy"];
+
     /// <summary>The mentions that go up or sideways.</summary>
     /// <param name="code">The code.</param>
     /// <param name="root">The engine's namespace, whose own types (errors, progress) lie beneath all floors.</param>
@@ -38,6 +41,35 @@ internal static class Layers
     public static IEnumerable<string> Homeless(CompiledCode code, string root) =>
         code.References.Select(reference => Folder(reference.FromNamespace, root))
             .OfType<string>().Distinct().Where(folder => Floor(folder) == int.MaxValue);
+
+    /// <summary>The mentions of a recovery's folder by another recovery, or by the code that they share.</summary>
+    public static IEnumerable<string> AmongRecoveries(CompiledCode code, string root) =>
+        from reference in code.References
+        let breach = AmongRecoveries(reference.FromNamespace, reference.ToNamespace, root)
+        where breach is not null
+        select $"{reference}: {breach}";
+
+    /// <summary>The same in the usings of a source file. A constant leaves no trace in compiled code.</summary>
+    public static IEnumerable<string> AmongRecoveries(IReadOnlyList<string> source, string root)
+    {
+        return from user in Named("namespace ")
+               from used in Named("using ")
+               let breach = AmongRecoveries(user, used, root)
+               where breach is not null
+               select breach;
+
+        IEnumerable<string> Named(string keyword) =>
+            source.Where(line => line.StartsWith(keyword, StringComparison.Ordinal))
+                .Select(line => line.Split(' ')[^1].TrimEnd(';'));
+    }
+
+    private static string? AmongRecoveries(string userSpace, string usedSpace, string root)
+    {
+        var (user, used) = (Folder(userSpace, $"{root}.Recovery"), Folder(usedSpace, $"{root}.Recovery"));
+        return user is null || used is null or "" || user == used || SharedByRecoveries.Contains(used)
+            ? null
+            : $"{$"Recovery/{user}".TrimEnd('/')} may not use Recovery/{used}";
+    }
 
     // "" for the root itself; null for what is not of the engine.
     private static string? Folder(string space, string root) =>

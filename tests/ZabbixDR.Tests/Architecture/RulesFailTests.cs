@@ -27,6 +27,30 @@ public sealed class RulesFailTests
             Layers.Violations(Samples, Root), breach => breach.Contains("Fine", StringComparison.Ordinal));
 
     [Fact]
+    public void A_recovery_that_uses_another_is_found_and_so_is_shared_code_that_uses_one() =>
+        Assert.Equal(
+            [
+                "Recovery may not use Recovery/Site",
+                "Recovery/Failover may not use Recovery/Site",
+                "Recovery/Steps may not use Recovery/Site",
+            ],
+            Layers.AmongRecoveries(Samples, Root).Select(breach => breach.Split(": ")[1]).Distinct()
+                .Order(StringComparer.Ordinal));
+
+    [Fact]
+    public void The_using_of_another_recovery_is_found() =>
+        Assert.Equal(
+            ["Recovery/Failover may not use Recovery/Site"],
+            Layers.AmongRecoveries(
+                [
+                    $"using {Root}.Recovery.Failover.Steps;",
+                    $"using {Root}.Recovery.Site;",
+                    $"using {Root}.Recovery.Steps.Etcd;",
+                    $"namespace {Root}.Recovery.Failover;",
+                ],
+                Root));
+
+    [Fact]
     public void A_folder_without_a_floor_is_found() => Assert.Equal(["Cellar"], Layers.Homeless(Samples, Root));
 
     [Fact]

@@ -48,6 +48,38 @@ namespace ZabbixDR.Tests.Architecture.Samples.Deployment
     }
 }
 
+namespace ZabbixDR.Tests.Architecture.Samples.Recovery
+{
+    internal static class KnowsItsChild
+    {
+        public static int Number => Site.SitePlan.Number;
+    }
+}
+
+namespace ZabbixDR.Tests.Architecture.Samples.Recovery.Steps.Etcd
+{
+    internal static class KnowsItsUser
+    {
+        public static int Number => Site.SitePlan.Number;
+    }
+}
+
+namespace ZabbixDR.Tests.Architecture.Samples.Recovery.Site
+{
+    internal static class SitePlan
+    {
+        public static int Number => KnowsItsChild.Number + Steps.Etcd.KnowsItsUser.Number;
+    }
+}
+
+namespace ZabbixDR.Tests.Architecture.Samples.Recovery.Failover
+{
+    internal static class KnowsAnotherRecovery
+    {
+        public static int Number => Site.SitePlan.Number;
+    }
+}
+
 namespace ZabbixDR.Tests.Architecture.Samples.Cellar
 {
     internal static class NobodyKnowsMe
