@@ -4,7 +4,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// A restore that dies anywhere, while the servers' nodes are started anew and Patroni moves the lead: it never
 /// makes a second primary.
 /// </summary>
-public sealed class FailoverSimulationTests
+public sealed class EtcdRestorePrimarySimulationTests
 {
     private const int Seeds = 100;
 

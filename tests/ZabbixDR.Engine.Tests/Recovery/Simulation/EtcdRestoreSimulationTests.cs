@@ -1,10 +1,10 @@
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>
-/// The runbooks' own steps, lock, fence and journals on simulated nodes: the process dies anywhere,
+/// The etcd restore's own steps, lock, fence and journals on simulated nodes: the process dies anywhere,
 /// and the run is resumed.
 /// </summary>
-public sealed class RunbookSimulationTests
+public sealed class EtcdRestoreSimulationTests
 {
     // Seeded: a failure names the seed, which shows it again.
     private const int Seeds = 32;
