@@ -52,7 +52,7 @@ public static class UndeletePlan
 
         var lost = LostObject.Since(request.Time, listing);
         DrPlanStep[] steps = lost.Count == 0 ? [] : [UndeleteObjects.Plan(node, repository, request.Time, lost)];
-        var title = $"Bring back what repository {repository.Number} had at {ChooseRecoveryPath.Text(request.Time)}";
+        var title = $"Bring back what repository {repository.Number} had at {TargetTime.Text(request.Time)}";
         return NewPlan.Of(deployment, run, request, title, steps);
     }
 
@@ -74,15 +74,15 @@ public static class UndeletePlan
         var remedy = last switch
         {
             null => "The bucket has no version of it at all: it has no versioning, or this is another path or stanza.",
-            { IsMarker: true } => $"It was deleted at {ChooseRecoveryPath.Text(last.Time)}. "
+            { IsMarker: true } => $"It was deleted at {TargetTime.Text(last.Time)}. "
                 + "Give a time after the last backup, and before the deletion began.",
-            _ => $"It was last written at {ChooseRecoveryPath.Text(last.Time)}. Give a later time.",
+            _ => $"It was last written at {TargetTime.Text(last.Time)}. Give a later time.",
         };
         return DrException.Of(
             DrErrorKind.NotFound,
             null,
             $"Looking for backup.info in the bucket {repository.Bucket}",
-            $"it did not exist at {ChooseRecoveryPath.Text(time)}",
+            $"it did not exist at {TargetTime.Text(time)}",
             remedy);
     }
 }

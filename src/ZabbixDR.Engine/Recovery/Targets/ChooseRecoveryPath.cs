@@ -1,4 +1,3 @@
-using System.Globalization;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.PgBackRest.Wal;
 
@@ -61,10 +60,6 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         const string Why = "the search is repeated after the primary has archived its remaining WAL";
         return _followed[0].Hole is null ? Reached(_followed[0], Why, needsMoreWal: true) : NotInWal();
     }
-
-    /// <summary>A time in UTC, with microseconds.</summary>
-    public static string Text(DateTimeOffset time) =>
-        string.Create(CultureInfo.InvariantCulture, $"{time.UtcDateTime:yyyy-MM-dd HH:mm:ss.ffffff}Z");
 
     private static IReadOnlyList<PgRecoveryWindow> Follow(RecoveryWindows windows, RecoverySearch search)
     {
@@ -273,6 +268,8 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         RecoveryVerdict.Reached(new RecoveryPath(SetsOf(window).Last(), window.Timeline, why, needsMoreWal));
 
     private IEnumerable<PgBackRestBackup> SetsOf(PgRecoveryWindow window) => windows.SetsOf(window).OrderBy(StopOf);
+
+    private static string Text(DateTimeOffset time) => TargetTime.Text(time);
 
     private static PgLsn StopOf(PgBackRestBackup set) => PgLsn.Parse(set.LsnStop!);
 

@@ -62,7 +62,7 @@ internal sealed class FindOtherAnswer(
                 var first = forks.Where(one => one.At > leftAt && one.At <= fork.At)
                     .OrderByDescending(one => one.IsUndoing).First();
                 var isAmbiguous = others.Count > 0 || (first.IsUndoing && began is not null);
-                return isAmbiguous ? TwoAnswers(ChooseRecoveryPath.Text(time), own, first, left, others) : null;
+                return isAmbiguous ? TwoAnswers(TargetTime.Text(time), own, first, left, others) : null;
             }
         }
 
@@ -88,7 +88,7 @@ internal sealed class FindOtherAnswer(
         var current = own.Window.Timeline;
         var timelines = others.Select(window => window.Timeline).Distinct().Order().ToList();
         var cause = fork.IsUndoing ? "a recovery" : "a failover";
-        var state = $"the current timeline {current} has the data of {ChooseRecoveryPath.Text(left)} for that time, "
+        var state = $"the current timeline {current} has the data of {TargetTime.Text(left)} for that time, "
             + $"since {cause} left timeline {fork.Parent} there";
         if (timelines.Count == 0)
         {

@@ -42,7 +42,7 @@ internal sealed class FindRecoveryLoss(
         if (target.Kind == RecoveryTargetKind.Latest && fork is null)
         {
             return primary is null
-                ? $"what was committed after {ChooseRecoveryPath.Text(own.Window.UpperEdge)} and not archived"
+                ? $"what was committed after {TargetTime.Text(own.Window.UpperEdge)} and not archived"
                 : "nothing: the primary archives all its WAL before it is stopped";
         }
 
@@ -53,7 +53,7 @@ internal sealed class FindRecoveryLoss(
         }
 
         var duration = Ages.Text((primary is null ? own.Window.UpperEdge : now) - from);
-        return $"all that was committed since {ChooseRecoveryPath.Text(from)}: {duration}{Transactions(lost)}";
+        return $"all that was committed since {TargetTime.Text(from)}: {duration}{Transactions(lost)}";
     }
 
     // Everything that the cluster committed after it left the followed timeline is lost, whatever the target is.

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace ZabbixDR.Engine.Recovery.Targets;
 
-/// <summary>Parses a time that a user typed. A time without an offset needs a time zone.</summary>
+/// <summary>The text of a target time, as users type and read it. A time without an offset needs a time zone.</summary>
 public static partial class TargetTime
 {
     private static readonly string[] s_formats =
@@ -35,6 +35,10 @@ public static partial class TargetTime
             ? new DateTimeOffset(time, Offset(text, offset.Value)).ToUniversalTime()
             : Within(text, time, timeZone ?? throw TargetTimeWithoutOffset(text));
     }
+
+    /// <summary>A time in UTC, with microseconds.</summary>
+    internal static string Text(DateTimeOffset time) =>
+        string.Create(CultureInfo.InvariantCulture, $"{time.UtcDateTime:yyyy-MM-dd HH:mm:ss.ffffff}Z");
 
     private static TimeSpan Offset(string text, string offset)
     {

@@ -62,10 +62,10 @@ internal sealed class VerifyPath(
 
     private static RecoveryVerdict ClockSkewed(
         DateTimeOffset time, TimelineFork fork, DateTimeOffset began, DateTimeOffset left) => RecoveryVerdict.Refused(
-        $"{ChooseRecoveryPath.Text(time)} occurred twice: "
+        $"{TargetTime.Text(time)} occurred twice: "
             + "the clocks of the servers differed at the failover to timeline "
-            + $"{fork.Timeline}. The old primary committed until {ChooseRecoveryPath.Text(left)} by its clock, and the "
-            + $"new one from {ChooseRecoveryPath.Text(began)} by its own. PostgreSQL would stop at the first of them",
+            + $"{fork.Timeline}. The old primary committed until {TargetTime.Text(left)} by its clock, and the "
+            + $"new one from {TargetTime.Text(began)} by its own. PostgreSQL would stop at the first of them",
         "Specify the position or the transaction with -TargetLsn or -TargetXid: "
             + "Find-PgRecoveryTarget -All lists them.");
 }

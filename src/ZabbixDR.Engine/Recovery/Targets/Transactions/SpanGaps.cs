@@ -67,5 +67,5 @@ internal sealed class SpanGaps(TransactionSearch search, WalToRead wal, IProgres
 
     private void Warn(string text) => messages?.Report(new OperationMessage(IsWarning: true, text));
 
-    private static string Text(DateTimeOffset time) => ChooseRecoveryPath.Text(time);
+    private static string Text(DateTimeOffset time) => TargetTime.Text(time);
 }
