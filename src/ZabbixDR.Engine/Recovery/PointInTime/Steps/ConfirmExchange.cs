@@ -1,8 +1,6 @@
-using System.Text.Json;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
-using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
 
@@ -17,13 +15,6 @@ internal sealed record ConfirmExchange : StandaloneServerStep
     // The user may look at the data for hours, or sleep over it.
     private static readonly TimeSpan s_limit = TimeSpan.FromDays(7);
     private static readonly TimeSpan s_query = TimeSpan.FromMinutes(1);
-
-    // PostgreSQL allows one target.
-    private static readonly string[] s_forget =
-        [.. new[] { "", "_name", "_xid", "_lsn" }.Select(kind => $"ALTER SYSTEM RESET recovery_target{kind}")];
-
-    private const string LastCommit = "SELECT to_char(pg_last_xact_replay_timestamp() AT TIME ZONE 'UTC', "
-        + "'YYYY-MM-DD HH24:MI:SS.US\"+00\"')";
 
     private StepState _look = StepState.NotDone("nobody has confirmed it yet");
 
@@ -57,13 +48,15 @@ internal sealed record ConfirmExchange : StandaloneServerStep
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         await EnsureAsync(cancellation).ConfigureAwait(false);
-        var target = await FindTargetAsync(cancellation).ConfigureAwait(false);
+        var recovery = new PausedRecovery(Server, Changed, Request);
+        var target = await recovery.ReadTargetAsync(cancellation).ConfigureAwait(false);
         var (schema, _) = await DrException.TryAsync(() => FindSchemaAsync(s_query, cancellation))
             .ConfigureAwait(false);
         while (true)
         {
-            var differences = await CompareAsync(cancellation).ConfigureAwait(false);
-            var last = await ReadTimeAsync(LastCommit, cancellation).ConfigureAwait(false);
+            var differences = await CompareTables.RunAsync(Server, Changed, RunNodes.Change(Primary), cancellation)
+                .ConfigureAwait(false);
+            var last = await recovery.ReadLastCommitAsync(cancellation).ConfigureAwait(false);
             var question = Describe(target, last, differences, schema?.Owner ?? "");
             var answer = await RunNodes.Permit.AskAgainAsync(question).WaitAsync(cancellation).ConfigureAwait(false);
             if (answer.IsYes)
@@ -81,7 +74,9 @@ internal sealed record ConfirmExchange : StandaloneServerStep
             var later = answer.Text ?? throw PointInTimeErrors.ExchangeDeclined(Node, What);
             try
             {
-                target = await GoOnAsync(target, later, cancellation).ConfigureAwait(false);
+                var next = await recovery.SetTargetAsync(Deployment, target, later, cancellation).ConfigureAwait(false);
+                await EnsureAsync(cancellation).ConfigureAwait(false);
+                target = next;
             }
             catch (DrException mistyped) when (mistyped.Kind is DrErrorKind.InvalidInput or DrErrorKind.Precondition)
             {
@@ -108,75 +103,6 @@ internal sealed record ConfirmExchange : StandaloneServerStep
             "Later time with offset, such as 2026-03-14 02:45:12+00");
     }
 
-    // An interrupted run may have gone on to a later target. The server has it in its configuration.
-    private async Task<RecoveryTarget> FindTargetAsync(CancellationToken cancellation)
-    {
-        var time = await ReadTimeAsync("SELECT current_setting('recovery_target_time')", cancellation)
-            .ConfigureAwait(false);
-        return time is { } later && later != Request.Target.AsTime
-            ? RecoveryTarget.To(later, exclusive: false)
-            : Request.Target;
-    }
-
-    private async Task<DateTimeOffset?> ReadTimeAsync(string query, CancellationToken cancellation)
-    {
-        var found = await Server.AskAsync(Changed, Psql.MaintenanceDatabase, s_query, cancellation, query)
-            .ConfigureAwait(false);
-        return found.Length > 0 ? TargetTime.Parse(found, timeZone: null) : null;
-    }
-
-    private async Task<IReadOnlyList<string>> CompareAsync(CancellationToken cancellation)
-    {
-        var unread = new List<string>();
-        var then = await ReadAsync(Changed, Server.Reached).ConfigureAwait(false);
-        var now = await ReadAsync(RunNodes.Change(Primary), Server.Settings).ConfigureAwait(false);
-        return [.. TableDifference.Describe(then, now, Server.Settings.Database), .. unread.Distinct()];
-
-        async Task<IReadOnlyDictionary<string, string?>> ReadAsync(IChangingNode node, PostgresSettings server)
-        {
-            var names = await AskAsync(node, server, Psql.MaintenanceDatabase, TableDifference.DatabaseQuery)
-                .ConfigureAwait(false);
-            var tables = new Dictionary<string, string?>(StringComparer.Ordinal);
-            foreach (var database in JsonSerializer.Deserialize<string[]>(names)!)
-            {
-                // It may accept no connections. That must not prevent a recovery.
-                var (answer, failure) = await DrException.TryAsync(
-                    () => AskAsync(node, server, database, TableDifference.Query)).ConfigureAwait(false);
-                tables[database] = answer;
-                unread.AddRange(failure is null ? [] : [$"not compared: database {database} ({failure.Finding})"]);
-            }
-
-            return tables;
-        }
-
-        async Task<string> AskAsync(IChangingNode node, PostgresSettings server, string database, string query)
-        {
-            var psql = Psql.Command(server.User, Psql.Arguments(server, database, query)) with { TimeLimit = s_query };
-            return (await node.RunAsync(psql, cancellation).ConfigureAwait(false)).Output;
-        }
-    }
-
-    // The server keeps the new target in its configuration, in case the node restarts.
-    private async Task<RecoveryTarget> GoOnAsync(RecoveryTarget from, string typed, CancellationToken cancellation)
-    {
-        var time = TargetTime.Parse(typed, timeZone: null);
-        var reached = await ReadTimeAsync(LastCommit, cancellation).ConfigureAwait(false);
-        if (time <= from.AsTime || time <= reached)
-        {
-            throw TargetNotLater(from, time);
-        }
-
-        var target = RecoveryTarget.To(time, exclusive: false);
-        var search = (Request with { Target = target }).Search;
-        await RecoveryJudge.RequireAsync(Deployment, search, isArchiving: false, cancellation).ConfigureAwait(false);
-        string[] statements = [.. s_forget, $"ALTER SYSTEM SET recovery_target_time = '{target.Value}'"];
-        await Server.AskAsync(Changed, Psql.MaintenanceDatabase, s_query, cancellation, statements)
-            .ConfigureAwait(false);
-        await Server.StopAsync(Changed, cancellation).ConfigureAwait(false);
-        await EnsureAsync(cancellation).ConfigureAwait(false);
-        return target;
-    }
-
     // As the owner of Zabbix's tables. A superuser would run functions of that owner.
     private static string Look(StandaloneServer server, string owner)
     {
@@ -185,12 +111,4 @@ internal sealed record ConfirmExchange : StandaloneServerStep
         string[] psql = ["psql", "-h", server.Folder, "-p", $"{settings.Port}", .. role, settings.Database];
         return $"sudo -u {settings.User} {ShellQuoting.Quote(psql)}";
     }
-
-    /// <error>The new target time is not later than the one that was reached.</error>
-    private static DrException TargetNotLater(RecoveryTarget from, DateTimeOffset time) => DrException.Of(
-        DrErrorKind.InvalidInput,
-        null,
-        $"Recovering from {from} to {time.UtcDateTime:u}",
-        "a recovery only goes forward",
-        "Name a later time. For an earlier one, answer with no and start again.");
 }
