@@ -115,7 +115,7 @@ public sealed class RestoreHost
 
         // A server that still knows the host would take its old problems for reported. So it forgets the host first.
         var hasForgotten = await ReloadZabbixServer.RunAsync(_deployment, permit, cancellation).ConfigureAwait(false);
-        var (drill, restored) = await _drill.UseAsync(
+        var (drill, restored) = await new TemporaryCopy(_deployment, _drill).UseAsync(
             permit, copy => LoadAsync(copy, permit, progress, cancellation), progress, messages, cancellation)
             .ConfigureAwait(false);
         var isWatching = await ReloadZabbixServer.RunAsync(_deployment, permit, cancellation).ConfigureAwait(false);

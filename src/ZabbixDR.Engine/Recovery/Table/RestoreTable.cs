@@ -82,7 +82,7 @@ public sealed class RestoreTable
         CancellationToken cancellation)
     {
         var clock = ElapsedTimer.StartNew();
-        var (drill, (name, read, written)) = await _drill.UseAsync(
+        var (drill, (name, read, written)) = await new TemporaryCopy(_deployment, _drill).UseAsync(
             permit, copy => LoadAsync(copy, permit, progress, messages, cancellation), progress, messages, cancellation)
             .ConfigureAwait(false);
         return new PgTableRestore

@@ -39,6 +39,9 @@ public sealed class RunDrill
     /// <summary>The label of the backup set.</summary>
     public string Set => _script.Path.Set.Label;
 
+    /// <summary>What the drill runs on its node.</summary>
+    internal DrillScript Script => _script;
+
     /// <summary>The description of the drill for the confirmation prompt.</summary>
     public string Action
     {
@@ -145,41 +148,6 @@ public sealed class RunDrill
         }
     }
 
-    /// <summary>
-    /// Runs the drill, lets other work read from the kept instance, and removes it, however that ends.
-    /// </summary>
-    /// <param name="permit">The user's confirmation.</param>
-    /// <param name="work">The work.</param>
-    /// <param name="progress">Receives the progress.</param>
-    /// <param name="messages">Receives the messages of pgBackRest.</param>
-    /// <param name="cancellation">Ends all of it.</param>
-    /// <exception cref="DrException"><c>RestoreDrillFailed</c>, and those of <see cref="RunAsync"/>.</exception>
-    internal async Task<(PgRestoreDrill Drill, T Result)> UseAsync<T>(
-        ChangePermit permit,
-        Func<DatabaseCopy, Task<T>> work,
-        IProgress<OperationProgress>? progress,
-        IProgress<OperationMessage>? messages,
-        CancellationToken cancellation)
-    {
-        try
-        {
-            var drill = await RunAsync(permit, progress, messages, cancellation).ConfigureAwait(false);
-            if (!drill.Passed)
-            {
-                throw RestoreDrillFailed(drill);
-            }
-
-            var node = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
-            var server = _script.Reached(_deployment.Topology.Postgres!);
-            var copy = new DatabaseCopy(node, server, _script.Place.BinDirectory, _script.Request.TimeLimit);
-            return (drill, await work(copy).ConfigureAwait(false));
-        }
-        finally
-        {
-            await EndAsync(permit, messages).ConfigureAwait(false);
-        }
-    }
-
     /// <summary>The error for a drill that did not pass.</summary>
     /// <error>A check of the restore drill failed.</error>
     public static DrException RestoreDrillFailed(PgRestoreDrill drill)
@@ -196,22 +164,8 @@ public sealed class RunDrill
                 : "Rely only on the other backup sets until the cause is found: see Test-PgBackRestRepository -Full.");
     }
 
-    // It does not throw: the instance also ends at its time limit.
-    private async Task EndAsync(ChangePermit permit, IProgress<OperationMessage>? messages)
-    {
-        try
-        {
-            await EndAsync(await _deployment.Nodes.ChangingAsync(Node, permit, CancellationToken.None)
-                .ConfigureAwait(false)).ConfigureAwait(false);
-        }
-        catch (DrException failure)
-        {
-            Warn(messages, $"The copy on {Node.Name} could not be stopped. It ends by itself after "
-                + $"{_script.Request.TimeLimit}. To stop it now, run there: {_script.EndCommand}. {failure.Message}");
-        }
-    }
-
-    private async Task EndAsync(IChangingNode node)
+    /// <summary>Stops the drill, or its kept instance, and removes its files.</summary>
+    internal async Task EndAsync(IChangingNode node)
     {
         await NodeUnits.CancelAsync(node, _script.Unit, CancellationToken.None).ConfigureAwait(false);
         await NodeUnits.ForgetAsync(node, _script.Unit, CancellationToken.None).ConfigureAwait(false);
