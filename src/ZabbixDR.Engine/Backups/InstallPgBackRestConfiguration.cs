@@ -174,7 +174,8 @@ public sealed class InstallPgBackRestConfiguration
     // Only in its final place does pgBackRest read the file together with all other sources.
     private async Task RequireAcceptedAsync(SharedNode node, CancellationToken cancellation)
     {
-        var (_, failure) = await DrException.TryAsync(() => _deployment.PgBackRest.ComplaintsAsync(node, cancellation))
+        var configuration = _deployment.PgBackRest.ConfigurationOn(node);
+        var (_, failure) = await DrException.TryAsync(() => configuration.ComplaintsAsync(cancellation))
             .ConfigureAwait(false);
         if (failure?.Id != "ConfigurationRefused")
         {
@@ -203,7 +204,7 @@ public sealed class InstallPgBackRestConfiguration
         try
         {
             var trials = await _deployment.PgBackRest.Within(timeLimit)
-                .TryConfigurationAsync(node, path, _hasIncluded, cancellation).ConfigureAwait(false);
+                .ConfigurationOn(node).TryAsync(path, _hasIncluded, cancellation).ConfigureAwait(false);
             foreach (var failed in trials.Where(one => one.Failure is not null))
             {
                 throw failed.Failure!.Kind is DrErrorKind.Authentication

@@ -21,7 +21,8 @@ internal sealed record PgBackRestOnNode(string Path, ConfigurationText Text, PgB
     {
         var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
         var files = new NodePaths(deployment.Topology, platform).PgBackRestConfigFiles;
-        var sources = await deployment.PgBackRest.ReadSourcesAsync(node, files, cancellation).ConfigureAwait(false);
+        var sources = await deployment.PgBackRest.ConfigurationOn(node).ReadSourcesAsync(files, cancellation)
+            .ConfigureAwait(false);
         var text = sources.Whole ?? throw ConfigurationMissing(node, files);
         var path = sources.Main is null ? sources.Included[0].Path : sources.Path;
         var file = PgBackRestFile.Parse(text, deployment.PgBackRest.Stanza);

@@ -18,12 +18,8 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     /// <summary>The default time limit of a query; see <see cref="Info"/> for the reason.</summary>
     public static readonly TimeSpan DefaultQueryLimit = TimeSpan.FromSeconds(60);
 
-    private const string Program = "pgbackrest";
-    private const string KeepArchiveMode = "--archive-mode=preserve";
-
-    // The configuration of a repository host names the servers, and pgBackRest would refuse to restore there.
-    private const string OnThisHost = "--reset-pg1-host";
-    private const string ShortWait = "--io-timeout=5";
+    public const string Program = "pgbackrest";
+    public const string ShortWait = "--io-timeout=5";
     private const string ManifestFilter = @"--filter=(^|/)backup\.(manifest|info)(\.copy)?$";
 
     // The range of pgBackRest's own exit codes (src/build/error/error.yaml). All others are from the shell, sudo or a
@@ -34,8 +30,6 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     private static readonly string s_findInWal = EmbeddedText.Read("find-in-wal.awk");
     private static readonly string[] s_keepAll = ["--no-expire-auto"];
     private static readonly string[] s_fromPrimary = ["--no-backup-standby"];
-    private static readonly string[] s_exclusive = ["--target-exclusive"];
-    private static readonly string[] s_promote = ["--target-action=promote"];
 
     /// <summary>The time limit of a query.</summary>
     public TimeSpan QueryLimit { get; init; } = DefaultQueryLimit;
@@ -66,105 +60,6 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         TimeLimit = request.TimeLimit,
         AcceptedExitCodes = OwnCodes,
     };
-
-    /// <summary>
-    /// Restores a set into a data directory, for a server that recovers to a target (command reference, "Restore").
-    /// </summary>
-    /// <remarks>
-    /// With --delta pgBackRest fills an empty directory, and continues an interrupted restore. The configuration file
-    /// must not leave databases out, add recovery settings, or turn archiving off. Without a timeline, the recovery
-    /// stays on that of the set.
-    /// </remarks>
-    public IReadOnlyList<string> Restore(
-        int repository, string set, RecoveryTarget target, int? timeline, string dataDirectory) =>
-    [
-        Program,
-        .. Config,
-        $"--stanza={Stanza}",
-        $"--pg1-path={dataDirectory}",
-        .. Repository(repository),
-        $"--set={set}",
-        .. Options(target, timeline),
-        "--delta",
-        "--reset-db-include",
-        "--reset-db-exclude",
-        "--reset-recovery-option",
-        KeepArchiveMode,
-        "--log-level-console=detail",
-        "--log-level-stderr=off",
-        "--log-timestamp",
-        "restore",
-    ];
-
-    /// <summary>A restore that keeps symbolic links, such as pg_wal on a volume of its own.</summary>
-    public static IReadOnlyList<string> WithLinks(IReadOnlyList<string> restore) =>
-        [.. restore.SkipLast(1), "--link-all", restore[^1]];
-
-    /// <summary>
-    /// A restore that leaves the files of the server in use alone. pgBackRest empties the spool at each restore, and a
-    /// link may lead to the WAL in use. Nothing creates the spool that is named here.
-    /// </summary>
-    public static IReadOnlyList<string> AsCopy(IReadOnlyList<string> restore, string dataDirectory) =>
-    [
-        .. restore.SkipLast(1), $"--spool-path={dataDirectory}/spool", "--no-link-all", "--reset-link-map", restore[^1],
-    ];
-
-    /// <summary>
-    /// Restores a set to a scratch directory, for a server that recovers without disturbing the one in use. It uses its
-    /// own lock, so that it does not block a real restore. Tablespaces and links stay within the directory, and
-    /// archiving is off.
-    /// </summary>
-    /// <param name="repository">The repository.</param>
-    /// <param name="set">The set.</param>
-    /// <param name="target">The recovery target.</param>
-    /// <param name="timeline">The timeline to follow; null for that of the set.</param>
-    /// <param name="place">The scratch directory, which only the drill uses.</param>
-    /// <param name="processes">The number of processes that restore.</param>
-    public IReadOnlyList<string> RestoreBeside(
-        int repository, string set, RecoveryTarget target, int? timeline, ScratchPlace place, int processes)
-    {
-        var restore = AsCopy(Restore(repository, set, target, timeline, place.DataDirectory), place.DataDirectory);
-        return
-        [
-            .. restore.SkipLast(1).Where(argument => argument is not ("--delta" or KeepArchiveMode)),
-            "--no-delta",
-            OnThisHost,
-            .. ScratchOptions(place.LockDirectory),
-            $"--tablespace-map-all={place.TablespaceDirectory}",
-            "--reset-tablespace-map",
-            "--archive-mode=off",
-            string.Create(CultureInfo.InvariantCulture, $"--process-max={processes}"),
-            restore[^1],
-        ];
-    }
-
-    /// <summary>
-    /// The restore_command of a server that recovers there. It does not use pgBackRest's spool, which belongs to the
-    /// server in use.
-    /// </summary>
-    public string FetchBeside(int repository, string dataDirectory, string lockDirectory)
-    {
-        var fetch = FetchSegment(repository);
-        string[] options = [$"--pg1-path={dataDirectory}", OnThisHost, .. ScratchOptions(lockDirectory)];
-        return AsRestoreCommand([.. fetch.SkipLast(1).Where(word => word != ShortWait), .. options, fetch[^1]]);
-    }
-
-    /// <summary>
-    /// The restore_command of a server that recovers while the service is down. With archive-async, it prefetches into
-    /// a spool in the server's folder. As an argument, the spool would be refused without archive-async.
-    /// </summary>
-    public string FetchAhead(int repository, string dataDirectory, string folder) => AsRestoreCommand(
-    [
-        "env", $"PGBACKREST_SPOOL_PATH={folder}/spool", "PGBACKREST_ARCHIVE_GET_QUEUE_MAX=256MB",
-        Program, .. Config, $"--stanza={Stanza}", .. Repository(repository), $"--pg1-path={dataDirectory}",
-        .. ScratchOptions($"{folder}/lock"), "--log-level-console=off", "--log-level-stderr=warn", "archive-get",
-    ]);
-
-    // PostgreSQL takes each exit code up to 125 for the end of the archive, and promotes (RestoreArchivedFile in
-    // xlogarchive.c). Of pgBackRest's codes, only 1 means that.
-    private static string AsRestoreCommand(IEnumerable<string> command) =>
-        $"{ShellQuoting.Quote([.. command]).Replace("%", "%%", StringComparison.Ordinal)} %f \"%p\""
-        + " || exit $(($? == 1 ? 1 : 126))";
 
     /// <summary>Removes a set with all sets that depend on it, or all sets beyond retention.</summary>
     public ChangingCommand Expire(ExpireRequest request) => new(Program, [.. Config, .. Expiry(request), "expire"])
@@ -424,10 +319,8 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     // Standard output carries only the answer, standard error the warnings and errors.
     private static string[] Quiet => ["--log-level-console=off", "--log-level-stderr=warn", ShortWait];
 
-    private static string[] ScratchOptions(string lockDirectory) =>
-        [$"--lock-path={lockDirectory}", "--log-level-file=off"];
-
-    private string[] Config => (ConfigFile, IncludesFolder) switch
+    /// <summary>The options that name the configuration.</summary>
+    public string[] Config => (ConfigFile, IncludesFolder) switch
     {
         (null, _) => [],
         (_, false) => [$"--config={ConfigFile}"],
@@ -474,26 +367,9 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
 
     private static string CommandLine(IEnumerable<string> arguments) => ShellQuoting.Quote([Program, .. arguments]);
 
-    private static string[] Repository(int? repository) =>
+    /// <summary>The option that names a repository; none for null.</summary>
+    public static string[] Repository(int? repository) =>
         repository is { } key ? [$"--repo={key.ToString(CultureInfo.InvariantCulture)}"] : [];
-
-    private static IEnumerable<string> Options(RecoveryTarget target, int? timeline) =>
-    [
-        $"--type={(target.Kind == RecoveryTargetKind.Latest ? "default" : target.Kind.ToString().ToLowerInvariant())}",
-        .. target.Value is null ? Array.Empty<string>() : [$"--target={AsSetting(target.Value)}"],
-        .. target.IsExclusive ? s_exclusive : [],
-        .. target.Kind == RecoveryTargetKind.Latest ? [] : s_promote,
-        // pgBackRest refuses a timeline if the target is the end of the set, which is on the set's own timeline.
-        .. target.Kind == RecoveryTargetKind.Immediate ? [] : new[] { $"--target-timeline={TimelineName(timeline)}" },
-    ];
-
-    // For a number, PostgreSQL demands the history file (validateRecoveryParameters in xlogrecovery.c). The archive
-    // lacks that of the timeline on which archiving began.
-    private static string TimelineName(int? timeline) => timeline?.ToString(CultureInfo.InvariantCulture) ?? "current";
-
-    // pgBackRest puts the value between single quotes into postgresql.auto.conf as it is (restoreRecoveryConf).
-    private static string AsSetting(string value) => value.Replace("\\", "\\\\", StringComparison.Ordinal)
-        .Replace("'", "''", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
 
     private static string Name(PgBackRestBackupType type) => type switch
     {

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Restore;
 
 namespace ZabbixDR.Engine.Tests.PgBackRest;
 
@@ -41,7 +42,7 @@ public sealed class PgBackRestCommandsTests
     public void A_restore_names_set_target_and_timeline(
         RecoveryTargetKind kind, string? value, bool exclusive, string options)
     {
-        var command = new PgBackRestCommands("zabbix-cluster", "postgres", null).Restore(
+        var command = new RestoreCommands(new("zabbix-cluster", "postgres", null)).Restore(
             2, "20260314-010203F", new RecoveryTarget(kind, value, exclusive), 3, "/data");
 
         Assert.Equal(
@@ -55,7 +56,7 @@ public sealed class PgBackRestCommandsTests
     [Fact]
     public void A_restore_beside_the_service_takes_no_path_from_the_configuration_and_needs_no_history()
     {
-        var command = new PgBackRestCommands("zabbix-cluster", "postgres", null).RestoreBeside(
+        var command = new RestoreCommands(new("zabbix-cluster", "postgres", null)).RestoreBeside(
             1, "20260314-010203F", RecoveryTarget.Latest, null, new ScratchPlace("/scratch"), 1);
 
         string[] expected =

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Restore;
 
 namespace ZabbixDR.Engine.Tests.PgBackRest;
 
@@ -13,7 +13,7 @@ public sealed class RestoreCommandTests
     [InlineData(103, 126)]
     public async Task Only_a_segment_that_is_not_there_ends_the_archive(int ofPgBackRest, int expected)
     {
-        var commands = new PgBackRestCommands("zabbix", "postgres", null);
+        var commands = new RestoreCommands(new("zabbix", "postgres", null));
         foreach (var command in new[] { commands.FetchBeside(1, "/d", "/l"), commands.FetchAhead(1, "/d", "/f") })
         {
             var programs = $"pgbackrest() {{ return {ofPgBackRest}; }}; env() {{ pgbackrest; }}";

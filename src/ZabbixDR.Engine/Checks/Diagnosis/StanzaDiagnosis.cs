@@ -120,7 +120,8 @@ internal sealed class StanzaDiagnosis : ICheck
         Look look, DeploymentSession deployment, PgBackRestOnNode configuration, CancellationToken cancellation)
     {
         var client = deployment.PgBackRest;
-        var (complaints, failure) = await DrException.TryAsync(() => client.ComplaintsAsync(look.Node, cancellation))
+        var reader = client.ConfigurationOn(look.Node);
+        var (complaints, failure) = await DrException.TryAsync(() => reader.ComplaintsAsync(cancellation))
             .ConfigureAwait(false);
         var said = string.Join("; ", complaints ?? []);
         var answer = failure?.Message ?? (said.Length == 0 ? "no error" : said);

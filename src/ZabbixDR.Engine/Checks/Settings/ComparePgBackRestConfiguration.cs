@@ -79,13 +79,14 @@ public static class ComparePgBackRestConfiguration
         var configuration = await PgBackRestOnNode.ReadAsync(deployment, node, cancellation).ConfigureAwait(false);
         var path = configuration.Path;
         var user = client.UserOn(node.Definition);
-        var access = await client.DescribeConfigurationAsync(node, path, cancellation).ConfigureAwait(false);
+        var reader = client.ConfigurationOn(node);
+        var access = await reader.DescribeAsync(path, cancellation).ConfigureAwait(false);
         var entries = await PgBackRestEntries.WithoutSecretsAsync(deployment, node, cancellation).ConfigureAwait(false);
         var secrets = await CompareSecretsAsync(deployment, node, path, cancellation).ConfigureAwait(false);
         var accepted = await Comparison.OrUnknownAsync(
             AcceptedId,
             name,
-            async () => [Accepted(name, await client.ComplaintsAsync(node, cancellation).ConfigureAwait(false))])
+            async () => [Accepted(name, await reader.ComplaintsAsync(cancellation).ConfigureAwait(false))])
             .ConfigureAwait(false);
         return (
             [

@@ -90,7 +90,8 @@ public static class ClusterRestorePlan
         var postgres = deployment.Topology.Postgres!;
         var (latest, timeline) = (RecoveryTarget.Latest, found.Path.Timeline);
         var server = target.Standalone(deployment, set, target.DataDirectory);
-        var restore = deployment.PgBackRest.RestoreCommand(target.Node, set, latest, timeline, target.DataDirectory);
+        var restore = deployment.PgBackRest.RestoreOn(target.Node)
+            .RestoreSet(set, latest, timeline, target.DataDirectory);
         var backupNode = RepositoryHost.Of(deployment, set.Repository) ?? target.Node;
         var cluster = string.Join(',', found.Members.Select(member => member.InitialCluster));
         var etcd = found.Members.Select(member => member.Node.Name).ToList();

@@ -2,7 +2,7 @@ using System.Globalization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Restore;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Files;
@@ -201,9 +201,9 @@ public static class PointInTimePlan
         DeploymentSession deployment, PointInTimeFound found, StandaloneServer server)
     {
         var (target, path, data) = (found.Target, found.Path, server.DataDirectory);
-        var restore = deployment.PgBackRest.RestoreCommand(
-            target.Node, path.Set, found.Request.Target, path.Timeline, data, withLinks: found.Request.InPlace);
-        var command = found.Request.InPlace ? restore : PgBackRestCommands.AsCopy(restore, data);
+        var restore = deployment.PgBackRest.RestoreOn(target.Node).RestoreSet(
+            path.Set, found.Request.Target, path.Timeline, data, withLinks: found.Request.InPlace);
+        var command = found.Request.InPlace ? restore : RestoreCommands.AsCopy(restore, data);
         var step = RestoreBackupSet.Plan(target, data, server.Settings.User, command, path.Set);
         return (found.Request.InPlace ? step : step.SeededFrom(target.DataDirectory)) with
         {

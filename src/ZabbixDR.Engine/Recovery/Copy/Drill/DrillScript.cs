@@ -3,7 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
-using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Restore;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Zabbix;
@@ -82,8 +82,8 @@ internal sealed record DrillScript(
 
     /// <summary>The restore command, quoted for a shell.</summary>
     public string Restore(DeploymentSession deployment) =>
-        ShellQuoting.Quote(deployment.PgBackRest.RestoreBesideCommand(
-            Place.Node, Path.Set, Target, Path.Timeline, Scratch, Request.Processes));
+        ShellQuoting.Quote(deployment.PgBackRest.RestoreOn(Place.Node).RestoreSetBeside(
+            Path.Set, Target, Path.Timeline, Scratch, Request.Processes));
 
     /// <summary>
     /// The command that dumps one table from the kept instance. The user replaces TABLE with its name.
@@ -113,8 +113,8 @@ internal sealed record DrillScript(
 
     private StandaloneServer Server(DeploymentSession deployment)
     {
-        var fetch = deployment.PgBackRest.FetchBesideCommand(
-            Place.Node, Path.Set.Repository, Scratch.DataDirectory, Scratch.LockDirectory);
+        var fetch = deployment.PgBackRest.RestoreOn(Place.Node).FetchBeside(
+            Path.Set.Repository, Scratch.DataDirectory, Scratch.LockDirectory);
         var postgres = deployment.Topology.Postgres!;
         return new StandaloneServer(Id, Place.BinDirectory, Scratch.DataDirectory, Place.DataDirectory, postgres)
         {

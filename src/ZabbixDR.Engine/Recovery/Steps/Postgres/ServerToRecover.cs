@@ -75,8 +75,8 @@ internal sealed record ServerToRecover(
     {
         var folder = StandaloneServer.FolderOf(Run);
         var fetch = isBeside
-            ? deployment.PgBackRest.FetchBesideCommand(Node, set.Repository, data, $"{folder}/lock")
-            : deployment.PgBackRest.FetchAheadCommand(Node, set.Repository, data, folder);
+            ? deployment.PgBackRest.RestoreOn(Node).FetchBeside(set.Repository, data, $"{folder}/lock")
+            : deployment.PgBackRest.RestoreOn(Node).FetchAhead(set.Repository, data, folder);
         var elsewhere = data == DataDirectory ? null : DataDirectory;
         return new StandaloneServer(Run, BinDirectory, data, elsewhere, deployment.Topology.Postgres!)
         {

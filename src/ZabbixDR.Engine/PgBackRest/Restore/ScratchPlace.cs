@@ -1,4 +1,4 @@
-namespace ZabbixDR.Engine.PgBackRest;
+namespace ZabbixDR.Engine.PgBackRest.Restore;
 
 /// <summary>A directory on a node to which a backup set is restored while the server in use keeps running.</summary>
 /// <param name="Directory">The absolute path of the directory. It is deleted at the end.</param>
