@@ -1,11 +1,9 @@
 using System.Net.Http.Headers;
-using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
-using ZabbixDR.Engine.Nodes.Streams;
 using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Patroni.Rest;
@@ -17,10 +15,10 @@ internal sealed class PatroniRest : IDisposable
 {
     // Without the DCS, Patroni answers /cluster only after its retry_timeout, 10 s by default.
     public static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(5);
     private const int LargestAnswer = 4 * 1024 * 1024;
     private readonly PatroniSettings _settings;
     private readonly SecretReader _secrets;
+    private readonly PatroniRestErrors _errors;
     private readonly Lazy<PatroniTls?> _tls;
     private readonly Lazy<HttpClient> _http;
 
@@ -40,8 +38,9 @@ internal sealed class PatroniRest : IDisposable
         Node = node;
         _settings = settings;
         _secrets = secrets;
+        _errors = new(node, settings);
         // PublicationOnly does not keep a failure: an unreadable file may be readable the next time.
-        _tls = new(() => PatroniTls.Load(node, Addresses[0], settings), LazyThreadSafetyMode.PublicationOnly);
+        _tls = new(() => PatroniTls.Load(node, Address, settings), LazyThreadSafetyMode.PublicationOnly);
         _http = new(
             () => new HttpClient(handler ?? Handler())
             {
@@ -53,12 +52,7 @@ internal sealed class PatroniRest : IDisposable
 
     public INode Node { get; }
 
-    private bool IsDirect => Node.Definition.IsLocal || _settings.RestVia == AccessRoute.Direct;
-
-    // restapi.listen may have only the node's own address, or only the loopback address.
-    private IReadOnlyList<string> Addresses => Node.Definition.IsLocal
-        ? ["127.0.0.1", Environment.MachineName]
-        : [Node.Definition.Address, "127.0.0.1"];
+    private string Address => PatroniDialer.Addresses(Node)[0];
 
     /// <inheritdoc cref="GetAsync{T}(string, JsonTypeInfo{T}, TimeSpan, CancellationToken)"/>
     public Task<T> GetAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation)
@@ -80,19 +74,21 @@ internal sealed class PatroniRest : IDisposable
             using var response = await ExchangeAsync(request, asking, timeLimit, cancellation).ConfigureAwait(false);
             if (!response.IsSuccessStatusCode)
             {
-                throw PatroniRefused(asking, $"it answered {(int)response.StatusCode} {response.ReasonPhrase}", null);
+                throw _errors.PatroniRefused(
+                    asking, $"it answered {(int)response.StatusCode} {response.ReasonPhrase}", null);
             }
 
             var text = await response.Content.ReadAsStringAsync(cancellation).ConfigureAwait(false);
-            return JsonSerializer.Deserialize(SafeText.OfJson(text), type) ?? throw PatroniUnreadable(asking, null);
+            return JsonSerializer.Deserialize(SafeText.OfJson(text), type)
+                ?? throw _errors.PatroniUnreadable(asking, null);
         }
         catch (JsonException error)
         {
-            throw PatroniUnreadable(asking, error);
+            throw _errors.PatroniUnreadable(asking, error);
         }
         catch (HttpRequestException error)
         {
-            throw PatroniRefused(asking, "it closed the connection without an answer", error);
+            throw _errors.PatroniRefused(asking, "it closed the connection without an answer", error);
         }
     }
 
@@ -132,18 +128,18 @@ internal sealed class PatroniRest : IDisposable
         if (configuration.RestLogin() is { } login
             && sent != Convert.ToBase64String(Encoding.UTF8.GetBytes(login.Reveal())))
         {
-            throw PatroniLoginRefused(configuration, "restapi.authentication", "user and password");
+            throw _errors.PatroniLoginRefused(configuration, "restapi.authentication", "user and password");
         }
 
         if (configuration.File.RestUsesTls && _tls.Value is null)
         {
-            throw PatroniLoginRefused(configuration, "restapi.certfile", "caFile");
+            throw _errors.PatroniLoginRefused(configuration, "restapi.certfile", "caFile");
         }
 
         if (configuration.File.RestUsesTls && _settings.RestCertFile is null
             && configuration.Text("restapi", "verify_client") is "required" or "optional")
         {
-            throw PatroniLoginRefused(configuration, "restapi.verify_client", "certFile and keyFile");
+            throw _errors.PatroniLoginRefused(configuration, "restapi.verify_client", "certFile and keyFile");
         }
     }
 
@@ -167,7 +163,7 @@ internal sealed class PatroniRest : IDisposable
         }
         catch (HttpRequestException error)
         {
-            throw PatroniAnswerLost(call, error);
+            throw _errors.PatroniAnswerLost(call, error);
         }
     }
 
@@ -183,7 +179,7 @@ internal sealed class PatroniRest : IDisposable
     {
         var scheme = _settings.RestCaFile is null ? "http" : "https";
         var request = new HttpRequestMessage(
-            method, new UriBuilder(scheme, Addresses[0], _settings.RestPort, path).Uri);
+            method, new UriBuilder(scheme, Address, _settings.RestPort, path).Uri);
         request.Headers.ConnectionClose = true;
         return request;
     }
@@ -198,7 +194,7 @@ internal sealed class PatroniRest : IDisposable
 
         if (_settings is { RestCaFile: null, RestVia: AccessRoute.Direct } && !Node.Definition.IsLocal)
         {
-            throw PatroniPasswordUnprotected();
+            throw _errors.PatroniPasswordUnprotected();
         }
 
         var secret = _secrets.Read(password, "the password of Patroni's REST API", cancellation);
@@ -209,7 +205,7 @@ internal sealed class PatroniRest : IDisposable
     {
         var handler = new SocketsHttpHandler
         {
-            ConnectCallback = (_, cancellation) => ConnectAsync(cancellation),
+            ConnectCallback = (_, cancellation) => new PatroniDialer(Node, _settings).ConnectAsync(cancellation),
             AllowAutoRedirect = false,
             UseProxy = false,
             UseCookies = false,
@@ -249,64 +245,12 @@ internal sealed class PatroniRest : IDisposable
 
             if (limit.IsCancellationRequested)
             {
-                throw PatroniTimedOut(tried, timeLimit, error);
+                throw _errors.PatroniTimedOut(tried, timeLimit, error);
             }
 
             throw _tls is { IsValueCreated: true, Value.Refusal: { } refusal }
-                ? PatroniCertificateRefused(tried, refusal, error)
-                : PatroniUnreachable(tried, error.GetBaseException().Message, error);
-        }
-    }
-
-    private async ValueTask<Stream> ConnectAsync(CancellationToken cancellation)
-    {
-        try
-        {
-            return await ConnectAsync(Addresses[0], cancellation).ConfigureAwait(false);
-        }
-        catch (Exception error) when (IsRefused(error)
-            && (Node.Definition.IsLocal || _settings.RestVia == AccessRoute.Ssh))
-        {
-            try
-            {
-                return await ConnectAsync(Addresses[1], cancellation).ConfigureAwait(false);
-            }
-            catch (Exception second) when (second is SocketException or DrException { Id: SocketRelay.RefusedId })
-            {
-                var addresses = string.Join(" or ", Addresses);
-                throw PatroniUnreachable(
-                    "Connecting to Patroni", $"nothing listens on port {_settings.RestPort} of {addresses}", error);
-            }
-        }
-    }
-
-    private static bool IsRefused(Exception error) =>
-        error is SocketException { SocketErrorCode: SocketError.ConnectionRefused }
-            or DrException { Id: SocketRelay.RefusedId };
-
-    private async Task<Stream> ConnectAsync(string address, CancellationToken cancellation) => IsDirect
-        ? await ConnectDirectlyAsync(address, cancellation).ConfigureAwait(false)
-        : await SocketRelay.ConnectTcpAsync(Node, address, _settings.RestPort, cancellation).ConfigureAwait(false);
-
-    private async Task<Stream> ConnectDirectlyAsync(string address, CancellationToken cancellation)
-    {
-        using var limit = Clock.Limit(ConnectLimit, cancellation);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(address, _settings.RestPort, limit.Token).ConfigureAwait(false);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch (Exception error)
-        {
-            socket.Dispose();
-            if (!limit.IsCancellationRequested || cancellation.IsCancellationRequested)
-            {
-                throw;
-            }
-
-            throw PatroniUnreachable(
-                "Connecting to Patroni", $"no connection within {ConnectLimit.TotalSeconds:0} s", error);
+                ? _errors.PatroniCertificateRefused(tried, refusal, error)
+                : _errors.PatroniUnreachable(tried, error.GetBaseException().Message, error);
         }
     }
 
@@ -320,97 +264,4 @@ internal sealed class PatroniRest : IDisposable
 
         return error;
     }
-
-    private string Where(string tried)
-    {
-        var route = _settings.RestVia == AccessRoute.Ssh ? "through SSH" : "directly";
-        var tls = _settings.RestCaFile is null ? "" : ", TLS";
-        return $"{tried} at {Addresses[0]} port {_settings.RestPort} ({route}{tls})";
-    }
-
-    /// <error>The topology's login does not match that of Patroni's REST API.</error>
-    private DrException PatroniLoginRefused(PatroniOnNode configuration, string setting, string keys) => DrException.Of(
-        DrErrorKind.Authentication,
-        Node.Name,
-        "Checking the login to Patroni's REST API",
-        $"the topology does not match {setting} in {configuration.Path}",
-        $"Set {keys} under patroni.rest in the topology file. Nothing was changed.");
-
-    /// <error>Patroni's password was not sent, because the connection has neither TLS nor SSH.</error>
-    private DrException PatroniPasswordUnprotected() => DrException.Of(
-        DrErrorKind.Precondition,
-        Node.Name,
-        "Logging in to Patroni's REST API",
-        "the password would cross the network unencrypted; it was not sent",
-        "Set patroni.rest.via to ssh in the topology file, or set patroni.rest.caFile where Patroni uses TLS.");
-
-    /// <error>The connection to Patroni's REST API failed.</error>
-    private DrException PatroniUnreachable(string tried, string cameBack, Exception cause) => DrException.Of(
-        DrErrorKind.Unreachable,
-        Node.Name,
-        Where(tried),
-        cameBack,
-        "Check that Patroni runs on that node (systemctl status patroni), and that patroni.rest in the topology file "
-        + "is right: port, via, and caFile where Patroni uses TLS.",
-        cause);
-
-    /// <error>Patroni's REST API did not answer in time.</error>
-    private DrException PatroniTimedOut(string tried, TimeSpan limit, Exception cause) => DrException.Of(
-        DrErrorKind.Timeout,
-        Node.Name,
-        Where(tried),
-        $"there was no answer within {limit.TotalSeconds:0.#} s",
-        "Patroni hangs, or waits for the DCS or for PostgreSQL: check its log on that node.",
-        cause);
-
-    /// <error>The certificate of Patroni's REST API is not trusted.</error>
-    private DrException PatroniCertificateRefused(string tried, string refusal, Exception cause) => DrException.Of(
-        DrErrorKind.Authentication,
-        Node.Name,
-        Where(tried),
-        refusal,
-        "Set patroni.rest.caFile to the right CA. Or give Patroni on that node a certificate (restapi.certfile) from "
-        + "this CA for the node's address in the topology.",
-        cause);
-
-    /// <error>Patroni answered a query with an error, or not at all.</error>
-    // Without the DCS, Patroni 3.0 and 4.0 close /cluster without an answer: the handler fails before it writes
-    // anything.
-    private DrException PatroniRefused(string tried, string cameBack, Exception? cause) => DrException.Of(
-        DrErrorKind.Remote,
-        Node.Name,
-        Where(tried),
-        cameBack,
-        "502, 503 and a missing answer mean that Patroni cannot read the DCS: check Test-EtcdEndpoint, and Patroni's "
-        + $"log on that node.{TlsHint}",
-        cause);
-
-    /// <error>Patroni closed the connection. It is unknown whether the change was made.</error>
-    private DrException PatroniAnswerLost(PatroniCall call, Exception cause) => DrException.Of(
-        DrErrorKind.Remote,
-        Node.Name,
-        Where(call.Tried),
-        "Patroni closed the connection without an answer, so it is not known whether the change was made",
-        "Patroni does so where it cannot read the DCS: check Test-EtcdEndpoint. Get-PatroniCluster shows the current "
-        + $"state.{TlsHint}",
-        cause);
-
-    private string TlsHint => _settings switch
-    {
-        { RestCaFile: null } =>
-            " The cause may also be that Patroni uses TLS and the topology has no patroni.rest.caFile.",
-        { RestCertFile: null } =>
-            " The cause may also be that Patroni requires a client certificate (restapi.verify_client) and the "
-            + "topology has no patroni.rest.certFile.",
-        _ => "",
-    };
-
-    /// <error>The answer at Patroni's port is not a document of Patroni.</error>
-    private DrException PatroniUnreadable(string tried, Exception? cause) => DrException.Of(
-        DrErrorKind.InvalidData,
-        Node.Name,
-        Where(tried),
-        $"the answer is not a document of Patroni{(cause is null ? "" : $" ({cause.Message})")}",
-        "Check whether another program than Patroni listens on that port.",
-        cause);
 }
