@@ -82,12 +82,10 @@ public sealed class RestartPatroniMemberCommand : DeploymentCmdlet
         {
             try
             {
-                if (restart.Leads && failed)
-                {
-                    throw restart.LeaderKept();
-                }
-
-                if (await RestartedAsync(restart, cancellation) is { } done)
+                var done = restart.Leads && failed
+                    ? throw restart.LeaderKept()
+                    : await RestartedAsync(restart, cancellation);
+                if (done is not null)
                 {
                     WriteObject(done);
                 }
