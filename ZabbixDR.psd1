@@ -16,6 +16,7 @@
     VariablesToExport      = @()
     CmdletsToExport        = @(
         'Add-EtcdMember'
+        'Approve-DrPlan'
         'Backup-DrConfiguration'
         'Compare-DrConfiguration'
         'Connect-DrDeployment'

@@ -30,6 +30,9 @@ public sealed class ConfigurePatroni
     /// <summary>The changes, one setting a line; empty where the configuration already has them all.</summary>
     public IReadOnlyList<string> Changes => _patch.Lines;
 
+    /// <summary>The same changes as objects.</summary>
+    internal IReadOnlyList<PgSettingChange> Settings => _patch.Changes;
+
     /// <summary>The configuration before the change.</summary>
     public PatroniConfiguration Found => _found.Configuration;
 

@@ -118,9 +118,10 @@ public sealed class ConfigurationArchives
     /// <summary>The paths that the files of each node named at the newest backup; none if it cannot be read.</summary>
     public async Task<ILookup<string, ConfigurationPath>> FindNamedPathsAsync(CancellationToken cancellation)
     {
-        var (nodes, _) = await DrException.TryAsync(async () => Files(Directory()) is [var newest, ..]
-            ? (await ReadManifestAsync(newest.FullName, cancellation).ConfigureAwait(false)).Nodes
-            : []).ConfigureAwait(false);
+        var (nodes, _) = await DrException.TryAsync(async () =>
+            Files(Directory()).FirstOrDefault(file => Names.OwnTimeOf(file.Name) is not null) is { } newest
+                ? (await ReadManifestAsync(newest.FullName, cancellation).ConfigureAwait(false)).Nodes
+                : []).ConfigureAwait(false);
         return (nodes ?? []).SelectMany(node => node.References?.Paths ?? [], (node, path) => (node.Name, path))
             .ToLookup(one => one.Name, one => one.path);
     }
@@ -173,8 +174,10 @@ public sealed class ConfigurationArchives
             var reading = () => ReadManifestAsync(file.FullName, cancellation);
             var (manifest, failure) = await DrException.TryAsync(reading).ConfigureAwait(false);
 
-            // Deployments named "prod 1" and "prod_1" give their archives the same names.
-            if (failure?.Id != nameof(ConfigurationOfOtherDeployment))
+            // Deployments named "prod 1" and "prod_1" give their archives the same names. An unreadable archive without
+            // a deployment in its name may be of any, so it is never expired.
+            var isNamed = Names.OwnTimeOf(file.Name) is not null;
+            if (failure is null || (isNamed && failure.Id != nameof(ConfigurationOfOtherDeployment)))
             {
                 yield return (file, manifest, failure);
             }
@@ -213,7 +216,7 @@ public sealed class ConfigurationArchives
         ? ArchiveSeal.RequireStrong(_secrets.Read(reference, "the key of the configuration archives", cancellation))
         : null;
 
-    /// <summary>This deployment's archives in a directory on this machine, newest first.</summary>
+    /// <summary>The files in a directory on this machine that may be archives of this deployment.</summary>
     /// <exception cref="DrException">Those of <see cref="FileErrors"/>.</exception>
     internal IReadOnlyList<FileInfo> Files(string directory)
     {

@@ -41,6 +41,7 @@ public static class ResumableRun
             throw RunHasSucceeded(run);
         }
 
+        OutdatedRun.RefuseResume(history);
         return history;
     }
 

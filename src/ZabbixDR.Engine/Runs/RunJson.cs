@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -25,8 +26,21 @@ internal static class RunJson
         Converters = { new JsonStringEnumConverter() },
         Encoder = isIndented ? JavaScriptEncoder.UnsafeRelaxedJsonEscaping : null,
         WriteIndented = isIndented,
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { NameTypes } },
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { NameTypes, OmitComputed } },
     };
+
+    // A step with a type of its own computes these from its other properties.
+    private static void OmitComputed(JsonTypeInfo info)
+    {
+        var computed = info.Properties.Where(property => info.Type != typeof(DrPlanStep)
+            && property.AttributeProvider is MemberInfo member
+            && member.DeclaringType == typeof(DrPlanStep)
+            && member.Name is nameof(DrPlanStep.Kind) or nameof(DrPlanStep.Arguments));
+        foreach (var property in computed.ToList())
+        {
+            info.Properties.Remove(property);
+        }
+    }
 
     private static void NameTypes(JsonTypeInfo info)
     {

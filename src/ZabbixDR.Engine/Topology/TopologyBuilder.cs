@@ -41,6 +41,7 @@ internal sealed class TopologyBuilder
             Zabbix = ReadZabbix(root.Section("zabbix")),
             Configuration = ReadConfiguration(root.Section("configuration")),
             Schedule = ReadSchedule(root.Section("schedule")),
+            Approval = ReadApproval(root.Section("approval")),
             Hooks = ReadHooks(root.Section("hooks")),
             Objectives = ReadObjectives(root.Section("objectives")),
         };
@@ -299,6 +300,19 @@ internal sealed class TopologyBuilder
         }).ToList();
         section?.RejectOthers();
         return times;
+    }
+
+    private ApprovalSettings? ReadApproval(YamlSection? section)
+    {
+        if (section is null)
+        {
+            return null;
+        }
+
+        var signers = Absolute(section.RequiredText("allowedSigners")) ?? "";
+        var settings = new ApprovalSettings(signers, section.Flag("required") is true);
+        section.RejectOthers();
+        return settings;
     }
 
     private static HookSettings? ReadHooks(YamlSection? section)

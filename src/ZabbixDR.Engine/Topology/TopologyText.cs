@@ -28,6 +28,7 @@ public static class TopologyText
         WriteZabbix(text, topology.Zabbix);
         WriteConfiguration(text, topology.Configuration);
         WriteSchedule(text, topology.Schedule);
+        WriteApproval(text, topology.Approval);
         WriteHooks(text, topology.Hooks);
         WriteObjectives(text, topology.Objectives);
         return text.ToString();
@@ -254,6 +255,18 @@ public static class TopologyText
                 text.Value(YamlSection.Dashed(job.ToString()), time ?? YamlSection.Never);
             }
         });
+    }
+
+    private static void WriteApproval(YamlWriter text, ApprovalSettings? approval)
+    {
+        if (approval is not null)
+        {
+            text.Section("approval", "A second person approves each plan before it runs.", () =>
+            {
+                text.File("allowedSigners", approval.AllowedSigners);
+                text.Flag("required", approval.Required);
+            });
+        }
     }
 
     private static void WriteHooks(YamlWriter text, HookSettings? hooks)

@@ -1,7 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The result of a check. All Test- and Debug- cmdlets for the deployment return it.</summary>
-public record DrCheck
+public partial record DrCheck
 {
     /// <summary>
     /// The stable id of the check, such as <c>backup.age</c>. Debug-DrDeployment adds the fault, as in

@@ -6,7 +6,7 @@ namespace ZabbixDR;
 /// the backup sets), <c>repository.wal</c> (the archived WAL) and <c>repository.content</c> (the content of every
 /// file).
 /// </summary>
-public sealed record PgBackRestRepositoryCheck : DrCheck
+public sealed partial record PgBackRestRepositoryCheck : DrCheck
 {
     /// <summary>The stanza.</summary>
     public required string Stanza { get; init; }

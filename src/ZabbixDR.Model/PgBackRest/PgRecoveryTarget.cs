@@ -1,7 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The answer to the question if the cluster can be restored to a target.</summary>
-public sealed record PgRecoveryTarget
+public sealed partial record PgRecoveryTarget
 {
     /// <summary>The requested target.</summary>
     public required RecoveryTarget Target { get; init; }

@@ -39,7 +39,7 @@ public sealed record PgRestoreDrill
     public PgLsn? ReachedLsn { get; init; }
 
     /// <summary>The checks in order, each with its result.</summary>
-    public required IReadOnlyList<DrCheck> Checks { get; init; }
+    public required IReadOnlyList<PgDrillCheck> Checks { get; init; }
 
     /// <summary>True if no check failed and the target was reached: this backup set can be recovered.</summary>
     public bool Passed => Checks.All(check => check.Status is not (CheckStatus.Fail or CheckStatus.Error))

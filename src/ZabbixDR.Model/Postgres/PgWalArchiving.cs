@@ -1,7 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The result of Enable-PgWalArchiving, with the evidence that archiving works.</summary>
-public sealed record PgWalArchiving
+public sealed partial record PgWalArchiving
 {
     /// <summary>The name of the Patroni cluster.</summary>
     public required string Scope { get; init; }

@@ -1,7 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>A committed transaction in the archived WAL, and its changes.</summary>
-public sealed record PgWalTransaction
+public sealed partial record PgWalTransaction
 {
     /// <summary>The commit time, by the clock of the primary.</summary>
     public required DateTimeOffset Time { get; init; }

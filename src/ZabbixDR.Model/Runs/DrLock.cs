@@ -1,7 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The deployment's lock on one node. While a run holds it, no other run can change the node.</summary>
-public sealed record DrLock
+public sealed partial record DrLock
 {
     /// <summary>The node.</summary>
     public required string Node { get; init; }

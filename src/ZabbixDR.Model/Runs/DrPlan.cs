@@ -1,7 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The steps of a recovery in order, and the facts on which they are based. Exactly these steps run.</summary>
-public sealed record DrPlan
+public sealed partial record DrPlan
 {
     /// <summary>
     /// The id of the run: its time in UTC and a random end, so that two hosts never create the same id.
@@ -32,8 +32,8 @@ public sealed record DrPlan
     public required string ModuleVersion { get; init; }
 
     /// <summary>
-    /// The request from which the plan was created. Null in a plan of an older version: you can read this plan, but not
-    /// run it.
+    /// The request from which the plan was created. Null in a journal of the first format: you can read that run, but
+    /// not resume it.
     /// </summary>
     public DrPlanRequest? Request { get; init; }
 

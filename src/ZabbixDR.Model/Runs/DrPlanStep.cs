@@ -1,7 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>A step of a plan.</summary>
-public record DrPlanStep
+public partial record DrPlanStep
 {
     /// <summary>The name of the step, unique in the plan: letters, digits and hyphens.</summary>
     public required string Id { get; init; }

@@ -44,6 +44,9 @@ public sealed record DrTopology
     /// <summary>When each scheduled job runs, in the order of <see cref="DrScheduledJob"/>.</summary>
     public IReadOnlyList<JobTime> Schedule { get; init; } = JobTime.Usual;
 
+    /// <summary>Who may approve plans; null if plans need no approval.</summary>
+    public ApprovalSettings? Approval { get; init; }
+
     /// <summary>Your own commands; null if the file has none.</summary>
     public HookSettings? Hooks { get; init; }
 

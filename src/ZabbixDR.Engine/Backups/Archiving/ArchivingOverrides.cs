@@ -20,11 +20,11 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
         ["archive_mode", "archive_command", "archive_timeout", "wal_level", "restore_command"];
 
     /// <summary>Reads a node. Changes nothing.</summary>
-    /// <returns>Patroni's configuration there; null if there is none.</returns>
+    /// <returns>Patroni's configuration there, null if there is none; and the settings of ALTER SYSTEM.</returns>
     /// <exception cref="DrException">
     /// <c>ArchivingOverridden</c>, those of <see cref="PatroniOnNode"/> and of <see cref="PatroniClient"/>.
     /// </exception>
-    public async Task<PatroniOnNode?> RequireNoneAsync(
+    public async Task<(PatroniOnNode? Patroni, IReadOnlyDictionary<string, string>? AlterSystem)> RequireNoneAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
         // Fails if Patroni does not run there: the node would keep its old settings without notice.
@@ -44,7 +44,8 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
         var path = $"{directory}/{AutoConf.FileName}";
         var text = await NodeFiles.ReadTextAsync(node, path, cancellation, topology.Postgres!.User)
             .ConfigureAwait(false);
-        var set = AutoConf.Read(text ?? "", s_settings).Where(setting => !Agrees(setting.Key, setting.Value)).ToList();
+        var altered = AutoConf.Read(text ?? "", s_settings);
+        var set = altered.Where(setting => !Agrees(setting.Key, setting.Value)).ToList();
         if (set.Count > 0)
         {
             throw ArchivingOverridden(
@@ -53,7 +54,7 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
                 $"Run in psql on this node: {string.Join(" ", set.Select(one => $"ALTER SYSTEM RESET {one.Key};"))}");
         }
 
-        return patroni;
+        return (patroni, altered.ToDictionary(one => one.Key, one => ShownValue.Of(one.Key, one.Value)));
     }
 
     /// <summary>The conflicting settings in the configuration file and the environment of Patroni.</summary>

@@ -56,6 +56,8 @@ public sealed class EnableWalArchiving
     /// <summary>Whether there is nothing to change, and no requested restart is pending.</summary>
     public bool IsDone => _configuration.Changes.Count == 0 && !(_request.Restart && _pending.Count > 0);
 
+    private IReadOnlyList<PgWalArchivingNode> Nodes { get; init; } = [];
+
     /// <summary>Reads every node and determines the changes. Changes nothing.</summary>
     /// <exception cref="DrException">
     /// <c>ArchivingUnprepared</c>, with the reason of each node; <c>RepositoryUnready</c>; <c>SectionMissing</c>, those
@@ -68,7 +70,8 @@ public sealed class EnableWalArchiving
         {
             Repositories = [.. deployment.Topology.PgBackRest!.Repositories.Select(one => one.Number)],
         };
-        var (hasMethod, warnings) = await CheckNodesAsync(deployment, target, cancellation).ConfigureAwait(false);
+        var (hasMethod, warnings, nodes) = await CheckNodesAsync(deployment, target, cancellation)
+            .ConfigureAwait(false);
         var leader = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
         await RequireStanzaAsync(deployment, leader, request.TimeLimit, cancellation).ConfigureAwait(false);
         var current = await deployment.Patroni.GetConfigurationAsync(leader, cancellation).ConfigureAwait(false);
@@ -79,6 +82,7 @@ public sealed class EnableWalArchiving
         return new EnableWalArchiving(deployment, request, target, leader, configuration, pending)
         {
             Warnings = warnings,
+            Nodes = nodes,
         };
     }
 
@@ -143,7 +147,7 @@ public sealed class EnableWalArchiving
             .ConfigureAwait(false);
     }
 
-    private static async Task<(bool HasMethod, List<string> Warnings)> CheckNodesAsync(
+    private static async Task<(bool HasMethod, List<string> Warnings, List<PgWalArchivingNode> Nodes)> CheckNodesAsync(
         DeploymentSession deployment, ArchivingTarget target, CancellationToken cancellation)
     {
         var overrides = new ArchivingOverrides(target);
@@ -152,14 +156,16 @@ public sealed class EnableWalArchiving
             NodeFanOut.DefaultThrottleLimit,
             cancellation);
         var (failures, warnings, haveMethod) = (new List<DrException>(), new List<string>(), true);
+        var nodes = new List<PgWalArchivingNode>();
         await foreach (var outcome in outcomes.ConfigureAwait(false))
         {
-            haveMethod &= outcome.Value?.Has("postgresql", RestoreMethods.Name) == true;
-            var faults = outcome.Value is { } patroni ? RestoreMethods.Faults(patroni, target) : [];
+            var (patroni, altered) = outcome.Value;
+            haveMethod &= patroni?.Has("postgresql", RestoreMethods.Name) == true;
+            var faults = patroni is not null ? RestoreMethods.Faults(patroni, target) : [];
             warnings.AddRange(faults.Select(fault => $"{outcome.Node.Name}: {fault.Finding}. {fault.Remedy}"));
-            if (RestoreCommand.CanHang(outcome.Value?.Text("postgresql", "recovery_conf", "restore_command")))
+            if (RestoreCommand.CanHang(patroni?.Text("postgresql", "recovery_conf", "restore_command")))
             {
-                warnings.Add($"{outcome.Node.Name}: {outcome.Value!.Path} has a restore_command without a time limit, "
+                warnings.Add($"{outcome.Node.Name}: {patroni!.Path} has a restore_command without a time limit, "
                     + "so a dead repository blocks a promotion. Remove postgresql.recovery_conf from the file, "
                     + "then run patronictl reload.");
             }
@@ -168,9 +174,13 @@ public sealed class EnableWalArchiving
             {
                 failures.Add(failure);
             }
+            else
+            {
+                nodes.Add(new() { Node = outcome.Node.Name, ConfigFile = patroni?.Path, AlterSystem = altered! });
+            }
         }
 
-        return failures.Count == 0 ? (haveMethod, warnings) : throw ArchivingUnprepared(failures);
+        return failures.Count == 0 ? (haveMethod, warnings, nodes) : throw ArchivingUnprepared(failures);
     }
 
     // Without a stanza every push fails, and WAL accumulates on the primary.
@@ -308,6 +318,15 @@ public sealed class EnableWalArchiving
             Stanza = _target.Stanza,
             Leader = leader.Name,
             Changes = changes,
+            Configuration = _configuration.Settings,
+            Nodes =
+            [
+                .. Nodes.Select(one => one with
+                {
+                    Restarted = restarted.Contains(one.Node),
+                    PendingRestart = pending.Contains(one.Node),
+                }),
+            ],
             Restarted = restarted,
             PendingRestart = pending,
             ArchivedWal = archiver.LastArchivedWal,

@@ -93,13 +93,16 @@ public static class ComparePgBackRestConfiguration
                 Comparison.Pass(FileId, name, null, path),
                 Comparison.Same(Prefix + "owner", name, $"{user}:{user} 640", access),
                 .. entries.Where(entry => entry is { IsDefault: false, IsSecret: false })
-                    .Select(entry => Option(name, entry, ValueOf(entry, configuration.Text, client.Stanza))),
+                    .Select(entry => Keyed(
+                        entry, Option(name, entry, ValueOf(entry, configuration.Text, client.Stanza)))),
                 .. secrets,
                 Duplicates(name, configuration.Text),
                 .. accepted,
             ],
             configuration);
     }
+
+    private static TopologyCheck Keyed(ConfigurationEntry entry, DrCheck check) => new(check) { Key = entry.Key };
 
     // An option in the stanza's section overrides the global one.
     private static string? ValueOf(ConfigurationEntry entry, ConfigurationText text, string stanza) =>
@@ -145,7 +148,8 @@ public static class ComparePgBackRestConfiguration
         return
         [
             .. entries.Where(entry => entry.IsSecret)
-                .Select(entry => Secret(node.Name, entry, ValueOf(entry, configured, deployment.PgBackRest.Stanza))),
+                .Select(entry => Keyed(
+                    entry, Secret(node.Name, entry, ValueOf(entry, configured, deployment.PgBackRest.Stanza)))),
         ];
     }
 

@@ -19,7 +19,7 @@ public static class KeptConfigurationBackups
         var (backups, failures) = (new List<DrConfigurationBackup>(), new List<DrException>());
         var settings = archives.Topology.Configuration;
         var onNodes = (settings?.Copies ?? []).Select(archives.Nodes.Get).ForEachAsync(
-            (node, stop) => BackupsOnNode.ListAsync(node, settings!.NodeDirectory, archives.Names.TimeOf, stop),
+            (node, stop) => BackupsOnNode.ListAsync(node, settings!.NodeDirectory, archives.Names.OwnTimeOf, stop),
             NodeFanOut.DefaultThrottleLimit,
             cancellation);
         await foreach (var outcome in onNodes.ConfigureAwait(false))

@@ -9,7 +9,7 @@ namespace ZabbixDR.Engine.Patroni.Config;
 internal sealed class PatroniPatch
 {
     private const string Nothing = "(not set)";
-    private readonly List<string> _lines = [];
+    private readonly List<PgSettingChange> _changes = [];
 
     private PatroniPatch(JsonObject current, JsonObject desired)
     {
@@ -24,14 +24,18 @@ internal sealed class PatroniPatch
     public JsonObject Result { get; }
 
     /// <summary>The changes, one a line: <c>ttl: 20 → 30</c>.</summary>
-    public IReadOnlyList<string> Lines => _lines;
+    public IReadOnlyList<string> Lines =>
+        [.. _changes.Select(change => $"{change.Key}: {change.Before ?? Nothing} → {change.After ?? Nothing}")];
+
+    /// <summary>The changes.</summary>
+    public IReadOnlyList<PgSettingChange> Changes => _changes;
 
     /// <summary>Compares two configurations.</summary>
     public static PatroniPatch Between(JsonObject current, JsonObject desired) => new(current, desired);
 
     /// <summary>True where a configuration has all desired settings.</summary>
     public static bool IsIn(JsonObject document, JsonObject desired) =>
-        new PatroniPatch(document, desired)._lines.Count == 0;
+        new PatroniPatch(document, desired)._changes.Count == 0;
 
     private JsonObject Merge(JsonObject into, JsonObject desired, string path)
     {
@@ -47,7 +51,7 @@ internal sealed class PatroniPatch
             }
             else if (value is null ? into.ContainsKey(key) : Differs(into[key], value))
             {
-                _lines.Add($"{path}{key}: {Show(key, into[key])} → {Show(key, value)}");
+                _changes.Add(new PgSettingChange($"{path}{key}", Show(key, into[key]), Show(key, value)));
                 patch[key] = value is null ? null : WithoutNulls(value);
                 Put(into, key, value);
             }
@@ -86,9 +90,9 @@ internal sealed class PatroniPatch
         return copy;
     }
 
-    private static string Show(string key, JsonNode? value) => value switch
+    private static string? Show(string key, JsonNode? value) => value switch
     {
-        null => Nothing,
+        null => null,
         JsonValue single => ShownValue.Of(key, single.ToString()),
         _ => ShownValue.Of(key, value.ToJsonString()),
     };

@@ -66,7 +66,8 @@ internal sealed class JournalCopies : IJournalCopies
         await Task.WhenAll(copies).ConfigureAwait(false);
     }
 
-    private void Add(JournalLine line) => _text.Append(line.ToJson()).Append('\n');
+    // Another version may have written a line, and must find in it what this one does not know.
+    private void Add(JournalLine line) => _text.Append(line.Text ?? line.ToJson()).Append('\n');
 
     private async Task TryCopyAsync(string name, string run, CancellationToken cancellation)
     {

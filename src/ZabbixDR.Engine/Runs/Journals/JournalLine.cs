@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace ZabbixDR.Engine.Runs.Journals;
 
@@ -46,6 +47,10 @@ internal sealed record JournalLine
     /// <summary>The plan; only in the first line.</summary>
     public DrPlan? Plan { get; init; }
 
+    /// <summary>The text that the line was read from; null for a new line.</summary>
+    [JsonIgnore]
+    public string? Text { get; private init; }
+
     /// <summary>The line as JSON, without a line break.</summary>
     public string ToJson() => JsonSerializer.Serialize(this, RunJson.Line);
 
@@ -61,8 +66,9 @@ internal sealed record JournalLine
         {
             try
             {
-                read.Add(JsonSerializer.Deserialize<JournalLine>(lines[index], RunJson.Line)
-                    ?? throw new JsonException("it is null"));
+                var line = JsonSerializer.Deserialize<JournalLine>(lines[index], RunJson.Line)
+                    ?? throw new JsonException("it is null");
+                read.Add(line with { Text = lines[index] });
             }
             catch (JsonException) when (lines[index].Length == 0 || index == lines.Length - 2)
             {

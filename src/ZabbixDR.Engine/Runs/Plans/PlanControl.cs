@@ -20,12 +20,7 @@ public static class PlanControl
     public static async Task<DrPlan> CheckAsync(
         DeploymentSession deployment, DrPlan plan, CancellationToken cancellation)
     {
-        var (planned, current) = (DeploymentIdentity.Of(plan), DeploymentIdentity.Of(deployment.Topology));
-        if (!planned.IsSameAs(current))
-        {
-            throw PlanOfAnotherDeployment(plan.Id, planned, current);
-        }
-
+        RequireSameDeployment(deployment.Topology, plan);
         var (histories, _) = await KnownRuns.ReadAsync(deployment, cancellation).ConfigureAwait(false);
         if (histories.Any(history => history.Plan.Id == plan.Id))
         {
@@ -37,6 +32,16 @@ public static class PlanControl
             ? (PlanDrift.AcrossVersions(plan, again), again)
             : (PlanDrift.Between(plan, again), plan);
         return drift.Count == 0 ? toRun : throw PlanDrifted(plan, drift);
+    }
+
+    /// <exception cref="DrException"><c>PlanOfAnotherDeployment</c>.</exception>
+    internal static void RequireSameDeployment(DrTopology topology, DrPlan plan)
+    {
+        var (planned, current) = (DeploymentIdentity.Of(plan), DeploymentIdentity.Of(topology));
+        if (!planned.IsSameAs(current))
+        {
+            throw PlanOfAnotherDeployment(plan.Id, planned, current);
+        }
     }
 
     /// <summary>Makes the plan again, and throws if the new plan differs.</summary>
@@ -84,7 +89,7 @@ public static class PlanControl
             + "To repeat the work, make a new plan with New-DrPlan.");
 
     /// <error>The deployment changed after the plan was made.</error>
-    private static DrException PlanDrifted(DrPlan plan, IReadOnlyList<string> drift) => DrException.Of(
+    internal static DrException PlanDrifted(DrPlan plan, IReadOnlyList<string> drift) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         $"Comparing the plan {plan.Id} with the current state",

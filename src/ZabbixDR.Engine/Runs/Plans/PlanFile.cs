@@ -36,7 +36,11 @@ public static class PlanFile
     /// <summary>Reads a plan.</summary>
     /// <param name="path">The absolute path of the file.</param>
     /// <exception cref="DrException"><c>PlanFileInvalid</c>, and those of the file system.</exception>
-    public static DrPlan Read(string path)
+    public static DrPlan Read(string path) => Read(path, Parse);
+
+    /// <summary>Reads a plan file with the given parser.</summary>
+    /// <exception cref="DrException"><c>PlanFileInvalid</c>, and those of the file system.</exception>
+    internal static T Read<T>(string path, Func<byte[], T> parse)
     {
         try
         {
@@ -46,10 +50,11 @@ public static class PlanFile
                 throw new JsonException("the file is larger than any plan");
             }
 
-            return JsonSerializer.Deserialize<DrPlan>(stream, RunJson.Readable)
-                ?? throw new JsonException("the file contains no plan");
+            using var content = new MemoryStream();
+            stream.CopyTo(content);
+            return parse(content.ToArray());
         }
-        catch (JsonException error)
+        catch (Exception error) when (error is JsonException or InvalidDataException)
         {
             throw PlanFileInvalid(path, error);
         }
@@ -59,7 +64,16 @@ public static class PlanFile
         }
     }
 
-    private static void Write(string path, byte[] content, bool replace)
+    /// <exception cref="JsonException">It is not a plan.</exception>
+    internal static DrPlan Parse(byte[] content)
+    {
+        // The reader of a stream skips the byte order mark of an editor.
+        using var stream = new MemoryStream(content);
+        return JsonSerializer.Deserialize<DrPlan>(stream, RunJson.Readable)
+            ?? throw new JsonException("the file contains no plan");
+    }
+
+    internal static void Write(string path, byte[] content, bool replace)
     {
         try
         {
@@ -82,7 +96,7 @@ public static class PlanFile
         "Specify another file, or replace this one with -Force.");
 
     /// <error>The file is not a valid plan.</error>
-    private static DrException PlanFileInvalid(string path, Exception cause) => DrException.Of(
+    internal static DrException PlanFileInvalid(string path, Exception cause) => DrException.Of(
         DrErrorKind.InvalidData,
         null,
         $"Reading the plan {path}",

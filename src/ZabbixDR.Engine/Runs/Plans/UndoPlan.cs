@@ -36,6 +36,7 @@ public static class UndoPlan
             }
         }
 
+        OutdatedRun.RefuseUndo(history);
         if (history.PastReturn is { } begun)
         {
             throw NothingToGoBackTo(history.Plan, begun);

@@ -37,12 +37,14 @@ namespace ZabbixDR.Commands.Backups;
 [OutputType(typeof(PgBackRestBackup))]
 public sealed class GetPgBackRestBackupCommand : NamedCmdlet
 {
+    private readonly HashSet<int?> _repositories = [];
+
     /// <summary>
     /// Labels of the backup sets. Wildcards are permitted. Only an exact label returns PageErrorFiles. Default: all
     /// sets.
     /// </summary>
     [Parameter(Position = 0, ValueFromPipeline = true)]
-    [TargetName(TargetKind.BackupSet)]
+    [TargetName(TargetKind.BackupSet, LeavesOthers = true)]
     [ArgumentCompleter(typeof(SeenCompleter<PgBackRestBackup>))]
     [Alias("Name")]
     [Form(TextForm.BackupLabel, AllowsWildcards = true)]
@@ -82,7 +84,7 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
     public string? Stanza { get; set; }
 
     /// <summary>Number of the repository, 1 to 256. Default: all repositories.</summary>
-    [Parameter]
+    [Parameter(ValueFromPipelineByPropertyName = true)]
     [ValidateRange(1, 256)]
     public int? Repository { get; set; }
 
@@ -91,6 +93,7 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
     /// answer is reported after 45 seconds, with the number of its repository.
     /// </summary>
     [Parameter]
+    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = PgBackRestClient.DefaultTimeLimit;
 
@@ -98,11 +101,20 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
     protected override string[]? Given => Label;
 
     /// <inheritdoc/>
+    protected override Task ProcessAsync(CancellationToken cancellation)
+    {
+        _repositories.Add(Repository);
+        return base.ProcessAsync(cancellation);
+    }
+
+    /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
+        Repository = _repositories.Count == 1 ? _repositories.Single() : null;
         DateTimeOffset? moment = EligibleFor is null ? null : TargetTime.Parse(EligibleFor, TimeZone);
         var content = await ReadAsync(cancellation);
-        var chosen = Names.Choose(content.Backups, backup => [backup.Label], label => TellMissing(label, content))
+        var chosen = Names.Choose(content.Backups, backup => [backup.Label], TellMissing(content))
+            .Where(backup => _repositories.Contains(null) || _repositories.Contains(backup.Repository))
             .Where(backup => Type is null || Type.Contains(backup.Type))
             .Where(backup => moment is null || ReadBackups.IsEligible(backup, moment.Value))
             .OrderByDescending(backup => backup.StoppedAt);
@@ -114,13 +126,8 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
     }
 
     // If a repository could not be read, the set may be there.
-    private void TellMissing(string label, StanzaContent content)
-    {
-        if (content.Failures.Count == 0)
-        {
-            WriteFailure(ReadBackups.BackupMissing(null, label));
-        }
-    }
+    private Action<string> TellMissing(StanzaContent content) =>
+        content.Failures.Count > 0 ? _ => { } : label => WriteFailure(ReadBackups.BackupMissing(null, label));
 
     private async Task<StanzaContent> ReadAsync(CancellationToken cancellation)
     {

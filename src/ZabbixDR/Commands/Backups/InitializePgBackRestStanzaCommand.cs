@@ -56,6 +56,7 @@ public sealed class InitializePgBackRestStanzaCommand : DeploymentCmdlet
     /// pgBackRest query. Default: 5 minutes.
     /// </summary>
     [Parameter]
+    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = InitializeStanza.DefaultTimeLimit;
 

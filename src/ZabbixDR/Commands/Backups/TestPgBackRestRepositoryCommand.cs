@@ -57,6 +57,7 @@ public sealed class TestPgBackRestRepositoryCommand : DeploymentCmdlet
     /// repository stays unknown. Default: 12 hours.
     /// </summary>
     [Parameter]
+    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = JudgeRepositories.DefaultTimeLimit;
 

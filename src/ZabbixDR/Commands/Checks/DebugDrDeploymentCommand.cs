@@ -36,7 +36,7 @@ namespace ZabbixDR.Commands.Checks;
 /// <seealso cref="TestPgBackRestConfigurationCommand"/>
 /// <seealso cref="TestDrReadinessCommand"/>
 [Cmdlet(VerbsDiagnostic.Debug, "DrDeployment")]
-[OutputType(typeof(DrCheck))]
+[OutputType(typeof(DrCheck), typeof(DrFinding))]
 public sealed class DebugDrDeploymentCommand : DeploymentCmdlet
 {
     /// <summary>
@@ -51,6 +51,7 @@ public sealed class DebugDrDeploymentCommand : DeploymentCmdlet
     /// minutes.
     /// </summary>
     [Parameter]
+    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = DiagnosisRun.DefaultTimeLimit;
 
@@ -60,7 +61,7 @@ public sealed class DebugDrDeploymentCommand : DeploymentCmdlet
         using var progress = Progress("Looking for faults");
         await foreach (var finding in DiagnosisRun.RunAsync(Deployment, Subject, Timeout, progress, cancellation))
         {
-            WriteObject(finding);
+            WriteObject(new DrFinding(finding));
         }
     }
 }

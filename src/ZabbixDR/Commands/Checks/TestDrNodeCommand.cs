@@ -29,7 +29,7 @@ namespace ZabbixDR.Commands.Checks;
 /// <seealso cref="TestDrTopologyCommand"/>
 /// <seealso cref="TestDrReadinessCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "DrNode")]
-[OutputType(typeof(DrCheck))]
+[OutputType(typeof(DrCheck), typeof(ReadinessCheck))]
 public sealed class TestDrNodeCommand : ObservedNodesCmdlet
 {
     /// <summary>
@@ -65,7 +65,7 @@ public sealed class TestDrNodeCommand : ObservedNodesCmdlet
         await foreach (var check in NodeReadiness.RunAsync(
             Deployment, nodes, Profile, thresholds, ThrottleLimit, cancellation))
         {
-            WriteObject(check);
+            WriteObject(new ReadinessCheck(check));
         }
     }
 }

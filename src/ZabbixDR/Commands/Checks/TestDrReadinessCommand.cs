@@ -43,7 +43,7 @@ namespace ZabbixDR.Commands.Checks;
 /// <seealso cref="TestDrNodeCommand"/>
 /// <seealso cref="Schedules.InstallDrScheduleCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "DrReadiness")]
-[OutputType(typeof(DrCheck))]
+[OutputType(typeof(DrCheck), typeof(ReadinessCheck))]
 public sealed class TestDrReadinessCommand : DeploymentCmdlet
 {
     /// <summary>
@@ -103,6 +103,7 @@ public sealed class TestDrReadinessCommand : DeploymentCmdlet
     /// Maximum time for one check, such as 2m; up to 49d. A longer check is an Error. Default: 1 minute.
     /// </summary>
     [Parameter]
+    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = CheckThresholds.DefaultTimeLimit;
 
@@ -122,7 +123,7 @@ public sealed class TestDrReadinessCommand : DeploymentCmdlet
         };
         await foreach (var check in CheckRun.ReadinessAsync(Deployment, Chosen(), thresholds, cancellation))
         {
-            WriteObject(check);
+            WriteObject(new ReadinessCheck(check));
         }
     }
 

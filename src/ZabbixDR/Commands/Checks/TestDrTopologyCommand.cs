@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using ZabbixDR.Compatibility;
 using ZabbixDR.Engine.Checks.Settings;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Pipeline.Cmdlets;
@@ -31,7 +32,7 @@ namespace ZabbixDR.Commands.Checks;
 /// <seealso cref="TestDrNodeCommand"/>
 /// <seealso cref="TestPgBackRestConfigurationCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "DrTopology")]
-[OutputType(typeof(DrCheck))]
+[OutputType(typeof(DrCheck), typeof(TopologyCheck))]
 public sealed class TestDrTopologyCommand : DeploymentCmdlet
 {
     /// <summary>Maximum number of nodes to query at the same time, 1 to 1024. Default: 16.</summary>
@@ -44,7 +45,7 @@ public sealed class TestDrTopologyCommand : DeploymentCmdlet
     {
         await foreach (var check in CompareTopology.RunAsync(Deployment, ThrottleLimit, cancellation))
         {
-            WriteObject(check);
+            WriteObject(FormerCheckIds.Of(check), enumerateCollection: true);
         }
     }
 }

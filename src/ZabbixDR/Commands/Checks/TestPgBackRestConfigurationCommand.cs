@@ -26,7 +26,7 @@ namespace ZabbixDR.Commands.Checks;
 /// <seealso cref="Backups.InstallPgBackRestConfigurationCommand"/>
 /// <seealso cref="TestDrTopologyCommand"/>
 [Cmdlet(VerbsDiagnostic.Test, "PgBackRestConfiguration")]
-[OutputType(typeof(DrCheck))]
+[OutputType(typeof(DrCheck), typeof(TopologyCheck))]
 public sealed class TestPgBackRestConfigurationCommand : ObservedNodesCmdlet
 {
     /// <summary>Maximum number of nodes to query at the same time, 1 to 1024. Default: 16.</summary>
@@ -39,6 +39,7 @@ public sealed class TestPgBackRestConfigurationCommand : ObservedNodesCmdlet
     /// answer is reported after 45 seconds, with the number of its repository.
     /// </summary>
     [Parameter]
+    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = PgBackRestClient.DefaultTimeLimit;
 
@@ -48,6 +49,6 @@ public sealed class TestPgBackRestConfigurationCommand : ObservedNodesCmdlet
         var nodes = InstallPgBackRestConfiguration.NodesOf(Deployment).Intersect(ChosenNodes());
         var checks = await ComparePgBackRestConfiguration.RunAsync(
             Deployment, nodes, ThrottleLimit, Timeout, cancellation);
-        WriteObject(checks, enumerateCollection: true);
+        WriteObject(checks.Select(check => new TopologyCheck(check)), enumerateCollection: true);
     }
 }

@@ -34,7 +34,7 @@ public sealed class InvokePatroniSwitchoverCommand : DeploymentCmdlet
 {
     /// <summary>New leader. Default: of the members that can take over, the one that is least behind.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true)]
-    [TargetName(TargetKind.PatroniMember)]
+    [TargetName(TargetKind.PatroniMember, Properties = ["Candidate"])]
     [Alias("Name")]
     [ArgumentCompleter(typeof(PatroniMemberCompleter))]
     [ValidateNotNullOrEmpty]
@@ -45,6 +45,7 @@ public sealed class InvokePatroniSwitchoverCommand : DeploymentCmdlet
     /// write when it stops. Default: 5 minutes.
     /// </summary>
     [Parameter]
+    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     [ValidateNotNull]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromMinutes(5);

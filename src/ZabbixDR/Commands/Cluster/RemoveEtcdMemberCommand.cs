@@ -34,7 +34,7 @@ public sealed class RemoveEtcdMemberCommand : DeploymentCmdlet
 
     /// <summary>Member to remove, by id, by name in etcd or by node.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true)]
-    [TargetName(TargetKind.EtcdMember)]
+    [TargetName(TargetKind.EtcdMember, Properties = ["Node"])]
     [Alias("Name", "Node")]
     [ArgumentCompleter(typeof(Completers.EtcdMemberCompleter))]
     [ValidateNotNullOrEmpty]

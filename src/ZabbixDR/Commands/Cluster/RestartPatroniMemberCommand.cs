@@ -54,9 +54,8 @@ public sealed class RestartPatroniMemberCommand : DeploymentCmdlet
     /// Maximum wait for each member, such as 30m; up to 49d. Allow more if PostgreSQL has much to write when it stops
     /// or to replay when it starts. Default: 10 minutes.
     /// </summary>
-    [Parameter]
-    [Duration(IsLimit = true)]
-    [ValidateNotNull]
+    [Parameter, Alias("TimeLimit")]
+    [Duration(IsLimit = true), ValidateNotNull]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromMinutes(10);
 
     /// <inheritdoc/>

@@ -47,7 +47,7 @@ public sealed class BackupDrConfigurationCommand : DeploymentCmdlet
     /// Directory for the archive. It is created if it does not exist. Default: configuration.directory of the topology.
     /// </summary>
     [Parameter(Position = 0)]
-    [Alias("Path")]
+    [Alias("Path", "Destination")]
     [ValidateNotNullOrEmpty]
     public string? Directory { get; set; }
 

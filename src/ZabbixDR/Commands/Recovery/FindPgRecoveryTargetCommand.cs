@@ -71,7 +71,7 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
     /// Return only transactions that changed one of these tables or indexes: a name with or without its schema, or the
     /// number of a file. Wildcards are permitted. Dropped tables have no name any more.
     /// </summary>
-    [Parameter]
+    [Parameter, Alias("Relation")]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     public string[]? Table { get; set; }
@@ -116,7 +116,7 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
     /// <summary>
     /// Maximum time to read the WAL, such as 4h; up to 49d. A longer time range needs more. Default: 1 hour.
     /// </summary>
-    [Parameter]
+    [Parameter, Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromHours(1);
 

@@ -89,6 +89,7 @@ public sealed class InvokePgRestoreDrillCommand : RecoveryTargetCmdlet
     /// with -Keep too. Larger databases and more WAL need more time. Default: 24 hours.
     /// </summary>
     [Parameter]
+    [Alias("TimeLimit")]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = DrillRequest.DefaultTimeLimit;
 

@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline.Cmdlets;
 
@@ -12,6 +13,8 @@ namespace ZabbixDR.Commands.Runs;
 /// (PlanOfAnotherDeployment) and one that was run already (PlanWasRun).</para>
 /// <para>A plan of an earlier version of the module runs with the steps of this version, after a warning. Its facts
 /// must still be true.</para>
+/// <para>If the topology has the section approval, it runs only a file that a second person has signed with
+/// Approve-DrPlan (ApprovalMissing, ApprovalInvalid).</para>
 /// <para>-WhatIf does the same checks, shows the plan and changes nothing. The run is the same as with the original
 /// command: it has a journal and the lock, and Resume-DrRun can resume it.</para>
 /// </remarks>
@@ -45,9 +48,12 @@ public sealed class InvokeDrPlanCommand : RunCmdlet
     protected override bool TakesOneInput => true;
 
     /// <inheritdoc/>
+    protected override bool ChecksApprovals => true;
+
+    /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
-        var saved = Plan ?? PlanFile.Read(FileSystemPath(Path));
+        var saved = await ApprovedAsync(cancellation);
         var plan = await PlanControl.CheckAsync(Deployment, saved, cancellation);
         if (plan.ModuleVersion != saved.ModuleVersion)
         {
@@ -57,5 +63,22 @@ public sealed class InvokeDrPlanCommand : RunCmdlet
         }
 
         await RunPlanAsync(plan, details: null, cancellation);
+    }
+
+    private async Task<DrPlan> ApprovedAsync(CancellationToken cancellation)
+    {
+        if (Plan is not null)
+        {
+            PlanApprovals.RequireWithoutFile(Deployment.Topology, Plan);
+            return Plan;
+        }
+
+        var file = SavedPlan.Read(FileSystemPath(Path));
+        if (await PlanApprovals.RequireAsync(Deployment.Topology, file, cancellation) is { } warning)
+        {
+            WriteWarning(warning);
+        }
+
+        return file.Plan;
     }
 }

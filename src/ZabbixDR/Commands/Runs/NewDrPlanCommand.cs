@@ -1,5 +1,7 @@
 using System.Management.Automation;
+using ZabbixDR.Compatibility;
 using ZabbixDR.Engine;
+using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline;
 
@@ -36,12 +38,16 @@ namespace ZabbixDR.Commands.Runs;
 /// <seealso cref="InvokeDrPlanCommand"/>
 /// <seealso cref="Evidence.ExportDrRunbookCommand"/>
 /// <seealso href="about_ZabbixDR_Recovery"/>
-[Cmdlet(VerbsCommon.New, "DrPlan", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low)]
+[Cmdlet(
+    VerbsCommon.New, "DrPlan",
+    SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low, DefaultParameterSetName = Braces)]
 [OutputType(typeof(DrPlan))]
-public sealed class NewDrPlanCommand : AsyncCmdlet
+public sealed class NewDrPlanCommand : PlanParametersCmdlet
 {
+    private const string Braces = "Braces";
+
     /// <summary>Recovery command in braces.</summary>
-    [Parameter(Mandatory = true, Position = 0)]
+    [Parameter(Mandatory = true, Position = 0, ParameterSetName = Braces)]
     [ValidateNotNull]
     public ScriptBlock? ScriptBlock { get; set; }
 
@@ -55,7 +61,7 @@ public sealed class NewDrPlanCommand : AsyncCmdlet
     public SwitchParameter Force { get; set; }
 
     /// <inheritdoc/>
-    protected override Task EndAsync(CancellationToken cancellation)
+    protected override Task ProcessAsync(CancellationToken cancellation)
     {
         var file = FileSystemPath(OutFile);
         if (file is not null)
@@ -65,17 +71,20 @@ public sealed class NewDrPlanCommand : AsyncCmdlet
 
         var plan = Plan();
         var isSaved = file is not null && Ask(() => ShouldProcess(file, "Write plan"));
-        WriteObject(isSaved ? PlanFile.Save(plan, file!, Force) : plan);
+        WriteObject(FormerInputs.WithInputs(isSaved ? PlanFile.Save(plan, file!, Force) : plan));
         return Task.CompletedTask;
     }
 
     private DrPlan Plan()
     {
+        var (script, arguments) = ScriptBlock is null ? NamedCommand() : (ScriptBlock, []);
         using var made = new PlansOnly();
         try
         {
-            ScriptBlock!.InvokeWithContext(
-                null, [new PSVariable("WhatIfPreference", true), new PSVariable("ErrorActionPreference", "Stop")]);
+            script.InvokeWithContext(
+                null,
+                [new PSVariable("WhatIfPreference", true), new PSVariable("ErrorActionPreference", "Stop")],
+                arguments);
         }
         catch (RuntimeException refusal) when (refusal is not PipelineStoppedException)
         {

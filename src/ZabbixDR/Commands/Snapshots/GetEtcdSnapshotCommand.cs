@@ -59,6 +59,17 @@ public sealed class GetEtcdSnapshotCommand : NamedCmdlet
     protected override string[]? Given => Name;
 
     /// <inheritdoc/>
+    protected override Task ProcessAsync(CancellationToken cancellation)
+    {
+        if (Directory is null && !MyInvocation.ExpectingInput && Name is [var only] && IsDirectory(only))
+        {
+            (Directory, Name) = (only, null);
+        }
+
+        return base.ProcessAsync(cancellation);
+    }
+
+    /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
         var folder = Deployment.Etcd.SnapshotDirectory(Directory is null ? null : FileSystemPath(Directory));
@@ -79,6 +90,19 @@ public sealed class GetEtcdSnapshotCommand : NamedCmdlet
         List<EtcdSnapshotFile> files = [.. kept.Concat(others).OrderByDescending(file => file.CreatedAt)];
         var named = Names.Choose(files, NamesOf, name => WriteFailure(KeptEtcdSnapshots.EtcdSnapshotMissing(name)));
         WriteObject(named, enumerateCollection: true);
+    }
+
+    private bool IsDirectory(string name)
+    {
+        try
+        {
+            return System.IO.Directory.Exists(FileSystemPath(name));
+        }
+        catch (SessionStateException)
+        {
+            // PowerShell has taken the text before a colon for a drive.
+            return false;
+        }
     }
 
     private static IEnumerable<string?> NamesOf(EtcdSnapshotFile file) => [Path.GetFileName(file.Path), file.Path];

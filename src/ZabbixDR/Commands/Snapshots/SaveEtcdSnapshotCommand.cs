@@ -43,7 +43,7 @@ public sealed class SaveEtcdSnapshotCommand : DeploymentCmdlet
     /// member with the newest data.
     /// </summary>
     [Parameter(Position = 0, ValueFromPipeline = true)]
-    [TargetName(TargetKind.EtcdNode)]
+    [TargetName(TargetKind.EtcdNode, Properties = ["Endpoint", "Member"])]
     [Alias("Member")]
     [ArgumentCompleter(typeof(EtcdMemberCompleter))]
     [ValidateNotNullOrEmpty]
@@ -51,7 +51,7 @@ public sealed class SaveEtcdSnapshotCommand : DeploymentCmdlet
 
     /// <summary>Existing directory for the file. Default: etcd.snapshots.directory of the topology.</summary>
     [Parameter]
-    [Alias("Path")]
+    [Alias("Path", "Destination")]
     [ValidateNotNullOrEmpty]
     public string? Directory { get; set; }
 

@@ -84,9 +84,16 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     [ValidateRange(1, int.MaxValue)]
     public int? TargetTimeline { get; set; }
 
+    /// <summary>The same as -TargetTimeline, but never taken from a piped object.</summary>
+    [Parameter]
+    [ValidateRange(1, int.MaxValue)]
+    public int? Timeline { get; set; }
+
     /// <inheritdoc/>
     protected sealed override Task ProcessAsync(CancellationToken cancellation)
     {
+        // -Timeline is no alias, because it would then take the timeline on which a piped backup set was made.
+        TargetTimeline = Timeline ?? TargetTimeline;
         CheckPipedTarget();
         return ProcessTargetAsync(cancellation);
     }

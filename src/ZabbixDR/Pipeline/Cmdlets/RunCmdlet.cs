@@ -1,4 +1,5 @@
 using System.Globalization;
+using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Runs;
 
@@ -7,6 +8,9 @@ namespace ZabbixDR.Pipeline.Cmdlets;
 /// <summary>A cmdlet that runs a recovery. It shows each step when the step has ended.</summary>
 public abstract class RunCmdlet : ArchiveCmdlet
 {
+    /// <summary>True if the command itself requires the approvals that the topology asks for.</summary>
+    protected virtual bool ChecksApprovals => false;
+
     /// <summary>
     /// Tries the logins and programs that a plan needs. Then shows the plan, asks, and runs it. Writes the result.
     /// </summary>
@@ -16,6 +20,11 @@ public abstract class RunCmdlet : ArchiveCmdlet
     /// <returns>False after a no, and with -WhatIf.</returns>
     protected async Task<bool> RunPlanAsync(DrPlan plan, string? details, CancellationToken cancellation)
     {
+        if (!ChecksApprovals && !PlansOnly.IsOn && !Confirmation.IsWhatIf(MyInvocation, GetVariableValue))
+        {
+            PlanApprovals.RequireStartable(Deployment.Topology, plan);
+        }
+
         await PlanPrerequisites.TryAsync(Deployment, plan, Messages(), cancellation);
         return AskToRun(plan, details) is { } permit && await FollowAsync(
             plan,

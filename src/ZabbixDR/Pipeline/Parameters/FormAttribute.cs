@@ -21,6 +21,7 @@ public sealed class FormAttribute : ValidateEnumeratedArgumentsAttribute
             "^[0-9A-Fa-f]{1,8}/[0-9A-Fa-f]{1,8}\\z",
             "a position in the WAL as PostgreSQL writes it, such as 0/1F000028"),
         [TextForm.OneLine] = ("^[^\\r\\n\\0]+\\z", "one line of text"),
+        [TextForm.OneWord] = ("^[!-~]+\\z", "one word of ASCII characters, such as anna@example.org"),
         [TextForm.AbsolutePath] = ("^/", "an absolute path, such as /var/lib/pgbackrest"),
         [TextForm.PlainPath] = (
             "^/[A-Za-z0-9._/-]*\\z",

@@ -47,6 +47,12 @@ public sealed class TargetNameAttribute : ArgumentTransformationAttribute
     /// </summary>
     public bool LeavesOthers { get; set; }
 
+    /// <summary>
+    /// Further properties that name the target, if the user has made them: in a custom object, a CSV row or with
+    /// Select-Object.
+    /// </summary>
+    public string[] Properties { get; set; } = [];
+
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
@@ -80,6 +86,13 @@ public sealed class TargetNameAttribute : ArgumentTransformationAttribute
             {
                 return name;
             }
+        }
+
+        var model = typeof(DrNode).Assembly.GetType(type);
+        var made = Properties.Where(name => model?.GetProperty(name) is null).Select(name => target.Properties[name]);
+        if (made.OfType<PSNoteProperty>().FirstOrDefault()?.Value?.ToString() is { Length: > 0 } given)
+        {
+            return given;
         }
 
         var accepted = objects.Select(one => one.Split('.')).Select(

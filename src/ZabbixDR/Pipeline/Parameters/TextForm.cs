@@ -12,6 +12,9 @@ public enum TextForm
     /// <summary>One line of text that is not empty.</summary>
     OneLine,
 
+    /// <summary>One word of printable ASCII characters.</summary>
+    OneWord,
+
     /// <summary>An absolute path on a node.</summary>
     AbsolutePath,
 

@@ -241,7 +241,7 @@ public sealed class RunDrill
             Stop = log.Stop ?? "",
             ReachedTime = log.LastTransactionAt,
             ReachedLsn = log.RedoneTo,
-            Checks = [.. report.Checks()],
+            Checks = [.. report.Checks().Select(check => new PgDrillCheck(check))],
             Content = report.Content?.ByName.ToDictionary(fact => fact.Key, fact => fact.Value) ?? [],
             Phases = phases,
             EstimatedRecovery = _estimate.At(phases),

@@ -61,7 +61,7 @@ internal sealed record CommitTestMessage : RunStep
     }
 
     /// <summary>The arguments of psql for a commit that adds no row.</summary>
-    public static string[] Arguments(PostgresSettings postgres, string run) =>
+    public static new string[] Arguments(PostgresSettings postgres, string run) =>
         Psql.Arguments(
             postgres, Psql.MaintenanceDatabase, $"SELECT pg_logical_emit_message(true, 'zabbixdr', '{run}')");
 

@@ -1,0 +1,97 @@
+using System.Collections;
+using System.Globalization;
+using System.Text.Json;
+
+namespace ZabbixDR;
+
+// The properties that scripts of earlier releases read: see docs/upgrading.md.
+
+public partial record DrCheck
+{
+    private protected T? IdPart<T>(int index)
+        where T : struct, Enum =>
+        Enum.TryParse<T>(Id.Split('.').ElementAtOrDefault(index), ignoreCase: true, out var value) ? value : null;
+}
+
+public sealed partial record PgBackRestRepositoryCheck
+{
+    /// <summary>The part that was checked: the end of the id.</summary>
+    public PgBackRestAspect? Aspect => IdPart<PgBackRestAspect>(1);
+
+    /// <summary>The same as Node.</summary>
+    public string? Source => Node;
+}
+
+public sealed partial record PgRecoveryTarget
+{
+    /// <summary>The same as Target.</summary>
+    public RecoveryTarget Goal => Target;
+}
+
+public sealed partial record PgWalTransaction
+{
+    /// <summary>The same as TargetTimeline.</summary>
+    public int Timeline => TargetTimeline;
+}
+
+public sealed partial record PgWalArchiving
+{
+    /// <summary>The same as Changes, as objects.</summary>
+    public IReadOnlyList<PgSettingChange> Configuration { get; init; } = [];
+
+    /// <summary>The result on each node.</summary>
+    public IReadOnlyList<PgWalArchivingNode> Nodes { get; init; } = [];
+
+    /// <summary>True if a setting was changed or a server was restarted.</summary>
+    public bool IsChanged => Changes.Count > 0 || Restarted.Count > 0;
+}
+
+public sealed partial record DrLock
+{
+    /// <summary>Always false: a run takes no lease in etcd.</summary>
+    public bool IsLease { get; }
+
+    /// <summary>Always null: the lock on a node does not expire.</summary>
+    public TimeSpan? ExpiresIn { get; }
+}
+
+public sealed partial record DrPlan
+{
+    /// <summary>The options of the request as text, by name.</summary>
+    public IReadOnlyDictionary<string, string>? Inputs { get; init; }
+}
+
+public partial record DrPlanStep
+{
+    private readonly string? _kind;
+    private readonly IReadOnlyDictionary<string, string>? _arguments;
+
+    /// <summary>The type of the step, such as <c>stop-unit</c>.</summary>
+    public string? Kind
+    {
+        get => IsTyped ? StepKinds.Of(GetType()) : _kind;
+        init => _kind = value;
+    }
+
+    /// <summary>The data of the step as text, by name.</summary>
+    public IReadOnlyDictionary<string, string>? Arguments
+    {
+        get => IsTyped ? OwnValues() : _arguments;
+        init => _arguments = value;
+    }
+
+    // A step of the first format has no type of its own. It stores both values.
+    private bool IsTyped => GetType() != typeof(DrPlanStep);
+
+    private Dictionary<string, string> OwnValues() =>
+        (from property in GetType().GetProperties()
+         where property.CanWrite && property.DeclaringType != typeof(DrPlanStep)
+         let value = property.GetValue(this)
+         where value is not null
+         select KeyValuePair.Create(JsonNamingPolicy.CamelCase.ConvertName(property.Name), Text(value)))
+        .ToDictionary(StringComparer.OrdinalIgnoreCase);
+
+    private static string Text(object? value) => value is IEnumerable items and not string
+        ? string.Join(',', items.Cast<object?>().Select(Text))
+        : Convert.ToString(value, CultureInfo.InvariantCulture) ?? "";
+}
