@@ -22,12 +22,14 @@ public sealed class ReleasedFilesTests
 
     public static TheoryData<string> Files(string pattern) =>
     [
-        .. Directory.GetDirectories(s_folder).SelectMany(release => Directory.GetFiles(release, pattern))
+        .. Directory.GetDirectories(s_folder)
+            .Where(release => Directory.Exists(Path.GetDirectoryName(Path.Combine(release, pattern))))
+            .SelectMany(release => Directory.GetFiles(release, pattern))
             .Select(file => Path.GetRelativePath(s_folder, file)),
     ];
 
     [Theory]
-    [MemberData(nameof(Files), "plans/*")]
+    [MemberData(nameof(Files), "plans/*.json")]
     public void A_plan_is_read_with_every_value(string file)
     {
         var plan = PlanFile.Read(PathOf(file));
@@ -52,6 +54,12 @@ public sealed class ReleasedFilesTests
         Assert.Empty(history.DisputedBy);
         Assert.NotNull(history.Describe().At);
     }
+
+    [Theory]
+    [MemberData(nameof(Files), "finished/*")]
+    public void A_finished_journal_is_read_with_every_value(string file) => Assert.All(
+        Lines(file).Zip(JournalLine.ReadAll(Text(file))),
+        line => AssertKept(JsonNode.Parse(line.First), JsonNode.Parse(line.Second.ToJson())));
 
     [Theory]
     [MemberData(nameof(Files), "stored-names.txt")]
@@ -87,13 +95,16 @@ public sealed class ReleasedFilesTests
         await archive.CheckAsync(CancellationToken.None);
 
         Assert.NotNull(new ArchiveName("lab").TimeOf(Path.GetFileName(file)));
-        Assert.Equal(7, archive.Manifest.Nodes.Count(node => node.Entries.Any(entry => entry.Path == "/etc/hosts")));
+        Assert.Equal(
+            7,
+            archive.Manifest.Nodes.Count(node => node.Entries.Any(one => one.Path is "/etc/hosts" or "/etc/zabbix")));
     }
 
     [Theory]
     [MemberData(nameof(Files), "topology.yaml")]
-    public void A_discovered_topology_is_valid(string file) =>
-        Assert.Equal(7, TopologyReader.Parse(PathOf(file), Text(file)).Require().Nodes.Count);
+    public void A_discovered_topology_is_valid(string file) => Assert.Equal(
+        Lines(file).Count(line => line.StartsWith("    address: ", StringComparison.Ordinal)),
+        TopologyReader.Parse(PathOf(file), Text(file)).Require().Nodes.Count);
 
     [Theory]
     [MemberData(nameof(Files), "records/drill.json")]

@@ -8,16 +8,34 @@ public sealed class ReleasedNamesTests
     private static readonly string s_folder = Path.Combine(ModuleSession.RepositoryRoot, "tests", "Released");
 
     [Fact]
-    public void Every_error_id_is_still_raised_unless_its_case_now_works()
+    public void Every_error_id_is_still_raised_unless_the_upgrade_notes_explain_it()
     {
         // The compiler passes the name of the calling method as the last argument.
         var raised = Staged.Engine.Literals.Concat(Staged.Cmdlets.Literals)
             .Where(literal => literal.TakenBy is { ReturnType.Name: "DrException" })
             .Select(literal => literal.Text);
-        var retired = File.ReadLines(Path.Combine(s_folder, "no-longer-raised.txt"))
-            .Where(line => !line.StartsWith('#')).Select(line => line.Split(' ')[0]);
+        var retired = Exceptions("no-longer-raised.txt");
 
         Assert.Equal(retired.Order(), Lines("error-ids.txt").Except(raised).Order());
+        Assert.All(retired, id => AssertExplained(id));
+    }
+
+    [Fact]
+    public void Every_line_of_a_released_surface_still_holds_unless_the_upgrade_notes_explain_it()
+    {
+        using var session = ModuleSession.Open();
+        var script = File.ReadAllText(Path.Combine(s_folder, "Get-Surface.ps1"));
+        var released =
+            from paragraph in Files("surface.txt").SelectMany(file => File.ReadAllText(file).Trim().Split("\n\n"))
+            let lines = paragraph.Split('\n')
+            from line in lines[1..]
+            select $"{lines[0]} {line.Trim()}";
+        var retired = Exceptions("no-longer-offered.txt");
+
+        var offered = session.Run(script, ModuleSession.Manifest).Require().As<string>();
+
+        Assert.Equal(retired.Order(), released.Except(offered).Order());
+        Assert.All(retired.Select(line => line.Split(' ')), words => AssertExplained(words[0], words[^1]));
     }
 
     // These checks need nodes to run. An id is a literal, or a literal that is completed by another one or by a name.
@@ -60,6 +78,13 @@ public sealed class ReleasedNamesTests
         Assert.Empty(released.Except(session.Run(Script).Output.Select(line => line.ToString())));
     }
 
-    private static IEnumerable<string> Lines(string list) =>
-        Directory.GetDirectories(s_folder).SelectMany(release => File.ReadLines(Path.Combine(release, list)));
+    private static IEnumerable<string> Lines(string list) => Files(list).SelectMany(File.ReadLines);
+
+    private static string[] Files(string list) => Directory.GetFiles(s_folder, list, SearchOption.AllDirectories);
+
+    private static List<string> Exceptions(string list) => [.. Lines(list).Where(line => !line.StartsWith('#'))];
+
+    private static void AssertExplained(params string[] names) => Assert.Contains(
+        File.ReadLines(Path.Combine(ModuleSession.RepositoryRoot, "docs", "upgrading.md")),
+        row => names.All(name => row.Contains($"`{name}`", StringComparison.Ordinal)));
 }
