@@ -49,3 +49,4 @@ objectives:
   site-loss-without-quorum: { rpo: 5s, rto: 15m }
   database-corruption:      { rto: 1h }
   full-rebuild:             { rpo: 1d, rto: 4h }
+approval: { allowedSigners: allowed_signers, required: true }
