@@ -15,4 +15,20 @@ public sealed class ProgramFactAttribute : FactAttribute
     }
 
     public string Program { get; }
+
+    /// <summary>Whether the test compares paths in the home folder, which OpenSSH takes from passwd.</summary>
+    public bool ExpandsHome
+    {
+        get;
+        set
+        {
+            field = value;
+            var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
+            if (value && File.ReadLines("/etc/passwd").Select(line => line.Split(':'))
+                .Any(user => user.Length > 5 && user[0] == Environment.UserName && user[5] != home))
+            {
+                Skip ??= "HOME is not the home folder of this account.";
+            }
+        }
+    }
 }

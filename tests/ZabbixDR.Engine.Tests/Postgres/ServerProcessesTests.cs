@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Tests.Postgres;
 
 public sealed class ServerProcessesTests
 {
-    [Fact]
+    [RootFact]
     public async Task A_server_is_found_after_an_update_has_replaced_its_program()
     {
         var data = Directory.CreateTempSubdirectory("zabbixdr-processes-").FullName;

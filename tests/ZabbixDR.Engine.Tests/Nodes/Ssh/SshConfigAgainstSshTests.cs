@@ -14,8 +14,8 @@ public sealed class SshConfigAgainstSshTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [ProgramFact("ssh")]
-    public async Task Two_hundred_files_say_the_same_to_ssh_and_to_us()
+    [ProgramFact("ssh", ExpandsHome = true)]
+    public async Task Generated_files_say_the_same_to_ssh_and_to_us()
     {
         var decided = 0;
         for (var seed = 0; seed < Files; seed++)
@@ -42,7 +42,7 @@ public sealed class SshConfigAgainstSshTests : IDisposable
         Assert.True(decided > Files / 2, $"only {decided} files say anything of their host");
     }
 
-    [ProgramFact("ssh")]
+    [ProgramFact("ssh", ExpandsHome = true)]
     public async Task Tokens_of_a_key_file_expand_as_in_ssh()
     {
         var file = Write(
