@@ -3,7 +3,7 @@ using ZabbixDR.Tests.Hosting;
 
 namespace ZabbixDR.Tests.Help;
 
-public sealed class HelpTests
+public sealed class HelpTests(SharedSession shared) : IClassFixture<SharedSession>
 {
     public static TheoryData<string> Cmdlets
     {
@@ -19,20 +19,20 @@ public sealed class HelpTests
     [MemberData(nameof(Cmdlets))]
     public void Get_Help_gives_all_of_it(string name)
     {
-        using var session = ModuleSession.Open();
-
-        var help = session.Run("Get-Help $args[0] -Full", name).Require().Output.Single();
+        var help = shared.Session.Run("Get-Help $args[0] -Full", name).Require().Output.Single();
 
         Assert.Matches("[.]$", $"{help.Properties["Synopsis"].Value}".Trim());
-        Assert.NotEmpty(session.Run("(Get-Help $args[0]).description.Text", name).Require().As<string>());
-        Assert.NotEmpty(session.Run("(Get-Help $args[0]).examples.example.code", name).Require().As<string>());
-        Assert.Empty(session.Run(
+        Assert.NotEmpty(shared.Session.Run("$args[0].description.Text", help).Require().As<string>());
+        Assert.NotEmpty(shared.Session.Run("$args[0].examples.example.code", help).Require().As<string>());
+        Assert.Empty(shared.Session.Run(
             """
-            param($name)
+            param($name, $help)
             $common = [Management.Automation.Cmdlet]::CommonParameters
-            (Get-Command $name).Parameters.Keys | Where-Object { $_ -notin $common -and -not (Get-Help $name -Parameter $_).description.Text }
+            $explained = ($help.parameters.parameter | Where-Object { $_.description.Text }).name
+            (Get-Command $name).Parameters.Keys | Where-Object { $_ -notin $common -and $_ -notin $explained }
             """,
-            name).Require().Output);
+            name,
+            help).Require().Output);
     }
 
     [Fact]
@@ -49,9 +49,8 @@ public sealed class HelpTests
                 foreach ($link in $links) { if ($link -notin $known -or $link -eq $name) { "$name links to $link." } }
             }
             """;
-        using var session = ModuleSession.Open();
 
-        Assert.Empty(session.Run(Script).Require().Output);
+        Assert.Empty(shared.Session.Run(Script).Require().Output);
     }
 
     [Fact]
