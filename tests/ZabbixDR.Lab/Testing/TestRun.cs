@@ -72,12 +72,20 @@ internal sealed class TestRun
 
     private async Task RunWithoutLabAsync()
     {
-        foreach (var suite in _unitSuites)
-            await _phases.RunAsync(
-                $"{suite.Name} built", () => Repository.BuildWithoutAnalyzersAsync(suite.Project, _cancellation));
-        await RunUnitSuitesAsync();
-        await RunPesterAsync(lab: null);
+        var (engine, cmdlets) = (_unitSuites[0], _unitSuites[1]);
+        await BuildAsync(engine);
+        await Task.WhenAll(RunAsync(engine, lab: null), TestModuleAsync());
         await RunExtendedAsync(_unitSuites, [null]);
+
+        // Its build stages the module.
+        async Task TestModuleAsync()
+        {
+            await BuildAsync(cmdlets);
+            await Task.WhenAll(RunAsync(cmdlets, lab: null), RunPesterAsync(lab: null));
+        }
+
+        Task BuildAsync(XunitSuite suite) => _phases.RunAsync(
+            $"{suite.Name} built", () => Repository.BuildWithoutAnalyzersAsync(suite.Project, _cancellation));
     }
 
     private async Task RunWithLabsAsync()
@@ -106,7 +114,7 @@ internal sealed class TestRun
         }
 
         coming.Insert(0, FreshLabAsync(Labs[0].Name, Labs[0].Generation, _cancellation));
-        await RunUnitSuitesAsync();
+        await Task.WhenAll(_unitSuites.Select(suite => RunAsync(suite, lab: null)));
 
         var once = new ConcurrentQueue<Func<TwoSiteLab, Task>>([RunPesterAsync]);
         var labs = await Task.WhenAll(coming.Select(async up =>
@@ -130,11 +138,6 @@ internal sealed class TestRun
             await (up with { Limit = s_upLimit }).RunCheckedAsync(cancellation);
         });
         return isUp ? TwoSiteLab.Open(name) : null;
-    }
-
-    private async Task RunUnitSuitesAsync()
-    {
-        foreach (var suite in _unitSuites) await RunAsync(suite, lab: null);
     }
 
     private async Task RunPesterAsync(TwoSiteLab? lab)
