@@ -374,7 +374,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
             await KilledOperator.RunAsync(Lab, _folder, $"Restore-EtcdSnapshot '{_snapshot}' -Confirm:$false", 3);
             await FillAsync();
             var failed = _fixture.Session.Run("Get-DrRun | Resume-DrRun -Confirm:$false").SingleError;
-            Assert.Equal(("StepFailed", Member), (failed.FullyQualifiedErrorId.Split(',')[0], failed.TargetObject));
+            Assert.Equal(("NothingBegun", Member), (failed.FullyQualifiedErrorId.Split(',')[0], failed.TargetObject));
             Assert.Contains("o space left on device", failed.Exception.ToString(), StringComparison.Ordinal);
             foreach (var member in s_members)
             {
@@ -382,11 +382,14 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
             }
 
             Assert.Equal("later", await MarkAsync());
+            var abandoned = Assert.Single(_fixture.Session.Run("Get-DrRun").Require().As<DrRun>());
+            Assert.Equal(DrRunStatus.Abandoned, abandoned.Status);
+            Assert.All(_fixture.Session.Run("Get-DrLock").Require().As<DrLock>(), held => Assert.Null(held.Run));
+
+            // Such a run is not resumed. Its undo deletes the files that it copied, and the command is repeated.
             await Lab.ExecCheckedAsync(Member, "rm", $"{Data}/fill");
-            Assert.Equal(
-                DrRunStatus.Succeeded,
-                Assert.Single(
-                    _fixture.Session.Run("Get-DrRun | Resume-DrRun -Confirm:$false").Require().As<DrRun>()).Status);
+            _fixture.Session.Run("param($id) Undo-DrRun $id -Confirm:$false", abandoned.Id).Require();
+            Assert.Equal(DrRunStatus.Succeeded, Assert.Single(Restore().Require().As<DrRun>()).Status);
             await IsBackAsync();
         }
         finally

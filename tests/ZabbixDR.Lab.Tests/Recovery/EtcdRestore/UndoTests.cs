@@ -112,13 +112,17 @@ public sealed class UndoTests : IAsyncLifetime
             $"resume with: Resume-DrRun {run.Id}. Or undo the run with: Undo-DrRun {run.Id}.",
             said,
             StringComparison.Ordinal);
+
+        // The steps of a member: copy, restore, stop, swap, start, clean up.
+        var swap = $"Keep the old data as {Data}/member.before-{run.Id}, and put the restored data in place";
+        Assert.Contains($"\n  etcd-1: 4 of 6 steps done, the last one done: {swap}", said, StringComparison.Ordinal);
+        Assert.Contains($"\n  etcd-2: 3 of 6 steps done, the last one begun: {swap}", said, StringComparison.Ordinal);
         Assert.Contains(
-            "\n  etcd-1: restored data in place, the old one kept beside it, etcd stopped",
+            "\n  etcd-3: 3 of 6 steps done, the last one done: Stop etcd.service", said, StringComparison.Ordinal);
+        Assert.Contains(
+            $"\n  {_leader}: 1 of 2 steps done, the last one done: Freeze Patroni, and fence it. PostgreSQL continues",
             said,
             StringComparison.Ordinal);
-        Assert.Contains("\n  etcd-2: the exchange of its data was begun, etcd stopped", said, StringComparison.Ordinal);
-        Assert.Contains("\n  etcd-3: old data in place, etcd stopped", said, StringComparison.Ordinal);
-        Assert.Contains($"\n  {_leader}: Patroni frozen, PostgreSQL goes on", said, StringComparison.Ordinal);
 
         // What is said is so.
         await Lab.ExecCheckedAsync("etcd-1", "test", "-d", $"{Data}/member.before-{run.Id}");

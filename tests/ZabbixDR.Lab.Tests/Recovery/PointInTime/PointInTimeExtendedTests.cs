@@ -504,13 +504,16 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
             var full = Fixture.Session.Run(
                 "Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false").SingleError;
 
-            Assert.Equal(("StepFailed", Standby), (full.FullyQualifiedErrorId.Split(',')[0], full.TargetObject));
+            Assert.Equal(("CopyTooLarge", Standby), (full.FullyQualifiedErrorId.Split(',')[0], full.TargetObject));
             Assert.Contains("its files removed", full.Exception.Message, StringComparison.Ordinal);
             await Lab.ExecCheckedAsync(Standby, "sh", "-c", $"! ls -d {folder}/*.new-*");
             await Lab.QueryAsync(Leader, "zabbix", "CREATE TABLE goes_on ()");
+
+            // The run has undone itself.
+            var runs = Fixture.Session.Run("Get-DrRun").Require().As<DrRun>();
+            Assert.Contains(runs, one => one.Status == DrRunStatus.Undone);
+            await LeftNothingAsync();
             await Lab.ExecCheckedAsync(Standby, "rm", $"{folder}/filler");
-            Fixture.Session.Run("Get-DrRun | Where-Object Status -in Failed, Unfinished | Undo-DrRun -Confirm:$false")
-                .Require();
             Fixture.Session.Run(recovery).Require();
             await Lab.WaitHealthyAsync();
             await IsBackAsync();
