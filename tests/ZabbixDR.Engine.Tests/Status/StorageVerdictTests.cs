@@ -73,6 +73,14 @@ public sealed class StorageVerdictTests
         Assert.Contains(finding, check.Finding, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("pgBackRest 2.45", CheckStatus.Pass)]
+    [InlineData("pgBackRest 2.58.0", CheckStatus.Pass)]
+    [InlineData("pgBackRest 2.59.0", CheckStatus.Warn)]
+    [InlineData("pgBackRest 2.60.0dev", CheckStatus.Warn)]
+    public void A_pgBackRest_that_stops_at_the_first_error_is_named(string said, CheckStatus status) =>
+        Assert.Equal(status, AsynchronousArchiving.JudgeVersion(A, said).Status);
+
     [Fact]
     public void The_months_of_a_new_primary_as_a_standby_do_not_lower_the_rate_of_WAL()
     {

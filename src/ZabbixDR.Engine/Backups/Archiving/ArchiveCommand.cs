@@ -25,6 +25,9 @@ internal static partial class ArchiveCommand
     {
         const string Push = "archive-push \"$1\"";
         var waiting = ShellQuoting.Quote([$"stanza={stanza} .*archive-push:(async|local)"]);
+
+        // repo-ls refuses most options of archive-push.
+        var common = string.Join(' ', ProgramAndConfiguration().Matches(pgBackRest).Select(word => word.Value));
         var script = string.Join(
             "; ",
             // The file has the options that leave repositories out. No backup has this folder's files.
@@ -35,7 +38,7 @@ internal static partial class ArchiveCommand
             "old=$(cat $late 2>/dev/null); new=$old",
             "if [ ! \"$(find $late -mmin -1 2>/dev/null)\" ]; then new=",
             $"for r in {string.Join(' ', repositories)}",
-            $"do timeout --foreground -s KILL {LateSeconds} {pgBackRest} --repo=$r repo-ls >/dev/null",
+            $"do timeout --foreground -s KILL {LateSeconds} {common} --repo=$r repo-ls >/dev/null",
             $"[ $? -lt 124 ] || new=\"$new {Without}\"",
             "done",
             // The process that waits holds pgBackRest's lock. Only KILL ends a wait for NFS.
@@ -50,6 +53,9 @@ internal static partial class ArchiveCommand
     public static string? ProgramIn(string? command) => Own().Match(command ?? "") is { Success: true } own
         ? own.Groups[1].Value.Replace(Quote, "'", StringComparison.Ordinal)
         : null;
+
+    [GeneratedRegex(@"^\S+|--(stanza|config[a-z-]*)[= ]\S+")]
+    private static partial Regex ProgramAndConfiguration();
 
     [GeneratedRegex(@"^sh -c 'late=pg_stat_tmp/late-push; .*; exec ([^;]*) \$new archive-push ""\$1""' sh ""%p""$")]
     private static partial Regex Own();

@@ -79,7 +79,7 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
     private bool Agrees(string name, string value) => name switch
     {
         "archive_mode" => ArchivingTarget.IsOn(value),
-        "archive_command" => target.IsPush(value),
+        "archive_command" => target.IsWantedPush(value),
         "archive_timeout" => target.IsTimeout(ArchivingTarget.Seconds(value)),
         "restore_command" => target.IsGet(value),
         _ => value is "replica" or "logical" or "hot_standby",

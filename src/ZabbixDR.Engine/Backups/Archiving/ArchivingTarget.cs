@@ -32,6 +32,10 @@ internal sealed partial record ArchivingTarget(string Stanza, TimeSpan? Timeout)
 
     public bool IsPush(string? command) => Runs(PlainPush(command), "archive-push", "%p");
 
+    /// <summary>Whether an archive_command also has the form that the number of repositories needs.</summary>
+    public bool IsWantedPush(string? command) =>
+        IsPush(command) && (Repositories.Count == 1 || command == PushInsteadOf(command));
+
     /// <summary>The archive_command that should replace one. It keeps the program and options of a right one.</summary>
     public string PushInsteadOf(string? command)
     {

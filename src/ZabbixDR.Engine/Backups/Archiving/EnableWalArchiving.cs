@@ -233,7 +233,7 @@ public sealed class EnableWalArchiving
             var wrong = settings.FirstOrDefault(setting => !(setting.Key switch
             {
                 "archive_mode" => ArchivingTarget.IsOn(setting.Value),
-                "archive_command" => _target.IsPush(setting.Value),
+                "archive_command" => _target.IsWantedPush(setting.Value),
                 "archive_timeout" => _target.IsTimeout(ArchivingTarget.Seconds(setting.Value)),
 
                 // Patroni sets restore_command only on a server in recovery.

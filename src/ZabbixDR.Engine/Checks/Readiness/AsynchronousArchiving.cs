@@ -12,6 +12,9 @@ internal sealed class AsynchronousArchiving : NodeCheck
 {
     private const string Expected = "archive-async=y";
 
+    // Its asynchronous process exits at the first error (cmdArchivePushAsync in push.c).
+    private static readonly Version s_firstThatStops = new(2, 59);
+
     public override string Id => "repository.archive-async";
 
     public override string Title => "A repository that fails does not keep WAL from the others";
@@ -37,14 +40,33 @@ internal sealed class AsynchronousArchiving : NodeCheck
         var archiver = await context.Deployment.Postgres.GetArchiverAsync(node, cancellation).ConfigureAwait(false);
         var numbers = context.Deployment.Topology.PgBackRest!.Repositories.Select(one => one.Number);
         var target = new ArchivingTarget(stanza, null) { Repositories = [.. numbers] };
-        return archiver.ArchiveCommand == target.PushInsteadOf(archiver.ArchiveCommand)
-            ? Verdict.Pass(node.Name, Expected, Expected)
-            : Verdict.Warn(
+        if (!target.IsWantedPush(archiver.ArchiveCommand))
+        {
+            return Verdict.Warn(
                 node.Name,
                 "an archive_command with a time limit for each repository",
                 archiver.ArchiveCommand ?? "none",
                 "while one repository hangs, the others get no WAL either",
                 "Run Enable-PgWalArchiving.");
+        }
+
+        var version = await node.RunAsync(new ObservingCommand("pgbackrest", "version"), cancellation)
+            .ConfigureAwait(false);
+        return JudgeVersion(node.Name, version.Output.Trim());
+    }
+
+    /// <summary>Evaluates the output of <c>pgbackrest version</c>.</summary>
+    internal static DrCheck JudgeVersion(string node, string said)
+    {
+        var number = string.Concat(said.Split(' ')[^1].TakeWhile(sign => sign is '.' or (>= '0' and <= '9')));
+        return Version.TryParse(number, out var version) && version < s_firstThatStops
+            ? Verdict.Pass(node, Expected, Expected)
+            : Verdict.Warn(
+                node,
+                $"pgBackRest before {s_firstThatStops}",
+                said,
+                $"{said} stops at the first segment that a repository refuses, so the others get no later WAL",
+                "Remove a repository that fails from the topology, and run Install-PgBackRestConfiguration.");
     }
 
     protected override IReadOnlyList<INode> Nodes(CheckContext context) => context.Servers;

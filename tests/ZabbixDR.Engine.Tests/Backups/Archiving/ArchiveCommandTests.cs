@@ -55,13 +55,30 @@ public sealed class ArchiveCommandTests : IDisposable
         Assert.Equal($"{program} archive-push \"%p\"", new ArchivingTarget("z", null).PushInsteadOf(command));
     }
 
+    [Fact]
+    public void The_question_to_a_repository_has_only_options_that_it_takes() => Assert.Contains(
+        " /pgbackrest --config=/z --stanza z --repo=$r repo-ls",
+        ArchiveCommand.For("/pgbackrest --process-max=4 --config=/z --stanza z --archive-async", "z", [1, 2]),
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void A_plain_command_is_wanted_only_with_one_repository()
+    {
+        const string Plain = "pgbackrest --stanza=z archive-push %p";
+        var one = new ArchivingTarget("z", null);
+        var two = one with { Repositories = [1, 2] };
+
+        Assert.Equal((true, false), (one.IsWantedPush(Plain), two.IsWantedPush(Plain)));
+    }
+
     private (int Code, string Calls) Run()
     {
         var calls = Path.Combine(_data, "calls");
         Directory.CreateDirectory(Path.Combine(_data, "pg_stat_tmp"));
         File.WriteAllText(Path.Combine(_data, "push"), Program);
         File.Delete(calls);
-        var command = ArchiveCommand.For("sh push", Path.GetFileName(_data), [1, 2])
+        var command = ArchiveCommand.For("PROGRAM", Path.GetFileName(_data), [1, 2])
+            .Replace("PROGRAM", "sh push", StringComparison.Ordinal)
             .Replace("%p", "pg_wal/A", StringComparison.Ordinal);
         using var shell = Process.Start(new ProcessStartInfo("sh", ["-c", command]) { WorkingDirectory = _data })!;
         shell.WaitForExit();
