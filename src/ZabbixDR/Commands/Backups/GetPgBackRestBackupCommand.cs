@@ -127,7 +127,8 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
 
     // If a repository could not be read, the set may be there.
     private Action<string> TellMissing(StanzaContent content) =>
-        content.Failures.Count > 0 ? _ => { } : label => WriteFailure(ReadBackups.BackupMissing(null, label));
+        content.Failures.Count > 0 ? _ => { }
+    : label => WriteFailure(ReadBackups.BackupMissing(null, label));
 
     private async Task<StanzaContent> ReadAsync(CancellationToken cancellation)
     {

@@ -73,7 +73,7 @@ public abstract class RunCmdlet : ArchiveCmdlet
     /// Creates a sink for steps. It shows the total progress, and a line for each step that has ended. The host shows
     /// these lines, and <c>6></c> redirects them.
     /// </summary>
-    private Action<DrStepResult> Steps(IProgress<Engine.OperationProgress> progress)
+    private Action<DrStepResult> Steps(PipelineProgress progress)
     {
         var pipeline = SynchronizationContext.Current!;
         return step =>
