@@ -36,7 +36,7 @@ if (args is ["--help"] or ["-h"])
           --rounds N       how many pairs of runs; 5 by default, and one before that is thrown away
           --gib N          recovery: how much the database is made to grow first; not at all by default
           --xfs            recovery: the data is moved to XFS first, which has reflinks
-          --rival COMMAND  recovery: a shell command, run in turn with ours, that recovers to the time in $TARGET
+          --rival COMMAND  recovery: a shell command, run after ours, that recovers to the time in $TARGET
         """);
     return 0;
 }

@@ -60,11 +60,14 @@ internal static class RecoveryBenchmark
         await lab.WaitHealthyAsync();
         var leader = await lab.LeaderAsync();
         await lab.QueryAsync(leader, "zabbix", $"CREATE TABLE IF NOT EXISTS filler AS {Rows} LIMIT 0");
+        string[] psql = ["runuser", "-u", "postgres", "--", "psql", "-Xqd", "zabbix", "-c"];
         for (var gibibyte = 1; gibibyte <= gibibytes; gibibyte++)
         {
-            string[] psql = ["runuser", "-u", "postgres", "--", "psql", "-Xqd", "zabbix", "-c"];
             await lab.ExecCheckedAsync(leader, [.. psql, $"INSERT INTO filler {Rows}"], s_limit);
         }
+
+        // Otherwise autovacuum writes gigabytes of WAL during the first round, which only that round has to replay.
+        await lab.ExecCheckedAsync(leader, [.. psql, "VACUUM ANALYZE filler"], s_limit);
     }
 
     private static async Task<(List<TimeSpan> Outages, List<TimeSpan> Served)> MeasureAsync(

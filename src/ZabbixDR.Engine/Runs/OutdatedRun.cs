@@ -50,7 +50,7 @@ internal static class OutdatedRun
             $"Planning the undo of run {plan.Id}",
             Finding(plan),
             $"Import that version in a new session, and run Undo-DrRun {plan.Id} there. If you do not have it, "
-                + "roll back the steps that have begun by hand, in this order. Then give the run up with Remove-DrLock."
+                + "roll back the steps that have begun by hand, in this order. Then abandon the run with Remove-DrLock."
                 + string.Concat(byHand));
     }
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Pipeline.Output;
 
 namespace ZabbixDR.Pipeline.Cmdlets;
 
