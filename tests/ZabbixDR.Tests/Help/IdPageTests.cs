@@ -36,7 +36,7 @@ public sealed partial class IdPageTests
     public void Every_released_check_is_on_the_page(string list)
     {
         var released = Directory.GetDirectories(Path.Combine(s_root, "tests", "Released"))
-            .SelectMany(release => File.ReadLines(Path.Combine(release, list))).ToList();
+            .SelectMany(release => Directory.GetFiles(release, list)).SelectMany(File.ReadLines).ToList();
 
         Assert.NotEmpty(released);
         Assert.Empty(released.Except(Ids("checks.md")));

@@ -30,7 +30,7 @@ internal static partial class RunbookHtml
             {EmbeddedText.Read("runbook.css")}</style>
             </head>
             <body>
-            {Comment().Replace(body, "<i>$0</i>")}</body>
+            {Comment().Replace(body, comment => $"<i>{comment}</i>")}</body>
             </html>
 
             """;

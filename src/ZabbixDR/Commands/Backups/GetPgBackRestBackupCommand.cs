@@ -126,13 +126,8 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
     }
 
     // If a repository could not be read, the set may be there.
-    private Action<string> TellMissing(StanzaContent content) => label =>
-    {
-        if (content.Failures.Count == 0)
-        {
-            WriteFailure(ReadBackups.BackupMissing(null, label));
-        }
-    };
+    private Action<string> TellMissing(StanzaContent content) =>
+        label => { if (content.Failures.Count == 0) WriteFailure(ReadBackups.BackupMissing(null, label)); };
 
     private async Task<StanzaContent> ReadAsync(CancellationToken cancellation)
     {

@@ -50,6 +50,7 @@ internal static class SimulatedLooks
                 int.Parse(skip["skip=".Length..], CultureInfo.InvariantCulture))),
             ("tail", [_, _, _, var bytes, _, var from]) => Ok(Rest(
                 node.Files.Text(from) ?? "", int.Parse(bytes["--bytes=+".Length..], CultureInfo.InvariantCulture) - 1)),
+            ("pgbackrest", [.., "repo-ls", "backup"]) => Ok(),
             ("pgbackrest", [.., "info"]) =>
                 new(55, "", "ERROR: [055]: unable to load info file: the simulation has no repository\n"),
             (SimulatedPostgres.Bin + "/pg_controldata", ["-D", var data]) => SimulatedPostgres.Control(node, data),
