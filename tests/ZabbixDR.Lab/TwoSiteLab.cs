@@ -186,7 +186,11 @@ public sealed class TwoSiteLab
 
     /// <summary>Lets the management host reach all ports, or closes them again, where hosts have a firewall.</summary>
     public Task SetFirewallAsync(bool isOpen) => Task.WhenAll(Hosts.Where(_ => Plan.Generation.IsReference)
-        .Select(host => ExecCheckedAsync(host.Name, "systemctl", isOpen ? "stop" : "start", "nftables")));
+        .Select(host => ExecCheckedAsync(
+            host.Name,
+            "sh", "-c",
+            // systemd refuses the sixth start within ten seconds.
+            isOpen ? "systemctl stop nftables" : "systemctl reset-failed nftables; systemctl start nftables")));
 
     /// <summary>Stops a host's sshd in mid-flight: connections open and nothing is ever said on them.</summary>
     public Task HangAsync(string host)

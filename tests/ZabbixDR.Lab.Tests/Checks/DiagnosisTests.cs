@@ -36,7 +36,8 @@ public sealed class DiagnosisTests(LabFixture fixture)
     }
 
     [Theory]
-    [InlineData("chown root /mnt/backup/pgbackrest", "chown postgres /mnt/backup/pgbackrest", "storage.owner-differs")]
+    [InlineData(
+        "chown root:root /mnt/backup/pgbackrest", "chown postgres: /mnt/backup/pgbackrest", "storage.owner-differs")]
     [InlineData($"chown root {Stanza}", $"chown postgres {Stanza}", "storage.owner-differs")]
     [InlineData(
         "mount -t tmpfs -o size=20m tmpfs /mnt/backup; install -d -o postgres /mnt/backup/pgbackrest",
