@@ -11,21 +11,24 @@ internal sealed class FrontendApi(TwoSiteLab lab)
     // A user needs a password that is hard to guess.
     public const string Password = "Rack-7-of-Vienna";
 
-    // Zabbix 6.0 takes the token only in the body.
+    // Zabbix 6.0 takes the token only in the body. The parameters may be longer than an argument can be.
     private const string Script =
         """
         ask() {
-            curl -sk --fail -H 'Content-Type: application/json-rpc' "https://$address/api_jsonrpc.php" \
-                -d "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"$1\",\"params\":$2$auth}"
+            printf '{"jsonrpc":"2.0","id":1,"method":"%s","params":%s%s}' "$1" "$2" "$auth" |
+                curl -sk --fail -H 'Content-Type: application/json-rpc' "https://$address/api_jsonrpc.php" \
+                    --data-binary @-
         }
-        address=$1 auth=
+        address=$1 auth= parameters=$(cat)
         until answer=$(ask user.login "$2") && token=$(echo "$answer" | grep -o '"result":"[^"]*'); do
             sleep 0.5
         done
         token=${token##*\"}
         auth=",\"auth\":\"$token\""
-        ask "$3" "$4"
+        ask "$3" "$parameters"
         """;
+
+    private static readonly object[] s_linuxServers = [new { groupid = "2" }];
 
     public Task StartAsync() => lab.ExecCheckedAsync(Host, "sh", "-c", $"systemctl start {Units}");
 
@@ -37,20 +40,42 @@ internal sealed class FrontendApi(TwoSiteLab lab)
         var login = JsonSerializer.Serialize(
             new { username = user ?? "Admin", password = user is null ? "zabbix" : Password });
         var address = lab.Plan.Host(Host).Address;
-        var said = await lab.ExecCheckedAsync(Host, "sh", "-c", Script, "sh", address, login, method, parameters);
+        var said = await lab.ExecCheckedAsync(
+            Host, ["sh", "-c", Script, "sh", address, login, method], TimeSpan.FromMinutes(3), parameters);
         using var answer = JsonDocument.Parse(said.Output);
         return answer.RootElement.TryGetProperty("result", out var result)
             ? result.Clone()
             : throw new InvalidOperationException($"{method} {parameters}: {said.Output}");
     }
 
+    /// <summary>Whether it is Zabbix 6.0, whose API differs for proxies and template groups.</summary>
+    public async Task<bool> IsZabbix6Async() =>
+        await lab.QueryAsync(
+            await lab.LeaderAsync(),
+            "zabbix",
+            $"SELECT mandatory < 6020000 FROM {lab.Plan.Generation.ZabbixSchema}.dbversion") == "t";
+
     /// <summary>Makes an object, and returns its id.</summary>
-    public async Task<string> CreateAsync(string kind, string parameters)
+    public async Task<string> CreateAsync(string kind, string parameters) =>
+        (await CreateAsync(kind, [parameters])).Single();
+
+    /// <summary>Makes objects in one transaction, and returns their ids.</summary>
+    public async Task<string[]> CreateAsync(string kind, IEnumerable<string> parameters)
     {
-        var made = await AskAsync($"{kind}.create", parameters);
-        return made.EnumerateObject().Single().Value[0].GetString()!;
+        var made = await AskAsync($"{kind}.create", $"[{string.Join(',', parameters)}]");
+        return [.. made.EnumerateObject().Single().Value.EnumerateArray().Select(id => id.ToString())];
     }
 
-    /// <summary>Deletes an object.</summary>
-    public Task DeleteAsync(string kind, string id) => AskAsync($"{kind}.delete", $"""["{id}"]""");
+    /// <summary>Makes hosts in the group "Linux servers", and returns their ids.</summary>
+    public Task<string[]> CreateHostsAsync(params IEnumerable<string> names) => CreateAsync(
+        "host", names.Select(name => JsonSerializer.Serialize(new { host = name, groups = s_linuxServers })));
+
+    /// <summary>Makes an item that <see cref="Trapper"/> can send to, and returns its id.</summary>
+    public Task<string> CreateTrapperItemAsync(string hostId, string key, int valueType = 3) => CreateAsync(
+        "item",
+        JsonSerializer.Serialize(new { hostid = hostId, name = key, key_ = key, type = 2, value_type = valueType }));
+
+    /// <summary>Deletes objects in one transaction.</summary>
+    public Task DeleteAsync(string kind, params string[] ids) =>
+        AskAsync($"{kind}.delete", JsonSerializer.Serialize(ids));
 }

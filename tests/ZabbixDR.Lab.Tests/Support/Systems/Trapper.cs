@@ -1,0 +1,43 @@
+namespace ZabbixDR.Lab.Tests;
+
+/// <summary>Sends values to items of the type "Zabbix trapper", as zabbix_sender does.</summary>
+internal static class Trapper
+{
+    /// <summary>The host from which values are sent.</summary>
+    public const string Sender = "zbx-siteA";
+
+    /// <summary>Python: <c>send</c> returns whether a server or proxy has taken a value.</summary>
+    public const string Functions =
+        """
+        import json, socket, struct, sys, time
+        def send(address, port, host, key, value):
+            data = [{"host": host, "key": key, "value": value}]
+            body = json.dumps({"request": "sender data", "data": data}).encode()
+            try:
+                link = socket.create_connection((address, port))
+            except OSError:
+                return False
+            with link:
+                link.sendall(b"ZBXD\1" + struct.pack("<Q", len(body)) + body)
+                return b"processed: 1" in link.makefile("rb").read()
+        """;
+
+    private const string Script =
+        $"""
+        {Functions}
+        while not any(send(address, 10051, *sys.argv[1:4]) for address in sys.argv[4:]):
+            time.sleep(0.5)
+        """;
+
+    /// <summary>Sends a value to the active server, once that knows the item.</summary>
+    public static async Task SendAsync(TwoSiteLab lab, string host, string key, string value)
+    {
+        await ReloadServersAsync(lab);
+        var servers = lab.Plan.WithRole(LabPlan.ZabbixRole).Select(server => server.Address);
+        await lab.ExecCheckedAsync(Sender, ["python3", "-c", Script, host, key, value, .. servers]);
+    }
+
+    /// <summary>Has the active server read its configuration now. The standby refuses.</summary>
+    public static Task ReloadServersAsync(TwoSiteLab lab) => Task.WhenAll(lab.Plan.WithRole(LabPlan.ZabbixRole)
+        .Select(server => lab.ExecAsync(server.Name, "zabbix_server", "-R", "config_cache_reload")));
+}
