@@ -11,4 +11,8 @@ internal static class EmbeddedText
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd();
     }
+
+    /// <summary>Reads SQL as one line, without its lines of comment.</summary>
+    public static string ReadAsLine(string name) => string.Join(
+        ' ', Read(name).Split('\n', StringSplitOptions.TrimEntries).Where(line => line is [not '-', ..]));
 }

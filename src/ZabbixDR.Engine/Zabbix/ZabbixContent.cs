@@ -1,4 +1,5 @@
 using System.Globalization;
+using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Zabbix;
@@ -30,13 +31,15 @@ internal sealed record ZabbixContent(string Version, string Hosts, string Items,
     private static readonly TimeSpan s_tolerance = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// The query for <see cref="Parse"/>. It counts the rows of two tables and reads the newest values of a thousand
-    /// items. Its time hardly grows with the history. Run it as the owner, with Zabbix's schema as search_path.
+    /// The query for <see cref="Parse"/>, on one line. It counts the rows of two tables, and looks for the newest value
+    /// for at most 30 s. Run it as the owner, with Zabbix's schema as search_path.
     /// </summary>
     public static string Query { get; } =
-        $"{ShortWaits}; SELECT (SELECT mandatory FROM dbversion), "
-        + "(SELECT count(*) FROM hosts), (SELECT count(*) FROM items), "
-        + $"coalesce(greatest({NewestOf("history")}, {NewestOf("history_uint")}), 0)";
+        $"{ShortWaits}; {EmbeddedText.ReadAsLine("newest-value.sql")}; SELECT (SELECT mandatory FROM dbversion), "
+        + "(SELECT count(*) FROM hosts), (SELECT count(*) FROM items), current_setting('zabbixdr.newest')";
+
+    /// <summary>Whether the search for the newest value ran out of time, so that there may be a newer one.</summary>
+    public bool MayHaveNewer { get; init; }
 
     /// <summary>The values with names for display.</summary>
     public IEnumerable<KeyValuePair<string, string>> ByName =>
@@ -44,15 +47,21 @@ internal sealed record ZabbixContent(string Version, string Hosts, string Items,
         new("dbversion", Version),
         new("hosts", Hosts),
         new("items", Items),
-        new("newest value", Newest is { } newest ? $"{newest.UtcDateTime:u}" : "none"),
+        new("newest value", Newest is { } newest ? $"{newest.UtcDateTime:u}{OrLater}" : "none"),
     ];
+
+    private string OrLater => MayHaveNewer ? " or later" : "";
 
     /// <summary>Reads the line that psql prints, with fields separated by vertical bars.</summary>
     /// <exception cref="DrException"><c>ContentUnreadable</c>.</exception>
     public static ZabbixContent Parse(string line) =>
-        line.Split('|') is [var version, var hosts, var items, var seconds]
+        line.Split('|') is [var version, var hosts, var items, var seconds, .. var rest]
+            && rest is [] or ["unfinished"]
             && int.TryParse(seconds, CultureInfo.InvariantCulture, out var newest)
             ? new ZabbixContent(version, hosts, items, newest == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(newest))
+            {
+                MayHaveNewer = rest.Length > 0,
+            }
             : throw ContentUnreadable();
 
     /// <summary>A warning if the newest value is later than a target time; null if it is not.</summary>
@@ -84,9 +93,4 @@ internal sealed record ZabbixContent(string Version, string Hosts, string Items,
         "Reading the content of Zabbix's database",
         "the answer has another form than that of Zabbix's tables",
         "Check these tables: dbversion, hosts, items, history and history_uint.");
-
-    // The newest thousand items, each through its index. The tables have no index on the time alone.
-    private static string NewestOf(string table) =>
-        "(SELECT max(last.clock) FROM (SELECT itemid FROM items ORDER BY itemid DESC LIMIT 1000) item, "
-        + $"LATERAL (SELECT clock FROM {table} WHERE itemid = item.itemid ORDER BY clock DESC LIMIT 1) last)";
 }

@@ -20,10 +20,7 @@ namespace ZabbixDR.Engine.Zabbix;
 internal sealed record ZabbixSchema(uint Oid, string Name, bool HasReports, string? Owner)
 {
     /// <summary>The query for <see cref="Parse"/>, on one line.</summary>
-    public static string Query { get; } = string.Join(
-        ' ',
-        EmbeddedText.Read("find-schemas.sql").Split('\n', StringSplitOptions.TrimEntries)
-            .Where(line => line is [not '-', ..]));
+    public static string Query { get; } = EmbeddedText.ReadAsLine("find-schemas.sql");
 
     /// <summary>The name, quoted for SQL.</summary>
     public string Quoted => $"\"{Name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";

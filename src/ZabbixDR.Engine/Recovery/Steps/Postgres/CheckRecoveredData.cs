@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Zabbix;
@@ -30,7 +29,7 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
             Node = server.Node.Name,
             What = "Read Zabbix's version, hosts, items and newest value from the recovered database",
             Why = "This is the last check before Zabbix gets this data. Until here, an undo costs nothing.",
-            Commands = [Question(standalone, postgres).ToString()],
+            Commands = [$"(psql, in database {postgres.Database}) read dbversion, hosts, items and the history tables"],
             Idempotent = true,
             Proof = "The database answers as Zabbix's. A value newer than the target causes a warning.",
             Undo = "Nothing to undo: the step only reads.",
@@ -104,7 +103,4 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
             .ConfigureAwait(false);
         return ZabbixContent.Parse(answer);
     }
-
-    private static ChangingCommand Question(StandaloneServer standalone, PostgresSettings postgres) =>
-        Psql.Command(postgres.User, Psql.Arguments(standalone.Reached, postgres.Database, ZabbixContent.Query));
 }
