@@ -28,10 +28,12 @@ internal static class StandaloneSettings
 
     // Nothing may change the recovered data, or reach other systems. A server ignores the settings of an extension that
     // it does not load. max_worker_processes=0 would stop all of them, but a hot standby needs the primary's value.
+    // An older pg_cron has no switch, and finds no jobs in template1.
     private static readonly string[] s_background =
     [
         "autovacuum=off", "max_logical_replication_workers=0", "timescaledb.max_background_workers=0",
-        "cron.launch_active_jobs=off", "pg_prewarm.autoprewarm=off",
+        "cron.launch_active_jobs=off", "cron.database_name=template1", "pg_partman_bgw.dbname=",
+        "pg_prewarm.autoprewarm=off",
     ];
 
     /// <summary>For a server beside the service: it takes little memory.</summary>
@@ -43,8 +45,10 @@ internal static class StandaloneSettings
 
     /// <summary>
     /// For a server whose data goes into service. It archives nothing, but marks what Patroni's server is to archive.
+    /// The worker of an unknown extension can only read: the module's own sessions override that setting.
     /// </summary>
-    public static IReadOnlyList<string> ForService { get; } = ["archive_mode=on", "fsync=on", "full_page_writes=on"];
+    public static IReadOnlyList<string> ForService { get; } =
+        ["archive_mode=on", "fsync=on", "full_page_writes=on", "default_transaction_read_only=on"];
 
     /// <summary>
     /// For a server whose data is removed. The limit for prepared transactions may have been raised since the backup.
