@@ -61,6 +61,7 @@
         'New-DrPlan'
         'New-DrSudoRule'
         'New-DrTopology'
+        'New-PgRestorePoint'
         'Remove-DrConfigurationBackup'
         'Remove-DrLock'
         'Remove-EtcdMember'

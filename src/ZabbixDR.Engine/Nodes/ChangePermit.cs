@@ -29,5 +29,5 @@ public sealed class ChangePermit
 
     /// <summary>Asks the user whether to go on, with what was found since the consent.</summary>
     public Task<UserAnswer> AskAgainAsync(UserQuestion question) =>
-        _ask?.Invoke(question) ?? Task.FromResult(new UserAnswer(IsYes: true));
+        _ask?.Invoke(question) ?? Task.FromResult(UserAnswer.Assumed);
 }

@@ -41,6 +41,9 @@ public sealed record PgPointInTimeRestore : DrRun
     /// <summary>Facts about the recovered database from before the service used it, by name.</summary>
     public required IReadOnlyDictionary<string, string> Checks { get; init; }
 
+    /// <summary>What came back, what was lost, and what acts in the recovered data or was held back.</summary>
+    public IReadOnlyList<PgRecoveryFinding> Findings { get; init; } = [];
+
     /// <summary>The full backup that was taken afterwards; null if archiving does not work.</summary>
     public required string? Backup { get; init; }
 

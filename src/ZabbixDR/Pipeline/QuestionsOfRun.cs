@@ -26,7 +26,7 @@ internal sealed class QuestionsOfRun(AsyncCmdlet cmdlet)
             answer.SetResult(
                 Confirmation.IsNeeded(cmdlet, cmdlet.MyInvocation, name => cmdlet.GetVariableValue(name))
                     ? Ask(question)
-                    : new UserAnswer(IsYes: true));
+                    : UserAnswer.Assumed);
         }
         catch (PipelineStoppedException)
         {
@@ -43,7 +43,8 @@ internal sealed class QuestionsOfRun(AsyncCmdlet cmdlet)
         Collection<ChoiceDescription> choices =
         [
             new("&Yes", question.Question), new("&No", "Abandon the recovery. The service runs as before."),
-            new($"&{question.Choice}", question.Prompt),
+            .. question.Choice is null ? [] : new ChoiceDescription[] { new($"&{question.Choice}", question.Prompt) },
+            .. question.Options.Select(option => new ChoiceDescription($"&{option.Name}", option.Help)),
         ];
         var text = $"{question.Text}\n{question.Question}";
         var ui = cmdlet.Host.UI;
@@ -52,10 +53,13 @@ internal sealed class QuestionsOfRun(AsyncCmdlet cmdlet)
             ForgetTyped(ui.RawUI);
             return ui.PromptForChoice("", text, choices, defaultChoice: -1);
         });
+        var firstOption = choices.Count - question.Options.Count;
         return chosen switch
         {
             0 => new UserAnswer(IsYes: true),
             1 => new UserAnswer(IsYes: false),
+            _ when chosen >= firstOption =>
+                new UserAnswer(IsYes: false) { Option = question.Options[chosen - firstOption] },
             2 => new UserAnswer(IsYes: false, cmdlet.AskHost(() => Read(ui, question.Prompt))),
 
             // Ctrl+C.

@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
+using ZabbixDR.Engine.Recovery.Steps.Ids;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
@@ -118,6 +119,7 @@ public static class ClusterRestorePlan
                 RestoreBackupSet.Plan(target, target.DataDirectory, postgres.User, restore, set),
                 RecoverToTarget.Plan(target, server, latest),
                 CheckRecoveredData.Plan(target, server, latest, set, postgres),
+                AdvanceIds.Plan(target, server, primary: null),
                 StopStandaloneServer.Plan(target, server),
             ]),
 

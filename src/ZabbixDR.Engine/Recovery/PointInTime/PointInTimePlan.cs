@@ -7,6 +7,7 @@ using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
+using ZabbixDR.Engine.Recovery.Steps.Ids;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
@@ -77,30 +78,36 @@ public static class PointInTimePlan
         var configurationKey = ConfigurationToKeep.Key(deployment);
         var backupNode = RepositoryHost.Of(deployment, set.Repository) ?? target.Node;
         var chosen = request with { Set = set.Label, Repository = set.Repository, Timeline = path.Timeline };
-        var waitForZabbix = zabbix.Count == 0 ? null : WaitForZabbix.Plan();
+        var waitForZabbix = zabbix.Count == 0 || request.LeaveZabbixStopped ? null : WaitForZabbix.Plan();
         var savePasswords = primary is null ? null : SavePasswords.Plan(target.Node, primary.Node, postgres, run);
+        var saveInUse = primary is null ? null : SaveDataInUse.Plan(target, primary.Node, postgres);
+        var advanceIds = AdvanceIds.Plan(target, server, found.StopsFirst ? null : primary!.Node);
         IEnumerable<DrPlanStep?> steps =
         [
             // 1. Prepare, while everything runs.
             primary is null ? null : ArchiveCurrentWal.Plan(primary.Node, postgres, run) with { For = chosen },
             VerifyTargetReachable.Plan(request, path),
             SavePatroniConfiguration.Plan(target.Node, found.Member, configurationKey, found.Configuration, run),
-            .. found.StopsFirst ? [savePasswords, .. Stop(found, postgres)] : Array.Empty<DrPlanStep?>(),
+            .. found.StopsFirst ? [savePasswords, .. Stop(found, postgres, saveInUse)] : Array.Empty<DrPlanStep?>(),
 
             // 2. Restore the backup beside the data in use, and recover it to the target. PostgreSQL runs there without
             //    Patroni and archiving. The user looks at the result.
             Restore(deployment, found, server),
             RecoverToTarget.Plan(target, server, request.Target),
             CheckRecoveredData.Plan(target, server, request.Target, set, postgres),
-            found.StopsFirst ? null : ConfirmExchange.Plan(target, server, primary!.Node, chosen),
+            found.StopsFirst
+                ? ExamineRecoveredData.Plan(target, server, chosen)
+                : ConfirmExchange.Plan(target, server, primary!.Node, chosen),
             found.StopsFirst ? null : VerifyPrimary(found, "verify-primary", SwitchBack(primary!.Node.Name)),
             found.StopsFirst ? null : savePasswords,
             EndRecovery.Plan(target, server),
             primary is null ? null : CarryPasswordsOver.Plan(target, server),
+            PrepareRecoveredData.Plan(target, server, request, stopsZabbix: zabbix.Count > 0),
+            advanceIds,
             StopStandaloneServer.Plan(target, server),
 
             // 3. Stop the service, and exchange the data.
-            .. found.StopsFirst ? [] : Stop(found, postgres),
+            .. found.StopsFirst ? [] : Stop(found, postgres, advanceIds.Again()),
             request.InPlace ? null : MoveOldData(target, postgres),
             request.InPlace ? null : PutCopyInPlace.Plan(target),
 
@@ -112,7 +119,9 @@ public static class PointInTimePlan
             VerifyPatroniConfiguration.Plan(found.Member, configurationKey, found.Configuration),
 
             // 5. Start Zabbix, and Patroni on the replicas.
-            .. zabbix.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp)),
+            .. zabbix.Select(DrPlanStep (server) => request.LeaveZabbixStopped
+                ? LiftFence.Plan(server.Node, server.Unit)
+                : UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp)),
             .. replicas.Select(
                 server => UnfenceUnit.Plan(server.Node, server.Unit, ReplicaCanFollow) with { MayWait = true }),
             found.CommitsNeedStandby ? null : waitForZabbix,
@@ -125,20 +134,23 @@ public static class PointInTimePlan
             .. replicas.Select(
                 server => WaitForReplica.Plan(server.Node, target.Node, set.DatabaseSize) with { MayWait = true }),
             found.CommitsNeedStandby ? waitForZabbix : null,
+            VerifyRecoveredData.Plan(target, postgres),
             CommitTestMessage.Plan([target.Node, .. replicas.Select(server => server.Node)], postgres, run),
             .. FinalSteps.DeleteWorkFiles(target, backupNode),
         ];
         return steps.OfType<DrPlanStep>();
     }
 
-    // Zabbix stops before its database. Patroni's primary stops last, or a standby would promote itself.
-    private static IEnumerable<DrPlanStep?> Stop(PointInTimeFound found, PostgresSettings postgres)
+    // Zabbix stops before its database, and its last ids are read in between. Patroni's primary stops last, or a
+    // standby would promote itself.
+    private static IEnumerable<DrPlanStep?> Stop(PointInTimeFound found, PostgresSettings postgres, DrPlanStep? readIds)
     {
         var (primary, run) = (found.Primary, found.Target.Run);
         return
         [
             .. PlanSteps.InParallel(
                 found.Zabbix.Select(server => Fence(server.Node, server.Unit, run, ZabbixWouldWrite))),
+            readIds,
             VerifyPrimary(found, "verify-primary-last", advice: null),
             .. found.Servers.OrderBy(server => server == primary)
                 .Select(server => Fence(server.Node, server.Unit, run, PatroniWouldStart)),

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.PointInTime.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs.Journals;
@@ -27,6 +28,15 @@ public sealed record PointInTimeRequest(
     /// </summary>
     public bool InPlace { get; init; }
 
+    /// <summary>Whether the escalations and unsent alerts of the recovered data are held back.</summary>
+    public bool HoldAlerts { get; init; }
+
+    /// <summary>Whether the retention jobs and the housekeeper are suspended in the recovered data.</summary>
+    public bool SuspendRetention { get; init; }
+
+    /// <summary>Whether the user starts the Zabbix servers afterwards.</summary>
+    public bool LeaveZabbixStopped { get; init; }
+
     internal RecoverySearch Search => new(Target, Set, Repository, Timeline);
 
     internal override Task<DrPlan> PlanAsync(
@@ -42,8 +52,9 @@ public sealed record PointInTimeRequest(
     internal override bool IsDeclined(DrException failure) =>
         failure.Id == nameof(PointInTimeErrors.ExchangeDeclined);
 
-    // The service was not touched yet, and the copy is gone.
-    internal override bool IsUndoneAfter(DrException failure) => failure.Id == nameof(PointInTimeErrors.CopyTooLarge);
+    // The recovered data is gone or cannot serve, and the old data can.
+    internal override bool IsUndoneAfter(DrException failure) =>
+        failure.Id is nameof(PointInTimeErrors.CopyTooLarge) or nameof(SchemaMismatch.ZabbixSchemaDiffers);
 
     internal override string InsteadOfUndo() =>
         "To get the data from before the recovery back, run Restore-PgPointInTime -Latest -TargetTimeline N. "

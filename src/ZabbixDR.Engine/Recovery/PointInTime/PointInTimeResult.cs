@@ -34,6 +34,7 @@ internal static class PointInTimeResult
             Timeline = int.Parse(facts[PointInTimeFacts.Timeline], CultureInfo.InvariantCulture),
             Checks = checks.ToDictionary(
                 fact => fact.Key[PointInTimeFacts.Check.Length..], fact => fact.Value, StringComparer.Ordinal),
+            Findings = [.. Findings.In(run)],
             Backup = facts.GetValueOrDefault(PointInTimeFacts.Backup),
             KeptData = plan.Steps.OfType<MoveDataAside>().FirstOrDefault()?.Aside,
             Run = run,

@@ -35,15 +35,21 @@ namespace ZabbixDR.Commands.Recovery;
 /// a network. Under Patroni it would lose its target and replay to the end of the archive. PostgreSQL's own log must
 /// say that it stopped at the target. Production keeps running.</item>
 /// <item>You see Zabbix's version, hosts, items and newest value, what the backup found about the page checksums, which
-/// tables come back and which get lost, and a command to inspect the data. You are asked whether to continue. After a
-/// no, the copy is removed.</item>
+/// hosts, templates and tables come back and which get lost, the alerts and retention jobs that will act, and a command
+/// to inspect the data. You are asked whether to continue. After a no, the copy is removed.</item>
+/// <item>Zabbix's ids and the sequences are advanced past those that were given out since the target.</item>
 /// <item>The cutover: the Zabbix servers are stopped, then Patroni and PostgreSQL on every node, the primary last. The
 /// data is swapped by renaming, and Patroni starts. Its keys in etcd stay, so that its configuration is kept and the
 /// old standby cannot become the leader. Only the cutover is an outage: some seconds, however large the database
 /// is.</item>
 /// <item>Zabbix starts. The standbys are rewound, or else rebuilt. A full backup is taken, after which nothing
 /// expires.</item>
+/// <item>What was to come back is looked up in the running service. If it is gone again, the command returns its result
+/// and the error RecoveredDataMissing.</item>
 /// </list>
+/// <para>With -Confirm:$false, the facts of the question are warnings. The result always has them, as Findings. If the
+/// recovered schema is of another Zabbix version than the installed servers, such a run rolls itself back
+/// (ZabbixSchemaDiffers), unless you give -LeaveZabbixStopped.</para>
 /// <para>With -Latest, -StopFirst or -InPlace, or if no server accepts writes, the service is stopped before the
 /// restore, and you are not asked a second time. The outage then lasts for the whole recovery. Zabbix proxies keep
 /// their values during an outage, for one hour by default (ProxyOfflineBuffer). The database roles keep their current
@@ -83,8 +89,13 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Finds the first transaction of the last two hours that deleted hosts, and recovers to just before it.</para>
 /// </example>
 /// <example>
-/// <code>Restore-PgPointInTime -TargetName before-upgrade</code>
-/// <para>Rolls a failed upgrade back to a restore point that you made with pg_create_restore_point().</para>
+/// <code>Restore-PgPointInTime -TargetName before-upgrade -LeaveZabbixStopped</code>
+/// <para>Rolls a failed upgrade back to a restore point of New-PgRestorePoint. You then install the old packages, and
+/// start Zabbix.</para>
+/// </example>
+/// <example>
+/// <code>(Restore-PgPointInTime '2026-03-14 02:40:00+00' -HoldAlerts -SuspendRetention -Confirm:$false).Findings</code>
+/// <para>Recovers without old alerts and without retention, and lists what came back.</para>
 /// </example>
 /// <example>
 /// <code>Restore-PgPointInTime -Latest -Node pg-siteA</code>
@@ -146,6 +157,27 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     [Parameter]
     public SwitchParameter InPlace { get; set; }
 
+    /// <summary>
+    /// Sends none of the escalations, unsent alerts and remote commands in the recovered data. Its open problems stay
+    /// open, without further messages. New problems alert as usual.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter HoldAlerts { get; set; }
+
+    /// <summary>
+    /// Turns off what could delete the recovered data: the retention of pg_partman and TimescaleDB, the jobs of
+    /// pg_cron, and Zabbix's housekeeper. Warnings say how to turn each on again.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter SuspendRetention { get; set; }
+
+    /// <summary>
+    /// Does not start the Zabbix servers afterwards. Use it for data of another Zabbix version: install that version,
+    /// and start them yourself.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter LeaveZabbixStopped { get; set; }
+
     /// <inheritdoc/>
     protected override bool TakesOneInput => true;
 
@@ -159,6 +191,9 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
             Fenced = Fenced,
             StopFirst = StopFirst,
             InPlace = InPlace,
+            HoldAlerts = HoldAlerts,
+            SuspendRetention = SuspendRetention,
+            LeaveZabbixStopped = LeaveZabbixStopped,
         };
         var plan = await PointInTimePlan.MakeAsync(Deployment, request, cancellation);
         await LostSlots.WarnAsync(Deployment, plan, Messages(), cancellation);

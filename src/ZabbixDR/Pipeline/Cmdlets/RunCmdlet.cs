@@ -1,6 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Recovery;
+using ZabbixDR.Engine.Recovery.PointInTime.Examination;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Pipeline.Output;
 
@@ -65,6 +66,11 @@ public abstract class RunCmdlet : ArchiveCmdlet
         await foreach (var task in TasksAfterRun.FindAsync(Deployment, plan, this, cancellation))
         {
             WriteWarning(task);
+        }
+
+        if (MissingData.After(result) is { } missing)
+        {
+            WriteFailure(missing);
         }
 
         return true;

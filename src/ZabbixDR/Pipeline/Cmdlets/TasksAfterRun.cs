@@ -18,6 +18,12 @@ internal static class TasksAfterRun
         RunCmdlet command,
         [EnumeratorCancellation] CancellationToken cancellation)
     {
+        if (plan.Request is PointInTimeRequest { LeaveZabbixStopped: true })
+        {
+            yield return "Zabbix is stopped, and nothing is monitored. Install the version that fits the recovered "
+                + "data, and start the Zabbix servers.";
+        }
+
         switch (plan.Request)
         {
             case PointInTimeRequest { Fenced.Count: > 0 } request:

@@ -1,4 +1,5 @@
-using ZabbixDR.Engine.Recovery.PointInTime;
+using System.Text.Json;
+using ZabbixDR.Engine.Recovery.PointInTime.Examination;
 
 namespace ZabbixDR.Engine.Tests.Recovery.PointInTime;
 
@@ -26,35 +27,70 @@ public sealed class TableDifferenceTests
                 "gets lost:  public.\"a?b|c\"",
                 "public.hosts: about 405 rows then, 12 now",
             ],
-            Describe(Then, Now));
+            Describe(Read(Then), Read(Now)));
+
+        static DataSurvey Read(string json) => Survey(JsonSerializer.Deserialize<SurveyedTable[]>(json)!);
     }
 
     [Fact]
     public void It_names_other_databases_and_their_tables()
     {
-        const string Table = """[{"Name" : "public.t", "Analyzed" : 1, "Live" : 1}]""";
-        var then = new Dictionary<string, string?> { ["zabbix"] = Table, ["grafana"] = "", ["shut"] = Table };
-        var now = new Dictionary<string, string?> { ["grafana"] = Table, ["wiki"] = Table, ["shut"] = null };
+        SurveyedTable[] table = [new("public.t", 1, 1)];
+        var then = new Dictionary<string, SurveyedTable[]?> { ["zabbix"] = table, ["grafana"] = [], ["shut"] = table };
+        var now = new Dictionary<string, SurveyedTable[]?> { ["grafana"] = table, ["wiki"] = table, ["shut"] = null };
 
         Assert.Equal(
             ["comes back: database zabbix", "gets lost:  database wiki, grafana: public.t"],
-            TableDifference.Describe(then, now, "zabbix"));
+            Describe(Survey() with { Tables = then }, Survey() with { Tables = now }));
     }
 
     [Fact]
     public void It_names_five_of_many_tables()
     {
-        var tables = Enumerable.Range(1, 8)
-            .Select(number => $$"""{"Name": "public.p{{number}}", "Analyzed": 1, "Live": 1}""");
-        var then = $"[{string.Join(',', tables)}]";
+        var then = Survey([.. Enumerable.Range(1, 8).Select(number => new SurveyedTable($"public.p{number}", 1, 1))]);
 
         Assert.Equal(
-            "comes back: public.p1, public.p2, public.p3, public.p4, public.p5 and 3 more",
-            Describe(then, "").First());
+            ["comes back: public.p1, public.p2, public.p3, public.p4, public.p5 and 3 more"], Describe(then, Survey()));
     }
 
-    private static IEnumerable<string> Describe(string then, string now) => TableDifference.Describe(
-        new Dictionary<string, string?> { ["zabbix"] = then },
-        new Dictionary<string, string?> { ["zabbix"] = now },
-        "zabbix");
+    [Fact]
+    public void Partitions_and_chunks_count_for_their_table_and_a_compressed_chunk_has_lost_no_rows()
+    {
+        const string Chunk = "_timescaledb_internal._hyper_1_";
+        SurveyedTable[] both = [new("public.log", 0, 0), new("public.history", 0, 0)];
+        var then = Survey(
+        [
+            .. both, new("public.log_p1", 50, 0, "public.log"), new("public.log_p2", 50, 0, "public.log"),
+            new($"{Chunk}1_chunk", 900, 0, "public.history"),
+            new("public.trends", 0, 0), new("public.trends_p1", 0, 0, "public.trends"),
+        ]);
+        var now = Survey(
+        [
+            .. both, new($"{Chunk}1_chunk", 0, 0, "public.history"), new($"{Chunk}2_chunk", 0, 5, "public.history"),
+        ]);
+
+        Assert.Equal(
+            [
+                "comes back: public.log (2 partitions), public.trends",
+                "gets lost:  public.history (1 chunk)",
+                "public.log: about 100 rows then, 0 now",
+            ],
+            Describe(then, now));
+    }
+
+    [Fact]
+    public void A_partition_that_came_back_and_was_dropped_again_is_missing()
+    {
+        SurveyedTable table = new("public.log", 0, 0), partition = new("public.log_p1", 0, 0, "public.log");
+        var notes = new ExaminedData(Survey(table, partition), Survey(table), "zabbix").Note(new(false, false));
+
+        Assert.Empty(notes.MissingIn(Survey(table, partition), "zabbix"));
+        Assert.Equal(["public.log (1 partition)"], notes.MissingIn(Survey(table), "zabbix"));
+    }
+
+    private static DataSurvey Survey(params SurveyedTable[] tables) =>
+        new(new Dictionary<string, SurveyedTable[]?> { ["zabbix"] = tables }, new ZabbixSurvey(), []);
+
+    private static IEnumerable<string> Describe(DataSurvey then, DataSurvey now) =>
+        TableDifference.Describe(then, now, "zabbix").Select(finding => finding.Text);
 }

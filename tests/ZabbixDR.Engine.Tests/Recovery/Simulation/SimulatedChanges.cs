@@ -95,6 +95,8 @@ internal static class SimulatedChanges
             case ("psql", _) when SimulatedPostgres.IsOwn(arguments):
                 return SimulatedPostgres.Ask(node, arguments);
             case ("psql", [.., "-c", ArchivedWal.Query]):
+            case ("psql", _) when input is not null:
+                // A script reads the catalog, which has no database and none of Zabbix's tables.
                 return SimulatedLooks.Ok();
             case ("psql", _):
                 return node.Deployment.Patroni.Commit(node) is { } position

@@ -14,6 +14,7 @@ using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
+using ZabbixDR.Engine.Recovery.Steps.Ids;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
@@ -190,6 +191,8 @@ internal static class SimulatedPlans
                     step => step is not (RecoverToTarget
                         or CheckRecoveredData
                         or EndRecovery
+                        or PrepareRecoveredData
+                        or AdvanceIds
                         or VerifyServersStopped
                         or StopStandaloneServer)),
             ],

@@ -374,7 +374,7 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
     // Lines of the journal: 2 a step that does something, 1 a step that was done already, and the plan, the lock
     // and the end. The last but one is the outcome of the last step; the run's end follows at once, and there is
     // nothing to go on with.
-    public static TheoryData<int> Lines => [.. JournalLines.UpTo(53, 26, 32, 49)];
+    public static TheoryData<int> Lines => [.. JournalLines.UpTo(67, 11, 50, 61)];
 
     // From another host right after a step was done, which the nodes do not know yet: the server has recovered, the
     // timeline is archived, the set is made.
@@ -387,7 +387,7 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
         var target = await LoseAsync();
         await KilledOperator.RunAsync(
             Lab, StateFolder, $"Restore-PgPointInTime -TargetTime '{target:O}' -Confirm:$false", line);
-        if (line is 26 or 32 or 49)
+        if (line is 11 or 50 or 61)
         {
             AnotherOperator();
         }

@@ -35,6 +35,11 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         await planted.WereNotRunAsync();
         await Lab.WaitHealthyAsync();
 
+        // A script gets the facts of the question, and all of them could be read in spite of the planted functions.
+        Assert.Equal([$"public.{Table}"], result.Findings.Single(finding => finding.Id == "tables.back").Names);
+        Assert.DoesNotContain(result.Findings, finding => finding.Id is "unread" or "ids" or "schema");
+        Assert.All(result.Findings, finding => Assert.Contains(finding.Text, run.Warnings));
+
         // The last row that was committed by then is there, and the next one is not: PostgreSQL's own words
         // tell the times of both.
         var rows = (await Lab.QueryAsync(Leader, "zabbix", $"SELECT n || '|' || at FROM {Table} ORDER BY n"))

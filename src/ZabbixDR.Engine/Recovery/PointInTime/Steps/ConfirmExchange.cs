@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.PointInTime.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
@@ -8,18 +9,22 @@ namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
 
 /// <summary>
 /// Shows what the recovered data is, and asks whether it takes the place of the data in use. The user may also let it
-/// recover further.
+/// recover further, hold back its alerts, and suspend its retention jobs.
 /// </summary>
-internal sealed record ConfirmExchange : StandaloneServerStep
+internal sealed record ConfirmExchange : ExaminingStep
 {
-    // The user may look at the data for hours, or sleep over it.
-    private static readonly TimeSpan s_limit = TimeSpan.FromDays(7);
+    private static readonly UserOption s_hold = new("Hold alerts", "Send none of the escalations and unsent alerts.");
+    private static readonly UserOption s_suspend =
+        new("Retention off", "Suspend the retention jobs and Zabbix's housekeeper.");
+
     private static readonly TimeSpan s_query = TimeSpan.FromMinutes(1);
 
     private StepState _look = StepState.NotDone("nobody has confirmed it yet");
 
     public required string Primary { get; init; }
-    public required PointInTimeRequest Request { get; init; }
+
+    /// <summary>Whether a later step can hold alerts and retention back. Plans of earlier versions have none.</summary>
+    public bool HasOptions { get; init; }
 
     /// <param name="server">The server to recover.</param>
     /// <param name="standalone">The server on the recovered data.</param>
@@ -37,10 +42,11 @@ internal sealed record ConfirmExchange : StandaloneServerStep
             Idempotent = true,
             Proof = "You have answered with yes. With -Confirm:$false, nobody is asked.",
             Undo = "Nothing to undo: the step only asks.",
-            TimeLimit = s_limit,
+            TimeLimit = Patience,
             Server = standalone,
             Primary = primary.Name,
             Request = request,
+            HasOptions = true,
         };
 
     public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(_look);
@@ -52,23 +58,25 @@ internal sealed record ConfirmExchange : StandaloneServerStep
         var target = await recovery.ReadTargetAsync(cancellation).ConfigureAwait(false);
         var (schema, _) = await DrException.TryAsync(() => FindSchemaAsync(s_query, cancellation))
             .ConfigureAwait(false);
+        var chosen = Requested;
         while (true)
         {
-            var differences = await CompareTables.RunAsync(Server, Changed, RunNodes.Change(Primary), cancellation)
-                .ConfigureAwait(false);
+            var primary = new QueriedServer(RunNodes.Change(Primary), Server.Settings);
+            var inUse = await DataSurvey.ReadAsync(primary, cancellation).ConfigureAwait(false);
+            var data = await ExamineAsync(inUse, cancellation).ConfigureAwait(false);
             var last = await recovery.ReadLastCommitAsync(cancellation).ConfigureAwait(false);
-            var question = Describe(target, last, differences, schema?.Owner ?? "");
-            var answer = await RunNodes.Permit.AskAgainAsync(question).WaitAsync(cancellation).ConfigureAwait(false);
+            var answer = await AskAsync(Describe(target, last, data, chosen, schema?.Owner ?? ""), cancellation)
+                .ConfigureAwait(false);
             if (answer.IsYes)
             {
-                var confirmed = StepState.Done($"{target}; {string.Join("; ", differences)}");
-                _look = target == Request.Target
-                    ? confirmed
-                    : confirmed with
-                    {
-                        Facts = new Dictionary<string, string> { [PointInTimeFacts.LaterTarget] = target.Value! },
-                    };
+                await AcceptAsync(data, chosen, answer).ConfigureAwait(false);
                 return;
+            }
+
+            if (answer.Option is { } option)
+            {
+                chosen = option == s_hold ? chosen with { HoldAlerts = true } : chosen with { SuspendRetention = true };
+                continue;
             }
 
             var later = answer.Text ?? throw PointInTimeErrors.ExchangeDeclined(Node, What);
@@ -83,24 +91,47 @@ internal sealed record ConfirmExchange : StandaloneServerStep
                 messages?.Report(new OperationMessage(IsWarning: true, mistyped.Message));
             }
         }
+
+        async Task AcceptAsync(ExaminedData data, CutoverNotes choices, UserAnswer answer)
+        {
+            var findings = data.Describe(choices);
+            messages.Warn(answer.IsAssumed ? findings : []);
+            if (answer.IsAssumed && WouldStopMonitoring(data))
+            {
+                throw data.Mismatch!.ZabbixSchemaDiffers(Node);
+            }
+
+            await NoteAsync(data, choices, cancellation).ConfigureAwait(false);
+            var confirmed = StepState.Done($"{target}; {Findings.Summary(findings)}");
+            var facts = new Dictionary<string, string> { [PointInTimeFacts.LaterTarget] = target.Value! };
+            _look = (target == Request.Target ? confirmed : confirmed with { Facts = facts }).With(findings);
+        }
     }
 
     // A primary whose clock was ahead for a moment ends the recovery early. The last commit shows that.
     private UserQuestion Describe(
-        RecoveryTarget target, DateTimeOffset? last, IEnumerable<string> differences, string owner)
+        RecoveryTarget target, DateTimeOffset? last, ExaminedData data, CutoverNotes chosen, string owner)
     {
+        var findings = data.Describe(chosen);
+        var differs = findings.Any(finding => finding.Id.EndsWith(".back", StringComparison.Ordinal));
         string[] lines =
         [
             $"The data is on {Node}, recovered to {target}. Nothing was stopped yet.",
             .. last is { } commit ? new[] { $"  last commit: {commit.UtcDateTime:u}" } : [],
-            .. differences.Select(line => $"  {line}"),
+            .. differs ? [] : new[] { "  no table, host or template was found that comes back" },
+            .. findings.Select(finding => $"  {finding.Text}"),
             $"  inspect it: {Look(Server, owner)}",
+            .. Advice(data),
         ];
+        UserOption?[] options = [chosen.HoldAlerts ? null : s_hold, chosen.SuspendRetention ? null : s_suspend];
         return new UserQuestion(
             SafeText.Of(string.Join('\n', lines)),
             "Stop Zabbix and PostgreSQL now, and put this data in place?",
             "Later target",
-            "Later time with offset, such as 2026-03-14 02:45:12+00");
+            "Later time with offset, such as 2026-03-14 02:45:12+00")
+        {
+            Options = HasOptions ? [.. options.OfType<UserOption>()] : [],
+        };
     }
 
     // As the owner of Zabbix's tables. A superuser would run functions of that owner.

@@ -13,6 +13,9 @@ internal abstract record StandaloneServerStep : NodeStep
     /// <summary>The server.</summary>
     public required StandaloneServer Server { get; init; }
 
+    /// <summary>The server, for SQL.</summary>
+    protected QueriedServer Recovered => new(Changed, Server.Reached, IsCopy: true);
+
     public override IEnumerable<Prerequisite> Needs() =>
         [
             new ProgramNeeded(Node!, Server.Settings.User, $"{Server.BinDirectory}/postgres"),

@@ -1,0 +1,74 @@
+using System.Globalization;
+using System.Text;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Runs.Locks;
+
+namespace ZabbixDR.Engine.Backups;
+
+/// <summary>Makes a restore point on the primary, and waits until it is archived.</summary>
+public static class CreateRestorePoint
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Makes it.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="primary">The primary.</param>
+    /// <param name="name">The name of the restore point.</param>
+    /// <param name="limit">The time limit for the archive.</param>
+    /// <param name="permit">The user's confirmation.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    /// <exception cref="DrException"><c>RestorePointNotArchived</c>, and those of the node and psql.</exception>
+    public static async Task<PgRestorePoint> RunAsync(
+        DeploymentSession deployment, INode primary, string name, TimeSpan limit, ChangePermit permit,
+        CancellationToken cancellation)
+    {
+        // With an empty command, PostgreSQL keeps the WAL. Without archive_mode, nothing would seem to wait.
+        var archiver = await deployment.Postgres.GetArchiverAsync(primary, cancellation).ConfigureAwait(false);
+        if (archiver.ArchiveMode == PgArchiveMode.Off)
+        {
+            throw RestorePointNotArchived(primary, name, "archive_mode is off, so it was not made");
+        }
+
+        var changing = await deployment.Nodes.ChangingAsync(primary, permit, cancellation).ConfigureAwait(false);
+        var node = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
+        var postgres = deployment.Topology.Postgres!;
+        var hex = Convert.ToHexString(Encoding.UTF8.GetBytes(name));
+        var psql = Psql.Arguments(
+            postgres,
+            Psql.MaintenanceDatabase,
+            $"SELECT pg_create_restore_point(convert_from(decode('{hex}', 'hex'), 'UTF8'))",
+            "SELECT clock_timestamp()",
+            "SELECT pg_logical_emit_message(true, 'zabbixdr', 'restore point')",
+            "SELECT pg_walfile_name(pg_switch_wal())");
+        var said = (await node.RunAsync(Psql.Command(postgres.User, psql), cancellation).ConfigureAwait(false)).Lines;
+        var waited = ElapsedTimer.StartNew();
+        while ((await deployment.Postgres.GetWaitingWalAsync(primary, cancellation).ConfigureAwait(false))
+            .Any(file => file.Name == said[^1]))
+        {
+            if (waited.Elapsed > limit)
+            {
+                throw RestorePointNotArchived(primary, name, $"it was made, and {said[^1]} is not archived yet");
+            }
+
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
+        }
+
+        return new PgRestorePoint
+        {
+            Name = name,
+            Lsn = PgLsn.Parse(said[0]),
+            Time = DateTimeOffset.Parse(said[1], CultureInfo.InvariantCulture),
+            Node = primary.Name,
+        };
+    }
+
+    /// <error>A restore point cannot be recovered to, because its WAL is not archived.</error>
+    private static DrException RestorePointNotArchived(INode primary, string name, string why) => DrException.Of(
+        DrErrorKind.Precondition,
+        primary.Name,
+        $"Archiving the restore point {name}",
+        why,
+        "Do not rely on it. Debug-DrDeployment finds the cause, and Enable-PgWalArchiving turns archiving on.");
+}

@@ -1,0 +1,94 @@
+using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
+
+/// <summary>What a server has. The same is read from the recovered server and from the one in use.</summary>
+/// <param name="Tables">The tables of each database; null for a database that has not answered.</param>
+/// <param name="Zabbix">What Zabbix's tables contain.</param>
+/// <param name="Unread">What could not be read, each with the reason.</param>
+internal sealed record DataSurvey(
+    IReadOnlyDictionary<string, SurveyedTable[]?> Tables, ZabbixSurvey Zabbix, IReadOnlyList<string> Unread)
+{
+    private static readonly string s_tables = EmbeddedText.Read("list-tables.sql");
+    private static readonly string s_zabbix = EmbeddedText.Read("survey-zabbix.sql");
+
+    /// <summary>The survey of the server in use, for a recovery that stops it first.</summary>
+    public static RunFile<DataSurvey> FileOf(string run) => new(run, "in-use");
+
+    /// <summary>Reads what can be read.</summary>
+    /// <exception cref="DrException">The server does not answer.</exception>
+    public static async Task<DataSurvey> ReadAsync(QueriedServer server, CancellationToken cancellation)
+    {
+        var tables = new Dictionary<string, SurveyedTable[]?>(StringComparer.Ordinal);
+        var unread = new List<string>();
+        foreach (var database in await server.ListDatabasesAsync(cancellation).ConfigureAwait(false))
+        {
+            // It may accept no connections.
+            var (found, why) = await QueriedServer.TryAsync(
+                () => server.ReadAsync<SurveyedTable[]>(database, s_tables, cancellation)).ConfigureAwait(false);
+            tables[database] = why is null ? found ?? [] : null;
+            unread.AddRange(why is null ? [] : [$"database {database} ({why})"]);
+        }
+
+        var (zabbix, failure) = await QueriedServer.TryAsync(
+            () => server.OnZabbixAsync<ZabbixSurvey>(s_zabbix, null, cancellation)).ConfigureAwait(false);
+        unread.AddRange(zabbix?.ListFailures() ?? [$"Zabbix's tables ({failure})"]);
+        return new DataSurvey(tables, zabbix?.Found ?? new ZabbixSurvey(), unread);
+    }
+}
+
+/// <summary>A table, with PostgreSQL's estimates of its rows.</summary>
+/// <param name="Name">Its name, with the schema.</param>
+/// <param name="Analyzed">Its rows by the last ANALYZE.</param>
+/// <param name="Live">Its rows by the statistics of the running server.</param>
+/// <param name="Parent">The table of which it is a partition or chunk; null for none.</param>
+/// <param name="IsUnlogged">Whether a recovery empties it.</param>
+internal sealed record SurveyedTable(
+    string Name, long Analyzed, long Live, string? Parent = null, bool IsUnlogged = false);
+
+/// <summary>An object of Zabbix.</summary>
+/// <param name="Id">Its id.</param>
+/// <param name="Name">Its name.</param>
+/// <param name="State">A short digest of the secrets and rights that it has; null for none.</param>
+internal sealed record ZabbixObject(long Id, string Name, string? State = null);
+
+/// <summary>The results of survey-zabbix.sql. What could not be read is null.</summary>
+internal sealed record ZabbixSurvey
+{
+    public int? Version { get; init; }
+    public IReadOnlyList<ZabbixObject>? Hosts { get; init; }
+    public IReadOnlyList<ZabbixObject>? DiscoveredHosts { get; init; }
+    public IReadOnlyList<ZabbixObject>? Templates { get; init; }
+    public IReadOnlyList<ZabbixObject>? Proxies { get; init; }
+    public IReadOnlyList<ZabbixObject>? Users { get; init; }
+
+    /// <summary>The API tokens that work.</summary>
+    public IReadOnlyList<ZabbixObject>? Tokens { get; init; }
+
+    /// <summary>The maintenance periods that have not expired.</summary>
+    public IReadOnlyList<ZabbixObject>? Maintenances { get; init; }
+
+    /// <summary>The open problems of triggers.</summary>
+    public IReadOnlyList<ZabbixObject>? Problems { get; init; }
+
+    public long? Escalations { get; init; }
+
+    /// <summary>The messages that are not sent yet.</summary>
+    public long? Alerts { get; init; }
+
+    /// <summary>The remote commands that wait for a proxy.</summary>
+    public long? Commands { get; init; }
+
+    /// <summary>The updates of problems whose actions have not run yet.</summary>
+    public long? Updates { get; init; }
+
+    /// <summary>The entries in the housekeeper's queue.</summary>
+    public long? Deletions { get; init; }
+
+    /// <summary>What the housekeeper deletes, each with its period; also null if it deletes nothing.</summary>
+    public IReadOnlyList<string>? Periods { get; init; }
+
+    /// <summary>The partitioned tables that can take no row of the present time; also null if there are none.</summary>
+    public IReadOnlyList<string>? WithoutPartition { get; init; }
+}

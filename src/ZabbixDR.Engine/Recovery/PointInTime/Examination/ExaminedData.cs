@@ -1,0 +1,95 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
+
+/// <summary>The recovered data, compared with the data in use and with the installed Zabbix servers.</summary>
+/// <param name="Then">The recovered data.</param>
+/// <param name="Now">The data in use; null if there was no primary.</param>
+/// <param name="Database">The name of Zabbix's database.</param>
+internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Database)
+{
+    private const string EnabledSubscriptions = "SELECT json_agg(subname) FROM pg_subscription WHERE subenabled";
+
+    public IReadOnlyList<RetentionJob> Jobs { get; init; } = [];
+    public IReadOnlyList<string> Subscriptions { get; init; } = [];
+    public IReadOnlyList<string> Unread { get; init; } = [];
+    public SchemaMismatch? Mismatch { get; init; }
+
+    /// <summary>Examines the recovered server. What cannot be read becomes a finding.</summary>
+    public static async Task<ExaminedData> ReadAsync(
+        QueriedServer copy, DataSurvey? now, IEnumerable<INode> zabbixServers, CancellationToken cancellation)
+    {
+        var then = await DataSurvey.ReadAsync(copy, cancellation).ConfigureAwait(false);
+        var (jobs, unread) = await RetentionJob.FindAsync(copy, cancellation).ConfigureAwait(false);
+        var subscriptions = await copy.ReadAsync<string[]>(Psql.MaintenanceDatabase, EnabledSubscriptions, cancellation)
+            .ConfigureAwait(false);
+        var installed = await SchemaMismatch.ReadInstalledAsync(zabbixServers, cancellation).ConfigureAwait(false);
+        return new ExaminedData(then, now, copy.Settings.Database)
+        {
+            Jobs = jobs,
+            Subscriptions = subscriptions ?? [],
+            Unread = unread,
+            Mismatch = SchemaMismatch.Find(then.Zabbix.Version, now?.Zabbix.Version, installed),
+        };
+    }
+
+    /// <summary>The choices, with what is to come back.</summary>
+    public CutoverNotes Note(CutoverNotes chosen) => chosen with
+    {
+        Tables = Now is null ? [] : TableDifference.OnlyIn(Then, Now, Database),
+        Hosts = ZabbixFindings.OnlyIn(Then.Zabbix.Hosts, Now?.Zabbix.Hosts),
+        Templates = ZabbixFindings.OnlyIn(Then.Zabbix.Templates, Now?.Zabbix.Templates),
+        Jobs = Jobs,
+        Periods = Then.Zabbix.Periods,
+    };
+
+    /// <summary>All findings: first what changes, then what will act or block.</summary>
+    public IReadOnlyList<PgRecoveryFinding> Describe(CutoverNotes chosen) =>
+    [
+        .. Now is null ? [] : ZabbixFindings.Compare(Then.Zabbix, Now.Zabbix),
+        .. Now is null ? [] : TableDifference.Describe(Then, Now, Database),
+        .. Findings.Listing(
+            "tables.unlogged",
+            "unlogged tables, which come back empty:",
+            TableDifference.All(Then, Database).Where(table => table.IsUnlogged).Select(table => table.Name)),
+        .. Acting(chosen),
+        .. Findings.Listing(
+            "partitions.missing",
+            "tables without a partition for the present, where Zabbix can store nothing until you add one:",
+            Then.Zabbix.WithoutPartition ?? []),
+        .. Findings.Listing(
+            "subscriptions", "subscriptions that go on without the changes since the target:", Subscriptions),
+        .. Mismatch is null ? [] : new[] { Mismatch.ToFinding() },
+        .. Findings.Listing(
+            "unread",
+            "not examined:",
+            [.. Then.Unread, .. Unread, .. (Now?.Unread ?? []).Select(what => $"in use, {what}")]),
+    ];
+
+    private IEnumerable<PgRecoveryFinding> Acting(CutoverNotes chosen)
+    {
+        if (ZabbixFindings.Pending(Then.Zabbix) is { } pending)
+        {
+            yield return Findings.Of(
+                "alerts",
+                chosen.HoldAlerts
+                    ? $"will be held back: {pending}"
+                    : $"will be sent, perhaps a second time, unless held back (-HoldAlerts): {pending}");
+        }
+
+        var fate = chosen.SuspendRetention
+            ? "will be suspended:"
+            : "may delete recovered data, unless suspended (-SuspendRetention):";
+        foreach (var finding in Findings.Listing("retention", fate, Jobs.Select(job => job.Name)))
+        {
+            yield return finding;
+        }
+
+        if (ZabbixFindings.Housekeeping(Then.Zabbix) is { } periods)
+        {
+            yield return Findings.Of("housekeeper", $"{fate} Zabbix's housekeeper keeps {periods}");
+        }
+    }
+}

@@ -1,0 +1,72 @@
+using System.Text.Json;
+using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
+
+/// <summary>A job of pg_partman, pg_cron or TimescaleDB that may delete data.</summary>
+/// <param name="Name">What it is, in words.</param>
+/// <param name="Suspend">The statement that suspends it.</param>
+/// <param name="Resume">The statement that resumes it.</param>
+internal sealed record RetentionJob(string Name, string Suspend, string Resume)
+{
+    private const string Owners =
+        """
+        SELECT json_agg(DISTINCT pg_get_userbyid(relowner)) FROM pg_extension extension
+            JOIN pg_depend ON refobjid = extension.oid AND classid = 'pg_class'::regclass AND deptype = 'e'
+            JOIN pg_class own ON own.oid = objid
+        WHERE (extname, relname) IN (('pg_partman', 'part_config'), ('pg_cron', 'job'), ('timescaledb', 'bgw_job'))
+        """;
+
+    // Whoever was granted all privileges on the table can add a trigger, which a superuser must not run.
+    private const string Suspending =
+        """
+        SELECT 'triggers', $$SELECT to_json(set_config('session_replication_role', 'replica', true))$$
+        WHERE current_setting('is_superuser') = 'on'
+        UNION ALL SELECT 'job', (current_setting('zabbixdr.given')::json #>> '{}') || ' RETURNING 1'
+        """;
+
+    private static readonly string s_find = EmbeddedText.Read("find-retention.sql");
+
+    /// <summary>The owner of the table that has the job.</summary>
+    public TableOwner? Owner { get; init; }
+
+    /// <summary>Finds the jobs in all databases of the recovered server.</summary>
+    public static async Task<(IReadOnlyList<RetentionJob> Jobs, IReadOnlyList<string> Unread)> FindAsync(
+        QueriedServer copy, CancellationToken cancellation)
+    {
+        var (jobs, unread) = (new List<RetentionJob>(), new List<string>());
+        foreach (var database in await copy.ListDatabasesAsync(cancellation).ConfigureAwait(false))
+        {
+            var (found, failure) = await QueriedServer.TryAsync(() => FindInAsync(database)).ConfigureAwait(false);
+            jobs.AddRange(found ?? []);
+            unread.AddRange(failure is null ? [] : [$"jobs of database {database} ({failure})"]);
+        }
+
+        return (jobs, unread);
+
+        async Task<List<RetentionJob>> FindInAsync(string database)
+        {
+            var found = new List<RetentionJob>();
+            var roles = await copy.ReadAsync<string[]>(database, Owners, cancellation).ConfigureAwait(false);
+            foreach (var owner in (roles ?? []).Select(role => new TableOwner(database, role)))
+            {
+                var results = await copy.AsOwnerAsync<Dictionary<string, RetentionJob[]>>(
+                    owner, s_find, null, cancellation).ConfigureAwait(false);
+                found.AddRange(results.Found.Values.SelectMany(some => some).Select(job => job with { Owner = owner }));
+                unread.AddRange(results.ListFailures());
+            }
+
+            return found;
+        }
+    }
+
+    /// <summary>Suspends it.</summary>
+    /// <returns>Why that failed; null if it is suspended.</returns>
+    public async Task<string?> SuspendAsync(QueriedServer copy, CancellationToken cancellation)
+    {
+        var (results, failure) = await QueriedServer.TryAsync(
+            () => copy.AsOwnerAsync<JsonElement>(Owner!, Suspending, Suspend, cancellation)).ConfigureAwait(false);
+        return failure ?? results!.Failed.Values.FirstOrDefault();
+    }
+}

@@ -1,0 +1,77 @@
+using System.Globalization;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
+
+/// <summary>
+/// How the databases of two servers differ, and the tables in them, by their names and PostgreSQL's estimates of their
+/// rows. Partitions and chunks count for their parent.
+/// </summary>
+internal static class TableDifference
+{
+    // The numbers are estimates.
+    private const double Fewer = 0.8;
+    private const int MostShrunk = 5;
+
+    /// <summary>Describes the difference.</summary>
+    /// <param name="then">The recovered server.</param>
+    /// <param name="now">The server in use.</param>
+    /// <param name="zabbix">The name of Zabbix's database, which is left out before its tables.</param>
+    public static IEnumerable<PgRecoveryFinding> Describe(DataSurvey then, DataSurvey now, string zabbix)
+    {
+        var (old, current) = (Comparable(then, now, zabbix), Comparable(now, then, zabbix));
+        var rows = Rows(current).ToDictionary(table => table.Name, table => table.Live, StringComparer.Ordinal);
+        var shrunk = Rows(old)
+            .Where(table => rows.TryGetValue(table.Name, out var live) && live < table.Analyzed * Fewer)
+            .OrderByDescending(table => table.Analyzed).Take(MostShrunk);
+        return
+        [
+            .. Findings.Listing("tables.back", "comes back:", Name(OnlyIn(then, now, zabbix))),
+            .. Findings.Listing("tables.lost", "gets lost: ", Name(OnlyIn(now, then, zabbix))),
+            .. shrunk.Select(table => Findings.Of("tables.rows", string.Create(
+                CultureInfo.InvariantCulture,
+                $"{table.Name}: about {table.Analyzed} rows then, {rows[table.Name]} now"))),
+        ];
+    }
+
+    /// <summary>The tables and databases that one server has, and the other has not.</summary>
+    public static IReadOnlyList<SurveyedTable> OnlyIn(DataSurvey one, DataSurvey other, string zabbix) =>
+        [.. Comparable(one, other, zabbix).ExceptBy(Comparable(other, one, zabbix).Select(Key), Key)];
+
+    /// <summary>The tables of a server, with the names that the user sees.</summary>
+    public static IEnumerable<SurveyedTable> All(DataSurvey survey, string zabbix) =>
+        Comparable(survey, survey, zabbix).Concat(survey.Tables.Keys.Select(Database));
+
+    /// <summary>Names tables. Of partitions and chunks, it gives the number.</summary>
+    public static IEnumerable<string> Name(IEnumerable<SurveyedTable> tables) =>
+        tables.GroupBy(table => table.Parent ?? table.Name, StringComparer.Ordinal).Select(family =>
+        {
+            var (kind, count) = (family.Any(IsChunk) ? "chunk" : "partition", family.Count());
+            var parts = count == 1 ? $"1 {kind}" : $"{count} {kind}s";
+            return family.Any(table => table.Parent is null) ? family.Key : $"{family.Key} ({parts})";
+        });
+
+    // Compression empties a chunk, so its estimate says nothing.
+    private static IEnumerable<SurveyedTable> Rows(IEnumerable<SurveyedTable> tables) =>
+        tables.GroupBy(table => table.Parent ?? table.Name, StringComparer.Ordinal)
+            .Where(family => !family.Any(IsChunk))
+            .Select(family => new SurveyedTable(
+                family.Key, family.Sum(table => table.Analyzed), family.Sum(table => table.Live)));
+
+    private static bool IsChunk(SurveyedTable table) =>
+        table.Parent is not null && table.Name.Contains("._hyper_", StringComparison.Ordinal);
+
+    private static string Key(SurveyedTable table) => table.Name;
+
+    private static SurveyedTable Database(string name) => new($"database {name}", 0, 0);
+
+    private static List<SurveyedTable> Comparable(DataSurvey one, DataSurvey other, string zabbix) =>
+    [
+        .. one.Tables.SelectMany(database => other.Tables.TryGetValue(database.Key, out var theirs)
+            ? In(database.Key == zabbix ? "" : $"{database.Key}: ", theirs is null ? null : database.Value)
+            : [Database(database.Key)]),
+    ];
+
+    private static IEnumerable<SurveyedTable> In(string prefix, SurveyedTable[]? tables) => (tables ?? []).Select(
+        table => table with { Name = prefix + table.Name, Parent = table.Parent is { } name ? prefix + name : null });
+}

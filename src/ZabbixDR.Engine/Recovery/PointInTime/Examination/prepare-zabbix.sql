@@ -1,0 +1,17 @@
+-- Parts for run-parts.sql: changes to Zabbix's tables before they serve. Each returns the number of its rows.
+-- zabbixdr.given says which are wanted: Alerts, Housekeeper, Nodes.
+SELECT name, format('WITH changed AS (%s RETURNING 1) SELECT count(*) FROM changed', statement)
+FROM (VALUES
+    -- An escalation that is deleted sends nothing. One that Zabbix cancels would send a notice.
+    ('Alerts', 'Escalations', $$DELETE FROM escalations$$),
+    ('Alerts', 'Alerts', $$UPDATE alerts SET status = 2, error = 'Held back by a point-in-time recovery.'
+        WHERE status IN (0, 3)$$),
+    -- Remote commands for proxies, and updates of problems, which would start escalations. Status 4 is "expired".
+    ('Alerts', 'Tasks', $$UPDATE task SET status = 4 WHERE type IN (2, 4) AND status IN (1, 2)$$),
+    -- The housekeeper also leaves its queue alone for a table whose housekeeping is off.
+    ('Housekeeper', 'Housekeeper', $$UPDATE config
+        SET hk_history_mode = 0, hk_trends_mode = 0, hk_events_mode = 0, hk_services_mode = 0, hk_audit_mode = 0$$),
+    -- A server does not start while its own row says that it runs (ha_check_cluster_config). Status 1 is "stopped".
+    ('Nodes', 'Nodes', $$UPDATE ha_node SET status = 1 WHERE status IN (0, 3)$$)
+) parts (wish, name, statement)
+WHERE (current_setting('zabbixdr.given')::json ->> wish)::boolean

@@ -1,0 +1,42 @@
+-- Parts for run-parts.sql: the properties of ZabbixSurvey. The numbers are those of Zabbix's include/zbxcommon.h,
+-- zbxdbhigh.h and zbxtasks.h, and are the same in 6.0 and 7.0. No statement reads values or events.
+SELECT name, format(
+    $$SELECT coalesce(json_agg(json_build_object('Id', id, 'Name', name,
+        'State', left(encode(sha256(convert_to(state, 'UTF8')), 'hex'), 12))), '[]')
+      FROM (%s) _ (id, name, state)$$, query)
+FROM (VALUES
+    ('Hosts', $$SELECT hostid, host, NULL FROM hosts WHERE status IN (0, 1) AND flags = 0$$),
+    ('DiscoveredHosts', $$SELECT hostid, host, NULL FROM hosts WHERE status IN (0, 1) AND flags = 4$$),
+    ('Templates', $$SELECT hostid, host, NULL FROM hosts WHERE status = 3 AND flags = 0$$),
+    ('Proxies', CASE WHEN to_regclass('proxy') IS NULL
+        THEN $$SELECT hostid, host, NULL FROM hosts WHERE status IN (5, 6)$$
+        ELSE $$SELECT proxyid, name, NULL FROM proxy$$ END),
+    ('Users', $$SELECT userid, username, concat_ws(' ', passwd, roleid, ARRAY(
+        SELECT (usrgrpid, users_status) FROM users_groups JOIN usrgrp USING (usrgrpid) WHERE userid = users.userid
+        ORDER BY usrgrpid)) FROM users$$),
+    ('Tokens', $$SELECT tokenid, name, token FROM token
+        WHERE status = 0 AND token IS NOT NULL AND (expires_at = 0 OR expires_at > extract(epoch FROM now()))$$),
+    ('Maintenances', $$SELECT maintenanceid, name, NULL FROM maintenances
+        WHERE active_till > extract(epoch FROM now())$$),
+    ('Problems', $$SELECT eventid, left(name, 60), NULL FROM problem WHERE source = 0 AND r_eventid IS NULL$$)
+) lists (name, query)
+UNION ALL VALUES
+    ('Version', $$SELECT mandatory FROM dbversion$$),
+    ('Escalations', $$SELECT count(*) FROM escalations$$),
+    ('Alerts', $$SELECT count(*) FROM alerts WHERE status IN (0, 3) AND alerttype = 0$$),
+    ('Commands', $$SELECT count(*) FROM task WHERE type = 2 AND status IN (1, 2)$$),
+    ('Updates', $$SELECT count(*) FROM task WHERE type = 4 AND status IN (1, 2)$$),
+    ('Deletions', $$SELECT count(*) FROM housekeeper$$),
+    ('Periods', $$SELECT json_agg(subject || ' ' || period) FROM config, LATERAL (VALUES
+        ('history', hk_history_mode, CASE hk_history_global WHEN 1 THEN hk_history ELSE 'by item' END),
+        ('trends', hk_trends_mode, CASE hk_trends_global WHEN 1 THEN hk_trends ELSE 'by item' END),
+        ('events', hk_events_mode, hk_events_trigger),
+        ('services', hk_services_mode, hk_services),
+        ('audit', hk_audit_mode, hk_audit)) _ (subject, mode, period) WHERE mode = 1$$),
+    ('WithoutPartition', $$SELECT json_agg(relname) FROM pg_class own
+        JOIN pg_partitioned_table ON partrelid = own.oid AND partstrat = 'r' AND partnatts = 1 AND partdefid = 0
+        JOIN pg_attribute ON attrelid = own.oid AND attnum = partattrs[0] AND attname = 'clock'
+        WHERE relnamespace = current_setting('zabbixdr.schema')::oid AND NOT relispartition AND NOT EXISTS (
+            SELECT FROM pg_inherits JOIN pg_class part ON part.oid = inhrelid, pg_get_expr(part.relpartbound, 0) bound
+            WHERE inhparent = own.oid AND numrange(substring(bound FROM 'FROM \(''?(\d+)')::numeric,
+                substring(bound FROM 'TO \(''?(\d+)')::numeric) @> extract(epoch FROM now())::numeric)$$)

@@ -1,0 +1,44 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.PointInTime.Examination;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+
+/// <summary>A step that examines the recovered data, and decides whether it may serve.</summary>
+internal abstract record ExaminingStep : StandaloneServerStep
+{
+    // The user may look at the data for hours, or sleep over it.
+    protected static readonly TimeSpan Patience = TimeSpan.FromDays(7);
+
+    /// <summary>The request, with the set that was chosen.</summary>
+    public required PointInTimeRequest Request { get; init; }
+
+    /// <summary>What the request has chosen.</summary>
+    protected CutoverNotes Requested => new(Request.HoldAlerts, Request.SuspendRetention);
+
+    /// <summary>Examines the data.</summary>
+    protected Task<ExaminedData> ExamineAsync(DataSurvey? inUse, CancellationToken cancellation) =>
+        ExaminedData.ReadAsync(
+            Recovered,
+            inUse,
+            Deployment.Nodes.With(NodeRole.ZabbixServer).Where(node => RunNodes.IsReached(node.Name)),
+            cancellation);
+
+    /// <summary>Whether the run would start Zabbix servers of which none fits the data.</summary>
+    protected bool WouldStopMonitoring(ExaminedData data) =>
+        data.Mismatch is { IsTotal: true } && !Request.LeaveZabbixStopped;
+
+    /// <summary>The lines that a question has if the run would stop the monitoring.</summary>
+    protected IEnumerable<string> Advice(ExaminedData data) =>
+        WouldStopMonitoring(data)
+            ? ["Install the version of Zabbix that fits before you say yes. Or say no, and use -LeaveZabbixStopped."]
+            : [];
+
+    /// <summary>Asks the user.</summary>
+    protected Task<UserAnswer> AskAsync(UserQuestion question, CancellationToken cancellation) =>
+        RunNodes.Permit.AskAgainAsync(question).WaitAsync(cancellation);
+
+    /// <summary>Leaves the choices, and what is to come back, for the later steps.</summary>
+    protected Task NoteAsync(ExaminedData data, CutoverNotes chosen, CancellationToken cancellation) =>
+        CutoverNotes.FileOf(Server.Run).WriteAsync(Changed, data.Note(chosen), cancellation);
+}

@@ -1,0 +1,54 @@
+using System.Text.Json;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+/// <summary>Makes the findings about recovered data, and takes them through the journal into the result.</summary>
+internal static class Findings
+{
+    private const string Fact = "findings";
+    private const int MostShown = 5;
+
+    // Each copy of the journal has them.
+    private const int MostKept = 1000;
+
+    /// <summary>A finding in words.</summary>
+    public static PgRecoveryFinding Of(string id, string text) => new(id, OneLine(text), []);
+
+    /// <summary>A finding that lists names after a label; none if there are no names.</summary>
+    public static IEnumerable<PgRecoveryFinding> Listing(string id, string label, IEnumerable<string> names)
+    {
+        var all = names.Select(OneLine).Order(StringComparer.Ordinal).ToList();
+        var more = all.Count > MostShown ? $" and {all.Count - MostShown} more" : "";
+        return all.Count == 0
+            ? []
+            : [new(id, $"{OneLine(label)} {string.Join(", ", all.Take(MostShown))}{more}", [.. all.Take(MostKept)])];
+    }
+
+    /// <summary>The subjects of findings, for the line of a step.</summary>
+    public static string Summary(IEnumerable<PgRecoveryFinding> findings) =>
+        $"findings: {string.Join(", ", findings.Select(finding => finding.Id).Distinct().DefaultIfEmpty("none"))}";
+
+    /// <summary>Shows findings as warnings.</summary>
+    public static void Warn(this IProgress<OperationMessage>? messages, IEnumerable<PgRecoveryFinding> findings)
+    {
+        foreach (var finding in findings)
+        {
+            messages?.Report(new OperationMessage(IsWarning: true, finding.Text));
+        }
+    }
+
+    /// <summary>The state of a step, with findings for the result.</summary>
+    public static StepState With(this StepState state, IReadOnlyCollection<PgRecoveryFinding> findings) => state with
+    {
+        Facts = new Dictionary<string, string>(state.Facts) { [Fact] = JsonSerializer.Serialize(findings) },
+    };
+
+    /// <summary>The findings of all steps of a run.</summary>
+    public static IEnumerable<PgRecoveryFinding> In(DrRun run) => run.Steps
+        .Select(step => step.Facts.GetValueOrDefault(Fact)).OfType<string>()
+        .SelectMany(json => JsonSerializer.Deserialize<PgRecoveryFinding[]>(SafeText.OfJson(json))!);
+
+    // A name can have any character, and a line end would forge a line.
+    private static string OneLine(string text) => SafeText.Of(text).Replace('\n', '?');
+}

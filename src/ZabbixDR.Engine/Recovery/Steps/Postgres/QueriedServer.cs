@@ -1,0 +1,142 @@
+using System.Text.Json;
+using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+/// <summary>
+/// The recovered server or the one in use, for the SQL of a step. A superuser reads only the catalog. All other tables
+/// are read and changed as their owner, whose functions may run.
+/// </summary>
+/// <param name="Node">The server's node.</param>
+/// <param name="Settings">How the server is reached.</param>
+/// <param name="IsCopy">Whether it is a <see cref="StandaloneServer"/>, where each role can log in.</param>
+internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settings, bool IsCopy = false)
+{
+    // A limit of -2 marks a database that is being dropped.
+    private const string Databases =
+        "SELECT json_agg(datname ORDER BY datname) FROM pg_database WHERE NOT datistemplate AND datconnlimit <> -2";
+
+    // A transaction that the recovery has left out keeps its locks. So may one that hangs on the server in use.
+    private const string ShortWaits = "SET lock_timeout = '1s'; SET statement_timeout = '1min'; SET jit = off;\n";
+
+    private static readonly string s_body = EmbeddedText.Read("run-parts.sql");
+
+    /// <summary>Text as a literal of SQL.</summary>
+    public static string Literal(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
+
+    /// <summary>
+    /// Does work whose failure must not prevent a recovery. Only a lost node or a lost lock is still an error.
+    /// </summary>
+    public static async Task<(T? Value, string? Failure)> TryAsync<T>(Func<Task<T>> work)
+        where T : class?
+    {
+        var (value, failure) = await DrException.TryAsync(work).ConfigureAwait(false);
+        return failure is { Kind: DrErrorKind.Unreachable or DrErrorKind.Busy }
+            ? throw failure
+            : (value, failure?.Finding);
+    }
+
+    /// <summary>Lists the databases.</summary>
+    public async Task<IReadOnlyList<string>> ListDatabasesAsync(CancellationToken cancellation) =>
+        await ReadAsync<string[]>(Psql.MaintenanceDatabase, Databases, cancellation).ConfigureAwait(false) ?? [];
+
+    /// <summary>Runs SQL on the catalog that returns JSON; null for no answer.</summary>
+    public async Task<T?> ReadAsync<T>(string database, string query, CancellationToken cancellation)
+        where T : class =>
+        Parse<T>(await RunAsync(database, null, query, cancellation).ConfigureAwait(false));
+
+    /// <summary>Runs named statements on Zabbix's tables.</summary>
+    /// <param name="parts">A query for the names and the statements. Each statement returns one JSON value.</param>
+    /// <param name="given">Their data, which they find as JSON in the setting zabbixdr.given.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    /// <exception cref="DrException"><c>ZabbixTablesMissing</c>, and those of psql.</exception>
+    public async Task<PartResults<T>> OnZabbixAsync<T>(string parts, object? given, CancellationToken cancellation)
+    {
+        var database = Settings.Database;
+        var schema = await ZabbixSchema.FindAsync(
+            statements => RunAsync(database, null, string.Join(";\n", statements), cancellation)).ConfigureAwait(false);
+        return schema is { Owner: { } owner }
+            ? await AsOwnerAsync<T>(new(database, owner, schema.Oid), parts, given, cancellation).ConfigureAwait(false)
+            : throw ZabbixContent.ZabbixTablesMissing(Node, database);
+    }
+
+    /// <summary>Runs named statements as a role. On the server in use, they can only read.</summary>
+    public async Task<PartResults<T>> AsOwnerAsync<T>(
+        TableOwner owner, string parts, object? given, CancellationToken cancellation)
+    {
+        var settings = $"""
+            SET zabbixdr.schema = {owner.Schema};
+            SET zabbixdr.parts = {Literal(parts)};
+            SET zabbixdr.given = {Literal(JsonSerializer.Serialize(given))};
+            """;
+        var script = IsCopy ? $"DO {Literal(s_body)};\nSHOW zabbixdr.answer;" : WithoutLogin(owner.Role);
+        var answer = await RunAsync(owner.Database, IsCopy ? owner.Role : null, $"{settings}\n{script}", cancellation)
+            .ConfigureAwait(false);
+        return Parse<PartResults<T>>(answer) ?? throw QueryAnswerUnreadable();
+    }
+
+    // The pg_hba.conf in use wants the owner's password. SET ROLE alone is not enough: a function could reset it.
+    // Within a SECURITY DEFINER function, PostgreSQL refuses that. Nothing is committed.
+    private static string WithoutLogin(string role)
+    {
+        var name = $"\"{role.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+        return $"""
+            BEGIN;
+            CREATE FUNCTION pg_temp.parts() RETURNS void LANGUAGE plpgsql SECURITY DEFINER AS {Literal(s_body)};
+            ALTER FUNCTION pg_temp.parts() OWNER TO {name};
+            SET LOCAL ROLE {name};
+            SET TRANSACTION READ ONLY;
+            SELECT pg_temp.parts();
+            SHOW zabbixdr.answer;
+            ROLLBACK;
+            """;
+    }
+
+    private async Task<string> RunAsync(string database, string? role, string sql, CancellationToken cancellation)
+    {
+        var script = new PsqlScript($"a query in database {database}", $"{ShortWaits}{sql}\n") { Role = role };
+        var result = await script.RunAsync(Node, Settings with { Database = database }, cancellation)
+            .ConfigureAwait(false);
+        return result.Output.Trim();
+    }
+
+    private T? Parse<T>(string answer)
+        where T : class
+    {
+        try
+        {
+            return answer.Length == 0 ? null : JsonSerializer.Deserialize<T>(answer);
+        }
+        catch (JsonException)
+        {
+            throw QueryAnswerUnreadable();
+        }
+    }
+
+    /// <error>PostgreSQL's answer to a query of a recovery does not have the expected form.</error>
+    private DrException QueryAnswerUnreadable() => DrException.Of(
+        DrErrorKind.InvalidData,
+        Node.Name,
+        "Reading the answer of a query",
+        "it has another form than expected",
+        "Check whether the tables are those of a supported version of Zabbix.");
+}
+
+/// <summary>The role that statements run as.</summary>
+/// <param name="Database">The database.</param>
+/// <param name="Role">The role.</param>
+/// <param name="Schema">The OID of the schema in which names are looked up. Default: pg_catalog alone.</param>
+internal sealed record TableOwner(string Database, string Role, uint Schema = 11);
+
+/// <summary>The results of named statements.</summary>
+/// <param name="Found">The values, by name.</param>
+/// <param name="Failed">The error of each statement that failed.</param>
+internal sealed record PartResults<T>(T Found, IReadOnlyDictionary<string, string> Failed)
+{
+    /// <summary>Each failure, with its name.</summary>
+    public IEnumerable<string> ListFailures() => Failed.Select(part => $"{part.Key} ({part.Value})");
+}

@@ -1,0 +1,23 @@
+-- The body of a block that runs named statements, each of which returns one value. One that fails, such as on a table
+-- that is missing or locked, does not keep the others from running.
+-- Settings: zabbixdr.schema, an OID; zabbixdr.parts, a query for names and statements. The result: zabbixdr.answer.
+DECLARE
+    part record;
+    value text;
+    names text[] := '{}';
+    results jsonb[] := '{}';
+    failed jsonb := '{}';
+BEGIN
+    PERFORM set_config('search_path', current_setting('zabbixdr.schema')::oid::regnamespace::text, true);
+    FOR part IN EXECUTE format('SELECT * FROM (%s) parts (name, statement)', current_setting('zabbixdr.parts')) LOOP
+        BEGIN
+            EXECUTE part.statement INTO value;
+            results := results || value::jsonb;
+            names := names || part.name::text;
+        EXCEPTION WHEN OTHERS THEN
+            failed := failed || jsonb_build_object(part.name, SQLERRM);
+        END;
+    END LOOP;
+    PERFORM set_config('zabbixdr.answer', jsonb_build_object('Failed', failed, 'Found',
+        (SELECT coalesce(jsonb_object_agg(n, r), '{}') FROM unnest(names, results) pairs (n, r)))::text, false);
+END
