@@ -275,6 +275,11 @@ internal static class CommandLine
         {
             Description = "Only these xunit tests, as dotnet test takes it.",
         };
+        var resume = new Option<bool>("--resume")
+        {
+            Description = "Keeps TestResults, and runs only the suites and extended classes that have not passed "
+                + "there with the same options.",
+        };
         var byCertificate = new Option<bool>("--etcd-certificate")
         {
             Description = "The lab's tests speak to etcd with root's client certificate; "
@@ -285,8 +290,13 @@ internal static class CommandLine
             "Builds everything and runs all tests but the extended suite, those of the lab on two fresh labs named "
                 + "test and test2 (or --name). Without --generation, the second is the reference deployment.")
         {
-            unit, all, exhaustive, filter, GenerationName, byCertificate,
+            unit, all, exhaustive, resume, filter, GenerationName, byCertificate,
         };
+        command.Validators.Add(given =>
+        {
+            if (given.GetValue(resume) && given.GetValue(filter) is not null)
+                given.AddError("--resume chooses the tests itself. Leave out --filter or --resume.");
+        });
         command.SetAction((parsed, cancellation) =>
         {
             var size = parsed.GetValue(all) ? TestSize.Extended : TestSize.Regular;
@@ -299,7 +309,7 @@ internal static class CommandLine
                 parsed.GetValue(unit),
                 parsed.GetValue(exhaustive) ? TestSize.Exhaustive : size,
                 parsed.GetValue(filter));
-            return new TestRun(options, cancellation).RunAsync();
+            return new TestRun(options with { Resume = parsed.GetValue(resume) }, cancellation).RunAsync();
         });
         return command;
     }

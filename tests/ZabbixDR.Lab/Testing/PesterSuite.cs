@@ -18,6 +18,7 @@ internal sealed class PesterSuite(SuiteProcess process)
             return SuiteResult.SkippedWhole(Name, "There is no pwsh on PATH.");
         var clock = Stopwatch.StartNew();
         var file = Path.Combine(SuiteProcess.ResultsFolder, Name + ".json");
+        File.Delete(file);
         string[] run =
         [
             "pwsh", "-NoProfile", "-NonInteractive", "-File", Repository.In("tests/Pester/Run.ps1"),

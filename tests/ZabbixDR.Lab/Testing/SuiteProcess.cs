@@ -16,6 +16,22 @@ internal sealed class SuiteProcess(TestOptions options, CancellationToken cancel
         _ => TimeSpan.FromHours(8),
     };
 
+    /// <summary>
+    /// Prepares the folder of results. What runs of another kind have kept stays, so that a single test can be tried
+    /// between a long run and its resume.
+    /// </summary>
+    public KeptResults OpenResults()
+    {
+        const string Extension = ".kept";
+        var own = Path.Combine(ResultsFolder, options.Kind + Extension);
+        var folder = Directory.CreateDirectory(ResultsFolder);
+        foreach (var inner in folder.GetDirectories()) inner.Delete(recursive: true);
+        foreach (var file in folder.GetFiles())
+            if (!options.Resume && (file.Extension != Extension || file.FullName == own)) file.Delete();
+        Directory.CreateDirectory(TakenFolder);
+        return new KeptResults(own);
+    }
+
     /// <summary>The reason to give where a program ended badly and no test says why.</summary>
     public static string Ended(string title, CommandOutcome outcome) =>
         $"ended with exit code {outcome.ExitCode}; see TestResults/{title}.log";

@@ -21,4 +21,13 @@ internal enum TestSize
 /// <param name="Size">How much is tested.</param>
 /// <param name="Filter">Which xunit tests run, as dotnet test takes it; null for all.</param>
 internal sealed record TestOptions(
-    string LabName, Generation? Generation, bool ByCertificate, bool UnitOnly, TestSize Size, string? Filter);
+    string LabName, Generation? Generation, bool ByCertificate, bool UnitOnly, TestSize Size, string? Filter)
+{
+    /// <summary>Whether the suites and extended classes that have passed before are not run again.</summary>
+    public bool Resume { get; init; }
+
+    /// <summary>Names the options that decide what a result shows. A run resumes only its own kind.</summary>
+    public string Kind => Filter is not null
+        ? "filtered"
+        : $"{Size}{(UnitOnly ? "-unit" : "")}{(ByCertificate ? "-certificate" : "")}-{Generation?.Name ?? "default"}";
+}

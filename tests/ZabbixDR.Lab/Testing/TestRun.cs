@@ -24,6 +24,7 @@ internal sealed class TestRun
     private readonly XunitSuite[] _unitSuites;
     private readonly XunitSuite[] _labSuites;
     private readonly PesterSuite _pester;
+    private readonly KeptResults _kept;
 
     public TestRun(TestOptions options, CancellationToken cancellation)
     {
@@ -32,6 +33,7 @@ internal sealed class TestRun
         _unitSuites = [new("ZabbixDR.Engine.Tests", process), new("ZabbixDR.Tests", process)];
         _labSuites = [new("ZabbixDR.Lab.Tests", process), new("ZabbixDR.Engine.Lab.Tests", process)];
         _pester = new PesterSuite(process);
+        _kept = process.OpenResults();
     }
 
     // A few tests are not worth a second lab.
@@ -54,8 +56,6 @@ internal sealed class TestRun
     public async Task<int> RunAsync()
     {
         ShortLivedRuntime.SetForChildren();
-        if (Directory.Exists(SuiteProcess.ResultsFolder)) Directory.Delete(SuiteProcess.ResultsFolder, recursive: true);
-        Directory.CreateDirectory(SuiteProcess.TakenFolder);
         await (_options.UnitOnly ? RunWithoutLabAsync() : RunWithLabsAsync());
 
         var summary = new TestSummary(
@@ -74,14 +74,14 @@ internal sealed class TestRun
     {
         var (engine, cmdlets) = (_unitSuites[0], _unitSuites[1]);
         await BuildAsync(engine);
-        await Task.WhenAll(RunAsync(engine, lab: null), TestModuleAsync());
+        await Task.WhenAll(RunUnitAsync(engine), TestModuleAsync());
         await RunExtendedAsync(_unitSuites, [null]);
 
         // Its build stages the module.
         async Task TestModuleAsync()
         {
             await BuildAsync(cmdlets);
-            await Task.WhenAll(RunAsync(cmdlets, lab: null), RunPesterAsync(lab: null));
+            await Task.WhenAll(RunUnitAsync(cmdlets), RunPesterAsync(lab: null));
         }
 
         Task BuildAsync(XunitSuite suite) => _phases.RunAsync(
@@ -114,13 +114,14 @@ internal sealed class TestRun
         }
 
         coming.Insert(0, FreshLabAsync(Labs[0].Name, Labs[0].Generation, _cancellation));
-        await Task.WhenAll(_unitSuites.Select(suite => RunAsync(suite, lab: null)));
+        await Task.WhenAll(_unitSuites.Select(RunUnitAsync));
 
+        var labSuites = _labSuites.Where(suite => !TryKeep(suite)).ToList();
         var once = new ConcurrentQueue<Func<TwoSiteLab, Task>>([RunPesterAsync]);
         var labs = await Task.WhenAll(coming.Select(async up =>
         {
             if (await up is not { } lab) return null;
-            foreach (var suite in _labSuites) await RunAsync(suite, lab);
+            foreach (var suite in labSuites) await RunAsync(suite, lab);
             if (once.TryDequeue(out var run)) await run(lab);
             return lab;
         }));
@@ -142,9 +143,11 @@ internal sealed class TestRun
 
     private async Task RunPesterAsync(TwoSiteLab? lab)
     {
-        if (_options.Filter is not null) return;
-        _parts.Enqueue(await _phases.RunAsync(Title(PesterSuite.Name, lab), () => _pester.RunAsync(lab)));
+        if (_options.Filter is not null || TryKeep(_kept.Find(PesterSuite.Name))) return;
+        Add(await _phases.RunAsync(Title(PesterSuite.Name, lab), () => _pester.RunAsync(lab)));
     }
+
+    private Task RunUnitAsync(XunitSuite suite) => TryKeep(suite) ? Task.CompletedTask : RunAsync(suite, lab: null);
 
     private async Task RunAsync(XunitSuite suite, TwoSiteLab? lab)
     {
@@ -155,7 +158,22 @@ internal sealed class TestRun
         var result = await _phases.RunAsync(title, () => suite.RunAsync(title, lab, conditions, lab is not null));
         if (lab is not null && Environment.GetEnvironmentVariable("CI") == "true")
             result = await RetryAsync(suite, result, lab);
-        _parts.Enqueue(result);
+        Add(result);
+    }
+
+    private void Add(SuiteResult part)
+    {
+        _parts.Enqueue(part);
+        _kept.Add(part);
+    }
+
+    private bool TryKeep(XunitSuite suite) => TryKeep(
+        _kept.Find(suite.Name, suite.Methods.Where(method => !method.IsExtended && WhyLeftOut(method) is null)));
+
+    private bool TryKeep(SuiteResult? earlier)
+    {
+        if (earlier is not null) _parts.Enqueue(earlier);
+        return earlier is not null;
     }
 
     /// <summary>Each lab takes the next class that it can run. A failed class is followed by a reset.</summary>
@@ -167,6 +185,7 @@ internal sealed class TestRun
             from method in suite.Methods
             where method.IsExtended && labs.Any(lab => Takes(lab, method.Generation))
             group method by (Suite: suite, method.FullClass, method.Class, method.Generation) into methods
+            where !TryKeep(_kept.Find(methods.Key.Suite.Name, methods))
             orderby methods.Key.Generation is null, methods.Count() descending
             select methods.Key).ToList();
         var (all, done) = (pile.Count, 0);
@@ -184,7 +203,7 @@ internal sealed class TestRun
                 ];
                 var title = Title(generation is null ? $"extended {name}" : $"extended {name} ({generation})", lab);
                 var result = await _phases.RunAsync(title, () => suite.RunAsync(title, lab, conditions));
-                _parts.Enqueue(result);
+                Add(result);
                 _phases.Say($"  class {Interlocked.Increment(ref done)} of {all}: {TestSummary.Counts(result)}");
                 if (result.Failed > 0 && lab is not null && !await TryResetAsync(lab)) return;
             }

@@ -26,6 +26,7 @@ internal sealed class XunitSuite(string name, SuiteProcess process)
     {
         var clock = Stopwatch.StartNew();
         var trx = Path.Combine(SuiteProcess.ResultsFolder, title + ".trx");
+        File.Delete(trx);
         string[] filter = conditions.Count == 0
             ? []
             : ["--filter", string.Join('&', conditions.Select(condition => $"({condition})"))];

@@ -17,6 +17,9 @@ internal enum TestOutcome
 /// <param name="Detail">Why it was skipped, or the message of its failure.</param>
 internal sealed record TestResult(string Class, string Name, TestOutcome Outcome, TimeSpan Duration, string Detail = "")
 {
+    /// <summary>Whether it comes from an earlier run, which this one resumes.</summary>
+    public bool IsKept { get; init; }
+
     /// <summary>Its name without the arguments of a theory: what a filter takes.</summary>
     public string Method => Name.Split('(')[0];
 }

@@ -29,6 +29,7 @@ internal sealed class TestSummary(IReadOnlyList<SuiteResult> suites)
             Section("Skipped:", Skipped()),
             Section("Flaky; counted as passed, but only the retry passed:", Messages(TestOutcome.PassedOnRetry)),
             Section("Failed; the whole output is in TestResults/:", Messages(TestOutcome.Failed)),
+            Kept(),
             [Counts(suites)],
         ];
         return string.Join("\n\n", sections.Where(lines => lines.Length > 0).Select(lines => string.Join('\n', lines)));
@@ -44,6 +45,10 @@ internal sealed class TestSummary(IReadOnlyList<SuiteResult> suites)
             Invariant($"  {suite.Name,-26} {suite.Passed,6} {suite.Failed,6} {suite.Skipped,7} ")
                 + Invariant($"{suite.LeftOut.Count,8} {suite.Duration.TotalSeconds,8:0.0}")),
     ];
+
+    private string[] Kept() => suites.Sum(suite => suite.Tests.Count(test => test.IsKept)) is > 0 and var count
+        ? [$"Results kept from earlier runs, and counted: {count}"]
+        : [];
 
     private IEnumerable<string> Slowest() =>
         (from suite in suites
