@@ -54,7 +54,8 @@ internal sealed partial class YamlSection
             _asked.Add(name);
             if (!SafeName.Is(name))
             {
-                _findings.Error(key.Start, () => $"{Join(Shortened(name))}: the key must be {SafeName.Form}.");
+                _findings.Error(key.Start, () => $"{Join(Shortened(name))}: the key must be {SafeName.Form}."
+                    + $" It becomes part of commands and paths. Try {SafeName.From(Shortened(name))}.");
             }
             else if (value is YamlMappingNode mapping)
             {
@@ -153,8 +154,14 @@ internal sealed partial class YamlSection
 
     public TimeSpan? Duration(string key)
     {
-        const string Form = "a duration: 30s, 15m, 4h, 1d, or a number of seconds";
-        return Text(key) is { } text ? DurationText.Parse(text) ?? Wrong<TimeSpan?>(Child(key)!, key, Form) : null;
+        if (Text(key) is not { } text)
+        {
+            return null;
+        }
+
+        var (duration, why) = DurationText.Read(text);
+        return duration ?? Wrong<TimeSpan?>(
+            Child(key)!, key, $"a duration, such as {DurationText.Examples}, or a number of seconds ({why})");
     }
 
     /// <summary>

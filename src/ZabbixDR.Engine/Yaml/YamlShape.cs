@@ -40,7 +40,7 @@ internal static class YamlShape
     {
         var parser = new Parser(new StringReader(text));
         var open = new Stack<Collection>();
-        while (Next(parser))
+        while (Next(parser, text))
         {
             switch (parser.Current)
             {
@@ -65,11 +65,16 @@ internal static class YamlShape
     }
 
     // YamlDotNet's scanner throws various exceptions for unexpected text, such as an unclosed brace.
-    private static bool Next(Parser parser)
+    private static bool Next(Parser parser, string text)
     {
         try
         {
             return parser.MoveNext();
+        }
+        catch (YamlException error) when (error.Message.Contains(" tab ", StringComparison.Ordinal)
+            && IndentingTab(text, Math.Max(error.Start.Line, parser.Current?.End.Line ?? 1)) is { } tab)
+        {
+            throw new YamlException(tab, tab, "this line is indented with a tab. Use spaces.", error);
         }
         catch (Exception error) when (error is not YamlException)
         {
@@ -79,6 +84,12 @@ internal static class YamlShape
             throw new YamlException(last, last, Message, error);
         }
     }
+
+    // YamlDotNet reports a tab at the beginning of the text, or of the value before it.
+    private static Mark? IndentingTab(string text, long fromLine) =>
+        text.Split('\n').Select((line, index) => (Line: index + 1, Content: line.TrimStart(' '), line.Length))
+            .Where(one => one.Line >= fromLine && one.Content.StartsWith('\t'))
+            .Select(one => (Mark?)new Mark(0, one.Line, one.Length - one.Content.Length + 1)).FirstOrDefault();
 
     private static void Place(Stack<Collection> open, ParsingEvent node)
     {

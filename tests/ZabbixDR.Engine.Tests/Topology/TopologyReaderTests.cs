@@ -261,7 +261,7 @@ public sealed class TopologyReaderTests
     [InlineData(
         "rpo: 0, rto: 65s",
         "rpo: soon, rto: 65s",
-        "error: objectives.server-failure.rpo must be a duration: 30s, 15m, 4h, 1d, or a number of seconds.")]
+        "error: objectives.server-failure.rpo must be a duration, such as 30s")]
     [InlineData(
         "server-failure:",
         "server-faliure:",

@@ -171,7 +171,8 @@ internal static class ConfigurationContent
         }.OfType<ConfigurationEntry>();
     }
 
-    private static string? Seconds(TimeSpan? time) => time is { } value ? Text((int)value.TotalSeconds) : null;
+    private static string? Seconds(TimeSpan? time) =>
+        time is { } value ? Text((int)Math.Ceiling(value.TotalSeconds)) : null;
 
     private static string? Text(bool? flag) => flag switch
     {

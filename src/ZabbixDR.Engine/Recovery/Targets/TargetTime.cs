@@ -1,87 +1,74 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 
 namespace ZabbixDR.Engine.Recovery.Targets;
 
 /// <summary>The text of a target time, as users type and read it. A time without an offset needs a time zone.</summary>
-public static partial class TargetTime
+public static class TargetTime
 {
-    private static readonly string[] s_formats =
-        [.. from separator in new[] { "'T'", "' '" }
-            from time in new[] { "HH:mm:ss.FFFFFFF", "HH:mm:ss", "HH:mm" }
-            select $"yyyy-MM-dd{separator}{time}"];
-
     /// <summary>Parses a time.</summary>
     /// <param name="text">
-    /// Date and time as in <c>2026-03-14 02:45:12.5</c>, with or without an offset (<c>+00</c>, <c>+01:00</c>,
-    /// <c>Z</c>).
+    /// Date and time as PostgreSQL, Zabbix, Patroni, systemd, PowerShell or this module prints them, with or without a
+    /// zone (<c>+01:00</c>, <c>UTC</c>, <c>CEST</c>), or a Unix time.
     /// </param>
-    /// <param name="timeZone">
-    /// The time zone of a time without an offset: an IANA name such as Europe/Berlin; null for none.
-    /// </param>
+    /// <param name="timeZone">The zone of a time without one, such as Europe/Berlin; null for none.</param>
     /// <exception cref="DrException">
     /// <c>TargetTimeUnreadable</c>, <c>TargetTimeWithoutOffset</c>, <c>TimeZoneUnknown</c>, <c>TargetTimeAmbiguous</c>.
     /// </exception>
     public static DateTimeOffset Parse(string text, string? timeZone)
     {
-        var match = Form().Match(text.Trim());
-        if (!match.Success || !DateTime.TryParseExact(
-            match.Groups["time"].Value, s_formats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time))
+        try
         {
-            throw TargetTimeUnreadable(text);
+            var (clock, zone) = WrittenTime.Parse(text);
+            var offset = zone is null
+                ? OffsetIn(text, clock, timeZone ?? throw TargetTimeWithoutOffset(text))
+                : OwnOffset(text, clock, zone, timeZone);
+            return new DateTimeOffset(clock, offset).ToUniversalTime();
         }
-
-        return match.Groups["offset"] is { Success: true } offset
-            ? new DateTimeOffset(time, Offset(text, offset.Value)).ToUniversalTime()
-            : Within(text, time, timeZone ?? throw TargetTimeWithoutOffset(text));
+        catch (FormatException error)
+        {
+            throw TargetTimeUnreadable(text, error.Message);
+        }
+        catch (ArgumentOutOfRangeException)
+        {
+            throw TargetTimeUnreadable(text, "in UTC, it is not within the years 1 to 9999");
+        }
     }
 
     /// <summary>A time in UTC, with microseconds.</summary>
     internal static string Text(DateTimeOffset time) =>
         string.Create(CultureInfo.InvariantCulture, $"{time.UtcDateTime:yyyy-MM-dd HH:mm:ss.ffffff}Z");
 
-    private static TimeSpan Offset(string text, string offset)
+    // Some abbreviations are names of zones too. After a time, CET is one offset. In -TimeZone, it is the zone.
+    private static TimeSpan OwnOffset(string text, DateTime clock, string zone, string? timeZone) =>
+        WrittenZone.Offset(zone)
+        ?? WrittenZone.Abbreviation(zone, clock, timeZone is null ? null : WrittenZone.Find(timeZone))
+        ?? OffsetIn(text, clock, zone);
+
+    private static TimeSpan OffsetIn(string text, DateTime clock, string timeZone)
     {
-        if (offset == "Z")
+        if (WrittenZone.Find(timeZone) is not { } zone)
         {
-            return TimeSpan.Zero;
+            return WrittenZone.Offset(timeZone)
+                ?? WrittenZone.Abbreviation(timeZone, clock, zone: null)
+                ?? throw TimeZoneUnknown(timeZone);
         }
 
-        var digits = offset[1..].Replace(":", "", StringComparison.Ordinal).PadRight(4, '0');
-        var hours = int.Parse(digits.AsSpan(0, 2), CultureInfo.InvariantCulture);
-        var minutes = int.Parse(digits.AsSpan(2, 2), CultureInfo.InvariantCulture);
-        var length = new TimeSpan(hours, minutes, 0);
-        if (length > TimeSpan.FromHours(14) || minutes > 59)
-        {
-            throw TargetTimeUnreadable(text);
-        }
-
-        return offset[0] == '-' ? -length : length;
-    }
-
-    private static DateTimeOffset Within(string text, DateTime time, string timeZone)
-    {
-        if (!TimeZoneInfo.TryFindSystemTimeZoneById(timeZone, out var zone))
-        {
-            throw TimeZoneUnknown(timeZone);
-        }
-
-        if (zone.IsAmbiguousTime(time))
+        if (zone.IsAmbiguousTime(clock))
         {
             throw TargetTimeAmbiguous(text, timeZone, "it exists twice, because the clocks are set back");
         }
 
-        return zone.IsInvalidTime(time)
+        return zone.IsInvalidTime(clock)
             ? throw TargetTimeAmbiguous(text, timeZone, "it does not exist, because the clocks are set forward over it")
-            : new DateTimeOffset(time, zone.GetUtcOffset(time)).ToUniversalTime();
+            : zone.GetUtcOffset(clock);
     }
 
-    /// <error>The text is not a valid date and time.</error>
-    private static DrException TargetTimeUnreadable(string text) => DrException.Of(
+    /// <error>The text is not a valid date and time, or can mean more than one.</error>
+    private static DrException TargetTimeUnreadable(string text, string why) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
         $"Parsing the time '{text}'",
-        "it is not a valid date and time",
+        why,
         "Write the date and the time with the offset: 2026-03-14 02:45:12+00, or 2026-03-14T03:45:12.5+01:00.");
 
     /// <error>The time has no offset, and -TimeZone is missing.</error>
@@ -107,8 +94,4 @@ public static partial class TargetTime
         $"Parsing the time '{text}' in {timeZone}",
         why,
         "Specify the time with its offset.");
-
-    [GeneratedRegex(
-        @"^(?<time>\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d(?:\.\d{1,7})?)?) ?(?<offset>Z|[+-]\d\d(?::?\d\d)?)?$")]
-    private static partial Regex Form();
 }

@@ -5,7 +5,7 @@ using ZabbixDR.Engine.Topology;
 namespace ZabbixDR.Pipeline.Parameters;
 
 /// <summary>
-/// Reads a duration with a unit as in the topology file (30s, 15m, 4h, 7d), or PowerShell's own format (7.00:00:00).
+/// Reads a duration as in the topology file (30s, 1 d 6 h, 24:00:00), or takes a TimeSpan.
 /// Refuses a number without a unit, because PowerShell would read it as ticks. Refuses a negative duration: a script
 /// gets one if it subtracts in the wrong order or too late.
 /// </summary>
@@ -41,16 +41,10 @@ public sealed class DurationAttribute : ArgumentTransformationAttribute
 
     private static TimeSpan Parse(string text)
     {
-        if (text.Contains(':', StringComparison.Ordinal)
-            && TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out var written))
-        {
-            return written;
-        }
-
-        return text.Length > 0 && !char.IsAsciiDigit(text[^1]) && DurationText.Parse(text) is { } duration
-            ? duration
-            : throw new ArgumentTransformationMetadataException(
-                $"'{text}' is not a duration. Use a number with a unit (30s, 15m, 4h, 7d), or d.hh:mm:ss.");
+        var isNumber = long.TryParse(text, CultureInfo.InvariantCulture, out _);
+        var (duration, why) = isNumber ? (null, "it has no unit") : DurationText.Read(text);
+        return duration ?? throw new ArgumentTransformationMetadataException(
+            $"'{text}' is not a duration: {why}. Use one such as {DurationText.Examples}.");
     }
 
     private static ArgumentTransformationMetadataException Refused(TimeSpan duration, string why) =>

@@ -18,11 +18,72 @@ public sealed class TargetTimeTests
     [InlineData("2026-03-14 02:45:12", "Nowhere/None", "TimeZoneUnknown")]
     [InlineData("2026-03-29 02:30:00", "Europe/Berlin", "TargetTimeAmbiguous")]
     [InlineData("2026-10-25 02:30:00", "Europe/Berlin", "TargetTimeAmbiguous")]
-    [InlineData("03/14/2026 02:45", null, "TargetTimeUnreadable")]
+    [InlineData("03/14/2026 02:45", null, "TargetTimeWithoutOffset")]
     [InlineData("2026-02-30 02:45:12Z", null, "TargetTimeUnreadable")]
     [InlineData("2026-03-14 02:45:12+15", null, "TargetTimeUnreadable")]
     public void What_is_not_one_moment_is_refused(string text, string? zone, string error) =>
         Assert.Equal(error, Assert.Throws<DrException>(() => TargetTime.Parse(text, zone)).Id);
+
+    [Theory]
+    [InlineData("2026-12-25 02:52:00.123 UTC", null, 123)]
+    [InlineData("2026-12-25 02:52 UTC", null, 0)]
+    [InlineData("2026-12-25 03:52:00.123 CET", null, 123)]
+    [InlineData("2026-12-25 08:22:00 IST", "Asia/Kolkata", 0)]
+    [InlineData("2026-12-24 23:52:00 -03", null, 0)]
+    [InlineData("2026-12-25 03:52 europe/berlin", null, 0)]
+    [InlineData("2026-12-25 03:52", "europe/warsaw", 0)]
+    [InlineData("2026-12-25 03:52", "+01:00", 0)]
+    [InlineData("20261225:025200.123", "utc", 123)]
+    [InlineData("  4711:20261225:025200.123", "UTC", 123)]
+    [InlineData("2026-12-25 02:52:00,123", "UTC", 123)]
+    [InlineData("2026-12-25T02:52:00.123000000Z", null, 123)]
+    [InlineData("2026-12-25 02:52:00 AM", "UTC", 0)]
+    [InlineData("2026-12-24 09:52:00 PM EST", null, 0)]
+    [InlineData("2026-12-25 12:52 AM -02", null, 0)]
+    [InlineData("2026-12-25 2:52", "UTC", 0)]
+    [InlineData("Fri 2026-12-25 02:52:00 UTC", null, 0)]
+    [InlineData("20261225T025200Z", null, 0)]
+    [InlineData("1798167120", null, 0)]
+    [InlineData("@1798167120.123", null, 123)]
+    [InlineData("1798167120123", "Europe/Berlin", 123)]
+    [InlineData("12/25/2026 02:52:00 +00:00", null, 0)]
+    [InlineData("12/25/2026 2:52:00\u202FAM +00:00", null, 0)]
+    [InlineData("25.12.2026 03:52:00.123 CET", null, 123)]
+    [InlineData("Fri Dec 25 02:52:00.123 2026 UTC", null, 123)]
+    [InlineData("Fri Dec 25 02:52:00 AM UTC 2026", null, 0)]
+    [InlineData("Fri, 25 Dec 2026 02:52:00 GMT", null, 0)]
+    [InlineData("Friday, December 25, 2026 2:52:00 AM", "UTC", 0)]
+    public void A_time_is_read_as_programs_print_it(string text, string? zone, int milliseconds) => Assert.Equal(
+        new DateTimeOffset(2026, 12, 25, 2, 52, 0, milliseconds, TimeSpan.Zero), TargetTime.Parse(text, zone));
+
+    [Theory]
+    [InlineData("2026-10-25 02:30 CEST", null, 0)]
+    [InlineData("2026-10-25 02:30", "CEST", 0)]
+    [InlineData("2026-10-25 02:30 CET", "Europe/Berlin", 1)]
+    public void An_abbreviation_tells_apart_the_hour_that_exists_twice(string text, string? zone, int hour) =>
+        Assert.Equal(new DateTimeOffset(2026, 10, 25, hour, 30, 0, TimeSpan.Zero), TargetTime.Parse(text, zone));
+
+    [Theory]
+    [InlineData("03/04/2026 02:45 +00:00", "it can be March 4 or April 3")]
+    [InlineData("2026-12-25 02:52 CST", "America/Chicago or Asia/Shanghai")]
+    [InlineData("2026-07-01 12:00 CET", "does not use CET on that date")]
+    [InlineData("2026-12-25 02:52 UTC+1", "west for PostgreSQL")]
+    [InlineData("Thu 2026-12-25 02:52:00 UTC", "that date is a Friday")]
+    [InlineData("Dec 25 02:52:00", "it has no year")]
+    [InlineData("2026-12-25", "it has no time of day")]
+    [InlineData("02:52:00", "it has no date")]
+    [InlineData("2026-12-25 13:52 PM", "no such time of day")]
+    [InlineData("2026122502", "or a Unix time")]
+    [InlineData("20261225-025200F", "the label of a backup set")]
+    [InlineData("0001-01-01 00:00+01", "not within the years 1 to 9999")]
+    [InlineData("9999-12-31 23:59-01", "not within the years 1 to 9999")]
+    public void What_is_ambiguous_or_incomplete_is_refused_with_the_cause(string text, string why)
+    {
+        var error = Assert.Throws<DrException>(() => TargetTime.Parse(text, "UTC"));
+
+        Assert.Equal("TargetTimeUnreadable", error.Id);
+        Assert.Contains(why, error.Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void A_time_without_an_offset_is_read_in_its_zone() =>

@@ -10,16 +10,21 @@ public sealed class DurationTests
     [InlineData("49d")]
     [InlineData("00:00:00.5")]
     [InlineData("1.00:00:00")]
+    [InlineData("72:00:00")]
+    [InlineData("1d6h")]
+    [InlineData("1.5d")]
+    [InlineData("'1 d 6 h'")]
     [InlineData("([TimeSpan]'0:1')")]
     public void A_limit_is_a_number_with_a_unit_or_a_TimeSpan(string written) => Assert.StartsWith(
         "NotConnected,", Refusal($"Get-PgBackRestBackup -Timeout {written}"), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("soon", "'soon' is not a duration")]
-    [InlineData("30", "'30' is not a duration")]
+    [InlineData("30", "'30' is not a duration: it has no unit")]
+    [InlineData("1,5h", "is not a duration")]
     [InlineData("1:2:3:4:5", "'1:2:3:4:5' is not a duration")]
     [InlineData("0s", "00:00:00 leaves no time")]
-    [InlineData("'-0:1'", "-00:01:00 is negative")]
+    [InlineData("'-0:1'", "it is negative")]
     [InlineData("([TimeSpan]'-0:1')", "-00:01:00 is negative")]
     [InlineData("50d", "50.00:00:00 is too long")]
     [InlineData("([TimeSpan]::MaxValue)", "is too long")]
