@@ -43,7 +43,7 @@ internal static class PemFiles
     /// <summary>A certificate with its key. Only the owner of the key file may have access to it.</summary>
     public static X509Certificate2 Certificate(string certFile, string keyFile) => PrivateFile.IsExposed(keyFile)
         ? throw new UnauthorizedAccessException($"{PrivateFile.Finding} {keyFile}: chmod 600 {keyFile}")
-        : X509Certificate2.CreateFromPemFile(certFile, keyFile);
+        : X509Certificate2.CreateFromPem(SmallFile.ReadText(certFile), SmallFile.ReadText(keyFile));
 
     /// <summary>The client certificate for TLS, with the intermediate certificates in its file.</summary>
     public static SslStreamCertificateContext Context(X509Certificate2 certificate, string certFile) =>
@@ -108,5 +108,5 @@ internal static class PemFiles
         }
     }
 
-    private static X509Certificate2Collection AllOf(string file) => AllIn(File.ReadAllText(file));
+    private static X509Certificate2Collection AllOf(string file) => AllIn(SmallFile.ReadText(file));
 }

@@ -35,7 +35,7 @@ public sealed class SecretReader
     {
         try
         {
-            using var file = new FileStream(reference.Name, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+            using var file = SmallFile.Open(reference.Name);
 
             // Check the open file, since another file may have its name by now.
             if (PrivateFile.IsExposed(file.SafeFileHandle))
@@ -43,7 +43,7 @@ public sealed class SecretReader
                 throw SecretExposed(reference, purpose);
             }
 
-            using var reader = new StreamReader(file);
+            using var reader = new StreamReader(SmallFile.Read(file));
             return reader.ReadLine() is { Length: > 0 } value
                 ? new Secret(value)
                 : throw SecretMissing(reference, purpose, "the file's first line is empty", null);

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Nodes.Ssh;
 
@@ -28,8 +29,21 @@ internal sealed class KnownHosts
     public IReadOnlyList<string> Files { get; }
 
     /// <summary>Reads the files. A missing file has no entries.</summary>
+    /// <exception cref="DrException">Those of <see cref="FileErrors"/>.</exception>
     public static KnownHosts Load(params IReadOnlyList<string> files) =>
-        new(files, [.. files.SelectMany(file => Entries(file, File.Exists(file) ? File.ReadAllLines(file) : []))]);
+        new(files, [.. files.SelectMany(file => Entries(file, LinesOf(file)))]);
+
+    private static string[] LinesOf(string file)
+    {
+        try
+        {
+            return File.Exists(file) ? SmallFile.ReadLines(file, SmallFile.KnownHostsLimit) : [];
+        }
+        catch (Exception error) when (FileErrors.Knows(error))
+        {
+            throw FileErrors.From("Reading the known host keys", file, error);
+        }
+    }
 
     /// <summary>Parses lines. Invalid lines are skipped, as in ssh.</summary>
     public static KnownHosts Parse(string file, IEnumerable<string> lines) => new([file], [.. Entries(file, lines)]);

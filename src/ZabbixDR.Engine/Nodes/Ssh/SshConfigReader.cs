@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.IO.Enumeration;
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Nodes.Ssh;
 
@@ -95,7 +96,7 @@ internal sealed partial class SshConfigReader
                 throw SshConfigErrors.SshConfigUnsafe(file);
             }
 
-            var lines = File.ReadAllLines(file)
+            var lines = SmallFile.ReadLines(file)
                 .Select((text, index) => SshConfigLine.Parse($"{file}:{index + 1}", text));
             return [.. lines.OfType<SshConfigLine>()];
         }

@@ -25,14 +25,16 @@ internal static class SshKeyFile
             throw SshErrors.IdentityExposed(target, file);
         }
 
+        using var open = SmallFile.Open(file);
+        var content = SmallFile.Read(open).ToArray();
         try
         {
-            return new PrivateKeyFile(file);
+            return new PrivateKeyFile(new MemoryStream(content));
         }
         catch (Exception error) when (error is SshPassPhraseNullOrEmptyException || IsLockedPkcs8(file, error))
         {
             var passphrase = target.Passphrase ?? throw SshErrors.IdentityLocked(target, file);
-            return Decrypt(file, target, passphrase, cancellation);
+            return Decrypt(file, content, target, passphrase, cancellation);
         }
     }
 
@@ -44,7 +46,7 @@ internal static class SshKeyFile
     {
         try
         {
-            var lines = File.Exists(file) ? File.ReadAllLines(file) : [];
+            var lines = File.Exists(file) ? SmallFile.ReadLines(file) : [];
             if (lines is [OpenSshBegin, .. var body])
             {
                 var content = string.Concat(body.TakeWhile(line => !line.StartsWith('-')));
@@ -53,7 +55,7 @@ internal static class SshKeyFile
 
             var publicFile = file + ".pub";
             return File.Exists(publicFile)
-                ? Convert.FromBase64String(File.ReadAllText(publicFile).Split(' ')[1])
+                ? Convert.FromBase64String(SmallFile.ReadText(publicFile).Split(' ')[1])
                 : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException
@@ -66,7 +68,7 @@ internal static class SshKeyFile
     // SSH.NET tries to open such a key without a passphrase, and throws any exception of its decoder.
     private static bool IsLockedPkcs8(string file, Exception error) =>
         error is not (IOException or UnauthorizedAccessException)
-        && File.ReadLines(file).FirstOrDefault() == LockedPkcs8Begin;
+        && SmallFile.ReadLines(file)[0] == LockedPkcs8Begin;
 
     // OpenSSH's PROTOCOL.key: magic, cipher, key derivation and its options, number of keys, unencrypted public keys.
     private static byte[] OpenSshPublicHalf(byte[] content)
@@ -81,14 +83,14 @@ internal static class SshKeyFile
     }
 
     private static PrivateKeyFile Decrypt(
-        string file, SshTarget target, SecretReference passphrase, CancellationToken cancellation)
+        string file, byte[] content, SshTarget target, SecretReference passphrase, CancellationToken cancellation)
     {
         var secret = target.Session.Secrets.Read(passphrase, $"the passphrase of {file}", cancellation);
         try
         {
-            return new PrivateKeyFile(file, secret.Reveal());
+            return new PrivateKeyFile(new MemoryStream(content), secret.Reveal());
         }
-        catch (Exception error) when (error is not (FileNotFoundException or UnauthorizedAccessException))
+        catch (Exception error) when (error is not OutOfMemoryException)
         {
             throw SshErrors.IdentityPassphraseWrong(target, file, passphrase);
         }
