@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
@@ -226,7 +227,7 @@ public sealed class InstallPgBackRestConfiguration
 
     private async Task<string> CopyOldAsync(SharedNode node, CancellationToken cancellation)
     {
-        var copy = $"{Path}.{Clock.Now.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}";
+        var copy = string.Create(CultureInfo.InvariantCulture, $"{Path}.{Clock.Now.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}");
         var command = AsOwner.Run(AsOwner.FolderOf(Path), "cp", "-pT", "--", Path, copy);
         await node.RunAsync(command, cancellation).ConfigureAwait(false);
         return copy;

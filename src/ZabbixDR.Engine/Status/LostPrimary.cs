@@ -1,3 +1,4 @@
+using System.Globalization;
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Promotion;
@@ -101,7 +102,9 @@ internal static class LostPrimary
         var isToCome = now.FailoverDue is { } due ? due > now.State.At : now.IsLeaderSilent;
         if (obstacle is null or { Kind: ObstacleKind.NotRunning } && isToCome)
         {
-            var when = now.FailoverDue is null ? "when the leader lock expires" : $"by {now.FailoverDue:HH:mm:ss} UTC";
+            var when = now.FailoverDue is null
+                ? "when the leader lock expires"
+                : string.Create(CultureInfo.InvariantCulture, $"by {now.FailoverDue:HH:mm:ss} UTC");
             var alone = $"Patroni promotes {next} {when}";
             return scenario with { Alone = alone, Next = NextCommand.Watch, Note = NoteOn(succession) };
         }

@@ -1,7 +1,7 @@
 namespace ZabbixDR.Engine.Topology;
 
 /// <summary>Finds the site that a user has named.</summary>
-internal static class SiteNames
+public static class SiteNames
 {
     /// <summary>The name as the topology writes it.</summary>
     /// <exception cref="DrException"><c>SiteUnknown</c>.</exception>

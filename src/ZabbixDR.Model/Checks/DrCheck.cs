@@ -34,7 +34,7 @@ public partial record DrCheck
     public string? CausedBy { get; init; }
 
     /// <summary>What was checked, each with its result. Only Debug-DrDeployment fills it.</summary>
-    public IReadOnlyList<string> Evidence { get; init; } = [];
+    public IReadOnlyList<string> Evidence { get => field.Listed(); init; } = [];
 
     /// <summary>The duration of the check; zero if it was not measured.</summary>
     public TimeSpan Duration { get; init; }

@@ -25,7 +25,7 @@ public sealed record PgWalArchivingNode
     public string? ConfigFile { get; init; }
 
     /// <summary>Always empty: the command does not edit that file.</summary>
-    public IReadOnlyList<PgSettingChange> Changes { get; } = [];
+    public IReadOnlyList<PgSettingChange> Changes { get => field.Listed(); } = [];
 
     /// <summary>Always null: the command does not edit that file, so it keeps no copy.</summary>
     public string? KeptAs { get; }
@@ -37,7 +37,8 @@ public sealed record PgWalArchivingNode
     public bool PendingRestart { get; init; }
 
     /// <summary>The archiving settings of ALTER SYSTEM there. They agree with Patroni's, and override them.</summary>
-    public IReadOnlyDictionary<string, string> AlterSystem { get; init; } = new Dictionary<string, string>();
+    public IReadOnlyDictionary<string, string> AlterSystem { get; init => field = value.Listed(); } =
+        new ValueDictionary<string>();
 
     /// <inheritdoc/>
     public override string ToString() => Node;

@@ -37,10 +37,10 @@ public sealed partial record PgWalTransaction
 public sealed partial record PgWalArchiving
 {
     /// <summary>The same as Changes, as objects.</summary>
-    public IReadOnlyList<PgSettingChange> Configuration { get; init; } = [];
+    public IReadOnlyList<PgSettingChange> Configuration { get => field.Listed(); init; } = [];
 
     /// <summary>The result on each node.</summary>
-    public IReadOnlyList<PgWalArchivingNode> Nodes { get; init; } = [];
+    public IReadOnlyList<PgWalArchivingNode> Nodes { get => field.Listed(); init; } = [];
 
     /// <summary>True if a setting was changed or a server was restarted.</summary>
     public bool IsChanged => Changes.Count > 0 || Restarted.Count > 0;
@@ -58,7 +58,7 @@ public sealed partial record DrLock
 public sealed partial record DrPlan
 {
     /// <summary>The options of the request as text, by name.</summary>
-    public IReadOnlyDictionary<string, string>? Inputs { get; init; }
+    public IReadOnlyDictionary<string, string>? Inputs { get; init => field = value.Listed(); }
 }
 
 public partial record DrPlanStep
@@ -76,7 +76,7 @@ public partial record DrPlanStep
     /// <summary>The data of the step as text, by name.</summary>
     public IReadOnlyDictionary<string, string>? Arguments
     {
-        get => IsTyped ? OwnValues() : _arguments;
+        get => (IsTyped ? OwnValues() : _arguments).Listed();
         init => _arguments = value;
     }
 

@@ -31,10 +31,10 @@ public sealed record DrConfigurationBackup
     public string? Reason { get; init; }
 
     /// <summary>The nodes whose files are in the archive.</summary>
-    public IReadOnlyList<string> Nodes { get; init; } = [];
+    public IReadOnlyList<string> Nodes { get => field.Listed(); init; } = [];
 
     /// <summary>The nodes whose files are not in the archive, because they could not be reached or read.</summary>
-    public IReadOnlyList<string> MissingNodes { get; init; } = [];
+    public IReadOnlyList<string> MissingNodes { get => field.Listed(); init; } = [];
 
     /// <summary>The number of files, without directories and links.</summary>
     public int Files { get; init; }
@@ -45,7 +45,7 @@ public sealed record DrConfigurationBackup
     /// <summary>
     /// The nodes with a copy whose SHA-256 is that of the archive. Only Backup-DrConfiguration sets it.
     /// </summary>
-    public IReadOnlyList<string> Copies { get; init; } = [];
+    public IReadOnlyList<string> Copies { get => field.Listed(); init; } = [];
 
     /// <summary>The duration of the backup. Only Backup-DrConfiguration sets it.</summary>
     public TimeSpan Duration { get; init; }

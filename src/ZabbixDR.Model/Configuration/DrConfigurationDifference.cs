@@ -18,7 +18,7 @@ public sealed record DrConfigurationDifference
     /// <summary>
     /// What differs: content, or an attribute with its old and new value, such as <c>mode 0640 -> 0644</c>.
     /// </summary>
-    public required IReadOnlyList<string> What { get; init; }
+    public required IReadOnlyList<string> What { get => field.Listed(); init; }
 
     /// <summary>
     /// The lines that differ, as in a unified diff, with secrets masked. Null if the content is the same, is not text,

@@ -12,11 +12,11 @@ public sealed record DrDeployment
     public required string Path { get; init; }
 
     /// <summary>The names of the sites.</summary>
-    public required IReadOnlyList<string> Sites { get; init; }
+    public required IReadOnlyList<string> Sites { get => field.Listed(); init; }
 
     /// <summary>The number of nodes.</summary>
     public required int Nodes { get; init; }
 
     /// <summary>Warnings about the topology file.</summary>
-    public required IReadOnlyList<TopologyDiagnostic> Warnings { get; init; }
+    public required IReadOnlyList<TopologyDiagnostic> Warnings { get => field.Listed(); init; }
 }

@@ -68,7 +68,7 @@ public sealed record EtcdEndpoint
     public long? Revision { get; init; }
 
     /// <summary>The alarms of the member.</summary>
-    public IReadOnlyList<EtcdAlarm> Alarms { get; init; } = [];
+    public IReadOnlyList<EtcdAlarm> Alarms { get => field.Listed(); init; } = [];
 
     /// <summary>The duration of the linearizable read; null if there was no answer.</summary>
     public TimeSpan? Latency { get; init; }

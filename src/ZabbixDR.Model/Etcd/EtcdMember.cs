@@ -27,10 +27,10 @@ public sealed record EtcdMember
     public required bool IsStarted { get; init; }
 
     /// <summary>The URLs at which the other members reach this one.</summary>
-    public required IReadOnlyList<Uri> PeerUrls { get; init; }
+    public required IReadOnlyList<Uri> PeerUrls { get => field.Listed(); init; }
 
     /// <summary>The URLs for clients that the member announces; empty if it has never started.</summary>
-    public required IReadOnlyList<Uri> ClientUrls { get; init; }
+    public required IReadOnlyList<Uri> ClientUrls { get => field.Listed(); init; }
 
     /// <summary>How the topology and the cluster differ about this member; null if they agree.</summary>
     public string? Mismatch { get; init; }

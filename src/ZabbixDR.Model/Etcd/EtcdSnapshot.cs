@@ -37,7 +37,7 @@ public sealed record EtcdSnapshot
     public required TimeSpan Duration { get; init; }
 
     /// <summary>The copies on the nodes that the topology names, including failed ones.</summary>
-    public IReadOnlyList<EtcdSnapshotCopy> Copies { get; init; } = [];
+    public IReadOnlyList<EtcdSnapshotCopy> Copies { get => field.Listed(); init; } = [];
 
     /// <summary>The version of the server, such as <c>3.5.16</c>.</summary>
     public required string EtcdVersion { get; init; }

@@ -53,19 +53,19 @@ public sealed record EtcdSnapshotCheck
     public long? AuthRevision { get; init; }
 
     /// <summary>The users in the snapshot.</summary>
-    public IReadOnlyList<string> Users { get; init; } = [];
+    public IReadOnlyList<string> Users { get => field.Listed(); init; } = [];
 
     /// <summary>The permissions of users and roles, one in each line.</summary>
-    public IReadOnlyList<string> Grants { get; init; } = [];
+    public IReadOnlyList<string> Grants { get => field.Listed(); init; } = [];
 
     /// <summary>The folders of the keys: each key up to its last slash.</summary>
-    public IReadOnlyList<string> Folders { get; init; } = [];
+    public IReadOnlyList<string> Folders { get => field.Listed(); init; } = [];
 
     /// <summary>The members of the cluster; an empty string for one that had not started.</summary>
-    public IReadOnlyList<string> Members { get; init; } = [];
+    public IReadOnlyList<string> Members { get => field.Listed(); init; } = [];
 
     /// <summary>What Patroni stored, one entry for each scope.</summary>
-    public IReadOnlyList<EtcdSnapshotPatroni> Patroni { get; init; } = [];
+    public IReadOnlyList<EtcdSnapshotPatroni> Patroni { get => field.Listed(); init; } = [];
 
     /// <summary>
     /// The SHA-256 of the database according to the last 32 bytes of the file, in hexadecimal; null if the file has no

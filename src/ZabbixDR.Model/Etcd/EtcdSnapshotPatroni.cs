@@ -20,7 +20,7 @@ public sealed record EtcdSnapshotPatroni
     /// <summary>
     /// The synchronous standbys. At the time of the snapshot, each could be promoted without losing a commit.
     /// </summary>
-    public IReadOnlyList<string> SyncStandbys { get; init; } = [];
+    public IReadOnlyList<string> SyncStandbys { get => field.Listed(); init; } = [];
 
     /// <summary>The dynamic configuration, as JSON; null if there is none.</summary>
     public string? Configuration { get; init; }

@@ -28,5 +28,5 @@ public sealed record DrRecoveryObjective
     public required DrObjectiveStatus RtoStatus { get; init; }
 
     /// <summary>Where the expected values come from, or why there are none.</summary>
-    public required IReadOnlyList<string> Evidence { get; init; }
+    public required IReadOnlyList<string> Evidence { get => field.Listed(); init; }
 }

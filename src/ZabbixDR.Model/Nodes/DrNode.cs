@@ -10,7 +10,7 @@ public sealed record DrNode
     public required string Site { get; init; }
 
     /// <summary>The roles in the topology.</summary>
-    public required IReadOnlyList<NodeRole> Roles { get; init; }
+    public required IReadOnlyList<NodeRole> Roles { get => field.Listed(); init; }
 
     /// <summary>The address in the topology.</summary>
     public required string Address { get; init; }

@@ -15,7 +15,7 @@ public sealed record DrSudoRule
     public required string Path { get; init; }
 
     /// <summary>The nodes that need the file.</summary>
-    public required IReadOnlyList<string> Nodes { get; init; }
+    public required IReadOnlyList<string> Nodes { get => field.Listed(); init; }
 
     /// <summary>The content of the sudoers(5) file. Check it with <c>visudo -cf</c>.</summary>
     public required string Content { get; init; }

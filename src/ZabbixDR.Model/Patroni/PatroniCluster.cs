@@ -18,7 +18,7 @@ public sealed record PatroniCluster
     public string? SystemIdentifier { get; init; }
 
     /// <summary>The members.</summary>
-    public required IReadOnlyList<PatroniMember> Members { get; init; }
+    public required IReadOnlyList<PatroniMember> Members { get => field.Listed(); init; }
 
     /// <summary>True in maintenance mode: no automatic failover.</summary>
     public required bool Paused { get; init; }
@@ -33,7 +33,7 @@ public sealed record PatroniCluster
     public bool? SynchronousModeStrict { get; init; }
 
     /// <summary>The members that can be promoted without losing data.</summary>
-    public IReadOnlyList<string> SyncStandbys { get; init; } = [];
+    public IReadOnlyList<string> SyncStandbys { get => field.Listed(); init; } = [];
 
     /// <summary>
     /// True if the primary may continue without the DCS while it reaches all members; null if no member returned the

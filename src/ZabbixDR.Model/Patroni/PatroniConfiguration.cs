@@ -46,19 +46,19 @@ public sealed record PatroniConfiguration
     public required bool UseSlots { get; init; }
 
     /// <summary>The PostgreSQL parameters in this configuration, by name, with the values for PostgreSQL.</summary>
-    public required IReadOnlyDictionary<string, string> Parameters { get; init; }
+    public required IReadOnlyDictionary<string, string> Parameters { get; init => field = value.Listed(); }
 
     /// <summary>The recovery settings in this configuration, such as restore_command.</summary>
-    public required IReadOnlyDictionary<string, string> RecoveryConf { get; init; }
+    public required IReadOnlyDictionary<string, string> RecoveryConf { get; init => field = value.Listed(); }
 
     /// <summary>The lines of pg_hba.conf, if this configuration has them.</summary>
-    public IReadOnlyList<string> PgHba { get; init; } = [];
+    public IReadOnlyList<string> PgHba { get => field.Listed(); init; } = [];
 
     /// <summary>All other settings, by key: strings, numbers, booleans, lists and mappings.</summary>
-    public required IReadOnlyDictionary<string, object?> Other { get; init; }
+    public required IReadOnlyDictionary<string, object?> Other { get; init => field = value.Listed(); }
 
     /// <summary>The members on which a setting waits for a restart of PostgreSQL.</summary>
-    public IReadOnlyList<PatroniPendingRestart> Pending { get; init; } = [];
+    public IReadOnlyList<PatroniPendingRestart> Pending { get => field.Listed(); init; } = [];
 
     /// <summary>The member whose view of the DCS this is.</summary>
     public required string AnsweredBy { get; init; }

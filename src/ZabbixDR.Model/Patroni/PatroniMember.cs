@@ -52,7 +52,8 @@ public sealed record PatroniMember
     public bool PendingRestart { get; init; }
 
     /// <summary>The tags, such as nofailover.</summary>
-    public IReadOnlyDictionary<string, string> Tags { get; init; } = new Dictionary<string, string>();
+    public IReadOnlyDictionary<string, string> Tags { get; init => field = value.Listed(); } =
+        new ValueDictionary<string>();
 
     /// <summary>True if its tags forbid its promotion: nofailover, or a failover_priority below 1.</summary>
     public bool NoFailover { get; init; }

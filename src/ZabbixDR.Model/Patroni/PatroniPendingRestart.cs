@@ -7,6 +7,9 @@ namespace ZabbixDR;
 /// </param>
 public sealed record PatroniPendingRestart(string Member, IReadOnlyDictionary<string, string> Reasons)
 {
+    /// <summary>The parameters that wait for the restart, each with its change.</summary>
+    public IReadOnlyDictionary<string, string> Reasons { get; init => field = value.Listed(); } = Reasons.Listed();
+
     /// <inheritdoc/>
     public override string ToString() => Reasons.Count == 0
         ? Member

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace ZabbixDR;
 
 /// <summary>
@@ -65,19 +67,19 @@ public sealed record PgBackRestBackup
     public string? Prior { get; init; }
 
     /// <summary>All sets whose files this one needs; empty for a full set.</summary>
-    public required IReadOnlyList<string> References { get; init; }
+    public required IReadOnlyList<string> References { get => field.Listed(); init; }
 
     /// <summary>True if page checksums were wrong during the backup; null if the set does not tell.</summary>
     public bool? HasPageErrors { get; init; }
 
     /// <summary>The files with wrong page checksums; null unless you asked for the set by its exact label.</summary>
-    public IReadOnlyList<string>? PageErrorFiles { get; init; }
+    public IReadOnlyList<string>? PageErrorFiles { get => field.Listed(); init; }
 
     /// <summary>
     /// The options of the backup, by pgBackRest's names, such as <c>archive-check</c>; null unless you asked for the
     /// set by its exact label, and if they cannot be read.
     /// </summary>
-    public IReadOnlyDictionary<string, string>? Options { get; init; }
+    public IReadOnlyDictionary<string, string>? Options { get; init => field = value.Listed(); }
 
     /// <summary>
     /// The SHA-256 of <see cref="Options"/>, written as lines <c>name=value</c> in order of the names. Sets with the
@@ -86,7 +88,7 @@ public sealed record PgBackRestBackup
     public string? OptionsChecksum { get; init; }
 
     /// <summary>The notes that are attached to the set.</summary>
-    public required IReadOnlyDictionary<string, string> Annotations { get; init; }
+    public required IReadOnlyDictionary<string, string> Annotations { get; init => field = value.Listed(); }
 
     /// <summary>The version of pgBackRest that made the set.</summary>
     public required string PgBackRestVersion { get; init; }
@@ -104,6 +106,10 @@ public sealed record PgBackRestBackup
 
     /// <summary>The node whose pgBackRest reported this.</summary>
     public required string Source { get; init; }
+
+    /// <summary>The time since StoppedAt, at the moment when it is read.</summary>
+    [JsonIgnore]
+    public TimeSpan Age => DateTimeOffset.UtcNow - StoppedAt;
 
     /// <inheritdoc/>
     public override string ToString() => Label;

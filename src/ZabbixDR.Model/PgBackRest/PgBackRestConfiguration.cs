@@ -13,14 +13,14 @@ public sealed record PgBackRestConfiguration
     public required bool Changed { get; init; }
 
     /// <summary>The removed (-) and added (+) lines, without secrets.</summary>
-    public IReadOnlyList<string> Difference { get; init; } = [];
+    public IReadOnlyList<string> Difference { get => field.Listed(); init; } = [];
 
     /// <summary>The path of the copy of the old file; null if there was none, or if nothing was written.</summary>
     public string? KeptAs { get; init; }
 
     /// <summary>The repositories that this configuration opens and that contain the stanza.</summary>
-    public IReadOnlyList<int> Opened { get; init; } = [];
+    public IReadOnlyList<int> Opened { get => field.Listed(); init; } = [];
 
     /// <summary>The repositories that do not contain the stanza yet.</summary>
-    public IReadOnlyList<int> Empty { get; init; } = [];
+    public IReadOnlyList<int> Empty { get => field.Listed(); init; } = [];
 }

@@ -21,5 +21,5 @@ public sealed record PgBackRestMount
     /// <summary>
     /// What was done, such as <c>mounted</c> or <c>/etc/fstab</c>; empty if nothing had to be changed.
     /// </summary>
-    public required IReadOnlyList<string> Changes { get; init; }
+    public required IReadOnlyList<string> Changes { get => field.Listed(); init; }
 }

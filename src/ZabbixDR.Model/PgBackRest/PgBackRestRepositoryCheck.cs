@@ -27,13 +27,13 @@ public sealed partial record PgBackRestRepositoryCheck : DrCheck
     public PgBackRestFileState? State { get; init; }
 
     /// <summary>The backup sets that cannot be restored because of it.</summary>
-    public IReadOnlyList<string> SetsLost { get; init; } = [];
+    public IReadOnlyList<string> SetsLost { get => field.Listed(); init; } = [];
 
     /// <summary>
     /// The time ranges to which you cannot restore because of it. They begin and end at the times of backup sets, or at
     /// the times when WAL was archived.
     /// </summary>
-    public IReadOnlyList<PgTimeRange> TimeLost { get; init; } = [];
+    public IReadOnlyList<PgTimeRange> TimeLost { get => field.Listed(); init; } = [];
 
     /// <summary>A sentence that says what this means for a recovery; null if it means nothing.</summary>
     public string? Consequence { get; init; }

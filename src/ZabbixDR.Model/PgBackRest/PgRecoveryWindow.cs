@@ -13,7 +13,7 @@ public sealed record PgRecoveryWindow
     public required int Repository { get; init; }
 
     /// <summary>The timelines that a recovery in this range follows, in order.</summary>
-    public required IReadOnlyList<int> Timelines { get; init; }
+    public required IReadOnlyList<int> Timelines { get => field.Listed(); init; }
 
     /// <summary>The timeline to give to a recovery: the last of <see cref="Timelines"/>.</summary>
     public int Timeline => Timelines[^1];
@@ -69,10 +69,10 @@ public sealed record PgRecoveryWindow
     public string? Hole { get; init; }
 
     /// <summary>The backup sets in the range, oldest first, without those with page errors.</summary>
-    public required IReadOnlyList<string> Sets { get; init; }
+    public required IReadOnlyList<string> Sets { get => field.Listed(); init; }
 
     /// <summary>The backup sets that retention removes next; empty if none of them is in this range.</summary>
-    public required IReadOnlyList<string> NextToExpire { get; init; }
+    public required IReadOnlyList<string> NextToExpire { get => field.Listed(); init; }
 
     /// <summary>When they are removed; null if this is not known, or if nothing is removed.</summary>
     public string? ExpiresWhen { get; init; }

@@ -39,17 +39,17 @@ public sealed record PgRestoreDrill
     public PgLsn? ReachedLsn { get; init; }
 
     /// <summary>The checks in order, each with its result.</summary>
-    public required IReadOnlyList<PgDrillCheck> Checks { get; init; }
+    public required IReadOnlyList<PgDrillCheck> Checks { get => field.Listed(); init; }
 
     /// <summary>True if no check failed and the target was reached: this backup set can be recovered.</summary>
     public bool Passed => Checks.All(check => check.Status is not (CheckStatus.Fail or CheckStatus.Error))
         && Checks.Any(check => check is { Id: "drill.target", Status: CheckStatus.Pass });
 
     /// <summary>Facts about the recovered database, by name.</summary>
-    public required IReadOnlyDictionary<string, string> Content { get; init; }
+    public required IReadOnlyDictionary<string, string> Content { get; init => field = value.Listed(); }
 
     /// <summary>The duration of each phase.</summary>
-    public required IReadOnlyList<PgDrillPhase> Phases { get; init; }
+    public required IReadOnlyList<PgDrillPhase> Phases { get => field.Listed(); init; }
 
     /// <summary>The time from the start to the end of the last phase. The files are removed after that.</summary>
     public TimeSpan Elapsed => Phases.Aggregate(TimeSpan.Zero, (sum, phase) => sum + phase.Elapsed);

@@ -13,13 +13,13 @@ public sealed partial record PgWalArchiving
     public required string Leader { get; init; }
 
     /// <summary>The changes to Patroni's dynamic configuration; empty if it was correct already.</summary>
-    public IReadOnlyList<string> Changes { get; init; } = [];
+    public IReadOnlyList<string> Changes { get => field.Listed(); init; } = [];
 
     /// <summary>The nodes on which PostgreSQL was restarted.</summary>
-    public IReadOnlyList<string> Restarted { get; init; } = [];
+    public IReadOnlyList<string> Restarted { get => field.Listed(); init; } = [];
 
     /// <summary>The nodes on which a setting still waits for a restart of PostgreSQL.</summary>
-    public IReadOnlyList<string> PendingRestart { get; init; } = [];
+    public IReadOnlyList<string> PendingRestart { get => field.Listed(); init; } = [];
 
     /// <summary>
     /// The last WAL segment that the primary archived. If something was changed, a segment was closed for a test, and

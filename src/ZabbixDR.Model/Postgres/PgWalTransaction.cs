@@ -22,10 +22,10 @@ public sealed partial record PgWalTransaction
     /// The changes to each relation, the most destructive first. Relations of the catalogue and temporary relations are
     /// left out.
     /// </summary>
-    public required IReadOnlyList<PgRelationChange> Changes { get; init; }
+    public required IReadOnlyList<PgRelationChange> Changes { get => field.Listed(); init; }
 
     /// <summary>The dropped databases, by object identifier.</summary>
-    public required IReadOnlyList<string> DroppedDatabases { get; init; }
+    public required IReadOnlyList<string> DroppedDatabases { get => field.Listed(); init; }
 
     /// <summary>
     /// True if the transaction may have begun before the WAL that was read. Its counts can then be too low.

@@ -20,7 +20,7 @@ public sealed partial record DrPlan
     /// <summary>
     /// The addresses of the deployment's PostgreSQL servers. They tell deployments with the same name apart.
     /// </summary>
-    public IReadOnlyList<string> Servers { get; init; } = [];
+    public IReadOnlyList<string> Servers { get => field.Listed(); init; } = [];
 
     /// <summary>The time when the plan was created, in UTC.</summary>
     public required DateTimeOffset CreatedAt { get; init; }
@@ -50,10 +50,10 @@ public sealed partial record DrPlan
     /// The facts on which the plan is based. They must still be true when it runs. Values that change all the time are
     /// not included.
     /// </summary>
-    public IReadOnlyList<DrObservation> Observed { get; init; } = [];
+    public IReadOnlyList<DrObservation> Observed { get => field.Listed(); init; } = [];
 
     /// <summary>The steps in order.</summary>
-    public required IReadOnlyList<DrPlanStep> Steps { get; init; }
+    public required IReadOnlyList<DrPlanStep> Steps { get => field.Listed(); init; }
 
     /// <summary>
     /// The sum of the expected durations of the steps, or null if one of them was never measured. Of nodes that

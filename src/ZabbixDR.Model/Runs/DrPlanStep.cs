@@ -16,7 +16,7 @@ public partial record DrPlanStep
     public required string Why { get; init; }
 
     /// <summary>The exact commands on the node, or the request to a service.</summary>
-    public IReadOnlyList<string> Commands { get; init; } = [];
+    public IReadOnlyList<string> Commands { get => field.Listed(); init; } = [];
 
     /// <summary>
     /// True if the step removes something that is in use: a service, or the place of data. Such a step is never

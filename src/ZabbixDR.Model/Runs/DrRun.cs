@@ -42,10 +42,10 @@ public record DrRun
     public required string Operator { get; init; }
 
     /// <summary>The steps.</summary>
-    public required IReadOnlyList<DrStepResult> Steps { get; init; }
+    public required IReadOnlyList<DrStepResult> Steps { get => field.Listed(); init; }
 
     /// <summary>Where its journal was found: <c>here</c> for the management host, and the names of nodes.</summary>
-    public required IReadOnlyList<string> FoundAt { get; init; }
+    public required IReadOnlyList<string> FoundAt { get => field.Listed(); init; }
 
     /// <summary>The number of completed steps.</summary>
     public int Done => Steps.Count(step => step.Status is DrStepStatus.Done or DrStepStatus.AlreadyDone);

@@ -28,7 +28,8 @@ public sealed record DrStepResult
     public string? Detail { get; init; }
 
     /// <summary>Observed values by name, if the result of the run needs them.</summary>
-    public IReadOnlyDictionary<string, string> Facts { get; init; } = new Dictionary<string, string>();
+    public IReadOnlyDictionary<string, string> Facts { get; init => field = value.Listed(); } =
+        new ValueDictionary<string>();
 
     /// <summary>
     /// The expected duration of this and the following steps, as far as it is known; null if it is not known for any of

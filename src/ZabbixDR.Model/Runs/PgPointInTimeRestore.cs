@@ -39,7 +39,7 @@ public sealed record PgPointInTimeRestore : DrRun
     public required int Timeline { get; init; }
 
     /// <summary>Facts about the recovered database from before the service used it, by name.</summary>
-    public required IReadOnlyDictionary<string, string> Checks { get; init; }
+    public required IReadOnlyDictionary<string, string> Checks { get; init => field = value.Listed(); }
 
     /// <summary>What came back, what was lost, and what acts in the recovered data or was held back.</summary>
     public IReadOnlyList<PgRecoveryFinding> Findings { get; init; } = [];

@@ -23,7 +23,7 @@ public sealed record DrDrill
     public TimeSpan? Outage { get; init; }
 
     /// <summary>Each part of the rehearsal with its result, in order.</summary>
-    public required IReadOnlyList<DrCheck> Checks { get; init; }
+    public required IReadOnlyList<DrCheck> Checks { get => field.Listed(); init; }
 
     /// <summary>
     /// The plan of Invoke-DrFailover for this loss; null if the service comes back by itself, or if there is no plan.

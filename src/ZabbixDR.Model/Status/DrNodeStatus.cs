@@ -13,7 +13,7 @@ public sealed record DrNodeStatus
     public required string Address { get; init; }
 
     /// <summary>The roles in the topology.</summary>
-    public required IReadOnlyList<NodeRole> Roles { get; init; }
+    public required IReadOnlyList<NodeRole> Roles { get => field.Listed(); init; }
 
     /// <summary>Whether the login over SSH works.</summary>
     public required NodeState State { get; init; }

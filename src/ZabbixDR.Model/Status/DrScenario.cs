@@ -21,7 +21,7 @@ public sealed record DrScenario
     public DateTimeOffset? Since { get; init; }
 
     /// <summary>What was found.</summary>
-    public required IReadOnlyList<string> Evidence { get; init; }
+    public required IReadOnlyList<string> Evidence { get => field.Listed(); init; }
 
     /// <summary>What happens by itself, and by when.</summary>
     public required string Alone { get; init; }

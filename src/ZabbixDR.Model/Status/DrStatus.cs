@@ -13,7 +13,7 @@ public sealed record DrStatus
     public required TimeSpan Elapsed { get; init; }
 
     /// <summary>The nodes, in the order of the topology.</summary>
-    public required IReadOnlyList<DrNodeStatus> Nodes { get; init; }
+    public required IReadOnlyList<DrNodeStatus> Nodes { get => field.Listed(); init; }
 
     /// <summary>True if etcd has a quorum: a member answered a read that needs one.</summary>
     public bool? HasQuorum { get; init; }
@@ -22,10 +22,10 @@ public sealed record DrStatus
     public int? EtcdVoters { get; init; }
 
     /// <summary>The nodes that form a second etcd cluster beside the deployment's. This is a split brain.</summary>
-    public IReadOnlyList<string> SecondEtcdCluster { get; init; } = [];
+    public IReadOnlyList<string> SecondEtcdCluster { get => field.Listed(); init; } = [];
 
     /// <summary>The members of etcd.</summary>
-    public IReadOnlyList<EtcdEndpoint> Etcd { get; init; } = [];
+    public IReadOnlyList<EtcdEndpoint> Etcd { get => field.Listed(); init; } = [];
 
     /// <summary>The Patroni cluster.</summary>
     public PatroniCluster? Patroni { get; init; }
@@ -44,19 +44,19 @@ public sealed record DrStatus
     /// <summary>
     /// The nodes that can be promoted without losing data, and run now; null if nobody can read Patroni's record.
     /// </summary>
-    public IReadOnlyList<string>? SyncStandbys { get; init; }
+    public IReadOnlyList<string>? SyncStandbys { get => field.Listed(); init; }
 
     /// <summary>The Zabbix servers, from the database of the primary or of a standby.</summary>
-    public IReadOnlyList<ZabbixHaNode> ZabbixNodes { get; init; } = [];
+    public IReadOnlyList<ZabbixHaNode> ZabbixNodes { get => field.Listed(); init; } = [];
 
     /// <summary>True if no copy of Zabbix's database could be read. Its servers and proxies are then unknown.</summary>
     public bool IsZabbixUnknown { get; init; }
 
     /// <summary>The frontends that the topology names.</summary>
-    public IReadOnlyList<ZabbixFrontend> Frontends { get; init; } = [];
+    public IReadOnlyList<ZabbixFrontend> Frontends { get => field.Listed(); init; } = [];
 
     /// <summary>The Zabbix proxies, from the same database as the servers.</summary>
-    public IReadOnlyList<ZabbixProxy> Proxies { get; init; } = [];
+    public IReadOnlyList<ZabbixProxy> Proxies { get => field.Listed(); init; } = [];
 
     /// <summary>
     /// The data that would be lost with the primary now, in bytes; 0 if commits wait for a synchronous standby, and
@@ -82,5 +82,5 @@ public sealed record DrStatus
     public DrLock? Lock { get; init; }
 
     /// <summary>What could not be read, and why.</summary>
-    public IReadOnlyList<string> Unread { get; init; } = [];
+    public IReadOnlyList<string> Unread { get => field.Listed(); init; } = [];
 }

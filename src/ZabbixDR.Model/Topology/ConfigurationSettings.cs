@@ -16,7 +16,7 @@ public sealed record ConfigurationSettings(string Directory, int? KeepDays)
     public SecretReference? Key { get; init; }
 
     /// <summary>The nodes to which Backup-DrConfiguration copies each archive.</summary>
-    public IReadOnlyList<string> Copies { get; init; } = [];
+    public IReadOnlyList<string> Copies { get => field.Listed(); init; } = [];
 
     /// <summary>The directory for the copies on these nodes.</summary>
     public string NodeDirectory { get; init; } = DefaultNodeDirectory;
@@ -25,8 +25,8 @@ public sealed record ConfigurationSettings(string Directory, int? KeepDays)
     /// Further paths to back up: <c>/path</c> on every node, <c>NODE:/path</c> or <c>ROLE:/path</c>.
     /// <c>localhost:/path</c> is on the management host. The last part of a path may contain wildcards.
     /// </summary>
-    public IReadOnlyList<string> Include { get; init; } = [];
+    public IReadOnlyList<string> Include { get => field.Listed(); init; } = [];
 
     /// <summary>Paths to leave out, with everything below them, in the same form.</summary>
-    public IReadOnlyList<string> Exclude { get; init; } = [];
+    public IReadOnlyList<string> Exclude { get => field.Listed(); init; } = [];
 }

@@ -15,10 +15,10 @@ public sealed record DrTopology
     public required AccessSettings Access { get; init; }
 
     /// <summary>The sites, in the order of the file.</summary>
-    public required IReadOnlyList<DrSite> Sites { get; init; }
+    public required IReadOnlyList<DrSite> Sites { get => field.Listed(); init; }
 
     /// <summary>The nodes, in the order of the file.</summary>
-    public required IReadOnlyList<DrTopologyNode> Nodes { get; init; }
+    public required IReadOnlyList<DrTopologyNode> Nodes { get => field.Listed(); init; }
 
     /// <summary>PostgreSQL settings for all nodes with role postgres; null if the deployment has none.</summary>
     public PostgresSettings? Postgres { get; init; }
@@ -42,7 +42,7 @@ public sealed record DrTopology
     public ConfigurationSettings? Configuration { get; init; }
 
     /// <summary>When each scheduled job runs, in the order of <see cref="DrScheduledJob"/>.</summary>
-    public IReadOnlyList<JobTime> Schedule { get; init; } = JobTime.Usual;
+    public IReadOnlyList<JobTime> Schedule { get => field.Listed(); init; } = JobTime.Usual;
 
     /// <summary>Who may approve plans; null if plans need no approval.</summary>
     public ApprovalSettings? Approval { get; init; }
@@ -54,7 +54,7 @@ public sealed record DrTopology
     /// The recovery objectives for each failure, in the order of <see cref="FailureScenario"/>; empty if the file has
     /// none.
     /// </summary>
-    public IReadOnlyList<RecoveryObjective> Objectives { get; init; } = [];
+    public IReadOnlyList<RecoveryObjective> Objectives { get => field.Listed(); init; } = [];
 
     /// <summary>The nodes with a role, in the order of the file.</summary>
     public IEnumerable<DrTopologyNode> NodesWith(NodeRole role) => Nodes.Where(node => node.Roles.Contains(role));

@@ -11,6 +11,9 @@ namespace ZabbixDR;
 public sealed record DrTopologyNode(
     string Name, string Site, string Address, int? SshPort, IReadOnlyList<NodeRole> Roles)
 {
+    /// <summary>What runs on the node.</summary>
+    public IReadOnlyList<NodeRole> Roles { get => field.Listed(); init; } = Roles;
+
     /// <summary>
     /// The machine-id(5) of the node: 32 hexadecimal digits. Commands change nothing on a machine with another id. Null
     /// if only the host key identifies the machine.

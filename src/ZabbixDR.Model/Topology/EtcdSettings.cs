@@ -41,7 +41,7 @@ public sealed record EtcdSettings
     /// <summary>
     /// The nodes to which each snapshot is copied. A snapshot on one host is lost with that host.
     /// </summary>
-    public IReadOnlyList<string> SnapshotCopies { get; init; } = [];
+    public IReadOnlyList<string> SnapshotCopies { get => field.Listed(); init; } = [];
 
     /// <summary>The absolute path of the directory for copies on these nodes.</summary>
     public string SnapshotNodeDirectory { get; init; } = "/var/lib/etcd/backup";

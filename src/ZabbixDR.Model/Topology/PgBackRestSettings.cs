@@ -18,17 +18,20 @@ public sealed record PgBackRestSettings
     public required RepositorySettings Repository { get; init; }
 
     /// <summary>The other repositories, in the order of their numbers.</summary>
-    public IReadOnlyList<RepositorySettings> OtherRepositories { get; init; } = [];
+    public IReadOnlyList<RepositorySettings> OtherRepositories { get => field.Listed(); init; } = [];
 
     /// <summary>
     /// All repositories, in the order of their numbers. Each one includes the settings that apply to all of them.
     /// </summary>
-    public IEnumerable<RepositorySettings> Repositories => OtherRepositories.Prepend(Repository).Select(one => one with
+    public IEnumerable<RepositorySettings> Repositories =>
+        OtherRepositories.Prepend(Repository).Select(WithDefaults).ToList().Listed();
+
+    private RepositorySettings WithDefaults(RepositorySettings one) => one with
     {
         RetentionFull = one.RetentionFull ?? RetentionFull,
         RetentionDiff = one.RetentionDiff ?? RetentionDiff,
         CipherPass = one.CipherPass ?? CipherPass,
-    });
+    };
 
     /// <summary>
     /// The user that runs pgBackRest on a repository host. The default is that of <c>repo-host-user</c>.

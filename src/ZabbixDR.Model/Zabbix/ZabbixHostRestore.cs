@@ -4,7 +4,7 @@ namespace ZabbixDR;
 public sealed record ZabbixHostRestore
 {
     /// <summary>The technical names of the hosts.</summary>
-    public required IReadOnlyList<string> Hosts { get; init; }
+    public required IReadOnlyList<string> Hosts { get => field.Listed(); init; }
 
     /// <summary>The number of configuration rows that were put back: hosts, items, triggers and others.</summary>
     public required long Rows { get; init; }

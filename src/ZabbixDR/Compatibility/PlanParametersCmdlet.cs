@@ -56,6 +56,7 @@ public abstract class PlanParametersCmdlet : AsyncCmdlet
     /// <summary>Plans Restore-PgPointInTime to this result of Test-PgRecoveryTarget.</summary>
     [Parameter(Mandatory = true, ParameterSetName = PointInTime)]
     [ValidateNotNull]
+    [Deserialized(typeof(PgRecoveryTarget))]
     public PgRecoveryTarget? PgRecoveryTarget { get; set; }
 
     /// <summary>The -Node of Restore-PgPointInTime.</summary>

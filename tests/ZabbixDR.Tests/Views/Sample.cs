@@ -6,20 +6,20 @@ namespace ZabbixDR.Tests.Views;
 internal static class Sample
 {
     // As generic types: a property of an interface gets the array or dictionary that implements it.
-    public static object? Of(Type type)
+    public static object? Of(Type type, string text = "text")
     {
         var wanted = Nullable.GetUnderlyingType(type) ?? type;
         return Type.GetTypeCode(wanted) switch
         {
             _ when wanted.IsEnum => Enum.GetValues(wanted).GetValue(Enum.GetValues(wanted).Length - 1),
-            TypeCode.String => "text",
+            TypeCode.String => text,
             TypeCode.Boolean => true,
-            TypeCode.Object => OfObject(wanted),
+            TypeCode.Object => OfObject(wanted, text),
             _ => Convert.ChangeType(42, wanted, System.Globalization.CultureInfo.InvariantCulture),
         };
     }
 
-    private static object? OfObject(Type type)
+    private static object? OfObject(Type type, string text)
     {
         if (type == typeof(DateTimeOffset))
         {
@@ -38,19 +38,19 @@ internal static class Sample
 
         if (type.IsGenericType && typeof(IEnumerable).IsAssignableFrom(type))
         {
-            return Several(type.GetGenericArguments());
+            return Several(type.GetGenericArguments(), text);
         }
 
-        return type == typeof(object) || type.IsAbstract ? null : Filled(type);
+        return type == typeof(object) || type.IsAbstract ? null : Filled(type, text);
     }
 
-    private static object Several(Type[] items)
+    private static object Several(Type[] items, string text)
     {
         if (items.Length == 1)
         {
             var array = Array.CreateInstance(items[0], 2);
-            array.SetValue(Of(items[0]), 0);
-            array.SetValue(Of(items[0]), 1);
+            array.SetValue(Of(items[0], text), 0);
+            array.SetValue(Of(items[0], text), 1);
             return array;
         }
 
@@ -58,21 +58,21 @@ internal static class Sample
         var dictionary = (IDictionary)Activator.CreateInstance(typeof(Dictionary<,>).MakeGenericType(items))!;
         foreach (var key in new[] { "ttl", "archive", "wal", "hot", "zone" })
         {
-            dictionary[key] = Of(items[1]);
+            dictionary[key] = Of(items[1], text);
         }
 
         return dictionary;
     }
 
-    private static object Filled(Type type)
+    private static object Filled(Type type, string text)
     {
         var constructor = type.GetConstructors().MinBy(one => one.GetParameters().Length);
         var made = constructor is null
             ? Activator.CreateInstance(type)!
-            : constructor.Invoke([.. constructor.GetParameters().Select(parameter => Of(parameter.ParameterType))]);
+            : constructor.Invoke([.. constructor.GetParameters().Select(one => Of(one.ParameterType, text))]);
         foreach (var property in type.GetProperties().Where(property => property.SetMethod is { IsPublic: true }))
         {
-            property.SetValue(made, Of(property.PropertyType));
+            property.SetValue(made, Of(property.PropertyType, text));
         }
 
         return made;

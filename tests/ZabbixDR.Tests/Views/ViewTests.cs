@@ -9,8 +9,10 @@ public sealed class ViewTests
     private static readonly XDocument s_format =
         XDocument.Load(Path.Combine(ModuleSession.RepositoryRoot, "src", "ZabbixDR", "ZabbixDR.Format.ps1xml"));
 
-    public static TheoryData<string> Types =>
-        new(s_format.Descendants("TypeName").Select(type => type.Value).Distinct());
+    public static TheoryData<string> Types => new(TypeNames);
+
+    internal static IEnumerable<string> TypeNames =>
+        s_format.Descendants("TypeName").Select(type => type.Value).Distinct();
 
     [Theory]
     [MemberData(nameof(Types))]

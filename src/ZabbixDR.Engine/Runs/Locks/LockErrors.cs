@@ -10,7 +10,7 @@ internal static class LockErrors
         DrErrorKind.Busy,
         held.Node,
         Tried,
-        $"run {held.Run} holds it, taken by {held.Owner} at {held.Since:yyyy-MM-dd HH:mm:ss} UTC",
+        $"run {held.Run} holds it, taken by {held.Owner} at {held.Since:u}",
         $"Wait until that run ends. Get-DrRun {held.Run} shows its progress. If it was interrupted, continue it with "
             + "Resume-DrRun, or abandon it with Remove-DrLock.");
 }

@@ -25,6 +25,10 @@ namespace ZabbixDR.Commands.Backups;
 /// <para>Shows all details of the newest full backup.</para>
 /// </example>
 /// <example>
+/// <code>Get-PgBackRestBackup -Last 3 | Select-Object Label, Age</code>
+/// <para>Shows how old the three newest sets are.</para>
+/// </example>
+/// <example>
 /// <code>Get-PgBackRestBackup -EligibleFor '2026-03-14 02:40:00+00' -Latest</code>
 /// <para>Gets the last set from which a recovery to this time can start. Test-PgRecoveryTarget tells if the WAL for it
 /// exists.</para>
@@ -48,8 +52,7 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
     [ArgumentCompleter(typeof(SeenCompleter<PgBackRestBackup>))]
     [Alias("Name")]
     [Form(TextForm.BackupLabel, AllowsWildcards = true)]
-    [SupportsWildcards]
-    [ValidateNotNullOrEmpty]
+    [SupportsWildcards, ValidateNotNullOrEmpty]
     public string[]? Label { get; set; }
 
     /// <summary>Return only sets of these types.</summary>
@@ -61,8 +64,7 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
     /// offset: 2026-03-14 02:40:00+00.
     /// </summary>
     [Parameter]
-    [Moment]
-    [ValidateNotNullOrEmpty]
+    [Moment, ValidateNotNullOrEmpty]
     public string? EligibleFor { get; set; }
 
     /// <summary>Time zone of -EligibleFor if it has no offset, such as Europe/Berlin.</summary>
@@ -75,12 +77,15 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
     [Parameter]
     public SwitchParameter Latest { get; set; }
 
+    /// <summary>Return only this many of the selected sets: the newest, by end time. Default: all.</summary>
+    [Parameter, ValidateRange(1, int.MaxValue)]
+    public int? Last { get; set; }
+
     /// <summary>
     /// Name of the stanza. Wildcards are permitted; * selects all stanzas. Default: the stanza of the deployment.
     /// </summary>
     [Parameter]
-    [SupportsWildcards]
-    [ValidateNotNullOrEmpty]
+    [SupportsWildcards, ValidateNotNullOrEmpty]
     public string? Stanza { get; set; }
 
     /// <summary>Number of the repository, 1 to 256. Default: all repositories.</summary>
@@ -118,7 +123,7 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
             .Where(backup => Type is null || Type.Contains(backup.Type))
             .Where(backup => moment is null || ReadBackups.IsEligible(backup, moment.Value))
             .OrderByDescending(backup => backup.StoppedAt);
-        WriteObject(Latest ? chosen.Take(1) : chosen, enumerateCollection: true);
+        WriteObject(chosen.Take(Latest ? 1 : Last ?? int.MaxValue), enumerateCollection: true);
         foreach (var failure in content.Failures)
         {
             WriteFailure(failure);

@@ -53,6 +53,7 @@ public sealed class RemovePgBackRestBackupCommand : DeploymentCmdlet
     /// <summary>Backup sets from Get-PgBackRestBackup.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Piped", ValueFromPipeline = true)]
     [ValidateNotNullOrEmpty]
+    [Deserialized(typeof(PgBackRestBackup))]
     public PgBackRestBackup[] InputObject { get; set; } = [];
 
     /// <summary>

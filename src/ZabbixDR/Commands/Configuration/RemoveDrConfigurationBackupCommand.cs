@@ -39,6 +39,7 @@ public sealed class RemoveDrConfigurationBackupCommand : DeploymentCmdlet
     /// <summary>Archives from Get-DrConfigurationBackup. Default: all archives.</summary>
     [Parameter(ValueFromPipeline = true)]
     [ValidateNotNullOrEmpty]
+    [Deserialized(typeof(DrConfigurationBackup))]
     public DrConfigurationBackup[]? InputObject { get; set; }
 
     /// <summary>Minimum age of the archives to remove, such as 12h or 7d.</summary>

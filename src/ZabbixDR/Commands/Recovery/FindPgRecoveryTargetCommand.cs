@@ -110,7 +110,7 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
     /// Result of Invoke-PgRestoreDrill -Keep, for a time before the loss. Its catalogue has the names of what was
     /// dropped since.
     /// </summary>
-    [Parameter]
+    [Parameter, Deserialized(typeof(PgRestoreDrill))]
     public PgRestoreDrill? NamesFrom { get; set; }
 
     /// <summary>

@@ -3,6 +3,7 @@ using ZabbixDR.Completers;
 using ZabbixDR.Engine;
 using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 
@@ -32,6 +33,7 @@ public sealed class RemovePgKeptDataCommand : DeploymentCmdlet
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true)]
     [ArgumentCompleter(typeof(SeenCompleter<PgKeptData>))]
     [ValidateNotNullOrEmpty]
+    [Deserialized(typeof(PgKeptData))]
     public PgKeptData[] InputObject { get; set; } = [];
 
     /// <inheritdoc/>

@@ -71,7 +71,7 @@ public sealed class RestoreDrConfigurationCommand : RunCmdlet
 
     /// <summary>Differences from Compare-DrConfiguration. Exactly their paths are restored.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = "Difference")]
-    [ValidateNotNullOrEmpty]
+    [ValidateNotNullOrEmpty, Deserialized(typeof(DrConfigurationDifference))]
     public DrConfigurationDifference[] InputObject { get; set; } = [];
 
     /// <summary>Names of the nodes. Wildcards are permitted. Default: all nodes.</summary>

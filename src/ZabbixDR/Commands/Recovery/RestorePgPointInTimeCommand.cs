@@ -123,6 +123,7 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     /// <summary>Reachable target from Test-PgRecoveryTarget, with its backup set and timeline.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Target", ValueFromPipeline = true)]
     [ValidateNotNull]
+    [Deserialized(typeof(PgRecoveryTarget))]
     public PgRecoveryTarget? Target { get; set; }
 
     /// <summary>

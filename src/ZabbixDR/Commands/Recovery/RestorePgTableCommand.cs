@@ -73,6 +73,7 @@ public sealed class RestorePgTableCommand : RecoveryTargetCmdlet
     /// <summary>Reachable target from Test-PgRecoveryTarget, with its backup set and timeline.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Target", ValueFromPipeline = true)]
     [ValidateNotNull]
+    [Deserialized(typeof(PgRecoveryTarget))]
     public PgRecoveryTarget? Target { get; set; }
 
     /// <summary>

@@ -55,6 +55,7 @@ public sealed class TestPgRecoveryTargetCommand : RecoveryTargetCmdlet
     /// <summary>Transaction from Find-PgRecoveryTarget. Add -Exclusive to test the point just before it.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Transaction", ValueFromPipeline = true)]
     [ValidateNotNull]
+    [Deserialized(typeof(PgWalTransaction))]
     public PgWalTransaction? Transaction { get; set; }
 
     /// <summary>Leaves the target itself out: the recovery would stop just before it.</summary>

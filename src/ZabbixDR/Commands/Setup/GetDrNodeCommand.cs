@@ -1,7 +1,10 @@
 using System.Management.Automation;
+using ZabbixDR.Completers;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Topology;
 using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Setup;
 
@@ -14,6 +17,10 @@ namespace ZabbixDR.Commands.Setup;
 /// <example>
 /// <code>Get-DrNode</code>
 /// <para>Shows all nodes.</para>
+/// </example>
+/// <example>
+/// <code>Get-DrNode -Site B -Role Postgres</code>
+/// <para>Shows the database servers of site B.</para>
 /// </example>
 /// <example>
 /// <code>Get-DrNode pg-* | Test-DrNode</code>
@@ -34,6 +41,14 @@ public sealed class GetDrNodeCommand : ObservedNodesCmdlet
     [Parameter]
     public NodeRole[]? Role { get; set; }
 
+    /// <summary>Return only nodes of these sites. Wildcards are permitted.</summary>
+    [Parameter]
+    [TargetName(TargetKind.Site)]
+    [ArgumentCompleter(typeof(SiteCompleter))]
+    [SupportsWildcards]
+    [ValidateNotNullOrEmpty]
+    public string[]? Site { get; set; }
+
     /// <summary>Maximum number of nodes to query at the same time, 1 to 1024. Default: 16.</summary>
     [Parameter]
     [ValidateRange(1, 1024)]
@@ -42,7 +57,12 @@ public sealed class GetDrNodeCommand : ObservedNodesCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var chosen = ChosenNodes().Where(node => Role is null || node.Definition.Roles.Intersect(Role).Any());
+        var (filter, topology) = (new NameFilter(), Deployment.Topology);
+        filter.Add(Site);
+        var sites = filter.Choose(
+            topology.Sites, site => [site.Name], name => WriteFailure(SiteNames.SiteUnknown(topology, name)));
+        var chosen = ChosenNodes().Where(node => sites.Any(site => site.Name == node.Definition.Site))
+            .Where(node => Role is null || node.Definition.Roles.Intersect(Role).Any());
         await foreach (var outcome in chosen.ForEachAsync(NodeProbe.LookAsync, ThrottleLimit, cancellation))
         {
             if (outcome.Failure is { } failure)

@@ -1,5 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Setup;
 
@@ -9,6 +10,10 @@ namespace ZabbixDR.Commands.Setup;
 /// <code>(Get-DrTopology).Nodes</code>
 /// <para>Lists the nodes in the topology file.</para>
 /// </example>
+/// <example>
+/// <code>Get-DrTopology ./zabbixdr.yaml</code>
+/// <para>Reads a file. It connects to no node, and the session keeps its deployment.</para>
+/// </example>
 /// <seealso cref="NewDrTopologyCommand"/>
 /// <seealso cref="Checks.TestDrTopologyCommand"/>
 /// <seealso cref="ConnectDrDeploymentCommand"/>
@@ -16,6 +21,13 @@ namespace ZabbixDR.Commands.Setup;
 [OutputType(typeof(DrTopology))]
 public sealed class GetDrTopologyCommand : DeploymentCmdlet
 {
+    /// <summary>Path of a topology file. Default: the deployment of Connect-DrDeployment.</summary>
+    [Parameter(Position = 0)]
+    [TargetName(TargetKind.Topology)]
+    [Alias("Path")]
+    [ValidateNotNullOrEmpty]
+    public override string? Topology { get; set; }
+
     /// <inheritdoc/>
     protected override Task EndAsync(CancellationToken cancellation)
     {

@@ -40,6 +40,7 @@ public sealed class RemoveEtcdSnapshotCommand : DeploymentCmdlet
     /// <summary>Snapshots from Get-EtcdSnapshot. Default: all snapshots.</summary>
     [Parameter(ValueFromPipeline = true)]
     [ValidateNotNullOrEmpty]
+    [Deserialized(typeof(EtcdSnapshotFile))]
     public EtcdSnapshotFile[]? InputObject { get; set; }
 
     /// <summary>Minimum age of the snapshots to remove, such as 12h or 7d.</summary>

@@ -19,7 +19,7 @@ public abstract class DeploymentCmdlet : AsyncCmdlet
     [Parameter]
     [TargetName(TargetKind.Topology)]
     [ValidateNotNullOrEmpty]
-    public string? Topology { get; set; }
+    public virtual string? Topology { get; set; }
 
     /// <summary>The deployment.</summary>
     /// <exception cref="DrException"><c>NotConnected</c>, and those of reading the topology.</exception>

@@ -26,6 +26,7 @@ public abstract class ScheduleCmdlet : NodesCmdlet
     /// <summary>Jobs from Get-DrSchedule. The command changes these jobs and no others.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = "Job")]
     [ValidateNotNullOrEmpty]
+    [Deserialized(typeof(DrSchedule))]
     public DrSchedule[] InputObject { get; set; } = [];
 
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Deployment;
 
@@ -33,7 +34,8 @@ internal sealed record ArchivesToRestore(
             }
 
             var only = group.Count() == paths.Count ? "" : $", for {string.Join(", ", group)}";
-            var made = $"made {manifest.CreatedAt.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC";
+            var made = string.Create(
+                CultureInfo.InvariantCulture, $"made {manifest.CreatedAt.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
             observed.Add(new DrObservation("archive", $"{archive.Path}, {made}{only}"));
             observed.Add(new DrObservation("SHA-256", archive.Sha256));
         }

@@ -140,7 +140,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
     {
         var stop = log.Stop is null ? "the end of the archive" : $"stopped {log.Stop}";
         return log.LastTransactionAt is { } time
-            ? $"{stop}; the last transaction is of {time.UtcDateTime:yyyy-MM-dd HH:mm:ss.ffffff}Z"
+            ? $"{stop}; the last transaction is of {Targets.TargetTime.Text(time)}"
             : stop;
     }
 

@@ -1,0 +1,103 @@
+using System.Management.Automation;
+using System.Management.Automation.Host;
+using System.Text.RegularExpressions;
+
+namespace ZabbixDR.Pipeline.Output;
+
+/// <summary>
+/// Lays out the default views, which FitViews.xslt derives from ZabbixDR.Format.ps1xml. PowerShell's own tables break
+/// a name that is longer than its column, and in most cultures they break text in the middle of words.
+/// </summary>
+public static partial class ScreenText
+{
+    private const int UsualColumns = 80;
+
+    // Text that needs several lines goes below its row, unless its column has this width.
+    private const int Readable = 40;
+    private const int DeepestIndent = 8;
+
+    /// <summary>The labels of a table, underlined.</summary>
+    /// <param name="host">The session's host.</param>
+    /// <param name="widths">The widths: negative for a column that is aligned right, 0 for the remaining room.</param>
+    /// <param name="labels">The labels.</param>
+    public static string Header(PSHost host, int[] widths, string[] labels) =>
+        $"{Row(host, widths, labels)}\n{Row(host, widths, [.. labels.Select(label => new string('-', label.Length))])}";
+
+    /// <summary>A row of a table. A cell that is longer than its column moves the next ones to the right.</summary>
+    /// <param name="host">The session's host.</param>
+    /// <param name="widths">The widths, as for the header.</param>
+    /// <param name="cells">The texts of the cells.</param>
+    public static string Row(PSHost host, int[] widths, string[] cells)
+    {
+        var (columns, start) = (ColumnsOf(host), 0);
+        var (row, indent) = (new ScreenLines(columns), Math.Min(Math.Abs(widths[0]) + 1, DeepestIndent));
+        foreach (var (width, cell) in widths.Zip(cells))
+        {
+            if (start + Math.Abs(width) > Math.Max(columns, UsualColumns))
+            {
+                break;
+            }
+
+            if (width != 0)
+            {
+                var text = cell.ReplaceLineEndings(", ");
+                row.Add(text, width < 0 ? start - width - ScreenLines.Length(text) : start, indent);
+            }
+            else if (row.RoomAt(start) >= Math.Min(Readable, ScreenLines.Split(cell).Max(ScreenLines.Length)))
+            {
+                row.Add(cell, start, start);
+            }
+            else if (cell.Length > 0)
+            {
+                row.Break();
+                row.Add(cell, indent, indent);
+            }
+
+            start += Math.Abs(width) + 1;
+        }
+
+        return row.ToString();
+    }
+
+    /// <summary>A list of labelled values.</summary>
+    /// <param name="host">The session's host.</param>
+    /// <param name="items">Labels and values in turn.</param>
+    public static string List(PSHost host, string[] items)
+    {
+        var pairs = items.Chunk(2).ToList();
+        var width = pairs.Max(pair => pair[0].Length);
+        return string.Join('\n', pairs.Select(pair =>
+        {
+            var lines = new ScreenLines(ColumnsOf(host));
+            lines.Add($"{pair[0].PadRight(width)} :", 0, 0);
+            lines.Add(pair[1], width + 3, width + 3);
+            return lines.ToString();
+        }));
+    }
+
+    /// <summary>Free text. A long line continues below its value if it has a label, and else indented.</summary>
+    /// <param name="host">The session's host.</param>
+    /// <param name="text">The text.</param>
+    public static string Text(PSHost host, string text) => string.Join('\n', ScreenLines.Split(text).Select(line =>
+    {
+        var lines = new ScreenLines(ColumnsOf(host));
+        var label = Label().Match(line);
+        lines.Add(line, 0, label.Success ? label.Length : line.Length - line.TrimStart().Length + 2);
+        return lines.ToString();
+    }));
+
+    private static int ColumnsOf(PSHost host)
+    {
+        try
+        {
+            return host.UI?.RawUI?.BufferSize.Width is > 1 and int columns ? columns : UsualColumns;
+        }
+        catch (Exception error) when (error is RuntimeException or NotImplementedException or NotSupportedException)
+        {
+            return UsualColumns;
+        }
+    }
+
+    [GeneratedRegex(@"\A\w[\w ]{0,20} : ")]
+    private static partial Regex Label();
+}

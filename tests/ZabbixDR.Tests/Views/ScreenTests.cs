@@ -1,0 +1,90 @@
+using System.Globalization;
+using System.Management.Automation;
+using System.Management.Automation.Internal;
+using ZabbixDR.Tests.Hosting;
+
+namespace ZabbixDR.Tests.Views;
+
+/// <summary>What each type shows on a console of 80 columns, in a culture whose words PowerShell breaks.</summary>
+public sealed class ScreenTests
+{
+    private const string Advice = "Give its view one TableRowEntry, one ListEntry, or a script that returns lines. "
+        + "Do not pad, cut or wrap text there: staging does that (FitViews.xslt).";
+
+    [Theory]
+    [InlineData("", "zabbix-db-01.frankfurt.example.org", "")]
+    [InlineData("it is in ", "zabbix-config-production-frankfurt-am-main-20260314T030000Z.tar.gz.enc", " since then")]
+    [InlineData("it is off, so run ", "Set-PatroniConfiguration -FailsafeMode -Parameter @{ ttl = 30 }", ", and wait")]
+    public void No_name_or_command_is_cut(string before, string whole, string after)
+    {
+        using var session = ModuleSession.Open();
+        var shown = 0;
+
+        Assert.All(Types(session), type =>
+        {
+            var lines = Show(session, Sample.Of(type, before + whole + after));
+            var (begun, complete) = (Count(string.Concat(lines), whole[..8]), lines.Sum(line => Count(line, whole)));
+            shown += complete;
+            Assert.True(
+                begun == complete && lines.Select(line => line.Length).DefaultIfEmpty().Max() is > 0 and < 80,
+                $"{type.Name} is cut. {Advice}\n{string.Join('\n', lines)}");
+        });
+        Assert.InRange(shown, 100, int.MaxValue);
+    }
+
+    [Fact]
+    public void A_text_goes_below_its_row_only_if_it_does_not_fit()
+    {
+        using var session = ModuleSession.Open();
+
+        var lines = Show(session, """
+            [ZabbixDR.DrCheck]@{ Status = 'Pass'; Id = 'backup.age'; Finding = '3 h 19 min' }
+            [ZabbixDR.DrCheck]@{
+                Status = 'Warn'; Id = 'patroni.failsafe'; Node = 'zabbix-db-01.example.org'
+                Finding = 'the primary stops when etcd has lost its quorum, although all of its standbys answer'
+                Remediation = 'On a quiet day, and after a backup, run Set-PatroniConfiguration -FailsafeMode.'
+            }
+            """, null);
+
+        Assert.Equal(
+            [
+                "Status  Id                         Node              Finding",
+                "------  --                         ----              -------",
+                "Pass    backup.age                                   3 h 19 min",
+                "Warn    patroni.failsafe           zabbix-db-01.example.org",
+                "        the primary stops when etcd has lost its quorum, although all of its",
+                "        standbys answer",
+                "        → On a quiet day, and after a backup, run",
+                "        Set-PatroniConfiguration -FailsafeMode.",
+            ],
+            lines.Where(line => line.Length > 0));
+    }
+
+    // The tests have no real cultures. One with its own separators shows which formats depend on the culture.
+    [Fact]
+    public void Dates_and_times_are_the_same_in_every_culture()
+    {
+        using var session = ModuleSession.Open();
+        var culture = new CultureInfo("") { DateTimeFormat = { TimeSeparator = "§", DateSeparator = "§" } };
+        const string Script = "[cultureinfo]::CurrentCulture = $given[1]; $given[0]";
+
+        Assert.All(Types(session), type => Assert.False(
+            Show(session, Script, new[] { Sample.Of(type), culture }).Exists(line => line.Contains('§')),
+            $"{type.Name} shows a time in the user's culture. Format it with [cultureinfo]::InvariantCulture."));
+    }
+
+    private static IEnumerable<Type> Types(ModuleSession session) => ViewTests.TypeNames
+        .Select(name => session.Run("param($name) [type]$name", name).Require().As<Type>().Single());
+
+    private static List<string> Show(ModuleSession session, object? one) => Show(session, "$given", one);
+
+    private static List<string> Show(ModuleSession session, string script, object? given)
+    {
+        var before = session.Shown.Count;
+        session.Run($"param($given) & {{ {script} }} | Out-Host", given).Require();
+        var lines = session.Shown.Skip(before).Select(line => new StringDecorated(line));
+        return [.. lines.Select(line => line.ToString(OutputRendering.PlainText).TrimEnd())];
+    }
+
+    private static int Count(string text, string part) => text.Split(part).Length - 1;
+}
