@@ -3,13 +3,13 @@ namespace ZabbixDR.Engine.Files;
 /// <summary>Reads scripts for nodes that are embedded resources.</summary>
 internal static class EmbeddedText
 {
-    /// <summary>Reads a script by its file name.</summary>
+    /// <summary>Reads a script by its file name, with the line ends of a node whatever the build had.</summary>
     public static string Read(string name)
     {
         using var stream = typeof(EmbeddedText).Assembly.GetManifestResourceStream(name)
             ?? throw new ArgumentException($"There is no script {name}.", nameof(name));
         using var reader = new StreamReader(stream);
-        return reader.ReadToEnd();
+        return reader.ReadToEnd().Replace("\r\n", "\n", StringComparison.Ordinal);
     }
 
     /// <summary>Reads SQL as one line, without its lines of comment.</summary>

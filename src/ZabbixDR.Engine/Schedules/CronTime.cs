@@ -4,17 +4,24 @@ using System.Text.RegularExpressions;
 namespace ZabbixDR.Engine.Schedules;
 
 /// <summary>
-/// A time of systemd.time(7) that cron knows too: days of the week, or every day; and a time of day, or a minute of
-/// every hour.
+/// A time of systemd.time(7) that cron and the Task Scheduler know too: days of the week, or every day; and a time of
+/// day, or a minute of every hour.
 /// </summary>
 internal sealed partial record CronTime
 {
     private static readonly string[] s_days = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
     private readonly IReadOnlyList<int> _days;
-    private readonly int? _hour;
-    private readonly int _minute;
 
-    private CronTime(IReadOnlyList<int> days, int? hour, int minute) => (_days, _hour, _minute) = (days, hour, minute);
+    private CronTime(IReadOnlyList<int> days, int? hour, int minute) => (_days, Hour, Minute) = (days, hour, minute);
+
+    /// <summary>The days.</summary>
+    public IEnumerable<DayOfWeek> Weekdays => _days.Select(day => (DayOfWeek)day);
+
+    /// <summary>The hour; null for every hour.</summary>
+    public int? Hour { get; }
+
+    /// <summary>The minute.</summary>
+    public int Minute { get; }
 
     /// <summary>Reads it.</summary>
     /// <exception cref="DrException"><c>ScheduleTimeNotForCron</c>.</exception>
@@ -47,7 +54,7 @@ internal sealed partial record CronTime
         bool IsIt(DateTimeOffset time)
         {
             var local = TimeZoneInfo.ConvertTime(time, zone);
-            return local.Minute == _minute && (_hour ?? local.Hour) == local.Hour
+            return local.Minute == Minute && (Hour ?? local.Hour) == local.Hour
                 && _days.Contains((int)local.DayOfWeek);
         }
     }
@@ -56,7 +63,7 @@ internal sealed partial record CronTime
     public override string ToString()
     {
         var days = _days.Count == s_days.Length ? "*" : string.Join(',', _days);
-        return string.Create(CultureInfo.InvariantCulture, $"{_minute} {(_hour is { } hour ? hour : "*")} * * {days}");
+        return string.Create(CultureInfo.InvariantCulture, $"{Minute} {(Hour is { } hour ? hour : "*")} * * {days}");
     }
 
     // "Sat..Mon" goes over the end of the week.
@@ -72,12 +79,12 @@ internal sealed partial record CronTime
         return Enumerable.Range(ends[0], count).Select(day => day % s_days.Length);
     }
 
-    /// <error>The host has no systemd, and cron cannot express a time of the schedule.</error>
+    /// <error>The host has no systemd, and its scheduler does not get such a time of the schedule.</error>
     private static DrException ScheduleTimeNotForCron(string calendar) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
-        $"Writing the time '{calendar}' for cron, since this host has no systemd",
-        "cron takes only days of the week with a time of day, or with a minute of every hour",
+        $"Writing the time '{calendar}' for cron or the Task Scheduler, since this host has no systemd",
+        "they get only days of the week with a time of day, or with a minute of every hour",
         "Use a time such as 'Sun 01:00', 'Mon..Sat 01:00', '02:00' or '*:30' in section schedule of the topology.");
 
     [GeneratedRegex(@"\A((?<days>[A-Za-z.,]+) )?(?<hour>\*|[0-9]{1,2}):(?<minute>[0-9]{2})\z")]

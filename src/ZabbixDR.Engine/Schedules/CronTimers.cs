@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Schedules;
 
@@ -10,7 +9,7 @@ internal sealed class CronTimers(string deployment) : JobTimers(deployment)
     // cron looks once a minute.
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
 
-    public override IEnumerable<HostFile> Of(JobTime time, string program)
+    public override IEnumerable<HostFile> Of(JobTime time, string program, ModuleRun run)
     {
         var (job, calendar) = time;
         yield return new HostFile(PathOf(job), calendar is null ? null : Text(calendar), job);
@@ -50,12 +49,6 @@ internal sealed class CronTimers(string deployment) : JobTimers(deployment)
 
         return states;
     }
-
-    public override Task StopAsync(
-        SharedNode node, IReadOnlyList<DrScheduledJob> jobs, CancellationToken cancellation) => Task.CompletedTask;
-
-    public override Task StartAsync(
-        SharedNode node, IReadOnlyList<DrScheduledJob> jobs, CancellationToken cancellation) => Task.CompletedTask;
 
     // cron ignores files with a dot in their name.
     private string PathOf(DrScheduledJob job) => $"/etc/cron.d/{Unit(job).Replace('.', '_')}";

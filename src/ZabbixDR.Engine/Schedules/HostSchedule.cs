@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Schedules.Windows;
 
 namespace ZabbixDR.Engine.Schedules;
 
@@ -132,7 +133,7 @@ public sealed class HostSchedule
         }
 
         var wanted = FilesOf(_deployment, _host, _timers, ModuleRun.OfThisSession(_deployment.Topology));
-        return With(wanted.Zip(_files, (file, old) => file with { Found = old.Found }), isChosen);
+        return With(wanted.Zip(_files, (file, old) => _timers.Compared(file, old.Found)), isChosen);
     }
 
     /// <summary>The same schedule, to be removed.</summary>
@@ -149,6 +150,22 @@ public sealed class HostSchedule
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>RunHoldsNode</c>, and those of <see cref="NodeFiles"/>.</exception>
     public async Task<IReadOnlyList<DrSchedule>> RunAsync(ChangePermit permit, CancellationToken cancellation)
+    {
+        ArgumentNullException.ThrowIfNull(permit);
+        if (_timers is TaskTimers tasks)
+        {
+            tasks.Apply(_files, [.. Touched.Select(job => job.Job)]);
+        }
+        else
+        {
+            await ApplyOnNodeAsync(permit, cancellation).ConfigureAwait(false);
+        }
+
+        var now = await ReadAsync(_deployment, _host, cancellation).ConfigureAwait(false);
+        return [.. now.Jobs.Where(job => Jobs.Any(own => own.Job == job.Job))];
+    }
+
+    private async Task ApplyOnNodeAsync(ChangePermit permit, CancellationToken cancellation)
     {
         var changing = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
         var node = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
@@ -167,32 +184,29 @@ public sealed class HostSchedule
         await WriteAsync(node, cancellation).ConfigureAwait(false);
         await _timers.StartAsync(node, [.. touched.Select(job => job.Job).Where(IsWanted)], cancellation)
             .ConfigureAwait(false);
-        var now = await ReadAsync(_deployment, _host, cancellation).ConfigureAwait(false);
-        return [.. now.Jobs.Where(job => Jobs.Any(own => own.Job == job.Job))];
     }
 
     private static async Task<HostSchedule> ReadAsync(
         DeploymentSession deployment, ScheduledHost host, CancellationToken cancellation)
     {
         var node = host.Node;
-        var timers = await JobTimers.OnAsync(node, deployment.Topology.Name, cancellation).ConfigureAwait(false);
+        var timers = await JobTimers.OnAsync(host, deployment.Topology.Name, cancellation).ConfigureAwait(false);
         var files = new List<HostFile>();
         foreach (var file in FilesOf(deployment, host, timers, ModuleRun.OfThisSession(deployment.Topology)))
         {
-            var text = await NodeFiles.ReadTextAsync(node, file.Path, cancellation, user: null).ConfigureAwait(false);
-            files.Add(file with { Found = text });
+            var text = await timers.ReadFileAsync(node, file, cancellation).ConfigureAwait(false);
+            files.Add(timers.Compared(file, text));
         }
 
         if (files.Select(file => ModuleRun.Read(file.Found)).FirstOrDefault(run => run is not null) is { } installed)
         {
             var asInstalled = FilesOf(deployment, host, timers, installed);
-            files = [.. asInstalled.Zip(files, (file, old) => file with { Found = old.Found })];
+            files = [.. asInstalled.Zip(files, (file, old) => timers.Compared(file, old.Found))];
         }
 
         var found = host.Jobs.Where(time => files.Exists(file => file.Job == time.Job && file.Found is not null));
         var states = await timers.ReadAsync(node, [.. found], cancellation).ConfigureAwait(false);
-        var runs = await JobRun.ReadAsync(node, host.Jobs.Select(time => timers.Unit(time.Job)), cancellation)
-            .ConfigureAwait(false);
+        var runs = await timers.ReadRunsAsync(node, host.Jobs, cancellation).ConfigureAwait(false);
         var jobs = host.Jobs.Zip(runs, (time, run) => Describe(time, run));
         return new HostSchedule(deployment, host, files, timers, [.. jobs.OfType<DrSchedule>()]);
 
@@ -236,8 +250,8 @@ public sealed class HostSchedule
         var isWanted = host.Jobs.Any(job => job.Time is not null);
         return
         [
-            .. programs.Of(host, run).Select(file => isWanted ? file : file with { Text = null }),
-            .. host.Jobs.SelectMany(time => timers.Of(time, programs.PathOn(host))),
+            .. timers.Programs(programs, host, run).Select(file => isWanted ? file : file with { Text = null }),
+            .. host.Jobs.SelectMany(time => timers.Of(time, programs.PathOn(host), run)),
         ];
     }
 

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Schedules.Windows;
 
 namespace ZabbixDR.Engine.Schedules;
 
@@ -12,11 +13,16 @@ internal abstract class JobTimers(string deployment)
 
     protected string Deployment => deployment;
 
-    /// <summary>systemd where it runs, else cron.</summary>
-    public static async Task<JobTimers> OnAsync(INode node, string deployment, CancellationToken cancellation)
+    /// <summary>The Task Scheduler on Windows, systemd where it runs, else cron.</summary>
+    public static async Task<JobTimers> OnAsync(ScheduledHost host, string deployment, CancellationToken cancellation)
     {
+        if (host.IsManagement && TaskService.Here is { } tasks)
+        {
+            return new TaskTimers(deployment, tasks);
+        }
+
         // sd_booted(3)
-        var booted = await NodeFiles.StatAsync(node, "/run/systemd/system", cancellation, user: null)
+        var booted = await NodeFiles.StatAsync(host.Node, "/run/systemd/system", cancellation, user: null)
             .ConfigureAwait(false);
         return booted is null ? new CronTimers(deployment) : new SystemdTimers(deployment);
     }
@@ -27,7 +33,24 @@ internal abstract class JobTimers(string deployment)
     /// <summary>The files that start a job at its time.</summary>
     /// <param name="time">The job and its time.</param>
     /// <param name="program">The program that runs it.</param>
-    public abstract IEnumerable<HostFile> Of(JobTime time, string program);
+    /// <param name="run">How the jobs run the module.</param>
+    public abstract IEnumerable<HostFile> Of(JobTime time, string program, ModuleRun run);
+
+    /// <summary>The programs that the jobs of a host share.</summary>
+    public virtual IEnumerable<HostFile> Programs(JobPrograms programs, ScheduledHost host, ModuleRun run) =>
+        programs.Of(host, run);
+
+    /// <summary>Reads a file of the schedule; null if it does not exist.</summary>
+    public virtual Task<string?> ReadFileAsync(INode node, HostFile file, CancellationToken cancellation) =>
+        NodeFiles.ReadTextAsync(node, file.Path, cancellation, user: null);
+
+    /// <summary>A wanted file together with what was read.</summary>
+    public virtual HostFile Compared(HostFile file, string? found) => file with { Found = found };
+
+    /// <summary>Reads what the jobs wrote down about their last runs, in the order of the times.</summary>
+    public virtual Task<IReadOnlyList<JobRun?>> ReadRunsAsync(
+        INode node, IReadOnlyList<JobTime> times, CancellationToken cancellation) =>
+        JobRun.ReadAsync(node, times.Select(time => Unit(time.Job)), cancellation);
 
     /// <summary>Checks a time before anything is changed.</summary>
     /// <exception cref="DrException"><c>ScheduleTimeInvalid</c>, <c>ScheduleTimeNotForCron</c>.</exception>
@@ -38,9 +61,10 @@ internal abstract class JobTimers(string deployment)
         INode node, IReadOnlyList<JobTime> times, CancellationToken cancellation);
 
     /// <summary>Stops the timers of jobs, so that their files can be changed. Jobs that run go on.</summary>
-    public abstract Task StopAsync(SharedNode node, IReadOnlyList<DrScheduledJob> jobs, CancellationToken cancellation);
+    public virtual Task StopAsync(
+        SharedNode node, IReadOnlyList<DrScheduledJob> jobs, CancellationToken cancellation) => Task.CompletedTask;
 
     /// <summary>Starts the timers of jobs, now and with the host.</summary>
-    public abstract Task StartAsync(
-        SharedNode node, IReadOnlyList<DrScheduledJob> jobs, CancellationToken cancellation);
+    public virtual Task StartAsync(
+        SharedNode node, IReadOnlyList<DrScheduledJob> jobs, CancellationToken cancellation) => Task.CompletedTask;
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Nodes.Local;
 
 namespace ZabbixDR.Engine.Schedules;
 
@@ -15,12 +16,10 @@ internal sealed partial record ModuleRun(string User, string PowerShell, string 
     /// <summary>As this session runs the module.</summary>
     public static ModuleRun OfThisSession(DrTopology topology)
     {
-        var program = Environment.ProcessPath;
-        var isPowerShell = Path.GetFileNameWithoutExtension(program) == "pwsh";
         var libraries = Path.GetDirectoryName(typeof(ModuleRun).Assembly.Location)!;
         return new ModuleRun(
             Environment.UserName,
-            isPowerShell ? program! : "pwsh",
+            ThisMachine.PowerShell,
             Path.Combine(Path.GetDirectoryName(libraries)!, "ZabbixDR.psd1"),
             topology.Path);
     }

@@ -13,7 +13,7 @@ internal sealed class SystemdTimers(string deployment) : JobTimers(deployment)
     // systemd writes it in the time zone of the command, which is UTC.
     private const string Time = "ddd yyyy-MM-dd HH:mm:ss 'UTC'";
 
-    public override IEnumerable<HostFile> Of(JobTime time, string program)
+    public override IEnumerable<HostFile> Of(JobTime time, string program, ModuleRun run)
     {
         var (job, calendar) = time;
         var name = JobPrograms.NameOf(job);

@@ -25,7 +25,7 @@ internal sealed record RunningService(string Unit, IReadOnlyList<string> Argumen
     private static RunningService? Parse(string[] lines, string program)
     {
         var words = (Value(lines.SelectMany(line => line.Split(" ; ")), "argv[]=") ?? "").Split(' ', '=');
-        var index = Array.FindIndex(words, word => Path.GetFileName(word) is var name
+        var index = Array.FindIndex(words, word => UnixPath.Name(word) is var name
             && (name == program || name == $"{program}_pgsql"));
         return index >= 0 && lines.Contains("ActiveState=active") && Value(lines, "Id=") is { } unit
             ? new RunningService(unit, words[(index + 1)..])

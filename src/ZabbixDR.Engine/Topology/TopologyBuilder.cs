@@ -377,7 +377,7 @@ internal sealed class TopologyBuilder
         }
 
         var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
-        var full = path.StartsWith("~/", StringComparison.Ordinal) ? Path.Combine(home, path[2..]) : path;
+        var full = path is ['~', '/' or '\\', .. var rest] ? Path.Combine(home, rest) : path;
         return Path.GetFullPath(full, _folder);
     }
 }

@@ -98,7 +98,7 @@ internal sealed partial class YamlWriter(string folder, IReadOnlyDictionary<stri
     {
         var isBelow = folder.Length > 1
             && path.StartsWith(folder + Path.DirectorySeparatorChar, StringComparison.Ordinal);
-        return isBelow ? path[(folder.Length + 1)..] : path;
+        return isBelow ? path[(folder.Length + 1)..].Replace(Path.DirectorySeparatorChar, '/') : path;
     }
 
     /// <summary>

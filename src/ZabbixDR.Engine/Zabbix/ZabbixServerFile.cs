@@ -94,7 +94,7 @@ internal sealed class ZabbixServerFile
         string target, Func<string, Task<IReadOnlyList<string>?>> listFiles)
     {
         var isPattern = target.Contains('*', StringComparison.Ordinal);
-        var (folder, pattern) = isPattern ? (AsOwner.FolderOf(target), Path.GetFileName(target)) : (target, "*");
+        var (folder, pattern) = isPattern ? (AsOwner.FolderOf(target), UnixPath.Name(target)) : (target, "*");
         if (await listFiles(folder).ConfigureAwait(false) is not { } names)
         {
             return isPattern ? [] : [target];

@@ -137,7 +137,7 @@ internal sealed class ArchivingDiagnosis : ICheck
     private static DrCheck? Override(Look look, IReadOnlyList<PgSettingOrigin> origins, string name)
     {
         var origin = origins.FirstOrDefault(origin => origin.Name == name);
-        return Path.GetFileName(origin?.File) != AutoConf.FileName ? null : look.Fault(
+        return UnixPath.Name(origin?.File ?? "") != AutoConf.FileName ? null : look.Fault(
             "overridden",
             $"ALTER SYSTEM has set {name} to '{origin!.Value}', which overrides Patroni's setting",
             $"Run ALTER SYSTEM RESET {name} in psql on the node, then Enable-PgWalArchiving.");

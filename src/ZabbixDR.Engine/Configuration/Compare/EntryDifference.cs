@@ -42,13 +42,13 @@ internal static class EntryDifference
     /// it is restored only where it is missing.
     /// </summary>
     public static bool IsWrittenByPatroni(string path, IReadOnlyDictionary<string, ManifestEntry> entries) =>
-        Path.GetFileName(path) switch
+        UnixPath.Name(path) switch
         {
             "postgresql.conf" => entries.ContainsKey(path),
             "postgresql.conf.backup" or "postgresql.base.conf.backup" => true,
             var name => name is "pg_hba.conf.backup" or "pg_ident.conf.backup",
         }
-        && entries.ContainsKey($"{path[..^Path.GetFileName(path).Length]}postgresql.base.conf");
+        && entries.ContainsKey($"{path[..^UnixPath.Name(path).Length]}postgresql.base.conf");
 
     /// <summary>Lists what differs; empty if nothing does. Times do not count.</summary>
     public static IReadOnlyList<string> Between(ManifestEntry before, ManifestEntry after)

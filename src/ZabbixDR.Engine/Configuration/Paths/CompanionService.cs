@@ -42,7 +42,7 @@ internal sealed record CompanionService(string Unit, string? Settings = null)
 
     /// <summary>The name of a unit's file: for an instance, that of its template.</summary>
     public static string FileOf(string unit) =>
-        unit.Split('@') is [var name, _] ? $"{name}@{Path.GetExtension(unit)}" : unit;
+        unit.Split('@') is [var name, _] ? $"{name}@{UnixPath.Extension(unit)}" : unit;
 
     /// <summary>Whether a unit is this service.</summary>
     public bool Is(string unit) => FileSystemName.MatchesSimpleExpression(Unit, unit, ignoreCase: false);

@@ -217,7 +217,7 @@ public static class ConfigurationPaths
     // They are usually on the management host or a load balancer.
     private static IEnumerable<ConfigurationPath> Certificates(DrTopology topology) =>
         new[] { topology.Zabbix?.TlsCertificate, topology.Zabbix?.TlsKey, topology.Zabbix?.TlsCa }
-            .OfType<string>().Select(path => Required(path, "certificate of the frontend"));
+            .OfType<string>().Select(path => Required(UnixPath.FromWindows(path), "certificate of the frontend"));
 
     private static string? UnitOf(NodeRole role, DrTopology topology) => role switch
     {
@@ -233,7 +233,7 @@ public static class ConfigurationPaths
     // The instance of a template, such as patroni@zabbix, also needs the template.
     private static ConfigurationPath[] OwnService(string unit)
     {
-        var name = Path.GetFileNameWithoutExtension(unit);
+        var name = UnixPath.Stem(unit);
         var at = name.IndexOf('@', StringComparison.Ordinal);
         return Service(at < 0 ? name : name[..(at + 1)] + "*");
     }

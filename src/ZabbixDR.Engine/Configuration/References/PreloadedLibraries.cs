@@ -11,7 +11,7 @@ internal static partial class PreloadedLibraries
     {
         // Patroni writes postgresql.conf, and includes all other files in its first line.
         var settings = lines.Where(one => one.File.EndsWith(".conf", StringComparison.Ordinal))
-            .OrderBy(one => Array.IndexOf(["postgresql.conf", "postgresql.auto.conf"], Path.GetFileName(one.File)))
+            .OrderBy(one => Array.IndexOf(["postgresql.conf", "postgresql.auto.conf"], UnixPath.Name(one.File)))
             .Select(one => Setting().Match(one.Line)).Where(match => match.Success)
             .ToLookup(match => match.Groups[1].Value, match => match.Groups["value"].Value);
         return settings["dynamic_library_path"].LastOrDefault() is null or "$libdir"

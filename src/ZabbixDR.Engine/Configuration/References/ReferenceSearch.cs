@@ -117,7 +117,7 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
             case (FoundKind.Packaged, _) or (_, PathUse.Output):
                 return false;
             case (FoundKind.Program, _):
-            case (FoundKind.Script, _) when Path.GetFileName(found.Real) is "patroni" or "patronictl":
+            case (FoundKind.Script, _) when UnixPath.Name(found.Real) is "patroni" or "patronictl":
                 _programs.UnionWith(OfPackages().IsMatch(found.Real) ? [] : [found.Place]);
                 return false;
             case (FoundKind.Script, _):
@@ -159,7 +159,7 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
         return
             from service in CompanionService.Of(topology)
             where service.Link == found.Mention.Path
-            let unit = $"/etc/systemd/system/{Path.GetFileName(found.Real)}"
+            let unit = $"/etc/systemd/system/{UnixPath.Name(found.Real)}"
             from path in new[] { service.Settings, unit, $"{unit}.d" }.OfType<string>()
             select new PathMention(path, PathUse.Include, found.Real);
     }
@@ -169,8 +169,8 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
         var lines = await ReadAsync(ReferenceOrigins.Jobs, cancellation).ConfigureAwait(false);
         return
             from file in lines.Where(one => Ours().IsMatch($"{one.File} {one.Line}")).Select(one => one.File).Distinct()
-            let isUnit = Path.GetExtension(file) == ".service"
-            from path in isUnit ? new[] { file, $"{file}.d", Path.ChangeExtension(file, ".timer") } : [file]
+            let isUnit = UnixPath.Extension(file) == ".service"
+            from path in isUnit ? new[] { file, $"{file}.d", UnixPath.WithExtension(file, ".timer") } : [file]
             where NodeReferences.Permits(path)
             select new PathMention(path, PathUse.Include, file);
     }

@@ -43,6 +43,11 @@ internal sealed class NodeSpool : IAsyncDisposable
     public static async Task<NodeSpool> ReadAsync(
         ConfigurationSource source, DrTopology topology, string directory, long limit, CancellationToken cancellation)
     {
+        if (source.Node.Definition == ConfigurationPaths.ThisMachine && !OperatingSystem.IsLinux())
+        {
+            return await ReadHereAsync(source, directory, cancellation).ConfigureAwait(false);
+        }
+
         var found = await PathProbe.RunAsync(source, cancellation).ConfigureAwait(false);
 
         // A named path may be on storage that hangs. The usual files are worth a backup all the same.
@@ -81,6 +86,41 @@ internal sealed class NodeSpool : IAsyncDisposable
             // A node that hangs would not answer this question either.
             await over.CancelAsync().ConfigureAwait(false);
             await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (stream is not null)
+            {
+                await DiscardAsync(stream).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Reads the files of a management host that does not run Linux.</summary>
+    internal static async Task<NodeSpool> ReadHereAsync(
+        ConfigurationSource source, string directory, CancellationToken cancellation)
+    {
+        FileStream? stream = null;
+        try
+        {
+            stream = NamelessFile.Create(directory);
+            var (entries, absent, errors) =
+                await LocalFiles.StoreAsync(source, stream, cancellation).ConfigureAwait(false);
+            await stream.FlushAsync(cancellation).ConfigureAwait(false);
+            var spool = new NodeSpool(stream)
+            {
+                Absent = absent,
+                Errors = errors,
+                Entries = entries,
+                Facts = null,
+                References = NodeReferences.None,
+            };
+            stream = null;
+            return spool;
+        }
+        catch (Exception error) when (FileErrors.Knows(error))
+        {
+            throw FileErrors.From($"Storing the files of {source.Node.Name} for the archive", directory, error);
+        }
+        finally
+        {
             if (stream is not null)
             {
                 await DiscardAsync(stream).ConfigureAwait(false);

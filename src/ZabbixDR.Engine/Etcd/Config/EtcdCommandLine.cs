@@ -65,7 +65,7 @@ internal sealed record EtcdCommandLine(IReadOnlyList<string> Launcher, IReadOnly
     public static string VariableOf(string flag) => Prefix + flag.Replace('-', '_').ToUpperInvariant();
 
     private static bool IsProgram(List<string> words, int index) =>
-        Path.GetFileName(words[index]) == "etcd"
+        UnixPath.Name(words[index]) == "etcd"
         && !words[index].Contains('=', StringComparison.Ordinal)
         && (index == 0 || (words[index - 1] != "cd" && !words[index - 1].StartsWith("--", StringComparison.Ordinal)));
 

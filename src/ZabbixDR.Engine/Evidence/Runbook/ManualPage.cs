@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Evidence.Runbook;
 /// <param name="name">The name of its file, without the extension.</param>
 internal sealed partial class ManualPage(string name)
 {
-    private readonly string _text = EmbeddedText.Read($"{name}.md").ReplaceLineEndings("\n");
+    private readonly string _text = EmbeddedText.Read($"{name}.md");
 
     /// <summary>Its heading.</summary>
     public string Title => _text["# ".Length.._text.IndexOf('\n', StringComparison.Ordinal)];

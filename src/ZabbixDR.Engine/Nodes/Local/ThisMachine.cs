@@ -6,19 +6,20 @@ namespace ZabbixDR.Engine.Nodes.Local;
 /// <summary>Runs the user's own commands on the machine that the module runs on.</summary>
 internal static partial class ThisMachine
 {
+    /// <summary>The program of this session if it is PowerShell, else the one on PATH.</summary>
+    public static string PowerShell =>
+        Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "pwsh" ? Environment.ProcessPath! : "pwsh";
+
     /// <summary>Runs a command line in the shell of this machine, and waits for its end.</summary>
     /// <param name="line">The command line.</param>
     /// <param name="cancellation">Ends the command.</param>
     /// <returns>The exit code, and what the command has printed.</returns>
     public static async Task<(int ExitCode, string Said)> RunAsync(string line, CancellationToken cancellation)
     {
-        var (shell, option) = OperatingSystem.IsWindows() ? ("cmd.exe", "/c") : ("/bin/sh", "-c");
-        var start = new ProcessStartInfo(shell, [option, line])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var start = OperatingSystem.IsWindows()
+            ? WindowsShell.Start(line, ProgramOf(line))
+            : new ProcessStartInfo("/bin/sh", ["-c", line]);
+        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
         using var process = Process.Start(start)!;
         process.StandardInput.Close();
         try
@@ -39,12 +40,17 @@ internal static partial class ThisMachine
     /// <summary>Whether this machine has the program that a command line begins with. Does not run it.</summary>
     public static async Task<bool> HasProgramAsync(string line, CancellationToken cancellation)
     {
-        var program = FirstWord().Match(line).Groups["word"].Value;
-        var search = OperatingSystem.IsWindows()
-            ? $"where \"{program}\""
-            : $"command -v -- {ShellQuoting.Quote([program])}";
+        var program = ProgramOf(line);
+        if (OperatingSystem.IsWindows())
+        {
+            return WindowsShell.Has(program, Environment.GetEnvironmentVariable);
+        }
+
+        var search = $"command -v -- {ShellQuoting.Quote([program])}";
         return program.Length > 0 && (await RunAsync(search, cancellation).ConfigureAwait(false)).ExitCode == 0;
     }
+
+    private static string ProgramOf(string line) => FirstWord().Match(line).Groups["word"].Value;
 
     [GeneratedRegex("""^\s*(?:"(?<word>[^"]+)"|'(?<word>[^']+)'|(?<word>\S+))""")]
     private static partial Regex FirstWord();

@@ -108,7 +108,7 @@ internal sealed partial record UnitDefinition(
     {
         string[] names = [unit, Instance().Replace(unit, "")];
         return s_folders.SelectMany(_ => names, (folder, name) => folder + name).Any(file =>
-            path == file || (IsDropIn(path) && path == $"{file}.d/{Path.GetFileName(path)}"));
+            path == file || (IsDropIn(path) && path == $"{file}.d/{UnixPath.Name(path)}"));
     }
 
     private static bool IsDropIn(string path) => path.EndsWith(".conf", StringComparison.Ordinal);
@@ -119,7 +119,7 @@ internal sealed partial record UnitDefinition(
         var ranked = paths.Where(path => !OwnDropIn().IsMatch(path))
             .OrderBy(path => s_folders.TakeWhile(folder => !path.StartsWith(folder, StringComparison.Ordinal)).Count())
             .ToLookup(IsDropIn);
-        var dropIns = ranked[true].DistinctBy(Path.GetFileName).OrderBy(Path.GetFileName, StringComparer.Ordinal);
+        var dropIns = ranked[true].DistinctBy(UnixPath.Name).OrderBy(UnixPath.Name, StringComparer.Ordinal);
         return ranked[false].Take(1).Concat(dropIns);
     }
 
@@ -145,8 +145,8 @@ internal sealed partial record UnitDefinition(
             'l' => host[0].Split('.')[0],
             'm' => host[^1],
             'n' => unit,
-            'N' => Path.GetFileNameWithoutExtension(unit),
-            'p' => Path.GetFileNameWithoutExtension(unit).Split('@')[0],
+            'N' => UnixPath.Stem(unit),
+            'p' => UnixPath.Stem(unit).Split('@')[0],
             'i' or 'I' => Instance().Match(unit).Value,
             'u' or 'g' => "root",
             'h' => "/root",

@@ -85,7 +85,7 @@ internal static class RunJournals
             var content = await NodeFiles.ReadAsync(node, file.Path, Largest, cancellation, user: null)
                 .ConfigureAwait(false);
             var lines = Parse($"{node.Name}:{file.Path}", Encoding.UTF8.GetString(content));
-            read.Add((Path.GetFileNameWithoutExtension(file.Path), lines));
+            read.Add((UnixPath.Stem(file.Path), lines));
         }
 
         return read;

@@ -16,7 +16,7 @@ internal sealed partial class CronFile(string path, byte[] content)
 
     /// <summary>The user whose own table it is; null for a file in /etc.</summary>
     public string? User =>
-        path.StartsWith("/var/spool/", StringComparison.Ordinal) ? System.IO.Path.GetFileName(path) : null;
+        path.StartsWith("/var/spool/", StringComparison.Ordinal) ? UnixPath.Name(path) : null;
 
     /// <summary>Finds the backup jobs in it.</summary>
     public async Task<IReadOnlyList<OldCronJob>> FindAsync(CronHost host)

@@ -81,7 +81,7 @@ internal sealed class CronWork(CronHost host)
 
     private async Task TakeAsync(string[] words, int depth)
     {
-        var program = Path.GetFileName(words.FirstOrDefault("true"));
+        var program = UnixPath.Name(words.FirstOrDefault("true"));
         switch (program)
         {
             case "pgbackrest":
@@ -166,7 +166,7 @@ internal sealed class CronWork(CronHost host)
     // False for a program that is not of this kind.
     private bool TakeHousekeeping(string program, string[] words)
     {
-        var operands = words.Where(word => !word.StartsWith('-')).Select(word => Path.Combine(_folder, word));
+        var operands = words.Where(word => !word.StartsWith('-')).Select(word => UnixPath.Combine(_folder, word));
         if (program == "cd")
         {
             _folder = operands.FirstOrDefault("");
@@ -176,11 +176,11 @@ internal sealed class CronWork(CronHost host)
         var touched = program switch
         {
             ">" or "tee" => operands.Where(path => !IsBelow(path, "/dev") && !IsBelow(path, "/var/log")
-                && Path.GetExtension(path) is not (".log" or ".out" or ".err" or ".lock")),
+                && UnixPath.Extension(path) is not (".log" or ".out" or ".err" or ".lock")),
             "rm" or "gzip" => operands,
             "chmod" or "chown" => operands.Skip(1),
             "find" when Option(words, "-exec") is null or "rm" => words.TakeWhile(word => !word.StartsWith('-'))
-                .DefaultIfEmpty(".").Select(word => Path.Combine(_folder, word)),
+                .DefaultIfEmpty(".").Select(word => UnixPath.Combine(_folder, word)),
             _ => s_helpers.Contains(program) ? [] : null,
         };
         _touched.AddRange(touched ?? []);
@@ -196,7 +196,7 @@ internal sealed class CronWork(CronHost host)
         var file = words.Zip(words.Skip(1)).SkipWhile(pair => pair.First != "save").FirstOrDefault(pair =>
             !pair.Second.StartsWith('-')
             && (!pair.First.StartsWith('-') || pair.First.Contains('=', StringComparison.Ordinal)));
-        _targets.Add(Path.Combine(_folder, file.Second ?? ""));
+        _targets.Add(UnixPath.Combine(_folder, file.Second ?? ""));
     }
 
     private void TakePgBackRest(string[] words)
@@ -242,7 +242,7 @@ internal sealed class CronWork(CronHost host)
         var (target, sources) = isTar ? (paths[0], paths[1..]) : (paths[^1], paths[..^1]);
         var folder = isTar ? Option(words, "-C") ?? "" : "";
         var all = sources.SelectMany(one => one.Split('\n', StringSplitOptions.RemoveEmptyEntries));
-        foreach (var source in all.Select(one => Path.Combine(_folder, folder, one)))
+        foreach (var source in all.Select(one => UnixPath.Combine(_folder, folder, one)))
         {
             if (s_archived.Any(archived => IsBelow(source, archived)))
             {
@@ -254,7 +254,7 @@ internal sealed class CronWork(CronHost host)
             }
         }
 
-        _targets.Add(Path.Combine(_folder, target));
+        _targets.Add(UnixPath.Combine(_folder, target));
         More ??= target.Split('/')[0].Contains(':', StringComparison.Ordinal) ? "it copies to another host" : null;
     }
 }

@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Sudo;
 using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Schedules.Windows;
 
 namespace ZabbixDR.Engine.Schedules.OldJobs;
 
@@ -44,6 +45,12 @@ public sealed class HostCron
     public static async Task<HostCron> ReadAsync(
         DeploymentSession deployment, INode node, bool asRoot, CancellationToken cancellation)
     {
+        // Windows has no cron.
+        if (node.Definition.IsLocal && TaskService.Here is not null)
+        {
+            return new HostCron(deployment, node, []) { IsComplete = true };
+        }
+
         var scripts = new Dictionary<(string Name, string? User), string?>();
         var (jobs, unread) = (new List<OldCronJob>(), new HashSet<(string Name, string? User)>());
         try

@@ -124,7 +124,7 @@ internal sealed class DrillOutput
                 var text = _texts.TryGetValue(part, out var begun) ? begun : _texts[part] = new StringBuilder();
                 if (text.Length < LongestText)
                 {
-                    text.AppendLine(rest);
+                    text.Append(rest).Append('\n');
                 }
 
                 break;

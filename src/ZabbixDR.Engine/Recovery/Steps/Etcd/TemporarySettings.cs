@@ -40,7 +40,7 @@ internal sealed record TemporarySettings(string File, IReadOnlyList<string> Chan
     }
 
     /// <summary>The path of the changed copy that belongs to an environment file.</summary>
-    public static string CopyBeside(string file) => Path.ChangeExtension(file, "yml");
+    public static string CopyBeside(string file) => UnixPath.WithExtension(file, ".yml");
 
     /// <summary>The content of the environment file.</summary>
     public string VariablesText() => string.Join('\n', Variables());

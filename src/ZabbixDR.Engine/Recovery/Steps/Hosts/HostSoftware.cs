@@ -98,7 +98,7 @@ internal static partial class HostSoftware
         {
             var file = $"/etc/systemd/system/{CompanionService.FileOf(unit)}";
             var text = await files.ReadAsync(file, cancellation).ConfigureAwait(false) ?? "";
-            var isJob = OneShot().IsMatch(text) || OldUnits.IsWritten(old, Path.ChangeExtension(unit, ".timer"));
+            var isJob = OneShot().IsMatch(text) || OldUnits.IsWritten(old, UnixPath.WithExtension(unit, ".timer"));
             jobs.AddRange(isJob ? [unit] : []);
         }
 

@@ -21,8 +21,9 @@ internal sealed record OldUnits(IReadOnlyList<string> Own, IReadOnlyList<string>
 
         // A job that expires or mirrors backups could destroy them while the host is still empty.
         var written = enabled.Where(unit => IsWritten(old, unit))
-            .Where(unit => Path.GetExtension(unit) != ".timer" || unit.StartsWith("zabbixdr", StringComparison.Ordinal))
-            .ToLookup(unit => Path.GetExtension(unit) == ".service");
+            .Where(unit => UnixPath.Extension(unit) != ".timer"
+                || unit.StartsWith("zabbixdr", StringComparison.Ordinal))
+            .ToLookup(unit => UnixPath.Extension(unit) == ".service");
         var companions =
             from service in CompanionService.Of(topology)
             from unit in enabled.Where(service.Is)

@@ -25,7 +25,7 @@ internal sealed class RestoredFiles(ConfigurationArchives archives, ArchivedNode
     {
         for (var links = 0; links < MostLinks && _entries.GetValueOrDefault(path)?.Target is { } target; links++)
         {
-            path = Path.GetFullPath(target, AsOwner.FolderOf(path));
+            path = UnixPath.Resolve(target, AsOwner.FolderOf(path));
         }
 
         if (_entries.GetValueOrDefault(path)?.Type != ManifestEntryType.File)
@@ -42,7 +42,7 @@ internal sealed class RestoredFiles(ConfigurationArchives archives, ArchivedNode
     /// <exception cref="DrException">Those of <see cref="NodeFiles"/>.</exception>
     public async Task<IReadOnlyList<string>?> ListAsync(string folder, CancellationToken cancellation)
     {
-        var names = Paths.Where(path => AsOwner.FolderOf(path) == folder).Select(path => Path.GetFileName(path));
+        var names = Paths.Where(path => AsOwner.FolderOf(path) == folder).Select(path => UnixPath.Name(path));
         var isFolder = names.Any() || _entries.GetValueOrDefault(folder)?.Type == ManifestEntryType.Directory
             || await NodeFiles.StatAsync(node, folder, cancellation).ConfigureAwait(false)
                 is { Kind: NodeFileKind.Directory };

@@ -77,7 +77,7 @@ internal sealed record ForceNewCluster : NodeStep
             throw EtcdRepairErrors.EtcdHasQuorum([Node!]);
         }
 
-        var settings = Settings ?? new($"/run/{Path.GetFileNameWithoutExtension(File)}.env", [Flag]);
+        var settings = Settings ?? new($"/run/{UnixPath.Stem(File)}.env", [Flag]);
         await settings.WriteCopyAsync(Changed, cancellation).ConfigureAwait(false);
         string[] arguments = [Unit, File, Fence, settings.File, settings.VariablesText(), settings.DropInText()];
         var command = AsRoot("sh", ["-c", s_script, "zabbixdr", .. arguments]) with

@@ -1,0 +1,171 @@
+using System.Xml.Linq;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Schedules;
+using ZabbixDR.Engine.Schedules.OldJobs;
+using ZabbixDR.Engine.Schedules.Windows;
+
+namespace ZabbixDR.Engine.Tests.Schedules.Windows;
+
+/// <summary>The schedule of a Windows management host. Only the Task Scheduler is a stand-in.</summary>
+public sealed class TaskTimersTests : IAsyncLifetime
+{
+    private readonly string _name = $"test-{Guid.NewGuid():N}";
+    private readonly string _file = Path.GetTempFileName();
+    private readonly StandInScheduler _scheduler = new();
+    private DeploymentSession _deployment = null!;
+
+    private string Readiness => $"zabbixdr-{_name}-readiness";
+
+    public async Task InitializeAsync()
+    {
+        await File.WriteAllTextAsync(_file, $$"""
+            version: 1
+            name: {{_name}}
+            access: { user: nobody }
+            sites: { A: {} }
+            nodes: { one: { site: A, address: one.invalid, roles: [scratch] } }
+            configuration: { directory: archives }
+            schedule: { configuration: 'Mon..Wed 03:05' }
+            """);
+        _deployment = DeploymentSession.Open(_file, new SessionAccess());
+    }
+
+    public async Task DisposeAsync()
+    {
+        await (await ReadAsync()).ToRemove(_ => true).RunAsync(ChangePermit.AfterConsent("test"), default);
+        await _deployment.DisposeAsync();
+        File.Delete(_file);
+    }
+
+    [Fact]
+    public async Task Jobs_are_installed_once_and_removed_with_their_files()
+    {
+        Assert.All((await ReadAsync()).Jobs, job => Assert.Equal(DrScheduleState.Missing, job.State));
+
+        var installed = await InstallAsync();
+
+        Assert.Equal([DrScheduleState.Installed, DrScheduleState.Installed], installed.Select(job => job.State));
+        Assert.All(installed, job => Assert.Equal((null, null), (job.LastRun, job.LastResult)));
+        Assert.All(installed, job => Assert.Equal(new DateTime(2030, 1, 1), job.NextRun!.Value.LocalDateTime));
+        Assert.True((await (await ReadAsync()).ToInstallAsync(_ => true, default)).IsRight);
+        var scripts = Values(Readiness, "Arguments").Single().Split('"').Where(File.Exists).ToList();
+        Assert.Equal(2, scripts.Count);
+
+        await RemoveAsync(DrScheduledJob.Configuration);
+        Assert.Equal([Readiness], _scheduler.Tasks.Keys);
+        Assert.All(scripts, script => Assert.True(File.Exists(script)));
+
+        await RemoveAsync(DrScheduledJob.Readiness);
+        Assert.Empty(_scheduler.Tasks);
+        Assert.DoesNotContain(scripts, File.Exists);
+    }
+
+    [Fact]
+    public async Task A_task_has_the_days_and_times_of_the_topology()
+    {
+        await InstallAsync();
+
+        var configuration = $"zabbixdr-{_name}-configuration";
+        Assert.Equal(["2024-01-01T03:05:00"], Values(configuration, "StartBoundary"));
+        Assert.Equal(["Monday", "Tuesday", "Wednesday"], Days(configuration));
+        Assert.Empty(Values(configuration, "Interval"));
+        Assert.Equal(["2024-01-01T00:30:00"], Values(Readiness, "StartBoundary"));
+        Assert.Equal(["PT1H"], Values(Readiness, "Interval"));
+        Assert.Equal(7, Days(Readiness).Count());
+    }
+
+    [Theory]
+    [InlineData("T00:30", "T00:45", true, DrScheduleState.Changed)]
+    [InlineData("<Sunday />", "", true, DrScheduleState.Changed)]
+    [InlineData("<Enabled>true", "<Enabled>false", true, DrScheduleState.Changed)]
+    [InlineData("S4U", "S4U", false, DrScheduleState.Stopped)]
+    [InlineData("S4U", "Password", true, DrScheduleState.Installed)]
+    public async Task A_change_by_hand_is_seen_and_corrected(string old, string now, bool isOn, DrScheduleState state)
+    {
+        await InstallAsync();
+        var task = _scheduler.Tasks[Readiness];
+        (task.Xml, task.Enabled) = (task.Xml.Replace(old, now, StringComparison.Ordinal), isOn);
+
+        Assert.Equal(state, (await ReadAsync()).Jobs[^1].State);
+        Assert.Equal(DrScheduleState.Installed, (await InstallAsync())[^1].State);
+        Assert.Equal(state == DrScheduleState.Installed, _scheduler.Tasks[Readiness] == task);
+    }
+
+    [Theory]
+    [InlineData(3, 0, -1, DrScheduleResult.Succeeded, "the end")]
+    [InlineData(4, 0x41301, -1, DrScheduleResult.Running, "the end")]
+    [InlineData(3, 1, -1, DrScheduleResult.Failed, "ERROR: no quorum")]
+    [InlineData(3, 0x41306, -1, DrScheduleResult.Failed, "it was interrupted")]
+    [InlineData(3, unchecked((int)0x80070569), 1, DrScheduleResult.Failed, "the Task Scheduler reports 0x80070569")]
+    public async Task The_last_result_is_the_schedulers_and_the_message_is_of_that_run(
+        int state, int code, int minutesAfterLog, DrScheduleResult result, string message)
+    {
+        await InstallAsync();
+        await File.WriteAllTextAsync(TaskTimers.LogOf(Readiness), "ERROR: no quorum\r\nthe end\r\n");
+        var task = _scheduler.Tasks[Readiness];
+        (task.State, task.LastTaskResult, task.LastRunTime) = (state, code, DateTime.Now.AddMinutes(minutesAfterLog));
+
+        var job = (await ReadAsync()).Jobs[^1];
+
+        Assert.Equal((result, task.LastRunTime), (job.LastResult, job.LastRun?.LocalDateTime));
+        Assert.StartsWith(message, job.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_refusal_names_the_task_and_the_remedy()
+    {
+        _scheduler.IsDenied = true;
+
+        var error = await Assert.ThrowsAsync<DrException>(InstallAsync);
+
+        Assert.Equal(("TaskSchedulerFailed", DrErrorKind.Permission), (error.Id, error.Kind));
+        Assert.Contains($"Registering the task zabbixdr-{_name}", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_share_needs_a_task_with_a_password_and_there_is_no_cron()
+    {
+        await InstallAsync();
+        var timers = new TaskTimers(_name, UseScheduler());
+
+        Assert.Null(timers.ShareObstacle(DrScheduledJob.Readiness, @"D:\metrics"));
+        Assert.Contains("/RP *", timers.ShareObstacle(DrScheduledJob.Readiness, @"\\a\b"), StringComparison.Ordinal);
+        var task = _scheduler.Tasks[Readiness];
+        task.Xml = task.Xml.Replace("S4U", "Password", StringComparison.Ordinal);
+        Assert.Null(timers.ShareObstacle(DrScheduledJob.Readiness, @"\\a\b"));
+        Assert.True((await HostCron.ReadAsync(_deployment, _deployment.Nodes.Here, false, default)).IsComplete);
+    }
+
+    private TaskService UseScheduler() => TaskService.Here = new TaskService(() => _scheduler);
+
+    // It leaves the stand-in set for its caller.
+    private Task<HostSchedule> ReadAsync()
+    {
+        UseScheduler();
+        return ReadHereAsync();
+    }
+
+    private async Task<HostSchedule> ReadHereAsync()
+    {
+        var outcome = await HostSchedule.ReadAsync(_deployment, [_deployment.Nodes.Here], default).SingleAsync();
+        return (outcome.Value ?? throw outcome.Failure!).Single();
+    }
+
+    private async Task<IReadOnlyList<DrSchedule>> InstallAsync()
+    {
+        var wanted = await (await ReadAsync()).ToInstallAsync(_ => true, default);
+        return await wanted.RunAsync(ChangePermit.AfterConsent("test"), default);
+    }
+
+    private async Task RemoveAsync(DrScheduledJob job) =>
+        await (await ReadAsync()).ToRemove(one => one == job).RunAsync(ChangePermit.AfterConsent("test"), default);
+
+    private IEnumerable<XElement> Elements(string task, string name) =>
+        XElement.Parse(_scheduler.Tasks[task].Xml).Descendants().Where(one => one.Name.LocalName == name);
+
+    private IEnumerable<string> Values(string task, string name) => Elements(task, name).Select(one => one.Value);
+
+    private IEnumerable<string> Days(string task) =>
+        Elements(task, "DaysOfWeek").Elements().Select(day => day.Name.LocalName);
+}
