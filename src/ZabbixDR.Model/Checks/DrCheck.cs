@@ -38,4 +38,15 @@ public partial record DrCheck
 
     /// <summary>The duration of the check; zero if it was not measured.</summary>
     public TimeSpan Duration { get; init; }
+
+    /// <summary>
+    /// Whether the topology accepts this finding now. It keeps its status, but does not count for the verdict.
+    /// </summary>
+    public bool IsAccepted { get; init; }
+
+    /// <summary>The reason of the acceptance, also of one that has ended; null if there is none.</summary>
+    public string? AcceptedReason { get; init; }
+
+    /// <summary>The last second of the acceptance, in UTC, also of one that has ended; null if there is none.</summary>
+    public DateTimeOffset? AcceptedUntil { get; init; }
 }

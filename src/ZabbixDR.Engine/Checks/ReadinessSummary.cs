@@ -1,0 +1,49 @@
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Checks;
+
+/// <summary>Makes the verdict. The prompt, the schedule, monitoring and the report all take it from here.</summary>
+public static class ReadinessSummary
+{
+    /// <summary>Summarizes results. Without a result, or with only skipped ones, the verdict is Unknown.</summary>
+    /// <param name="checks">The results, as <see cref="CheckRun.ReadinessAsync"/> returns them.</param>
+    public static DrReadinessSummary Of(IEnumerable<DrCheck> checks)
+    {
+        var all = checks.ToList();
+        var findings = all.Where(check => check.Status is not (CheckStatus.Pass or CheckStatus.Skipped))
+            .OrderBy(Urgency).ThenBy(check => check.CausedBy is not null).ThenBy(Place)
+            .ToLookup(check => check.IsAccepted);
+        List<DrCheck> open = [.. findings[false]];
+        var skipped = all.Count(check => check.Status == CheckStatus.Skipped);
+        return new DrReadinessSummary
+        {
+            Verdict = open.FirstOrDefault()?.Status switch
+            {
+                CheckStatus.Fail => DrReadinessVerdict.NotReady,
+                CheckStatus.Error => DrReadinessVerdict.Unknown,
+                CheckStatus.Warn => DrReadinessVerdict.ReadyWithWarnings,
+                _ => skipped == all.Count ? DrReadinessVerdict.Unknown : DrReadinessVerdict.Ready,
+            },
+            CheckedAt = Clock.Now,
+            PassCount = all.Count(check => check.Status == CheckStatus.Pass),
+            WarnCount = open.Count(check => check.Status == CheckStatus.Warn),
+            FailCount = open.Count(check => check.Status == CheckStatus.Fail),
+            ErrorCount = open.Count(check => check.Status == CheckStatus.Error),
+            SkippedCount = skipped,
+            AcceptedCount = findings[true].Count(),
+            Findings = open,
+            Accepted = [.. findings[true]],
+            Checks = all,
+        };
+    }
+
+    private static int Urgency(DrCheck check) => check.Status switch
+    {
+        CheckStatus.Fail => 0,
+        CheckStatus.Error => 1,
+        _ => 2,
+    };
+
+    // The ids of other commands come last.
+    private static int Place(DrCheck check) => ReadinessIds.InFixOrder.TakeWhile(id => id != check.Id).Count();
+}

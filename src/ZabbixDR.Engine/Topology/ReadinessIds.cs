@@ -1,0 +1,34 @@
+namespace ZabbixDR.Engine.Topology;
+
+/// <summary>The ids of the readiness checks, which the topology file may name.</summary>
+internal static class ReadinessIds
+{
+    /// <summary>All ids, in the order in which to fix their findings: causes before their effects.</summary>
+    public static IReadOnlyList<string> InFixOrder { get; } =
+    [
+        // The service, and what blocks every repair.
+        "lock.free", "node.room", "etcd.endpoints", "etcd.majority", "cluster.primary", "recovery.timeline",
+
+        // What loses data.
+        "stanza.status", "archiver.status", "stanza.wal", "archiver.room", "backup.exists", "backup.full-age",
+        "backup.age", "recovery.window", "schedule.verify",
+
+        // What the next failure needs.
+        "patroni.paused", "cluster.standby", "cluster.sync-standby", "zabbix.servers", "zabbix.database-path",
+        "patroni.login", "node.clock", "etcd.certificates", "etcd.snapshot-age", "configuration.age",
+
+        // The plans of the recoveries, which depend on all of the above.
+        "recovery.point-in-time", "recovery.failover", "recovery.etcd-quorum", "recovery.etcd-snapshot",
+        "recovery.rebuild", "recovery.data-directory",
+
+        // What keeps it so.
+        "schedule.full-backup", "schedule.diff-backup", "schedule.etcd-snapshot", "schedule.configuration",
+        "schedule.restore-drill", "schedule.readiness", "schedule.cron", "recovery.drill", "recovery.runbook",
+
+        // Settings.
+        "repository.site", "repository.protection", "repository.archive-async", "backup.checksums",
+        "configuration.protection", "patroni.restart", "patroni.failsafe", "patroni.replica-method",
+        "cluster.restore-command", "cluster.rewind", "cluster.wal-sender-timeout", "etcd.snapshot-copies",
+        "etcd.certificate", "etcd.authority", "etcd.versions", "etcd.upgrade",
+    ];
+}
