@@ -62,6 +62,7 @@
         'New-DrSudoRule'
         'New-DrTopology'
         'New-PgRestorePoint'
+        'Publish-DrReadiness'
         'Remove-DrConfigurationBackup'
         'Remove-DrLock'
         'Remove-EtcdMember'

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Checks.Management;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
@@ -21,6 +22,7 @@ internal sealed class CheckContext
     private readonly Lazy<Task<PrimaryNode>> _primary;
     private readonly Lazy<Task<EtcdEndpoint[]>> _etcd;
     private readonly Lazy<Task<(IReadOnlyList<DrSchedule>, IReadOnlyList<DrException>)>> _schedules;
+    private readonly Lazy<Task<ManagementRecord?>> _record;
 
     /// <summary>Prepares the run. Reads nothing yet.</summary>
     /// <param name="deployment">The deployment.</param>
@@ -41,6 +43,7 @@ internal sealed class CheckContext
         _etcd = new(() => Task.WhenAll(deployment.Topology.NodesWith(NodeRole.Etcd)
             .Select(member => deployment.Etcd.LookAsync(member.Name, cancellation))));
         _schedules = new(() => HostSchedule.ReadAllAsync(deployment, cancellation));
+        _record = new(() => ManagementRecord.ReadAsync(deployment, cancellation));
     }
 
     public DeploymentSession Deployment { get; }
@@ -90,6 +93,9 @@ internal sealed class CheckContext
     /// <summary>The scheduled jobs of all hosts, and the failures of those that could not be read.</summary>
     public Task<(IReadOnlyList<DrSchedule> Jobs, IReadOnlyList<DrException> Failures)> SchedulesAsync(
         CancellationToken cancellation) => _schedules.Value.WaitAsync(cancellation);
+
+    /// <summary>What the management host has left on the nodes; null if there is nothing.</summary>
+    public Task<ManagementRecord?> RecordAsync(CancellationToken cancellation) => _record.Value.WaitAsync(cancellation);
 
     /// <summary>The running primary.</summary>
     public Task<PrimaryNode> PrimaryAsync(CancellationToken cancellation) => _primary.Value.WaitAsync(cancellation);

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ZabbixDR.Engine.Checks.Management;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 
@@ -7,9 +8,14 @@ namespace ZabbixDR.Engine.Checks;
 /// <summary>Runs checks.</summary>
 public static class CheckRun
 {
+    /// <summary>Runs all readiness checks with the thresholds of the topology.</summary>
+    public static IAsyncEnumerable<DrCheck> ReadinessAsync(
+        DeploymentSession deployment, CancellationToken cancellation) =>
+        ReadinessAsync(deployment, ReadinessChecks.Ids, CheckThresholds.Of(deployment.Topology), cancellation);
+
     /// <summary>
     /// Runs readiness checks in parallel. The results have the order of <see cref="ReadinessChecks.Ids"/>. A check that
-    /// could not be done is an Error: it is never left out.
+    /// could not be done is an Error: it is never left out. The findings that the topology accepts are marked.
     /// </summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="ids">The ids of the checks.</param>
@@ -21,11 +27,24 @@ public static class CheckRun
         CheckThresholds thresholds,
         [EnumeratorCancellation] CancellationToken cancellation)
     {
+        await foreach (var result in ResultsAsync(deployment, ids, thresholds, cancellation).ConfigureAwait(false))
+        {
+            yield return Acceptances.Apply(result, deployment.Topology.Readiness, Clock.Now);
+        }
+    }
+
+    /// <summary>Runs readiness checks, without the acceptances of the topology.</summary>
+    internal static async IAsyncEnumerable<DrCheck> ResultsAsync(
+        DeploymentSession deployment,
+        IReadOnlyCollection<string> ids,
+        CheckThresholds thresholds,
+        [EnumeratorCancellation] CancellationToken cancellation)
+    {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var context = new CheckContext(deployment, thresholds, stop.Token);
         var shared = new SharedReads();
-        var running = shared.Start(
-            () => ReadinessChecks.With(ids).Select(check => RunAsync(check, context, stop.Token)).ToList());
+        var checks = ReadinessChecks.With(ids).Select(check => RecordedCheck.For(check, deployment.Topology));
+        var running = shared.Start(() => checks.Select(check => RunAsync(check, context, stop.Token)).ToList());
         try
         {
             foreach (var check in running)

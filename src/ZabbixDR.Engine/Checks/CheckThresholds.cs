@@ -24,6 +24,9 @@ public sealed record CheckThresholds
     /// <summary>8 days: a drill runs every week.</summary>
     public static readonly TimeSpan DefaultDrillAge = TimeSpan.FromDays(8);
 
+    /// <summary>3 hours: the job Readiness runs every hour, and one run may be lost.</summary>
+    public static readonly TimeSpan DefaultRecordAge = TimeSpan.FromHours(3);
+
     /// <summary>14 days: the time to issue a new certificate and to restart what uses it.</summary>
     public static readonly TimeSpan DefaultCertificateValidity = TimeSpan.FromDays(14);
 
@@ -54,6 +57,9 @@ public sealed record CheckThresholds
     /// <summary>The maximum time since a restore was proven.</summary>
     public TimeSpan DrillAge { get; init; } = DefaultDrillAge;
 
+    /// <summary>The maximum age of the record that the management host leaves on the nodes.</summary>
+    public TimeSpan RecordAge { get; init; } = DefaultRecordAge;
+
     /// <summary>The minimum time for which a certificate must still be valid.</summary>
     public TimeSpan CertificateValidity { get; init; } = DefaultCertificateValidity;
 
@@ -65,4 +71,24 @@ public sealed record CheckThresholds
 
     /// <summary>The minimum free space of each file system, in percent.</summary>
     public int FreePercent { get; init; } = DefaultFreePercent;
+
+    /// <summary>The limits of a topology, with the defaults for what it leaves out.</summary>
+    public static CheckThresholds Of(DrTopology topology)
+    {
+        var settings = topology.Readiness ?? new ReadinessSettings();
+        return new CheckThresholds
+        {
+            BackupAge = settings.MaxBackupAge ?? DefaultBackupAge,
+            FullBackupAge = settings.MaxFullBackupAge ?? DefaultFullBackupAge,
+            ArchiveAge = settings.MaxArchiveAge ?? DefaultArchiveAge,
+            SnapshotAge = settings.MaxSnapshotAge ?? DefaultSnapshotAge,
+            ConfigurationAge = settings.MaxConfigurationAge ?? DefaultConfigurationAge,
+            DrillAge = settings.MaxDrillAge ?? DefaultDrillAge,
+            RecordAge = settings.MaxRecordAge ?? DefaultRecordAge,
+            CertificateValidity = settings.MinCertificateValidity ?? DefaultCertificateValidity,
+            TimeLimit = settings.Timeout ?? DefaultTimeLimit,
+            ClockSkew = settings.MaxClockSkew ?? DefaultClockSkew,
+            FreePercent = settings.MinFreePercent ?? DefaultFreePercent,
+        };
+    }
 }

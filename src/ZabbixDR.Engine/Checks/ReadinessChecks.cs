@@ -52,6 +52,7 @@ public static class ReadinessChecks
         new EtcdSnapshotCopies(),
         new ConfigurationAge(),
         new ConfigurationProtection(),
+        new RunbookCurrent(),
         new NodeFreeRoom(),
         new NodeClockSkew(),
         .. Enum.GetValues<DrScheduledJob>().Select(job => new ScheduledJobRuns(job)),
@@ -64,10 +65,23 @@ public static class ReadinessChecks
     /// <summary>All checks with what they verify, for the manual.</summary>
     public static IEnumerable<(string Id, string Title)> Titles => s_all.Select(check => (check.Id, check.Title));
 
-    /// <summary>The ids that a pattern selects. If it selects none, a gate would pass without any check.</summary>
-    /// <exception cref="DrException"><c>ReadinessCheckUnknown</c>.</exception>
-    public static IReadOnlyList<string> Matching(string pattern, Func<string, bool> isMatch) =>
-        Ids.Where(isMatch).ToList() is [_, ..] found ? found : throw ReadinessCheckUnknown(pattern);
+    /// <summary>
+    /// The ids that patterns select. Each pattern must match, and one id must remain: else a gate would pass without
+    /// the checks that were meant.
+    /// </summary>
+    /// <param name="included">The patterns of the checks to run.</param>
+    /// <param name="excluded">The patterns of the checks to leave out.</param>
+    /// <param name="matcher">Makes the test for an id from a pattern.</param>
+    /// <exception cref="DrException"><c>ReadinessCheckUnknown</c>, <c>ReadinessChecksExcluded</c>.</exception>
+    public static IReadOnlyList<string> Matching(
+        IEnumerable<string> included, IEnumerable<string> excluded, Func<string, Func<string, bool>> matcher)
+    {
+        var ids = included.SelectMany(Of).Except(excluded.SelectMany(Of)).ToList();
+        return ids.Count > 0 ? ids : throw ReadinessChecksExcluded();
+
+        List<string> Of(string pattern) =>
+            Ids.Where(matcher(pattern)).ToList() is [_, ..] found ? found : throw ReadinessCheckUnknown(pattern);
+    }
 
     /// <summary>The checks with these ids.</summary>
     internal static IEnumerable<ICheck> With(IReadOnlyCollection<string> ids) =>
@@ -80,4 +94,12 @@ public static class ReadinessChecks
         $"Looking for the readiness check {id}",
         "there is no check with this id",
         $"The ids are: {string.Join(", ", Ids)}.");
+
+    /// <error>-Exclude leaves no readiness check.</error>
+    private static DrException ReadinessChecksExcluded() => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        "Choosing the readiness checks",
+        "-Exclude leaves none",
+        "Exclude fewer checks, or name more with -Id.");
 }

@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Checks;
 public static class ReadinessSummary
 {
     /// <summary>Summarizes results. Without a result, or with only skipped ones, the verdict is Unknown.</summary>
-    /// <param name="checks">The results, as <see cref="CheckRun.ReadinessAsync"/> returns them.</param>
+    /// <param name="checks">The results, as <see cref="CheckRun"/> returns them.</param>
     public static DrReadinessSummary Of(IEnumerable<DrCheck> checks)
     {
         var all = checks.ToList();

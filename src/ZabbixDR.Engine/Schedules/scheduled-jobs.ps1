@@ -12,7 +12,8 @@ try {
         configuration { Backup-DrConfiguration }
         restore-drill { Invoke-PgRestoreDrill }
         readiness {
-            $bad = @(Test-DrReadiness | Where-Object Status -in Fail, Error)
+            Publish-DrReadiness -ErrorAction Continue
+            $bad = @((Test-DrReadiness -Summary).Findings | Where-Object Status -in Fail, Error)
             foreach ($check in $bad) { "$($check.Id) $($check.Node): $($check.Finding)" }
             if ($bad) { throw "$($bad.Count) checks do not pass: $(($bad.Id | Select-Object -Unique) -join ', ')" }
         }

@@ -23,7 +23,7 @@ internal static class ReadinessIds
 
         // What keeps it so.
         "schedule.full-backup", "schedule.diff-backup", "schedule.etcd-snapshot", "schedule.configuration",
-        "schedule.restore-drill", "schedule.readiness", "schedule.cron", "recovery.drill", "recovery.runbook",
+        "schedule.restore-drill", "schedule.readiness", "schedule.cron", "recovery.drill", "runbook.current",
 
         // Settings.
         "repository.site", "repository.protection", "repository.archive-async", "backup.checksums",

@@ -41,6 +41,7 @@ internal sealed class TopologyBuilder
             Zabbix = ReadZabbix(root.Section("zabbix")),
             Configuration = ReadConfiguration(root.Section("configuration")),
             Schedule = ReadSchedule(root.Section("schedule")),
+            Readiness = ReadinessSection.Read(root.Section("readiness"), nodes, Absolute),
             Approval = ReadApproval(root.Section("approval")),
             Hooks = ReadHooks(root.Section("hooks")),
             Objectives = ReadObjectives(root.Section("objectives")),

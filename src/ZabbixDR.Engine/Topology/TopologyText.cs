@@ -28,6 +28,7 @@ public static class TopologyText
         WriteZabbix(text, topology.Zabbix);
         WriteConfiguration(text, topology.Configuration);
         WriteSchedule(text, topology.Schedule);
+        ReadinessSection.Write(text, topology.Readiness);
         WriteApproval(text, topology.Approval);
         WriteHooks(text, topology.Hooks);
         WriteObjectives(text, topology.Objectives);

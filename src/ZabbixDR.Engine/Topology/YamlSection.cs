@@ -194,12 +194,18 @@ internal sealed partial class YamlSection
             : Wrong<string>(Child(key)!, key, $"one of {string.Join(", ", words)}", Nearest.Hint(text, words));
     }
 
+    public string? RequiredWord(string key, IReadOnlyList<string> words) => Required(key) ? Word(key, words) : null;
+
     /// <summary>Reads true or false.</summary>
     public bool? Flag(string key) => Word(key, s_truths) is { } word ? word == "true" : null;
 
     public void Error(string key, Func<string> message) => _findings.Error(Child(key)?.Start ?? Start, message);
 
     public void Error(string key, string message) => _findings.Error(Child(key)?.Start ?? Start, message);
+
+    /// <summary>Reports an error at a key that the mapping has, not at its value.</summary>
+    public void KeyError(string key, Func<string> message) =>
+        _findings.Error(_node.Children.Keys.First(one => (one as YamlScalarNode)?.Value == key).Start, message);
 
     public void Warning(string key, string message) => _findings.Warning(Child(key)?.Start ?? Start, message);
 

@@ -44,6 +44,9 @@ public sealed record DrTopology
     /// <summary>When each scheduled job runs, in the order of <see cref="DrScheduledJob"/>.</summary>
     public IReadOnlyList<JobTime> Schedule { get => field.Listed(); init; } = JobTime.Usual;
 
+    /// <summary>Thresholds and accepted findings of the readiness checks; null if the file has none.</summary>
+    public ReadinessSettings? Readiness { get; init; }
+
     /// <summary>Who may approve plans; null if plans need no approval.</summary>
     public ApprovalSettings? Approval { get; init; }
 

@@ -67,7 +67,7 @@ public sealed class StorageVerdictTests
             PushQueueMax = queue,
         };
 
-        var check = WalRoom.Judge(archiver, 16 << 20, freeGibibytes << 30, []);
+        var check = WalRoom.Judge(archiver, 16 << 20, freeGibibytes << 30, [], new(Now.AddDays(-1), Now, 0));
 
         Assert.Equal(status, check.Status);
         Assert.Contains(finding, check.Finding, StringComparison.Ordinal);
@@ -94,10 +94,34 @@ public sealed class StorageVerdictTests
         (DateTimeOffset, string?)[] backups =
             [(Now.AddHours(-2), "000000010000000000000090"), (Now.AddMinutes(-1), "00000002000000010000000F")];
 
-        var check = WalRoom.Judge(archiver, 16 << 20, 4L << 30, backups);
+        var check = WalRoom.Judge(archiver, 16 << 20, 4L << 30, backups, new(Now.AddDays(-90), Now, 0));
 
         Assert.Equal(CheckStatus.Warn, check.Status);
         Assert.Contains("pg_wal is full after about 4 h", check.Finding, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(8, CheckStatus.Pass, "768 MiB an hour, measured over 10 min")]
+    [InlineData(0, CheckStatus.Skipped, "since PostgreSQL started")]
+    public void The_time_in_which_the_cluster_was_off_does_not_lower_the_rate_of_WAL(
+        int closed, CheckStatus status, string finding)
+    {
+        var archiver = new SampleDeployment().Readings.Servers[0].Facts.Value!.Archiver with
+        {
+            ArchivedCount = 16,
+            LastArchivedWal = "000000020000000000000010",
+            ObservedAt = Now,
+            StatisticsSince = Now.AddDays(-3),
+            WaitingCount = 2,
+            OldestWaiting = TimeSpan.FromDays(2),
+        };
+        var start = Now.AddMinutes(-10);
+
+        var check = WalRoom.Judge(
+            archiver, 16 << 20, 64L << 30, [(Now.AddDays(-3), "000000010000000000000002")], new(start, start, closed));
+
+        Assert.Equal(status, check.Status);
+        Assert.Contains(finding, check.Finding, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -115,9 +139,10 @@ public sealed class StorageVerdictTests
     [Theory]
     [InlineData("COMPLIANCE", 30, true, CheckStatus.Pass)]
     [InlineData("COMPLIANCE", 30, false, CheckStatus.Warn)]
+    [InlineData("COMPLIANCE", 30, null, CheckStatus.Warn)]
     [InlineData("GOVERNANCE", 30, true, CheckStatus.Warn)]
     public void A_lock_counts_if_it_holds_the_last_full_backup_against_every_key(
-        string mode, int days, bool isLocked, CheckStatus status) =>
+        string mode, int days, bool? isLocked, CheckStatus status) =>
         Assert.Equal(status, BucketProtection.Judge("the bucket", mode, days, isLocked).Status);
 
     [Theory]

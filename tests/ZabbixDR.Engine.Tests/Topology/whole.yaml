@@ -41,6 +41,21 @@ zabbix:    { serverUnit: zabbix-server.service, serverConfigFile: /etc/zabbix/za
 configuration: { directory: /var/backups/zabbix-config, keepDays: 31, key: file:configuration.key, copies: [etcd-1, backup-1], nodeDirectory: /srv/zabbix-config, include: [/etc/keepalived, "zabbix-node-siteA:/etc/haproxy", "frontend:/etc/ssl/zabbix*", "localhost:/etc/zabbixdr"], exclude: [/etc/zabbix/web] }
 schedule:  { full-backup: "Sun *-*-1..7 22:00", diff-backup: "Mon..Sat 22:00", verify: "Sun 08:00", etcd-snapshot: "02:15", configuration: "03:15", restore-drill: never, readiness: "*:0/15" }
 hooks:     { fence: /usr/local/sbin/fence, dnsUpdate: /usr/local/sbin/dns, notify: /usr/local/sbin/tell }
+readiness:
+  maxBackupAge: 12h
+  maxFullBackupAge: 32d
+  maxArchiveAge: 10m
+  maxSnapshotAge: 13h
+  maxConfigurationAge: 14h
+  maxDrillAge: 15d
+  maxRecordAge: 45m
+  minCertificateValidity: 30d
+  maxClockSkew: 2s
+  minFreePercent: 20
+  timeout: 2m
+  runbook: runbook
+  accepted:
+    cluster.rewind: { status: warn, reason: "We rebuild: it is small", until: 2027-03-31, nodes: [pg-siteB] }
 objectives:
   server-failure:           { rpo: 0, rto: 65s }
   database-failover-sync:   { rpo: 0, rto: 30 }

@@ -57,5 +57,6 @@ public sealed class PackageTests : IDisposable
         using var topology = new TopologyFile();
 
         Assert.Equal([Installed, "Reachable"], NewProcess.Run(_modules, script, topology.Path));
+        Assert.True(File.Exists(Path.Combine(Installed, "Readiness.Tests.ps1")));
     }
 }

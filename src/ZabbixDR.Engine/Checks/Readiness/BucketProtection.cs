@@ -55,7 +55,7 @@ internal sealed class BucketProtection : ICheck
             var days = kept.Years > 0 ? kept.Years.Value * 365 : kept.Days ?? 0;
             if (full.MaxBy(set => set.StartedAt) is not { } newest)
             {
-                return Judge(name, $"{kept.Mode}", days, isLocked: true);
+                return Judge(name, $"{kept.Mode}", days, isLocked: null);
             }
 
             // A default retention locks only what is written after it.
@@ -77,11 +77,17 @@ internal sealed class BucketProtection : ICheck
     /// <param name="name">The bucket, in words.</param>
     /// <param name="mode">COMPLIANCE or GOVERNANCE.</param>
     /// <param name="days">How long each version is locked.</param>
-    /// <param name="isLocked">Whether the newest full backup is locked now; true if there is none.</param>
-    internal static DrCheck Judge(string name, string mode, int days, bool isLocked)
+    /// <param name="isLocked">Whether the newest full backup is locked now; null if there is none.</param>
+    internal static DrCheck Judge(string name, string mode, int days, bool? isLocked)
     {
         var actual = $"{name} has versioning, and Object Lock {mode} for {days} days";
-        if (!isLocked)
+        if (isLocked is null)
+        {
+            const string BackUp = "Run Invoke-PgBackRestBackup -Type Full for this repository.";
+            return Warn(actual, $"{actual}, but no full backup that it could protect", BackUp);
+        }
+
+        if (isLocked is false)
         {
             return Warn(actual, $"{actual}, but its newest full backup is not locked", Remedy);
         }

@@ -15,24 +15,27 @@ internal sealed class ConfigurationAge : ICheck
 
     public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
     {
-        var archives = context.Deployment.Configuration;
-        var directory = archives.Directory();
-        var limit = context.Thresholds.ConfigurationAge;
+        var newest = await NewestArchive.ReadAsync(context.Deployment, cancellation).ConfigureAwait(false);
+        return [Judge(newest, context.Now, context.Thresholds.ConfigurationAge)];
+    }
+
+    /// <summary>The result.</summary>
+    internal static DrCheck Judge(NewestArchive newest, DateTimeOffset now, TimeSpan limit)
+    {
         var expected = $"{Ages.Limit(limit)}, complete";
-        if (await archives.FindNewestAsync(directory, cancellation).ConfigureAwait(false) is not { } newest)
+        if (now - newest.CreatedAt is not { } age)
         {
-            var finding = $"there is no archive of this deployment in {directory}";
-            return [Verdict.Fail(null, expected, "none", finding, Remedy)];
+            var finding = $"there is no archive of this deployment in {newest.Directory}";
+            return Verdict.Fail(null, expected, "none", finding, Remedy);
         }
 
-        var age = context.Now - newest.CreatedAt;
-        if (newest.Status != DrConfigurationBackupStatus.Complete)
+        if (newest.Lacks is { } reason)
         {
             const string Correct = "Correct the cause, then run Backup-DrConfiguration again.";
-            return [Verdict.Fail(null, expected, $"{Ages.Text(age)}, partial", newest.Reason!, Correct)];
+            return Verdict.Fail(null, expected, $"{Ages.Text(age)}, partial", reason, Correct);
         }
 
-        var subject = $"the newest archive, {Path.GetFileName(newest.Path)},";
-        return [Verdict.OfAge(null, subject, age, limit, Remedy) with { Expected = expected }];
+        var subject = $"the newest archive, {newest.Name},";
+        return Verdict.OfAge(null, subject, age, limit, Remedy) with { Expected = expected };
     }
 }

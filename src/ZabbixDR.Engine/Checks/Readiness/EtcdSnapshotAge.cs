@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
@@ -19,24 +18,21 @@ internal sealed class EtcdSnapshotAge : ICheck
 
     public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
     {
-        var limit = context.Thresholds.SnapshotAge;
-        var directory = context.Deployment.Topology.Etcd!.SnapshotDirectory!;
-        string? damaged = null;
-        foreach (var file in NewestFirst(directory))
-        {
-            var snapshot = await SnapshotFile.CheckAsync(file.FullName, cancellation).ConfigureAwait(false);
-            if (snapshot.Status == EtcdSnapshotStatus.Valid)
-            {
-                var subject = $"the newest valid snapshot, {file.Name},";
-                var result = Verdict.OfAge(null, subject, context.Now - file.LastWriteTimeUtc, limit, Remedy);
-                return [damaged is null || result.Status != CheckStatus.Pass ? result : Warn(result, damaged)];
-            }
+        var newest = await NewestSnapshot.ReadAsync(context.Deployment.Topology, cancellation).ConfigureAwait(false);
+        return [Judge(newest, context.Now, context.Thresholds.SnapshotAge)];
+    }
 
-            damaged ??= $"{file.Name} is newer and damaged ({snapshot.Status}): {snapshot.Reason}";
+    /// <summary>The result.</summary>
+    internal static DrCheck Judge(NewestSnapshot newest, DateTimeOffset now, TimeSpan limit)
+    {
+        if (newest.SavedAt is not { } saved)
+        {
+            var none = None(Ages.Limit(limit), newest.Directory);
+            return none with { Finding = newest.Damaged ?? none.Finding };
         }
 
-        var none = None(Ages.Limit(limit), directory);
-        return [damaged is null ? none : none with { Finding = damaged }];
+        var result = Verdict.OfAge(null, $"the newest valid snapshot, {newest.Name},", now - saved, limit, Remedy);
+        return newest.Damaged is null || result.Status != CheckStatus.Pass ? result : Warn(result, newest.Damaged);
     }
 
     /// <summary>The result if there is no snapshot.</summary>

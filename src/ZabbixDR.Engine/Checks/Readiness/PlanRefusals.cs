@@ -25,7 +25,9 @@ internal static class PlanRefusals
         catch (DrException refusal) when (refusal.Kind == DrErrorKind.Permission)
         {
             // A login user with the profile observe cannot read data directories.
-            var finding = $"this check needs the privileges of the profile operate: {refusal.Finding}";
+            // sudo's refusal quotes the command, which may be a whole script.
+            var cause = refusal.Id == "BecomeRefused" ? "sudo refuses the login user" : refusal.Finding;
+            var finding = $"this check needs the privileges of the profile operate: {cause}";
             return Verdict.Skipped(refusal.Node ?? node, finding);
         }
     }

@@ -108,7 +108,10 @@ internal sealed class RecoveryTimeline : ICheck
         {
             ( > 0, _) => Verdict.Fail(null, expected, string.Join(", ", newer), Finding, Remedy),
             (_, { } reason) => Verdict.Fail(null, expected, $"another timeline {number}", reason, Remedy),
-            _ => Verdict.Pass(null, expected, "none"),
+            _ => Verdict.Pass(null, expected, "none") with
+            {
+                Finding = $"the cluster is on timeline {number}, and the archive has no newer one",
+            },
         };
     }
 }

@@ -46,23 +46,23 @@ internal sealed class WalRoom : ICheck
             ? []
             : await Repositories.OwnSetsAsync(context, content, cancellation).ConfigureAwait(false);
         var starts = sets.Select(set => (set.StartedAt, set.WalStart));
-        return [Judge(facts.Archiver with { PushQueueMax = queue }, facts.SegmentSize, free, starts)];
+        var run = await WalSinceStart.ReadAsync(deployment.Postgres, node, cancellation).ConfigureAwait(false);
+        return [Judge(facts.Archiver with { PushQueueMax = queue }, facts.SegmentSize, free, starts, run)];
     }
 
     internal static DrCheck Judge(
-        PgArchiver archiver, long segmentSize, long? free, IEnumerable<(DateTimeOffset Time, string? Wal)> backups)
+        PgArchiver archiver,
+        long segmentSize,
+        long? free,
+        IEnumerable<(DateTimeOffset Time, string? Wal)> backups,
+        WalSinceStart run)
     {
-        var (sample, segments) = SinceBackup(archiver, segmentSize, backups)
-            ?? (archiver.ObservedAt - archiver.StatisticsSince, archiver.ArchivedCount);
-        segments += archiver.WaitingCount;
-        if (archiver is { WaitingCount: > 1, OldestWaiting: { } waiting } && waiting > s_sample)
-        {
-            (sample, segments) = (waiting, archiver.WaitingCount);
-        }
-
+        var (sample, segments) = Sample(archiver, segmentSize, backups, run);
         if (free is null || sample is not { Ticks: > 0 } time || segments == 0)
         {
-            var why = free is null ? "the free space of pg_wal cannot be read" : "no segment has been closed yet";
+            var why = free is null
+                ? "the free space of pg_wal cannot be read"
+                : "too few segments have been closed since PostgreSQL started";
             return Verdict.Skipped(archiver.Node, why);
         }
 
@@ -79,7 +79,30 @@ internal sealed class WalRoom : ICheck
             : Verdict.Pass(archiver.Node, expected, Ages.Text(left)) with { Finding = finding };
     }
 
-    // The archiver's own count also covers the time in which its server was off or a standby, and so promises too much.
+    // No sample begins before the server's start: the whole cluster may have been off, which would promise too much.
+    private static (TimeSpan? Time, long Segments) Sample(
+        PgArchiver archiver,
+        long segmentSize,
+        IEnumerable<(DateTimeOffset Time, string? Wal)> backups,
+        WalSinceStart run)
+    {
+        if (archiver is { WaitingCount: > 1, OldestWaiting: { } waiting } && waiting > s_sample
+            && archiver.ObservedAt - waiting >= run.StartedAt)
+        {
+            return (waiting, archiver.WaitingCount);
+        }
+
+        if (SinceBackup(archiver, segmentSize, backups.Where(set => set.Time >= run.StartedAt)) is { } since)
+        {
+            return (since.Time, since.Segments + archiver.WaitingCount);
+        }
+
+        return archiver.StatisticsSince >= run.StartedAt
+            ? (archiver.ObservedAt - archiver.StatisticsSince, archiver.ArchivedCount + archiver.WaitingCount)
+            : (archiver.ObservedAt - run.From, run.Segments);
+    }
+
+    // The archiver's own count also covers the time in which its server was a standby, and so promises too much.
     private static (TimeSpan? Time, long Segments)? SinceBackup(
         PgArchiver archiver, long segmentSize, IEnumerable<(DateTimeOffset Time, string? Wal)> backups)
     {

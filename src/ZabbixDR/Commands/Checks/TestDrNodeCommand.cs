@@ -40,14 +40,17 @@ public sealed class TestDrNodeCommand : ObservedNodesCmdlet
     public DrRightsProfile[] Profile { get; set; } = [DrRightsProfile.Observe, DrRightsProfile.Operate];
 
     /// <summary>
-    /// Maximum difference between the clock of a node and the clock of the management host, such as 5s. Default: 1
-    /// second, where etcd begins to warn.
+    /// Maximum difference between the clock of a node and the clock of the management host, such as 5s. Default:
+    /// readiness.maxClockSkew of the topology, or 1 second, where etcd begins to warn.
     /// </summary>
     [Parameter]
     [Duration]
     public TimeSpan MaxClockSkew { get; set; } = CheckThresholds.DefaultClockSkew;
 
-    /// <summary>Minimum free space on each file system, in percent, 0 to 100. Default: 10.</summary>
+    /// <summary>
+    /// Minimum free space on each file system, in percent, 0 to 100. Default: readiness.minFreePercent of the topology,
+    /// or 10.
+    /// </summary>
     [Parameter]
     [ValidateRange(0, 100)]
     public int MinFreePercent { get; set; } = CheckThresholds.DefaultFreePercent;
@@ -60,7 +63,12 @@ public sealed class TestDrNodeCommand : ObservedNodesCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var thresholds = new CheckThresholds { ClockSkew = MaxClockSkew, FreePercent = MinFreePercent };
+        var usual = CheckThresholds.Of(Deployment.Topology);
+        var thresholds = new CheckThresholds
+        {
+            ClockSkew = GivenOr(MaxClockSkew, usual.ClockSkew),
+            FreePercent = GivenOr(MinFreePercent, usual.FreePercent),
+        };
         var nodes = ChosenNodes();
         await foreach (var check in NodeReadiness.RunAsync(
             Deployment, nodes, Profile, thresholds, ThrottleLimit, cancellation))

@@ -2,7 +2,6 @@ using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Pipeline.Cmdlets;
-using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Checks;
 
@@ -20,12 +19,24 @@ namespace ZabbixDR.Commands.Checks;
 /// <item>Error: the check could not be done, so nobody knows.</item>
 /// <item>Skipped: the check does not apply to this deployment.</item>
 /// </list>
-/// <para>The default limits suit the schedule of Install-DrSchedule, and WAL that is archived every minute. They add
-/// some hours, or for WAL some minutes.</para>
+/// <para>A limit that you do not give comes from the section readiness of the topology file, or else has its default.
+/// The defaults suit the schedule of Install-DrSchedule, and WAL that is archived every minute. The same section
+/// accepts findings until a date: such a result keeps its status and has IsAccepted, and -Summary and -Quiet do not
+/// count it.</para>
+/// <para>With the profile Observe, the results about the management host come from Publish-DrReadiness. For a
+/// pipeline, the module's folder has the Pester tests Readiness.Tests.ps1.</para>
 /// </remarks>
 /// <example>
 /// <code>Test-DrReadiness</code>
 /// <para>Runs all checks.</para>
+/// </example>
+/// <example>
+/// <code>Test-DrReadiness -Summary</code>
+/// <para>Shows the verdict, and what to fix first.</para>
+/// </example>
+/// <example>
+/// <code>if (-not (Test-DrReadiness -Exclude schedule.* -Quiet)) { exit 1 }</code>
+/// <para>Ends a script unless the deployment is ready. The scheduled jobs are left out.</para>
 /// </example>
 /// <example>
 /// <code>
@@ -38,13 +49,14 @@ namespace ZabbixDR.Commands.Checks;
 /// <code>Test-DrReadiness -Id backup.*, archiver.* -MaxBackupAge 12h</code>
 /// <para>Checks only backups and WAL archiving, and requires a backup every 12 hours.</para>
 /// </example>
+/// <seealso cref="PublishDrReadinessCommand"/>
 /// <seealso cref="DebugDrDeploymentCommand"/>
 /// <seealso cref="Status.TestDrSurvivalCommand"/>
 /// <seealso cref="TestDrNodeCommand"/>
 /// <seealso cref="Schedules.InstallDrScheduleCommand"/>
-[Cmdlet(VerbsDiagnostic.Test, "DrReadiness")]
-[OutputType(typeof(DrCheck), typeof(ReadinessCheck))]
-public sealed class TestDrReadinessCommand : DeploymentCmdlet
+[Cmdlet(VerbsDiagnostic.Test, "DrReadiness", DefaultParameterSetName = "Checks")]
+[OutputType(typeof(DrCheck), typeof(ReadinessCheck), typeof(DrReadinessSummary), typeof(bool))]
+public sealed class TestDrReadinessCommand : ThresholdsCmdlet
 {
     /// <summary>
     /// Ids of the checks. Wildcards are permitted. One that matches no check is an error. Default: all checks.
@@ -55,81 +67,37 @@ public sealed class TestDrReadinessCommand : DeploymentCmdlet
     [ValidateNotNullOrEmpty]
     public string[] Id { get; set; } = ["*"];
 
-    /// <summary>
-    /// Maximum age of the newest backup, such as 12h. Default: 30 hours, which suits a nightly schedule.
-    /// </summary>
+    /// <summary>Ids of checks to leave out. Wildcards are permitted. One that matches no check is an error.</summary>
     [Parameter]
-    [Duration]
-    public TimeSpan MaxBackupAge { get; set; } = CheckThresholds.DefaultBackupAge;
+    [ArgumentCompleter(typeof(ReadinessIdCompleter))]
+    [SupportsWildcards]
+    [ValidateNotNull]
+    public string[] Exclude { get; set; } = [];
 
-    /// <summary>Maximum age of the newest full backup. Default: 8 days, which suits a weekly schedule.</summary>
-    [Parameter]
-    [Duration]
-    public TimeSpan MaxFullBackupAge { get; set; } = CheckThresholds.DefaultFullBackupAge;
+    /// <summary>Returns only $true or $false: the property IsReady of the summary.</summary>
+    [Parameter(ParameterSetName = nameof(Quiet))]
+    public SwitchParameter Quiet { get; set; }
 
-    /// <summary>
-    /// Maximum time since WAL was last archived: this much is lost with the primary. Default: 5 minutes, which suits an
-    /// archive_timeout of 1 minute.
-    /// </summary>
-    [Parameter]
-    [Duration]
-    public TimeSpan MaxArchiveAge { get; set; } = CheckThresholds.DefaultArchiveAge;
-
-    /// <summary>
-    /// Maximum age of the newest valid etcd snapshot. Default: 30 hours, which suits a nightly schedule.
-    /// </summary>
-    [Parameter]
-    [Duration]
-    public TimeSpan MaxSnapshotAge { get; set; } = CheckThresholds.DefaultSnapshotAge;
-
-    /// <summary>
-    /// Maximum age of the newest configuration archive. Default: 30 hours, which suits a nightly schedule.
-    /// </summary>
-    [Parameter]
-    [Duration]
-    public TimeSpan MaxConfigurationAge { get; set; } = CheckThresholds.DefaultConfigurationAge;
-
-    /// <summary>Maximum time since a restore drill passed. Default: 8 days, which suits a weekly drill.</summary>
-    [Parameter]
-    [Duration]
-    public TimeSpan MaxDrillAge { get; set; } = CheckThresholds.DefaultDrillAge;
-
-    /// <summary>Minimum remaining validity of etcd's certificates. Default: 14 days.</summary>
-    [Parameter]
-    [Duration]
-    public TimeSpan MinCertificateValidity { get; set; } = CheckThresholds.DefaultCertificateValidity;
-
-    /// <summary>
-    /// Maximum time for one check, such as 2m; up to 49d. A longer check is an Error. Default: 1 minute.
-    /// </summary>
-    [Parameter]
-    [Alias("TimeLimit")]
-    [Duration(IsLimit = true)]
-    public TimeSpan Timeout { get; set; } = CheckThresholds.DefaultTimeLimit;
+    /// <summary>Returns one object: the verdict, the counts, and the findings in the order to fix them.</summary>
+    [Parameter(ParameterSetName = nameof(Summary))]
+    public SwitchParameter Summary { get; set; }
 
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var thresholds = new CheckThresholds
+        var ids = ReadinessChecks.Matching(
+            Id, Exclude, pattern => WildcardPattern.Get(pattern, WildcardOptions.IgnoreCase).IsMatch);
+        var checks = new List<DrCheck>();
+        Action<DrCheck> take = Quiet || Summary ? checks.Add : check => WriteObject(check);
+        await foreach (var check in CheckRun.ReadinessAsync(Deployment, ids, Thresholds(), cancellation))
         {
-            BackupAge = MaxBackupAge,
-            FullBackupAge = MaxFullBackupAge,
-            ArchiveAge = MaxArchiveAge,
-            SnapshotAge = MaxSnapshotAge,
-            ConfigurationAge = MaxConfigurationAge,
-            DrillAge = MaxDrillAge,
-            CertificateValidity = MinCertificateValidity,
-            TimeLimit = Timeout,
-        };
-        await foreach (var check in CheckRun.ReadinessAsync(Deployment, Chosen(), thresholds, cancellation))
+            take(new ReadinessCheck(check));
+        }
+
+        if (Quiet || Summary)
         {
-            WriteObject(new ReadinessCheck(check));
+            var summary = ReadinessSummary.Of(checks);
+            WriteObject(Quiet ? summary.IsReady : summary);
         }
     }
-
-    private List<string> Chosen() =>
-    [
-        .. Id.SelectMany(
-            id => ReadinessChecks.Matching(id, WildcardPattern.Get(id, WildcardOptions.IgnoreCase).IsMatch)),
-    ];
 }

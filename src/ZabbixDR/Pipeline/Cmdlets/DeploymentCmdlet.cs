@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Management.Automation;
+using System.Runtime.CompilerServices;
 using ZabbixDR.Engine;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Pipeline.Parameters;
@@ -26,6 +27,11 @@ public abstract class DeploymentCmdlet : AsyncCmdlet
     protected DeploymentSession Deployment => Topology is null
         ? DeploymentStore.Current ?? throw NotConnected()
         : _own ??= DeploymentSession.Open(FileSystemPath(Topology), Login.With(null, acceptNewHostKey: false));
+
+    /// <summary>The value of a parameter if the user has given it; else the value of the topology.</summary>
+    private protected T GivenOr<T>(
+        T parameter, T ofTopology, [CallerArgumentExpression(nameof(parameter))] string name = "") =>
+        MyInvocation.BoundParameters.ContainsKey(name) ? parameter : ofTopology;
 
     /// <summary>Writes a result, and remembers its name for completion.</summary>
     /// <param name="result">The result.</param>

@@ -35,11 +35,9 @@ internal static class TasksAfterRun
                 yield return "This run was only a part of Restore-DrCluster. Run that command again for the rest.";
                 break;
             case SiteRestoreRequest:
-                var checks = CheckRun.ReadinessAsync(
-                    deployment, ReadinessChecks.Ids, new CheckThresholds(), cancellation);
-                await foreach (var check in checks)
+                await foreach (var check in CheckRun.ReadinessAsync(deployment, cancellation))
                 {
-                    if (check.Status is CheckStatus.Fail or CheckStatus.Error)
+                    if (check is { Status: CheckStatus.Fail or CheckStatus.Error, IsAccepted: false })
                     {
                         yield return
                             $"Not ready for the next disaster ({check.Id}): {check.Finding}. {check.Remediation}";

@@ -26,6 +26,9 @@ public sealed class StandbyChecksTests
             (finding.Status, finding.Actual));
         Assert.Equal(CheckStatus.Pass, RecoveryTimeline.Judge(2, [], null).Status);
         Assert.Equal(
+            "the cluster is on timeline 2, and the archive has no newer one",
+            RecoveryTimeline.Judge(2, [], null).Finding);
+        Assert.Equal(
             CheckStatus.Fail,
             RecoveryTimeline.Judge(
                 2, [], "a copy of the database has archived a timeline with the same number").Status);

@@ -1,0 +1,126 @@
+using ZabbixDR.Engine.Checks.Readiness;
+
+namespace ZabbixDR.Engine.Checks.Management;
+
+/// <summary>A check that the profile Observe cannot do. Its results come from the management host's record.</summary>
+/// <param name="check">The check as the management host does it.</param>
+internal sealed class RecordedCheck(ICheck check) : ICheck
+{
+    private const string Remedy = "On the management host, Get-DrSchedule shows whether the job Readiness runs, and "
+        + "Install-DrSchedule installs or updates it. Publish-DrReadiness there writes the record now.";
+
+    // A record from the future would stay fresh for too long.
+    private static readonly TimeSpan s_skew = TimeSpan.FromMinutes(5);
+
+    // These are about the files and jobs of the management host.
+    private static readonly string[] s_ofHost =
+    [
+        "etcd.snapshot-age", "recovery.etcd-snapshot", "configuration.age", "configuration.protection",
+        "recovery.rebuild", "runbook.current", "schedule.etcd-snapshot", "schedule.configuration",
+        "schedule.restore-drill", "schedule.readiness",
+    ];
+
+    // These are about the nodes, and need the privileges of the profile Operate there.
+    private static readonly string[] s_privileged =
+    [
+        "recovery.data-directory", "recovery.etcd-quorum", "recovery.failover", "repository.protection",
+        "cluster.rewind", "patroni.login",
+    ];
+
+    /// <summary>The ids of the checks in a record.</summary>
+    public static IReadOnlyList<string> Ids { get; } = [.. s_ofHost, .. s_privileged];
+
+    public string Id => check.Id;
+
+    public string Title => check.Title;
+
+    /// <summary>The check as the login user of a topology does it.</summary>
+    public static ICheck For(ICheck check, DrTopology topology) =>
+        Sections.OnlyObserves(topology) is not null && Ids.Contains(check.Id) ? new RecordedCheck(check) : check;
+
+    // The management host's topology decides that.
+    public string? NotApplicable(DrTopology topology) => null;
+
+    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    {
+        var topology = context.Deployment.Topology;
+        var (record, failure) = await DrException.TryAsync(() => context.RecordAsync(cancellation))
+            .ConfigureAwait(false);
+        var obstacle = WhyNot(record, Id, context.Now, context.Thresholds.RecordAge);
+        if (obstacle is null)
+        {
+            return Judge(record!, Id, topology, context.Now, context.Thresholds);
+        }
+
+        if (check.NotApplicable(topology) is { } reason)
+        {
+            return [Verdict.Skipped(null, reason)];
+        }
+
+        if (s_privileged.Contains(Id) || (record is null && IsManagementHost(topology)))
+        {
+            return await check.RunAsync(context, cancellation).ConfigureAwait(false);
+        }
+
+        return [failure is null ? Verdict.Unknown(null, obstacle, Remedy) : Verdict.Unknown(failure)];
+    }
+
+    /// <summary>Why the record does not answer a check; null if it does.</summary>
+    internal static string? WhyNot(ManagementRecord? record, string id, DateTimeOffset now, TimeSpan limit)
+    {
+        if (record is null)
+        {
+            return "only the management host can check this, and it has left no record on the PostgreSQL nodes";
+        }
+
+        var (subject, age) = ($"the record of the management host {record.Host}", now - record.At);
+        if (age > limit)
+        {
+            return $"{subject} is {Ages.Text(age)} old, and counts for {Ages.Text(limit)} (readiness.maxRecordAge)";
+        }
+
+        if (-age > s_skew)
+        {
+            return $"{subject} is dated {Ages.Text(-age)} ahead: the clock is wrong there or here";
+        }
+
+        return record.Results.Any(result => result.Id == id) ? null : $"{subject} does not have this check";
+    }
+
+    /// <summary>The results of a check in a record. Each says where it comes from.</summary>
+    internal static IReadOnlyList<DrCheck> Judge(
+        ManagementRecord record, string id, DrTopology topology, DateTimeOffset now, CheckThresholds thresholds)
+    {
+        List<DrCheck> results = (id, record) switch
+        {
+            ("etcd.snapshot-age", { Snapshot: { } one }) => [EtcdSnapshotAge.Judge(one, now, thresholds.SnapshotAge)],
+            ("configuration.age", { Archive: { } one }) =>
+                [ConfigurationAge.Judge(one, now, thresholds.ConfigurationAge)],
+            _ => [.. record.Results.Where(result => result.Id == id).Select(result => result.ToCheck())],
+        };
+        var origin = $"checked by {record.Host} {Ages.Text(now > record.At ? now - record.At : TimeSpan.Zero)} ago";
+        results = results.ConvertAll(result => result with
+        {
+            Finding = $"{result.Finding} ({origin})",
+            Remediation = result.Remediation is { } remedy ? $"{remedy} {Where(record)}" : null,
+        });
+        return id == "schedule.readiness" && record.Settings != ManagementRecord.SettingsOf(topology)
+            ? [.. results, OtherSettings(record)]
+            : results;
+    }
+
+    private static string Where(ManagementRecord record) =>
+        $"Then run Publish-DrReadiness on the management host {record.Host}, or wait for its job.";
+
+    private static DrCheck OtherSettings(ManagementRecord record) => Verdict.Warn(
+        null,
+        "the same section readiness",
+        "another one",
+        $"this topology file has other thresholds or accepted findings than that of {record.Host}",
+        $"Copy the section readiness from one file to the other. {Where(record)}");
+
+    // Monitoring may run on the management host itself, where it reads the files.
+    private static bool IsManagementHost(DrTopology topology) =>
+        new[] { topology.Etcd?.SnapshotDirectory, topology.Configuration?.Directory }.Any(directory =>
+            Directory.Exists(directory) && Directory.EnumerateFiles(directory, "*", new EnumerationOptions()).Any());
+}

@@ -1,0 +1,63 @@
+using ZabbixDR.Engine.Files;
+
+namespace ZabbixDR.Engine.Checks.Readiness;
+
+/// <summary>The runbook that Export-DrRunbook has written is complete, and has the nodes of the topology.</summary>
+internal sealed class RunbookCurrent : ICheck
+{
+    private const string Expected = "complete, with every node";
+
+    public string Id => "runbook.current";
+
+    public string Title => "The recovery procedures are written down for these nodes";
+
+    public string? NotApplicable(DrTopology topology) =>
+        topology.Readiness?.Runbook is null ? Sections.Missing("readiness.runbook") : null;
+
+    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    {
+        var topology = context.Deployment.Topology;
+        var directory = topology.Readiness!.Runbook!;
+        try
+        {
+            var isThere = new FileInfo(Path.Combine(directory, "runbook.html")) is { Exists: true, Length: > 0 };
+            var cover = await File.ReadAllTextAsync(Path.Combine(directory, "README.md"), cancellation)
+                .ConfigureAwait(false);
+            return [Judge(topology, directory, isThere ? cover : null)];
+        }
+        catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return [Judge(topology, directory, null)];
+        }
+        catch (Exception error) when (FileErrors.Knows(error))
+        {
+            throw FileErrors.From("Reading the runbook", directory, error);
+        }
+    }
+
+    /// <summary>The result for the cover page, which is null if there is no runbook.</summary>
+    internal static DrCheck Judge(DrTopology topology, string directory, string? cover)
+    {
+        var quoted = directory.Replace("'", "''", StringComparison.Ordinal);
+        var remedy = $"Run Export-DrRunbook '{quoted}' -Force, and replace the printed copies.";
+        if (cover is null)
+        {
+            return Verdict.Fail(null, Expected, "none", $"there is no runbook in {directory}", remedy);
+        }
+
+        // Without Markdown's escapes.
+        var text = cover.Replace("\\", "", StringComparison.Ordinal);
+        var others = topology.Nodes
+            .Where(node => !text.Contains($"| {node.Name} | {node.Site} | {node.Address} |", StringComparison.Ordinal))
+            .Select(node => node.Name).ToList();
+        if (others.Count > 0)
+        {
+            var finding = $"the runbook lacks {string.Join(", ", others)}, or has another site or address";
+            return Verdict.Fail(null, Expected, "outdated", finding, remedy);
+        }
+
+        return text.Contains("**Incomplete:**", StringComparison.Ordinal)
+            ? Verdict.Warn(null, Expected, "incomplete", "the runbook lacks commands: its first page says why", remedy)
+            : Verdict.Pass(null, Expected, directory);
+    }
+}

@@ -1,0 +1,111 @@
+<#
+.SYNOPSIS
+Tests with Pester 5 or 6 whether the deployment could be recovered now.
+
+.DESCRIPTION
+Each check of Test-DrReadiness is one test for each node. Its tags are Readiness, the id of the check, and the part of
+the id before the dot. Fail and Error fail the test. Warn makes it inconclusive. An accepted finding is skipped.
+If the checks cannot run, or none applies, one test fails with the reason.
+
+Thresholds and accepted findings come from the section readiness of the topology file.
+
+.PARAMETER Topology
+Path of the topology file. Default: $env:ZABBIXDR_TOPOLOGY, or else the deployment of Connect-DrDeployment.
+
+.PARAMETER Id
+Ids of the checks. Wildcards are permitted. Default: all checks.
+
+.PARAMETER Exclude
+Ids of checks to leave out. Wildcards are permitted.
+
+.PARAMETER FailOnWarning
+Ids of the checks whose Warn fails the test too. Wildcards are permitted. Default: the jobs that take and verify
+backups, and Patroni's failsafe mode.
+
+.EXAMPLE
+$gate = Join-Path (Import-Module ZabbixDR -PassThru).ModuleBase Readiness.Tests.ps1
+Invoke-Pester -CI -Container (New-PesterContainer -Path $gate -Data @{ Topology = './monitor.yaml' })
+#>
+param(
+    [string] $Topology = $env:ZABBIXDR_TOPOLOGY,
+    [string[]] $Id = '*',
+    [string[]] $Exclude = @(),
+    [string[]] $FailOnWarning = @(
+        'schedule.*-backup', 'schedule.verify', 'schedule.etcd-snapshot', 'schedule.configuration', 'patroni.failsafe'
+    )
+)
+
+BeforeDiscovery {
+    function Get-Tag([string[]] $CheckId) {
+        'Readiness'
+        $CheckId
+        $CheckId -replace '\..*' | Select-Object -Unique
+    }
+
+    function Get-Outcome([object] $Check) {
+        if ($Check.IsAccepted) { return 'Accepted' }
+        $isStrict = $Check.Status -eq 'Warn' -and @($FailOnWarning | Where-Object { $Check.Id -like $_ })
+        if ($isStrict -or $Check.Status -eq 'Error') { 'Fail' } else { "$($Check.Status)" }
+    }
+
+    function Get-Message([object] $Check) {
+        $lines = @("$($Check.Status): $($Check.Finding)")
+        if ($Check.IsAccepted) {
+            $day = $Check.AcceptedUntil.ToString('yyyy-MM-dd', [cultureinfo]::InvariantCulture)
+            $lines = @("it is accepted until ${day}: $($Check.AcceptedReason)") + $lines
+        }
+        if ($Check.Expected -and $Check.Actual) { $lines += "Expected: $($Check.Expected). Actual: $($Check.Actual)." }
+        if ($Check.Remediation) { $lines += "Remedy: $($Check.Remediation)" }
+        $lines -join "`n"
+    }
+
+    # A check may have several results on one node, such as one for each repository. The worst one decides.
+    function ConvertTo-Test([object[]] $Check) {
+        $outcomes = @($Check | ForEach-Object { Get-Outcome $_ })
+        $outcome = 'Fail', 'Warn', 'Accepted', 'Pass', 'Skipped' | Where-Object { $_ -in $outcomes } |
+            Select-Object -First 1
+        $where = if ($Check[0].Node) { " on $($Check[0].Node)" } else { '' }
+        @{
+            Title = "$($Check[0].Id)${where}: $($Check[0].Title)"
+            Tag = Get-Tag $Check[0].Id
+            Outcome = $outcome
+            Message = @($Check | Where-Object Status -ne Pass | ForEach-Object { Get-Message $_ }) -join "`n"
+        }
+    }
+
+    # The schema has the ids, also where the module cannot be loaded.
+    $schema = Get-Content -LiteralPath (Join-Path $PSScriptRoot zabbixdr.schema.json) -Raw | ConvertFrom-Json
+    $allIds = $schema.properties.readiness.properties.accepted.propertyNames.enum
+    try {
+        if (-not (Get-Module ZabbixDR)) { Import-Module (Join-Path $PSScriptRoot ZabbixDR.psd1) -ErrorAction Stop }
+        foreach ($pattern in $FailOnWarning) {
+            if (-not ($allIds -like $pattern)) { throw "FailOnWarning: no readiness check has the id $pattern." }
+        }
+
+        $arguments = @{ Id = $Id; Exclude = $Exclude }
+        if ($Topology) { $arguments.Topology = $Topology }
+        $checks = @(Test-DrReadiness @arguments -ErrorAction Stop)
+        if (-not ($checks | Where-Object Status -ne Skipped)) {
+            throw "Every check was skipped: $(@($checks | ForEach-Object { "$($_.Id): $($_.Finding)" }) -join '; ')"
+        }
+
+        $tests = $checks | Group-Object Id, Node | ForEach-Object { ConvertTo-Test $_.Group }
+    }
+    catch {
+        # Pester 5 writes an empty report after an error in discovery. With all tags, no tag filter hides this test.
+        $tests = @{ Title = 'The checks can run'; Tag = Get-Tag $allIds; Outcome = 'Fail'; Message = "$_" }
+    }
+}
+
+Describe 'Readiness' {
+    foreach ($test in $tests) {
+        It '<Title>' -Tag $test.Tag -ForEach $test {
+            switch ($Outcome) {
+                Pass { }
+                Warn { Set-ItResult -Inconclusive -Because $Message }
+                { $_ -in 'Accepted', 'Skipped' } { Set-ItResult -Skipped -Because $Message }
+                default { throw $Message }
+            }
+        }
+    }
+}
