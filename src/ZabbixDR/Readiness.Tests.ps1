@@ -49,6 +49,7 @@ BeforeDiscovery {
     }
 
     function Get-Message([object] $Check) {
+        if ($Check.Status -eq 'Skipped') { return $Check.Finding }
         $lines = @("$($Check.Status): $($Check.Finding)")
         if ($Check.IsAccepted) {
             $day = $Check.AcceptedUntil.ToString('yyyy-MM-dd', [cultureinfo]::InvariantCulture)

@@ -59,10 +59,13 @@ Describe 'The readiness gate' {
         )
     }
 
-    It 'writes the finding, the remedy and the reason of an acceptance into <_>' -ForEach JUnit, NUnit {
-        $text = ([xml] $runs.Mixed[$_]).SelectNodes('//message | //@message').InnerText -join "`n"
-        $text | Should -Match '(?s)there is no archive.*Remedy: Run Backup-DrConfiguration'
-        $text | Should -BeLike '*accepted until 9999-12-31: <disks> & $(more) are ordered*'
+    It 'writes the finding and the remedy into <_>' -ForEach JUnit, NUnit {
+        $runs.Mixed[$_] | Should -Match '(?s)Fail: there is no archive.*Remedy: Run Backup-DrConfiguration'
+    }
+
+    It 'gives the reason of an acceptance as it was written' {
+        ([xml] $runs.Mixed.JUnit).SelectNodes('//skipped').message -join "`n" |
+            Should -BeLike '*accepted until 9999-12-31: <disks> & $(more) are ordered*'
     }
 
     It 'passes with a warning and an accepted finding, unless the warning is to fail' {
@@ -85,5 +88,20 @@ Describe 'The readiness gate' {
         $runs[$Case].Tests | Should -Be 'Failed The checks can run'
         $runs[$Case].JUnit | Should -Match $Reason
         $runs[$Case].NUnit | Should -Match $Reason
+    }
+}
+
+Describe 'The summary' {
+    It 'shows the verdict and what to fix within 80 columns' {
+        Import-Module (Join-Path (Split-Path $gate) ZabbixDR.psd1)
+        $summary = Test-DrReadiness node.*, configuration.* -Summary -Topology $topology
+        $lines = ($summary | Out-String -Stream -Width 200) -replace "`e\[[\d;]*m"
+
+        $lines | Should -Contain 'Verdict : NOT READY'
+        $lines | Should -Contain 'Results : 1 Fail, 1 Warn, 1 accepted, 1 Pass'
+        $lines | Should -Contain ' 1. Fail  configuration.age'
+        $lines | Should -Contain '    → Run Backup-DrConfiguration.'
+        $lines | Should -Contain '    node.room on here-1, until 9999-12-31: <disks> & $(more) are ordered'
+        $lines | Where-Object Length -ge 80 | Should -BeNullOrEmpty
     }
 }

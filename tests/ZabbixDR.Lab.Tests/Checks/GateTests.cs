@@ -28,7 +28,7 @@ public sealed class GateTests(LabFixture fixture, ITestOutputHelper output) : IC
         [
             "etcd.snapshot-age", "recovery.etcd-snapshot", "configuration.age", "recovery.rebuild", "runbook.current",
             "recovery.failover", "recovery.data-directory on pg-siteA", "schedule.etcd-snapshot",
-            "schedule.configuration", "schedule.restore-drill", $"schedule.readiness on {Management}",
+            "schedule.configuration", "schedule.restore-drill", "schedule.readiness", "etcd.certificates on pg-siteA",
         ];
         Assert.All(recorded, name => Assert.Equal("Passed", Assert.Single(cases, test => Is(test, name)).Status));
         Assert.Contains(cases, test => test.Message.Contains("as the lab is built", StringComparison.Ordinal));

@@ -47,21 +47,6 @@ public sealed class ReadinessCommandTests
         Assert.Equal([expected], run.Require().As<string>());
     }
 
-    [Fact]
-    public void The_summary_shows_the_verdict_and_what_to_fix_within_80_columns()
-    {
-        const string Script = "Test-DrReadiness node.*, configuration.* -Summary | Out-String -Stream -Width 80";
-
-        var lines = Run(Accepted + "9999-12-31 } }", $"({Script}) -replace '\\e\\[[\\d;]*m'").Require().As<string>();
-
-        Assert.Contains("Verdict : NOT READY", lines);
-        Assert.Contains("Results : 1 Fail, 1 Warn, 1 accepted, 1 Pass", lines);
-        Assert.Contains(" 1. Fail  configuration.age", lines);
-        Assert.Contains("    → Run Backup-DrConfiguration.", lines);
-        Assert.Contains("    node.room on here-1, until 9999-12-31: ordered", lines);
-        Assert.All(lines, line => Assert.InRange(line.Length, 0, 79));
-    }
-
     private static ScriptRun Run(string readiness, string script)
     {
         using var topology = new TopologyFile(

@@ -9,6 +9,8 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
     private const string Remedy = "On the management host, Get-DrSchedule shows whether the job Readiness runs, and "
         + "Install-DrSchedule installs or updates it. Publish-DrReadiness there writes the record now.";
 
+    private const string Certificates = "etcd.certificates";
+
     // A record from the future would stay fresh for too long.
     private static readonly TimeSpan s_skew = TimeSpan.FromMinutes(5);
 
@@ -20,11 +22,11 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         "schedule.restore-drill", "schedule.readiness",
     ];
 
-    // These are about the nodes, and need the privileges of the profile Operate there.
+    // These need the privileges or the credentials of the profile Operate.
     private static readonly string[] s_privileged =
     [
         "recovery.data-directory", "recovery.etcd-quorum", "recovery.failover", "repository.protection",
-        "cluster.rewind", "patroni.login",
+        "cluster.rewind", "patroni.login", "patroni.replica-method", "etcd.certificate", Certificates,
     ];
 
     /// <summary>The ids of the checks in a record.</summary>
@@ -49,7 +51,10 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         var obstacle = WhyNot(record, Id, context.Now, context.Thresholds.RecordAge);
         if (obstacle is null)
         {
-            return Judge(record!, Id, topology, context.Now, context.Thresholds);
+            var recorded = Judge(record!, Id, topology, context.Now, context.Thresholds);
+            return Id == Certificates && check.NotApplicable(topology) is null
+                ? Filled(await check.RunAsync(context, cancellation).ConfigureAwait(false), recorded)
+                : recorded;
         }
 
         if (check.NotApplicable(topology) is { } reason)
@@ -108,6 +113,14 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
             ? [.. results, OtherSettings(record)]
             : results;
     }
+
+    // This machine reads the members' certificates, and has a client certificate of its own. Patroni's it cannot read.
+    private static List<DrCheck> Filled(IReadOnlyList<DrCheck> own, IReadOnlyList<DrCheck> recorded) =>
+    [
+        .. own.SelectMany(result => result.Status == CheckStatus.Skipped
+            ? recorded.Where(other => other.Node == result.Node).DefaultIfEmpty(result)
+            : [result]),
+    ];
 
     private static string Where(ManagementRecord record) =>
         $"Then run Publish-DrReadiness on the management host {record.Host}, or wait for its job.";

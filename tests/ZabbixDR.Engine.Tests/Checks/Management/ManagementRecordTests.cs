@@ -5,7 +5,7 @@ using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Tests.Checks.Management;
 
-/// <summary>version-1.json is what Publish-DrReadiness wrote on the lab's zbx-siteB. Never edit it.</summary>
+/// <summary>version-1.json is what Publish-DrReadiness wrote on the reference lab. Never edit it.</summary>
 public sealed class ManagementRecordTests
 {
     private readonly string _text = File.ReadAllText(
@@ -47,7 +47,7 @@ public sealed class ManagementRecordTests
         var old = Assert.Single(RecordedCheck.Judge(Record, id, _topology, Record.At.AddHours(2), hour));
 
         Assert.Equal((CheckStatus.Pass, CheckStatus.Fail), (fresh.Status, old.Status));
-        Assert.EndsWith("(checked by zbx-siteB 2 h ago)", old.Finding, StringComparison.Ordinal);
+        Assert.EndsWith("(checked by zabbix-node-siteB 2 h ago)", old.Finding, StringComparison.Ordinal);
     }
 
     [Fact]
