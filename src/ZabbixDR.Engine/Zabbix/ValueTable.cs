@@ -1,0 +1,56 @@
+using System.Globalization;
+
+namespace ZabbixDR.Engine.Zabbix;
+
+/// <summary>A table of Zabbix's history or trends.</summary>
+/// <param name="Name">Its name. It has only lower-case letters and an underscore, and needs no quotes.</param>
+/// <param name="Columns">The names of its columns, in order and not quoted.</param>
+/// <param name="IsHypertable">Whether it is a hypertable of TimescaleDB.</param>
+/// <param name="HasKey">Whether it has a primary key. History that was created before Zabbix 6.0 may have none.</param>
+/// <param name="Periods">The periods of its partitions or chunks; null if it is not divided by time.</param>
+internal sealed record ValueTable(
+    string Name, IReadOnlyList<string> Columns, bool IsHypertable, bool HasKey,
+    IReadOnlyList<ValueTable.Period>? Periods)
+{
+    /// <summary>Whether it has trends, with one row for each hour.</summary>
+    public bool IsTrend => Name.StartsWith("trends", StringComparison.Ordinal);
+
+    /// <summary>The columns that identify a value.</summary>
+    public IReadOnlyList<string> Key => Columns.Contains("ns") ? ["itemid", "clock", "ns"] : ["itemid", "clock"];
+
+    /// <summary>An SQL condition on the column <c>clock</c>: a partition or chunk for that time exists.</summary>
+    public string HasPlace
+    {
+        get
+        {
+            var ranges = Joined(Periods ?? [new Period(null, null)]).Select(
+                one => string.Create(CultureInfo.InvariantCulture, $"clock >= {one.From} AND clock < {one.To}"));
+            return $"({string.Join(" OR ", ranges.DefaultIfEmpty("FALSE"))})";
+        }
+    }
+
+    // Years of daily partitions become one range.
+    private static List<(long From, long To)> Joined(IEnumerable<Period> periods)
+    {
+        var ranges = new List<(long From, long To)>();
+        foreach (var period in periods.OrderBy(one => one.From))
+        {
+            var (from, to) = (period.From ?? int.MinValue, period.To ?? long.MaxValue);
+            if (ranges.Count > 0 && from <= ranges[^1].To)
+            {
+                ranges[^1] = (ranges[^1].From, Math.Max(ranges[^1].To, to));
+            }
+            else
+            {
+                ranges.Add((from, to));
+            }
+        }
+
+        return ranges;
+    }
+
+    /// <summary>The period of a partition or chunk, in Unix time.</summary>
+    /// <param name="From">Its first second; null for no limit.</param>
+    /// <param name="To">The second after its last; null for no limit.</param>
+    internal sealed record Period(long? From, long? To);
+}

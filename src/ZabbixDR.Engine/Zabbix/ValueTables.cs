@@ -1,0 +1,18 @@
+using System.Text.Json;
+using ZabbixDR.Engine.Files;
+
+namespace ZabbixDR.Engine.Zabbix;
+
+/// <summary>
+/// Finds the tables of Zabbix's history and trends in the catalog. Versions of Zabbix add some, such as history_bin.
+/// </summary>
+internal static class ValueTables
+{
+    private static readonly string s_query = EmbeddedText.Read("find-value-tables.sql");
+
+    /// <summary>The script for psql whose output <see cref="Parse"/> reads. It reads only the catalog.</summary>
+    public static string Script(ZabbixSchema schema) => schema.SetVariable + s_query;
+
+    /// <summary>Reads the output of <see cref="Script"/>.</summary>
+    public static IReadOnlyList<ValueTable> Parse(string answer) => JsonSerializer.Deserialize<ValueTable[]>(answer)!;
+}

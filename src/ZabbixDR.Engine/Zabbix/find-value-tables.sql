@@ -1,0 +1,35 @@
+-- Lists the tables of Zabbix's history and trends as JSON, on one line. It reads only the catalog, so a superuser may
+-- run it. Zabbix's upgrade to primary keys leaves a table with the suffix _old, which it no longer uses.
+-- Variable of psql: schema, Zabbix's schema.
+WITH tables AS (
+    SELECT own.oid, relname, jsonb_agg(attname ORDER BY attnum) AS columns,
+        CASE relkind WHEN 'p' THEN pg_get_partkeydef(own.oid) = 'RANGE (clock)' ELSE FALSE END AS is_partitioned,
+        EXISTS (SELECT FROM pg_trigger WHERE tgrelid = own.oid AND tgname = 'ts_insert_blocker') OR EXISTS (
+            SELECT FROM pg_inherits JOIN pg_class chunk ON chunk.oid = inhrelid
+            WHERE inhparent = own.oid AND chunk.relname ~ '^_hyper_\d+_\d+_chunk$') AS is_hypertable
+    FROM pg_class own JOIN pg_attribute ON attrelid = own.oid AND attnum > 0 AND NOT attisdropped
+    WHERE relnamespace = quote_ident(:'schema')::regnamespace AND relkind IN ('r', 'p')
+        AND relname ~ '^(history|trends)(_[a-z]+)?$' AND relname !~ '_old$'
+        AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = own.oid)
+    GROUP BY own.oid, relname, relkind HAVING count(*) FILTER (WHERE attname IN ('itemid', 'clock')) = 2
+), periods (oid, first, next) AS (
+    -- MINVALUE, MAXVALUE and DEFAULT have no number.
+    SELECT tables.oid, substring(bound, 'FROM \(''?(-?\d+)'), substring(bound, 'TO \(''?(-?\d+)')
+    FROM tables JOIN pg_inherits ON inhparent = tables.oid JOIN pg_class part ON part.oid = inhrelid,
+        pg_get_expr(relpartbound, part.oid) bound
+    WHERE is_partitioned
+
+    -- A chunk has its period as a check constraint, also if it is compressed.
+    UNION ALL SELECT tables.oid, substring(bound, 'clock >= ''?(-?\d+)'), substring(bound, 'clock < ''?(-?\d+)')
+    FROM tables JOIN pg_inherits ON inhparent = tables.oid
+        JOIN pg_constraint ON conrelid = inhrelid AND contype = 'c' AND conislocal,
+        pg_get_constraintdef(pg_constraint.oid) bound
+    WHERE is_hypertable AND bound ~ 'clock (>=|<) '
+)
+SELECT coalesce(jsonb_agg(jsonb_build_object(
+    'Name', relname, 'Columns', columns, 'IsHypertable', is_hypertable,
+    'HasKey', EXISTS (SELECT FROM pg_constraint WHERE conrelid = tables.oid AND contype = 'p'),
+    'Periods', CASE WHEN is_partitioned OR is_hypertable THEN (
+        SELECT coalesce(jsonb_agg(DISTINCT jsonb_build_object('From', first::bigint, 'To', next::bigint)), '[]')
+        FROM periods WHERE periods.oid = tables.oid) END) ORDER BY relname), '[]')
+FROM tables;
