@@ -1,0 +1,46 @@
+-- Prints entries of Zabbix's audit log as JSON, a line for each, after a line that says whether the log is on.
+-- Variables of psql: schema, Zabbix's schema; condition, on the columns of auditlog; transactions, an array or NULL.
+SELECT oid AS log, oid::regclass AS relation, relowner::regrole AS owner
+FROM pg_class WHERE oid = format('%I.auditlog', :'schema')::regclass \gset
+
+-- A row has the number of its transaction (xmin), unless TimescaleDB has compressed it. A query for xmin fails at the
+-- first compressed chunk. With ONLY, it reads the rows of a chunk that are not compressed (tsl/src/planner.c).
+WITH RECURSIVE parts (oid) AS (
+    SELECT :log::oid UNION SELECT inhrelid FROM pg_inherits JOIN parts ON inhparent = parts.oid
+)
+SELECT concat_ws(' UNION ALL ', 'SELECT NULL::text, NULL::bigint', string_agg(
+    format('SELECT auditid, xmin::text::bigint FROM ONLY %s WHERE %s', oid::regclass, :'condition'), ' UNION ALL '))
+    AS numbers
+FROM parts JOIN pg_class USING (oid) WHERE relam = (SELECT oid FROM pg_am WHERE amname = 'heap') \gset
+
+-- The switch is a column of table config, and a row of table settings since Zabbix 7.4.
+SELECT coalesce(min(format(CASE relname
+        WHEN 'config' THEN 'SELECT min(auditlog_enabled) FROM %s'
+        ELSE 'SELECT min(value_int) FROM %s WHERE name = ''auditlog_enabled''' END, oid::regclass)), 'SELECT NULL::int')
+    AS switch
+FROM pg_class JOIN pg_attribute ON attrelid = oid
+WHERE relnamespace = quote_ident(:'schema')::regnamespace AND relkind = 'r'
+    AND (relname, attname) IN (('config', 'auditlog_enabled'), ('settings', 'value_int')) \gset
+
+SELECT format($$
+    SELECT coalesce(((%s) = 1)::text, 'null')
+    UNION ALL (
+        SELECT json_build_object(
+            'Time', to_timestamp(clock), 'User', username, 'Address', ip, 'Action', action, 'Resource', resourcetype,
+            'ResourceId', resourceid, 'Name', resourcename, 'RecordSet', recordsetid, 'Xid', xid)::text
+        FROM %s LEFT JOIN (%s) numbers (auditid, xid) USING (auditid)
+        WHERE %s AND coalesce(xid = ANY (%s::bigint[]), true) ORDER BY clock, auditid)
+    $$, :'switch', :'relation', :'numbers', :'condition', :'transactions') AS query \gset
+
+-- Planning the query can run functions of the owner. After SET ROLE alone, they could take the superuser's role back;
+-- within a SECURITY DEFINER function they cannot. The rollback removes the function, and whatever they have set.
+BEGIN;
+SET LOCAL lock_timeout = '1min';
+SET LOCAL jit = off;
+CREATE FUNCTION pg_temp.as_owner(query text) RETURNS SETOF text LANGUAGE plpgsql SECURITY DEFINER
+    AS 'BEGIN RETURN QUERY EXECUTE query; END';
+ALTER FUNCTION pg_temp.as_owner OWNER TO :owner;
+SET LOCAL ROLE :owner;
+SET TRANSACTION READ ONLY;
+SELECT * FROM pg_temp.as_owner(:'query');
+ROLLBACK;
