@@ -10,13 +10,17 @@ namespace ZabbixDR.Engine.Recovery.Targets;
 /// <param name="windows">The recovery windows.</param>
 internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch search, RecoveryWindows windows)
 {
+    // The tolerated difference between the clocks of Zabbix and the storage.
+    private static readonly TimeSpan s_clockDifference = TimeSpan.FromMinutes(1);
+
     private readonly WalQuestion _question = search.Target.Kind == RecoveryTargetKind.Xid
         ? WalQuestion.CommitOf(uint.Parse(search.Target.Value!, CultureInfo.InvariantCulture))
         : WalQuestion.RestorePoints;
 
     /// <summary>
-    /// Searches from the newest WAL backwards, because the change to undo is usually recent. The node reads each
-    /// segment completely, which takes about 2 s for 16 MiB.
+    /// Searches from the newest WAL backwards, because the change to undo is usually recent. If the time of the
+    /// transaction is known, it searches from there forwards first. The node reads each segment completely, which takes
+    /// about 2 s for 16 MiB.
     /// </summary>
     /// <param name="path">The windows that may be used.</param>
     /// <param name="cancellation">Cancels the search.</param>
@@ -43,6 +47,27 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
         }
 
         return found is null ? null : RecoveryVerdict.Reached(found);
+    }
+
+    /// <summary>The numbers of segments, in the order of the search. A segment is archived after its commits.</summary>
+    internal static IEnumerable<long> InOrder(
+        long first, long last, DateTimeOffset? near, Func<long, DateTimeOffset?> archivedAt)
+    {
+        var start = last + 1;
+        while (near is not null && start > first && archivedAt(start - 1) >= near)
+        {
+            start--;
+        }
+
+        for (var number = start; number <= last; number++)
+        {
+            yield return number;
+        }
+
+        for (var number = start - 1; number >= first; number--)
+        {
+            yield return number;
+        }
     }
 
     // After a fork, both timelines continue with the same transaction IDs. The name of a restore point can be used
@@ -72,7 +97,7 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
         var (_, archive, span) = SpanOf(window);
         var sets = span.Backups.Where(set => window.Sets.Contains(set.Label)).ToList();
         var first = Math.Max(archive.NeededBy(sets[0])!.Value.Last.Number, from.Position / archive.SegmentSize);
-        for (var number = span.Last.Number; number >= first; number--)
+        foreach (var number in InOrder(first, span.Last.Number, search.Near - s_clockDifference, ArchivedAt))
         {
             var answer = await ReadAsync(number).ConfigureAwait(false);
             if (PositionIn(answer) is not { } lsn || lsn < from)
@@ -97,6 +122,9 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
         return null;
 
         string Name(long number) => span.Way.At(number, archive.SegmentSize).Name(archive.SegmentSize);
+
+        DateTimeOffset? ArchivedAt(long number) =>
+            archive.Segments.GetValueOrDefault(span.Way.At(number, archive.SegmentSize))?.Time;
 
         Task<WalAnswer> ReadAsync(long number) => ReadRecoveryWindows.FindAsync(
             deployment, windows.Read, window.Repository, Name(number), _question, cancellation);

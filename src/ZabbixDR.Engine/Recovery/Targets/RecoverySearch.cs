@@ -5,4 +5,8 @@ namespace ZabbixDR.Engine.Recovery.Targets;
 /// <param name="Set">The label of the backup set to restore; null for the last set that reaches the target.</param>
 /// <param name="Repository">The repository's number; null for any.</param>
 /// <param name="Timeline">The timeline to follow; null for the cluster's current one.</param>
-internal sealed record RecoverySearch(RecoveryTarget Target, string? Set, int? Repository, int? Timeline);
+internal sealed record RecoverySearch(RecoveryTarget Target, string? Set, int? Repository, int? Timeline)
+{
+    /// <summary>The time of a transaction, roughly; null if unknown. The search in the WAL begins there.</summary>
+    public DateTimeOffset? Near { get; init; }
+}

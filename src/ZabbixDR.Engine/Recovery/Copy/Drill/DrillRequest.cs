@@ -9,6 +9,9 @@ public sealed record DrillRequest
     /// <summary>The recovery target; null for a random time.</summary>
     public RecoveryTarget? Target { get; init; }
 
+    /// <summary>The time of a target that is a transaction, roughly; null if unknown.</summary>
+    public DateTimeOffset? Near { get; init; }
+
     /// <summary>
     /// The label of the backup set; null for the last set that reaches the target, or for a random one.
     /// </summary>
