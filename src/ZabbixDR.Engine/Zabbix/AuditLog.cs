@@ -17,6 +17,7 @@ namespace ZabbixDR.Engine.Zabbix;
 /// <param name="schema">Zabbix's schema.</param>
 internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSchema schema)
 {
+    private const string Deletions = "resourcetype IN (4, 30) AND action = 2";
     private static readonly string s_script = EmbeddedText.Read("read-audit-log.sql");
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
 
@@ -36,26 +37,23 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
         return ReadAsync(period, $"ARRAY[{string.Join(',', transactions)}]", cancellation);
     }
 
-    /// <summary>
-    /// Finds the last deletion of a host or template. The entries are those of all hosts and templates that went in the
-    /// same transaction, the named one first; none if the log does not have it.
-    /// </summary>
-    /// <param name="name">The technical name.</param>
+    /// <summary>Reads the deletions of hosts and templates, oldest first.</summary>
+    /// <param name="prefixes">Their technical names begin with one of these, in any case.</param>
     /// <param name="cancellation">Ends the wait.</param>
-    public async Task<AuditEntries> OfDeletionAsync(string name, CancellationToken cancellation)
+    public async Task<IReadOnlyList<ZabbixAuditEntry>> OfDeletionsAsync(
+        IEnumerable<string> prefixes, CancellationToken cancellation)
     {
-        const string Deletions = "resourcetype IN (4, 30) AND action = 2";
-        var named = await ReadAsync($"{Deletions} AND resourcename = {Literal(name)}", "NULL", cancellation)
-            .ConfigureAwait(false);
-        if (named.Entries is not [.., var last])
-        {
-            return named;
-        }
+        var names = prefixes.Select(prefix => $"starts_with(lower(resourcename), lower({Literal(prefix)}))");
+        var condition = $"{Deletions} AND ({string.Join(" OR ", names)})";
+        return (await ReadAsync(condition, "NULL", cancellation).ConfigureAwait(false)).Entries;
+    }
 
-        var request = await ReadAsync($"{Deletions} AND recordsetid = {Literal(last.RecordSet)}", "NULL", cancellation)
-            .ConfigureAwait(false);
-        var others = request.Entries.Where(entry => entry.Xid == last.Xid && entry != last);
-        return named with { Entries = [last, .. others] };
+    /// <summary>Reads the deletions of hosts and templates in one transaction.</summary>
+    public async Task<IReadOnlyList<ZabbixAuditEntry>> OfDeletionsAsync(
+        uint transaction, CancellationToken cancellation)
+    {
+        var read = await ReadAsync(Deletions, $"ARRAY[{transaction}]", cancellation).ConfigureAwait(false);
+        return [.. read.Entries.Where(entry => entry.Xid == transaction)];
     }
 
     private static string Literal(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";

@@ -3,16 +3,19 @@ namespace ZabbixDR;
 /// <summary>The result of bringing deleted Zabbix hosts back.</summary>
 public sealed record ZabbixHostRestore
 {
-    /// <summary>The technical names of the hosts.</summary>
+    /// <summary>The technical names of the hosts and templates that are back.</summary>
     public required IReadOnlyList<string> Hosts { get => field.Listed(); init; }
 
-    /// <summary>The number of configuration rows that were put back: hosts, items, triggers and others.</summary>
+    /// <summary>The technical names of the other hosts and templates that are linked to a template again.</summary>
+    public IReadOnlyList<string> Relinked { get => field.Listed(); init; } = [];
+
+    /// <summary>The number of configuration rows that were put back or linked again: hosts, items and others.</summary>
     public required long Rows { get; init; }
 
     /// <summary>The number of values and trends that the copy had. The missing ones were put back.</summary>
     public required long Values { get; init; }
 
-    /// <summary>The transaction that had deleted the hosts.</summary>
+    /// <summary>The transaction that had deleted the hosts, or unlinked the template.</summary>
     public required uint Transaction { get; init; }
 
     /// <summary>The backup set that the copy was restored from.</summary>
@@ -24,6 +27,6 @@ public sealed record ZabbixHostRestore
     /// <summary>The node on which the copy was made.</summary>
     public required string CopyNode { get; init; }
 
-    /// <summary>The duration, with the copy.</summary>
+    /// <summary>The duration, with the search for the transaction and the copy.</summary>
     public required TimeSpan Elapsed { get; init; }
 }

@@ -32,9 +32,6 @@ internal sealed class CopyTransaction(
     /// <summary>The number of rows that production has counted.</summary>
     public long RowsWritten { get; private set; }
 
-    /// <summary>What the statements have printed.</summary>
-    public IReadOnlyList<string> Answers => _answers;
-
     /// <summary>Runs the transaction.</summary>
     /// <param name="fill">Sends its statements and rows.</param>
     /// <param name="cancellation">Ends it. The server rolls back.</param>
@@ -78,15 +75,30 @@ internal sealed class CopyTransaction(
     public ValueTask SendAsync(string statements, CancellationToken cancellation) =>
         _pipe!.WriteAsync(Encoding.UTF8.GetBytes(statements), cancellation);
 
+    /// <summary>Sends statements, waits for their end, and returns the lines that they print.</summary>
+    public async Task<IReadOnlyList<string>> AskAsync(string statements, CancellationToken cancellation)
+    {
+        await SendAsync($"{statements}SELECT '{Mark[..^1]}', 0;\n", cancellation).ConfigureAwait(false);
+        await _counts.Reader.ReadAsync(cancellation).ConfigureAwait(false);
+        string[] lines = [.. _answers];
+        _answers.Clear();
+        return lines;
+    }
+
+    /// <summary>Copies the rows of a table or query from the copy to a table in production.</summary>
+    public Task CopyAsync(string source, string table, CancellationToken cancellation) =>
+        CopyAsync("", source, table, cancellation);
+
     /// <summary>Copies rows from the copy to production.</summary>
+    /// <param name="preparation">A script that the copy runs before, in the same session.</param>
     /// <param name="source">A table of the copy, or a query in parentheses.</param>
     /// <param name="table">The table in production.</param>
     /// <param name="cancellation">Ends it.</param>
-    public async Task CopyAsync(string source, string table, CancellationToken cancellation)
+    public async Task CopyAsync(string preparation, string source, string table, CancellationToken cancellation)
     {
         await SendAsync($"COPY {table} FROM STDIN;\n", cancellation).ConfigureAwait(false);
         using var rows = new RowCounter(_pipe!, Report);
-        await copy.ReadAsync(source, rows, cancellation).ConfigureAwait(false);
+        await copy.ReadAsync(preparation, source, rows, cancellation).ConfigureAwait(false);
         await SendAsync($"\\.\nSELECT '{Mark[..^1]}', :ROW_COUNT;\n", cancellation).ConfigureAwait(false);
         var written = await _counts.Reader.ReadAsync(cancellation).ConfigureAwait(false);
         if (written != rows.Rows)
@@ -104,8 +116,7 @@ internal sealed class CopyTransaction(
         await fill(cancellation).ConfigureAwait(false);
 
         // The last statement may wait for a lock. A COMMIT that psql already has could run after Ctrl+C.
-        await SendAsync($"SELECT '{Mark[..^1]}', 0;\n", cancellation).ConfigureAwait(false);
-        await _counts.Reader.ReadAsync(cancellation).ConfigureAwait(false);
+        await AskAsync("", cancellation).ConfigureAwait(false);
         await SendAsync("COMMIT;\n", cancellation).ConfigureAwait(false);
         _pipe!.End();
     }

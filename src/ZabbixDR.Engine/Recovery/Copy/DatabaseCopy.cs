@@ -1,3 +1,4 @@
+using System.Text;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 
@@ -14,23 +15,32 @@ internal sealed record DatabaseCopy(
     /// <summary>The role that reads; null for a superuser, who must plan no query on another role's tables.</summary>
     public string? Role { get; init; }
 
-    /// <summary>Runs a script, and returns its output.</summary>
+    /// <summary>Runs a script, and returns its output as it is. Clean it before a terminal sees it.</summary>
     public async Task<string> AskAsync(
         string script, CancellationToken cancellation, params (string Name, string Value)[] variables)
     {
         var ask = new PsqlScript("the search in the copy", script, variables) { Role = Role, TimeLimit = TimeLimit };
-        return (await ask.RunAsync(Node, Server, cancellation).ConfigureAwait(false)).Output.Trim();
+        var result = await ask.RunAsync(Node, Server, cancellation).ConfigureAwait(false);
+        return Encoding.UTF8.GetString(result.Bytes).TrimEnd('\n');
     }
 
     /// <summary>Copies rows into a stream, as text.</summary>
+    /// <param name="preparation">A script that runs before in the same session, and prints nothing.</param>
     /// <param name="source">A table, or a query in parentheses.</param>
     /// <param name="destination">The stream.</param>
     /// <param name="cancellation">Ends it.</param>
-    public Task ReadAsync(string source, Stream destination, CancellationToken cancellation)
+    public async Task ReadAsync(string preparation, string source, Stream destination, CancellationToken cancellation)
     {
-        var copy = Psql.Arguments(Server, Server.Database, $"COPY {source} TO STDOUT");
+        // Through standard input: a list of items can be too long for an argument.
+        using var script = new MemoryStream(Encoding.UTF8.GetBytes($"{preparation}COPY {source} TO STDOUT;\n"));
         string[] role = Role is null ? [] : ["-U", Role];
-        var command = new ObservingCommand("psql", [.. copy, .. role]) { User = Server.User, TimeLimit = TimeLimit };
-        return Node.RunAsync(command, destination, cancellation);
+        var command = new ObservingCommand("psql", [.. Psql.Arguments(Server, Server.Database), .. role])
+        {
+            User = Server.User,
+            Input = script,
+            TimeLimit = TimeLimit,
+            Title = "the query that reads the rows of the copy",
+        };
+        await Node.RunAsync(command, destination, cancellation).ConfigureAwait(false);
     }
 }

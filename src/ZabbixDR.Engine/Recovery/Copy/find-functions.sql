@@ -7,6 +7,13 @@
 -- Variable of psql: tables, their names as JSON.
 WITH RECURSIVE tables (oid) AS (
     SELECT to_regclass(name)::oid FROM json_array_elements_text(:'tables') name
+
+    -- TimescaleDB keeps the compressed rows of a hypertable in tables that do not inherit from it.
+    UNION SELECT oid FROM pg_class
+    WHERE relnamespace = to_regnamespace('_timescaledb_internal') AND relname ~ '^_?compress(ed)?_hyper'
+        AND relkind = 'r' AND EXISTS (
+            SELECT FROM json_array_elements_text(:'tables') name JOIN pg_inherits ON inhparent = to_regclass(name)
+                JOIN pg_class chunk ON chunk.oid = inhrelid AND chunk.relname ~ '^_hyper_')
     UNION SELECT inhrelid FROM pg_inherits JOIN tables ON inhparent = tables.oid
 ), parts (classid, objid, expression) AS (
     SELECT 'pg_class'::regclass, tables.oid, partexprs::text

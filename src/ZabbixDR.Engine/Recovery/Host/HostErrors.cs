@@ -5,6 +5,9 @@ namespace ZabbixDR.Engine.Recovery.Host;
 /// <summary>The errors of bringing hosts back.</summary>
 internal static class HostErrors
 {
+    private const string FindUnlinking =
+        "Find-PgRecoveryTarget -After (Get-Date).AddDays(-2) -Table hosts_templates";
+
     /// <error>Zabbix's audit log has no deletion of this host.</error>
     public static DrException DeletionUnknown(INode primary, string host) => DrException.Of(
         DrErrorKind.NotFound,
@@ -15,14 +18,53 @@ internal static class HostErrors
             + "Find-PgRecoveryTarget -After (Get-Date).AddHours(-2) -Table hosts. Then give its number with "
             + "-TargetXid. Nothing was changed.");
 
+    /// <error>The audit log has the deletion in a compressed chunk, and the WAL does not tell its transaction.</error>
+    public static DrException DeletionUnplaced(INode primary, string host, DateTimeOffset time) => DrException.Of(
+        DrErrorKind.NotFound,
+        primary.Name,
+        $"Finding the deletion of host {host}",
+        $"it was deleted at {time:u}, and the archived WAL has no transaction or several that deleted hosts then",
+        $"List them: Find-PgRecoveryTarget -After '{time.AddMinutes(-1):u}' -Before '{time.AddMinutes(10):u}' "
+            + "-Table hosts. Then give the number with -TargetXid. Nothing was changed.");
+
     /// <param name="primary">The primary.</param>
-    /// <param name="host">The deleted host.</param>
-    /// <param name="taken">The name that is taken: its own, or that of another one that was deleted with it.</param>
+    /// <param name="host">The name that was asked for.</param>
+    /// <param name="taken">The name of the host that exists.</param>
     /// <error>Zabbix has a host with this name.</error>
     public static DrException HostExists(INode primary, string host, string taken) => DrException.Of(
         DrErrorKind.Precondition,
         primary.Name,
         $"Finding the deletion of host {host}",
         $"there is a host with the name {taken}",
-        "If it is a new one, rename it first. Nothing was changed.");
+        "If it is a new one, rename it first. To undo an unlinking of the past 24 hours, name the template, once the "
+            + $"WAL is archived. For an earlier one, give -TargetXid: {FindUnlinking} shows it. Nothing was changed.");
+
+    /// <error>The transaction did not delete or unlink the named host or template.</error>
+    public static DrException HostNotInTransaction(
+        uint transaction, string host, IReadOnlyList<HostMistake.Loss> losses) => DrException.Of(
+        DrErrorKind.NotFound,
+        null,
+        $"Finding {host} in transaction {transaction}",
+        losses.Count == 0
+            ? "it deleted no host and unlinked no template"
+            : $"it removed only {HostMistake.List(losses.Select(loss => $"{loss}"))}",
+        $"Find the right transaction, and give it with -TargetXid: {FindUnlinking}, or -Table hosts. "
+            + "Nothing was changed.");
+
+    /// <error>The transaction deleted no host and unlinked no template, or all of it is back.</error>
+    public static DrException NothingToRestore(uint transaction) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Undoing transaction {transaction}",
+        "it deleted no host and removed no link to a template that is missing now",
+        "If a cleared template was linked again by hand, unlink and clear it first: its old items then come back "
+            + "with their values. Nothing was changed.");
+
+    /// <error>Writing to Zabbix's tables would run code of their owner with the privileges of a superuser.</error>
+    public static DrException HostTablesRunFunctions(INode primary, string functions) => DrException.Of(
+        DrErrorKind.Precondition,
+        primary.Name,
+        "Checking Zabbix's tables",
+        $"{functions} would run with the rights of a superuser",
+        "Remove or disable it, and try again. Nothing was changed.");
 }

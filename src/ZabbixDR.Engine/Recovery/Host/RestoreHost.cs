@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
@@ -11,8 +10,8 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Recovery.Host;
 
 /// <summary>
-/// Undoes the deletion of Zabbix hosts: puts back exactly the rows that the transaction deleted, and the values that
-/// Zabbix has deleted since.
+/// Undoes the deletion of Zabbix hosts or templates, or the unlinking of a template: puts back the rows that the
+/// transaction deleted for them, the links that it removed, and the values that Zabbix has deleted since.
 /// </summary>
 /// <remarks>
 /// The copy is recovered to just before the commit of that transaction. All its changes are replayed by then, and count
@@ -20,81 +19,87 @@ namespace ZabbixDR.Engine.Recovery.Host;
 /// </remarks>
 public sealed class RestoreHost
 {
-    private static readonly string s_findTransaction = OwnerFunctions.ReadWith("find-transaction.sql");
-    private static readonly string s_findDeleted = Files.EmbeddedText.Read("find-deleted.sql");
-    private static readonly string s_prepareValues = OwnerFunctions.ReadWith("prepare-values.sql");
-    private static readonly string s_mergeValues = Files.EmbeddedText.Read("merge-values.sql");
-    private static readonly string s_restoreDeleted = OwnerFunctions.ReadWith("restore-deleted.sql")
-        + OwnerFunctions.ReadWith("restore-rights.sql") + Files.EmbeddedText.Read("finish-restore.sql");
-
-    // No trigger runs then, and no foreign key deletes or changes other rows: the tables' owner can make both.
-    private const string Start = "SET LOCAL session_replication_role = replica;\nSET LOCAL lock_timeout = '1min';\n";
-
     private const string ServerNotReloaded =
         "No Zabbix server could be told to read its configuration. It does so by itself, once in CacheUpdateFrequency. "
         + "If the host was deleted less than that time ago, restart the active Zabbix server. Otherwise, problems that "
         + "still exist may not be reported again.";
 
-    private const string ValueTables =
-        "SELECT relname FROM pg_class WHERE relnamespace = quote_ident(:'schema')::regnamespace "
-        + "AND relkind IN ('r', 'p') AND NOT relispartition "
-        + "AND relname IN ('history', 'history_uint', 'history_str', 'history_text', "
-        + "'history_log', 'history_bin', 'trends', 'trends_uint')";
+    // Nearly each restore writes to these. Only the copy tells the other tables.
+    private static readonly string[] s_usualTables =
+    [
+        "hosts", "hosts_groups", "hosts_templates", "hstgrp", "group_prototype", "interface", "items", "triggers",
+        "functions", "problem", "changelog", "housekeeper", "ids", "actions",
+    ];
 
     private readonly DeploymentSession _deployment;
     private readonly INode _primary;
     private readonly ZabbixSchema _schema;
-    private readonly string _transaction;
-    private readonly string _hosts;
+    private readonly HostMistake _mistake;
     private readonly RunDrill _drill;
+    private readonly TimeSpan _preparation;
 
     private RestoreHost(
-        DeploymentSession deployment, INode primary, ZabbixSchema schema, uint transaction, string? hosts,
-        RunDrill drill)
-    {
-        _deployment = deployment;
-        _primary = primary;
-        _schema = schema;
-        _hosts = hosts is null ? $"the Zabbix hosts that transaction {transaction} deleted" : $"Zabbix host {hosts}";
-        _transaction = transaction.ToString(CultureInfo.InvariantCulture);
-        _drill = drill;
-    }
+        DeploymentSession deployment, INode primary, ZabbixSchema schema, HostMistake mistake, RunDrill drill,
+        TimeSpan preparation) =>
+        (_deployment, _primary, _schema, _mistake, _drill, _preparation) =
+            (deployment, primary, schema, mistake, drill, preparation);
 
     private PostgresSettings Server => _deployment.Topology.Postgres!;
+
+    private string When => _mistake.Time is { } time ? $", at {time:u}" : "";
 
     /// <summary>The description for the confirmation prompt.</summary>
     public string Description =>
         $"""
-        Bring back {_hosts}, with items, triggers and values
+        {_mistake.Action}
+          as before: transaction {_mistake.Transaction}{When}
           from: {_drill.Set}, restored and recovered on {_drill.Node.Name}, in a temporary instance; removed afterwards
           into: database {Server.Database} on {_primary.Name}
           Zabbix and PostgreSQL keep running.
         """;
 
-    /// <summary>Finds the transaction, and verifies that a node can make the copy. Changes nothing.</summary>
+    /// <summary>Finds the transactions, and verifies that a node can make their copies. Changes nothing.</summary>
+    /// <returns>A restore for each transaction, the newest first.</returns>
     /// <exception cref="DrException">
-    /// <c>DeletionUnknown</c>, those of <see cref="FindPrimary"/> and <see cref="RunDrill.PrepareAsync"/>.
+    /// <c>HostTablesRunFunctions</c>, those of <see cref="FindHostMistakes"/>, <see cref="FindPrimary"/> and
+    /// <see cref="RunDrill.PrepareAsync"/>.
     /// </exception>
-    public static async Task<RestoreHost> PrepareAsync(
-        DeploymentSession deployment, HostRequest request, CancellationToken cancellation)
+    public static async Task<IReadOnlyList<RestoreHost>> PrepareAsync(
+        DeploymentSession deployment, HostRequest request, IProgress<OperationProgress>? progress,
+        IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        var clock = ElapsedTimer.StartNew();
+        progress?.Report(new OperationProgress("Reading Zabbix's audit log"));
         var (primary, timeline, _, _) = await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
-        var schema = await FindSchemaAsync(deployment, primary, cancellation).ConfigureAwait(false);
-        var (transaction, hosts) = request.Transaction is { } known
-            ? (known, null)
-            : await FindTransactionAsync(deployment, primary, schema, request.Name!, cancellation)
-                .ConfigureAwait(false);
-        var copy = request.Copy with
-        {
-            Target = RecoveryTarget.ToTransaction(transaction, exclusive: true),
+        var server = deployment.Topology.Postgres!;
+        var schema = await FindSchemaAsync(primary, server, cancellation).ConfigureAwait(false);
+        var find = new FindHostMistakes(
+            primary, server, schema, new HostsInWal(deployment, schema.Name, progress, messages));
+        var mistakes = request.Transaction is { } known
+            ? [await find.ByTransactionAsync(known, request.Names, cancellation).ConfigureAwait(false)]
+            : await find.ByNamesAsync(request.Names, cancellation).ConfigureAwait(false);
+        await RequireSafeAsync(primary, server, schema, cancellation).ConfigureAwait(false);
 
-            // A timeline that the cluster has left may have a transaction with this number too.
-            Timeline = timeline,
-            Keep = true,
-            Skipped = [PgDrillSubject.Amcheck, PgDrillSubject.Checksums],
-        };
-        var drill = await RunDrill.PrepareAsync(deployment, copy, cancellation).ConfigureAwait(false);
-        return new RestoreHost(deployment, primary, schema, transaction, hosts, drill);
+        var restores = new List<RestoreHost>();
+        foreach (var mistake in mistakes)
+        {
+            progress?.Report(new OperationProgress($"Finding transaction {mistake.Transaction} in the archive"));
+            var copy = request.Copy with
+            {
+                Target = RecoveryTarget.ToTransaction(mistake.Transaction, exclusive: true),
+                Near = mistake.Time,
+
+                // A timeline that the cluster has left may have a transaction with this number too.
+                Timeline = request.Copy.Timeline ?? timeline,
+                Keep = true,
+                Skipped = [PgDrillSubject.Amcheck, PgDrillSubject.Checksums],
+            };
+            var drill = await RunDrill.PrepareAsync(deployment, copy, cancellation).ConfigureAwait(false);
+            restores.Add(new RestoreHost(deployment, primary, schema, mistake, drill, clock.Elapsed));
+            clock.Restart();
+        }
+
+        return restores;
     }
 
     /// <summary>Brings the hosts back. All of them are there afterwards, or nothing has changed.</summary>
@@ -103,7 +108,8 @@ public sealed class RestoreHost
     /// <param name="messages">Receives warnings.</param>
     /// <param name="cancellation">Ends it. The copy is removed, and production is not changed.</param>
     /// <exception cref="DrException">
-    /// <c>ZabbixTablesMissing</c>, and those of <see cref="RunDrill.RunAsync"/> and <see cref="INode"/>.
+    /// <c>ZabbixTablesMissing</c>, and those of <see cref="HostMistake.Choose"/>, <see cref="RunDrill.RunAsync"/> and
+    /// <see cref="INode"/>.
     /// </exception>
     public async Task<ZabbixHostRestore> RunAsync(
         ChangePermit permit,
@@ -128,20 +134,20 @@ public sealed class RestoreHost
         return new ZabbixHostRestore
         {
             Hosts = restored.Hosts,
+            Relinked = restored.Relinked,
             Rows = restored.Rows,
             Values = restored.Values,
-            Transaction = uint.Parse(_transaction, CultureInfo.InvariantCulture),
+            Transaction = _mistake.Transaction,
             Set = drill.Set,
             Node = _primary.Name,
             CopyNode = drill.Node,
-            Elapsed = clock.Elapsed,
+            Elapsed = _preparation + clock.Elapsed,
         };
     }
 
     private static async Task<ZabbixSchema> FindSchemaAsync(
-        DeploymentSession deployment, INode primary, CancellationToken cancellation)
+        INode primary, PostgresSettings server, CancellationToken cancellation)
     {
-        var server = deployment.Topology.Postgres!;
         return await ZabbixSchema.FindAsync(AskAsync).ConfigureAwait(false)
             ?? throw ZabbixContent.ZabbixTablesMissing(primary, server.Database);
 
@@ -150,21 +156,24 @@ public sealed class RestoreHost
                 .ReadAsync(primary, server, cancellation);
     }
 
-    private static async Task<(uint Number, string? Hosts)> FindTransactionAsync(
-        DeploymentSession deployment, INode primary, ZabbixSchema schema, string host, CancellationToken cancellation)
+    // The transaction checks it again, while the tables are locked.
+    private static async Task RequireSafeAsync(
+        INode primary, PostgresSettings server, ZabbixSchema schema, CancellationToken cancellation)
     {
-        var find = new PsqlScript(
-            "the search in Zabbix's audit log", schema.SetVariable + s_findTransaction, ("host", host));
-        var found = await find.ReadAsync(primary, deployment.Topology.Postgres!, cancellation).ConfigureAwait(false);
-        return found.Split(' ', 2) switch
+        const string Title = "the check of Zabbix's tables";
+        var values = await new PsqlScript(Title, ValueTables.Script(schema)).ReadAsync(primary, server, cancellation)
+            .ConfigureAwait(false);
+        var tables = s_usualTables.Concat(ValueTables.Parse(values).Select(table => table.Name))
+            .Select(table => $"{schema.Quoted}.{table}");
+        var functions = await new PsqlScript(Title, OwnerFunctions.Script, ("tables", JsonSerializer.Serialize(tables)))
+            .ReadAsync(primary, server, cancellation).ConfigureAwait(false);
+        if (functions.Length > 0)
         {
-            ["exists", var taken] => throw HostErrors.HostExists(primary, host, SafeText.Of(taken)),
-            [var number, var hosts] => (uint.Parse(number, CultureInfo.InvariantCulture), SafeText.Of(hosts)),
-            _ => throw HostErrors.DeletionUnknown(primary, host),
-        };
+            throw HostErrors.HostTablesRunFunctions(primary, functions.ReplaceLineEndings(", "));
+        }
     }
 
-    private async Task<Restored> LoadAsync(
+    private async Task<HostTransaction.Result> LoadAsync(
         DatabaseCopy database, ChangePermit permit, IProgress<OperationProgress>? progress,
         CancellationToken cancellation)
     {
@@ -174,10 +183,10 @@ public sealed class RestoreHost
         var copy = then?.Owner is { } owner
             ? database with { Role = owner }
             : throw ZabbixContent.ZabbixTablesMissing(database.Node, Server.Database);
-        var deleted = await copy.AskAsync(then.SetVariable + s_findDeleted, cancellation, ("xid", _transaction))
-            .ConfigureAwait(false);
-        var tables = (await copy.AskAsync(then.SetVariable + ValueTables, cancellation).ConfigureAwait(false))
-            .Split('\n');
+        const string AllowTemporaryTables = "GRANT TEMPORARY ON DATABASE :\"DBNAME\" TO PUBLIC;\n";
+        var tables = ValueTables.Parse(
+            await database.AskAsync(AllowTemporaryTables + ValueTables.Script(then), cancellation)
+                .ConfigureAwait(false));
 
         await WaitForHousekeeper.RunAsync(_deployment, progress, cancellation).ConfigureAwait(false);
 
@@ -186,59 +195,11 @@ public sealed class RestoreHost
             await _deployment.Nodes.ChangingAsync(_primary, permit, cancellation).ConfigureAwait(false), cancellation)
             .ConfigureAwait(false);
         using var transaction = new CopyTransaction(copy, primary, Server, progress);
-        await transaction.RunAsync(FillAsync, cancellation).ConfigureAwait(false);
-        return JsonSerializer.Deserialize<Restored>(transaction.Answers[^1])! with { Values = transaction.RowsRead };
-
-        // The values first: the configuration needs locks that Zabbix must not wait for long.
-        async Task FillAsync(CancellationToken stop)
-        {
-            await transaction.SendAsync(Start + _schema.SetVariable, stop).ConfigureAwait(false);
-            foreach (var table in tables)
-            {
-                await MergeValuesAsync(transaction, then.Quoted, table, stop).ConfigureAwait(false);
-            }
-
-            progress?.Report(new OperationProgress("Restoring the configuration of the hosts"));
-            var restore = s_restoreDeleted.Replace("@xid@", _transaction, StringComparison.Ordinal);
-            await transaction.SendAsync(ToTable(deleted) + restore, stop).ConfigureAwait(false);
-        }
-    }
-
-    private async Task MergeValuesAsync(
-        CopyTransaction transaction, string schema, string table, CancellationToken cancellation)
-    {
-        string[] key = table.StartsWith("history", StringComparison.Ordinal)
-            ? ["itemid", "clock", "ns"]
-            : ["itemid", "clock"];
-        var isSame = string.Join(" AND ", key.Select(column => $"there.{column} = came.{column}"));
-        var items = $"ARRAY(SELECT itemid FROM {schema}.items WHERE xmax = '{_transaction}')";
-        await transaction.SendAsync(For(s_prepareValues), cancellation).ConfigureAwait(false);
-        await transaction.CopyAsync(
-            $"(SELECT * FROM {schema}.{table} WHERE itemid = ANY ({items}))", "came", cancellation)
+        var work = new HostTransaction(transaction, _mistake, then, _schema);
+        HostTransaction.Result? result = null;
+        await transaction.RunAsync(
+            async stop => result = await work.FillAsync(tables, progress, stop).ConfigureAwait(false), cancellation)
             .ConfigureAwait(false);
-        var merge = For(s_mergeValues).Replace("@same@", isSame, StringComparison.Ordinal);
-        await transaction.SendAsync(merge, cancellation).ConfigureAwait(false);
-
-        string For(string script) => script.Replace("@table@", table, StringComparison.Ordinal);
+        return result!;
     }
-
-    // One line for each table of the copy, as JSON. It has passwords and keys. A server may log each statement, but not
-    // what COPY reads.
-    private static string ToTable(string deleted)
-    {
-        var rows = deleted.Length == 0 ? "" : deleted.Replace("\\", "\\\\", StringComparison.Ordinal) + "\n";
-        return
-            $"""
-            CREATE TEMP TABLE lines (number int GENERATED ALWAYS AS IDENTITY, line jsonb) ON COMMIT DROP;
-            COPY lines (line) FROM STDIN;
-            {rows}\.
-            CREATE TEMP TABLE deleted ON COMMIT DROP AS
-            SELECT number, line->>'Table' AS relname, line->'Rows' AS content,
-                to_regclass(format('%I.%I', :'schema', line->>'Table')) AS relation
-            FROM lines;
-
-            """;
-    }
-
-    private sealed record Restored(IReadOnlyList<string> Hosts, long Rows, long Values, IReadOnlyList<string> Warnings);
 }

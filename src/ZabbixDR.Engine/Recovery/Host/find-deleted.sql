@@ -1,23 +1,100 @@
--- Prints the rows that a transaction deleted, changed or locked, as JSON: a line for each table, and first the tables
--- that others refer to. The copy was recovered to just before the transaction's commit. So its changes are undone, but
--- PostgreSQL has left its number on each old row. Values and events are not searched: no transaction of Zabbix deletes
--- them together with a host. User rights are calculated anew (restore-rights.sql). The host's groups are printed too,
--- since they may have been deleted later.
+-- Collects the rows that a transaction deleted, changed or locked, in the view "exported". The copy was recovered to
+-- just before the transaction's commit. So its changes are undone, but PostgreSQL has left its number on each old row.
+-- Values and events are not searched: no transaction of Zabbix deletes them together with a host. User rights are
+-- calculated anew (restore-rights.sql), and the server assigns a proxy of a group itself (host_proxy).
 -- Variables of psql: xid, the transaction; schema, Zabbix's schema.
-WITH RECURSIVE tables AS (
-    SELECT oid, relname FROM pg_class WHERE relkind = 'r' AND relnamespace = quote_ident(:'schema')::regnamespace
-        AND has_table_privilege(oid, 'SELECT')
-        AND relname !~ '^(history|trends|auditlog|events?|problem|alerts|acknowledges|ids|changelog|housekeeper)(_|$)'
-        AND relname !~ '^(hgset|host_hgset|permission)(_|$)'
+SET jit = off;
+
+-- The tables that others refer to come first.
+CREATE TEMP TABLE tables AS
+WITH RECURSIVE searched AS (
+    SELECT oid, relname FROM pg_class own
+    WHERE relkind = 'r' AND relnamespace = quote_ident(:'schema')::regnamespace AND has_table_privilege(oid, 'SELECT')
+        AND NOT EXISTS (
+            SELECT FROM pg_class named WHERE named.oid IN (own.oid, pg_partition_root(own.oid)) AND (
+                named.relname ~ '^(history|trends|auditlog|events?|problem|alerts|acknowledges|ids|changelog)(_|$)'
+                OR named.relname ~ '^(housekeeper|hgset|host_hgset|permission|host_proxy)(_|$)'))
 ), ranks (oid, rank) AS (
-    SELECT oid, 0 FROM tables
+    SELECT oid, 0 FROM searched
     UNION SELECT conrelid, rank + 1 FROM ranks JOIN pg_constraint ON confrelid = ranks.oid
     WHERE contype = 'f' AND conrelid <> confrelid AND rank < 20
 )
+SELECT oid, relname::text, row_number() OVER (ORDER BY max(rank), relname) AS number
+FROM searched JOIN ranks USING (oid) GROUP BY oid, relname;
+
+-- A row that another transaction had locked meanwhile has a multixact instead.
+CREATE TEMP TABLE found (
+    id int GENERATED ALWAYS AS IDENTITY, relname text, place tid, state text DEFAULT 'deleted', content jsonb);
 SELECT format(
-    'SELECT jsonb_build_object(''Table'', %L, ''Rows'', jsonb_agg(found)) FROM %s found '
-        || 'WHERE xmax = %L %s HAVING count(*) > 0',
-    relname, oid::regclass, :'xid', CASE relname WHEN 'hstgrp' THEN
-        format('OR groupid IN (SELECT groupid FROM %2$I.hosts_groups WHERE xmax = %1$L '
-            || 'UNION SELECT groupid FROM %2$I.group_prototype WHERE xmax = %1$L)', :'xid', :'schema') END)
-FROM tables JOIN ranks USING (oid) GROUP BY oid, relname ORDER BY max(rank), relname \gexec
+    'INSERT INTO found (relname, place, content) SELECT %1$L, one.ctid, to_jsonb(one.*) FROM ONLY %2$s one '
+        || 'WHERE xmax = %3$L OR CASE WHEN xmax <> ''0'' AND mxid_age(xmax) BETWEEN 1 AND %4$s THEN EXISTS ('
+        || 'SELECT FROM pg_get_multixact_members(one.xmax) WHERE xid = %3$L AND mode IN (''upd'', ''nokeyupd'')) END',
+    tables.relname, oid::regclass, :'xid', mxid_age(relminmxid))
+FROM tables JOIN pg_class USING (oid) ORDER BY number \gexec
+CREATE INDEX ON found (relname, place);
+ANALYZE found;
+
+-- A row was not deleted if one that stayed refers to it. But Zabbix empties some references before it deletes.
+SELECT format(
+    'UPDATE found SET state = ''changed'' FROM %s parent WHERE found.relname = %L AND parent.ctid = found.place '
+        || 'AND EXISTS (SELECT FROM ONLY %s child WHERE %s AND NOT EXISTS (SELECT FROM found too '
+        || 'WHERE too.relname = %L AND too.place = child.ctid AND too.state = ''deleted''))',
+    confrelid::regclass, parent.relname, conrelid::regclass,
+    string_agg(format('child.%I = parent.%I', own.attname, other.attname), ' AND '), child.relname)
+FROM pg_constraint JOIN tables child ON child.oid = conrelid JOIN tables parent ON parent.oid = confrelid
+    CROSS JOIN LATERAL unnest(conkey, confkey) pair (conkey, confkey)
+    JOIN pg_attribute own ON own.attrelid = conrelid AND own.attnum = pair.conkey
+    JOIN pg_attribute other ON other.attrelid = confrelid AND other.attnum = pair.confkey
+WHERE contype = 'f' AND confdeltype NOT IN ('n', 'd') AND parent.relname IN (SELECT relname FROM found)
+    AND own.attname NOT IN ('valuemapid', 'ymin_itemid', 'ymax_itemid')
+    AND NOT (own.attname = 'templateid' AND conrelid = confrelid)
+GROUP BY pg_constraint.oid, parent.relname, parent.number, child.relname ORDER BY parent.number DESC \gexec
+
+-- The groups of the hosts, since they may have been deleted later.
+UPDATE found SET state = 'group' WHERE relname = 'hstgrp' AND state = 'changed';
+INSERT INTO found (relname, place, state, content)
+SELECT 'hstgrp', one.ctid, 'group', to_jsonb(one.*) FROM :"schema".hstgrp one
+WHERE groupid IN (SELECT (content->>'groupid')::bigint FROM found WHERE relname IN ('hosts_groups', 'group_prototype'))
+    AND one.ctid NOT IN (SELECT place FROM found WHERE relname = 'hstgrp');
+
+-- What no foreign key tells: an inherited object needs the link between its host and the host of its original.
+SELECT attname AS rule FROM pg_constraint JOIN pg_attribute ON attrelid = conrelid AND attnum = conkey[1]
+WHERE conrelid = format('%I.host_discovery', :'schema')::regclass
+    AND confrelid = format('%I.items', :'schema')::regclass \gset
+CREATE TEMP VIEW owners (relname, objectid, hostid) AS
+SELECT 'items'::text, itemid, hostid FROM :"schema".items
+UNION ALL SELECT 'httptest', httptestid, hostid FROM :"schema".httptest
+UNION ALL SELECT 'triggers', triggerid, hostid FROM :"schema".functions JOIN :"schema".items USING (itemid)
+UNION ALL SELECT 'graphs', graphid, hostid FROM :"schema".graphs_items JOIN :"schema".items USING (itemid)
+UNION ALL SELECT 'hosts', prototype.hostid, items.hostid
+    FROM :"schema".host_discovery prototype JOIN :"schema".items ON itemid = prototype.:"rule"
+UNION ALL SELECT 'group_prototype', group_prototypeid, items.hostid
+    FROM :"schema".group_prototype JOIN :"schema".host_discovery prototype USING (hostid)
+        JOIN :"schema".items ON itemid = prototype.:"rule";
+CREATE TEMP TABLE objects AS
+SELECT id, relname, (content->>key)::bigint AS objectid, (content->>'templateid')::bigint AS templateid
+FROM found JOIN (VALUES
+    ('items', 'itemid'), ('httptest', 'httptestid'), ('triggers', 'triggerid'), ('graphs', 'graphid'),
+    ('hosts', 'hostid'), ('group_prototype', 'group_prototypeid')) keys (relname, key) USING (relname);
+CREATE TEMP TABLE links AS
+SELECT id, (content->>'hostid')::bigint AS hostid, (content->>'templateid')::bigint AS templateid
+FROM found WHERE relname = 'hosts_templates' AND content->'hostid' NOT IN (
+    SELECT content->'hostid' FROM found WHERE relname = 'hosts' AND state = 'deleted');
+ANALYZE objects, links;
+CREATE TEMP TABLE needs AS
+SELECT objects.id, links.id AS needed
+FROM objects JOIN owners own USING (relname, objectid)
+    JOIN owners original ON original.relname = objects.relname AND original.objectid = objects.templateid
+    JOIN links ON links.hostid = own.hostid AND links.templateid = original.hostid
+WHERE EXISTS (TABLE links)
+
+-- A discovered item loses its value map together with its prototype.
+UNION SELECT item.id, prototype.id
+FROM objects item JOIN :"schema".item_discovery ON itemid = item.objectid
+    JOIN objects prototype ON prototype.objectid = parent_itemid
+WHERE item.relname = 'items' AND prototype.relname = 'items';
+
+CREATE TEMP VIEW exported AS
+SELECT id, number, relname, state, needs, content
+FROM found JOIN tables USING (relname)
+    LEFT JOIN (SELECT id, array_agg(needed) AS needs FROM needs GROUP BY id) known USING (id);

@@ -1,5 +1,5 @@
--- Makes Zabbix go on with restored rows. The temporary tables are those of restore-deleted.sql. @xid@ is the
--- transaction that deleted the rows.
+-- Makes Zabbix go on with restored rows, and prints the result as JSON. The temporary tables are those of the scripts
+-- before it. Variable of psql: xid, the transaction that deleted the rows.
 
 -- Zabbix's triggers do not run, since they belong to the owner of the tables. They write to the change log, from which
 -- Zabbix servers learn of new rows. That is done here. A server that finds a row both deleted and added since it looked
@@ -7,51 +7,80 @@
 SELECT to_regclass(format('%I.changelog', :'schema')) IS NOT NULL AS has_changelog \gset
 \if :has_changelog
 CREATE TEMP TABLE added ON COMMIT DROP AS
-SELECT logged[1]::int AS object, (restored.content->>logged[2])::bigint AS objectid
-FROM pg_trigger JOIN pg_proc ON pg_proc.oid = tgfoid JOIN deleted ON tgrelid = relation
-    JOIN restored USING (number),
-    regexp_match(prosrc, 'into\s+changelog.*values\s*\((\d+),\s*new\.(\w+),\s*1', 'i') logged
+SELECT DISTINCT logged[1]::int AS object, (content->>logged[2])::bigint AS objectid, operation
+FROM pg_trigger JOIN pg_proc ON pg_proc.oid = tgfoid JOIN tables ON tgrelid = relation
+    CROSS JOIN regexp_match(prosrc, 'into\s+changelog.*values\s*\((\d+),\s*new\.(\w+),\s*1', 'i') logged
+    JOIN restored USING (relname)
 WHERE NOT tgisinternal AND tgenabled <> 'D' AND logged IS NOT NULL;
 DELETE FROM :"schema".changelog log USING added
-WHERE log.object = added.object AND log.objectid = added.objectid AND operation = 3;
+WHERE log.object = added.object AND log.objectid = added.objectid AND log.operation = 3;
 
 -- With all columns, so that none of their defaults is computed.
 INSERT INTO :"schema".changelog
 SELECT row.* FROM added, jsonb_populate_record(NULL:: :"schema".changelog, to_jsonb(added) || jsonb_build_object(
     'changelogid', nextval(pg_get_serial_sequence(format('%I.changelog', :'schema'), 'changelogid')),
-    'operation', 1, 'clock', extract(epoch FROM now())::int)) row;
+    'clock', extract(epoch FROM now())::int)) row;
 \endif
 
--- Zabbix 6.0 disables the actions that name a deleted host or trigger. Somebody may have changed them since.
+-- Zabbix 6.0 disables the actions that name a deleted host or trigger. One is enabled again if nobody has changed it
+-- since, and no action lacks a condition or an operation.
+CREATE TEMP VIEW of_actions AS
+SELECT id, is_there FROM deleted
+WHERE relname IN ('conditions', 'operations', 'opcommand_hst', 'optemplate') AND state = 'deleted';
+CREATE TEMP TABLE disabled ON COMMIT DROP AS
+SELECT actionid, name, now.xmin = :'xid' AND NOT EXISTS (
+    SELECT FROM of_actions WHERE NOT is_there AND id NOT IN (TABLE chosen)) AS is_whole
+FROM deleted JOIN :"schema".actions now ON actionid::text = content->>'actionid'
+WHERE relname = 'actions' AND content->>'status' = '0' AND now.status = 1
+    AND EXISTS (SELECT FROM of_actions JOIN chosen USING (id));
+UPDATE :"schema".actions SET status = 0 WHERE actionid IN (SELECT actionid FROM disabled WHERE is_whole);
 INSERT INTO warnings
-SELECT format('Action %s was enabled before the deletion, and is disabled now. Check it, and enable it.', now.name)
-FROM deleted, jsonb_array_elements(content) one JOIN :"schema".actions now ON now.actionid::text = one->>'actionid'
-WHERE relname = 'actions' AND one->>'status' = '0' AND now.status = 1;
+SELECT format('Action %s was enabled before the deletion, and is disabled now. Check it, and enable it.', name)
+FROM disabled WHERE NOT is_whole;
 
 -- A trigger whose problem is gone must be able to report it again.
+CREATE TEMP VIEW new_rows AS SELECT relname, content FROM restored WHERE operation = 1;
 UPDATE :"schema".triggers SET value = 0
 WHERE value = 1
     AND NOT EXISTS (SELECT FROM :"schema".problem WHERE source = 0 AND object = 0 AND objectid = triggerid)
-    AND triggerid IN (
-        SELECT (one->>'triggerid')::bigint FROM deleted, jsonb_array_elements(content) one WHERE relname = 'triggers');
+    AND triggerid IN (SELECT (content->>'triggerid')::bigint FROM new_rows WHERE relname = 'triggers');
 
--- By these tasks, Zabbix would delete the values and events. Each has the number of the transaction that wrote it.
-DELETE FROM :"schema".housekeeper WHERE xmin = '@xid@';
+-- By these tasks, Zabbix would delete the values and events.
+DELETE FROM :"schema".housekeeper WHERE (field::text, value) IN (
+    SELECT field, (content->>key)::bigint FROM new_rows JOIN (VALUES
+        ('items', 'itemid', 'itemid'), ('items', 'itemid', 'lldruleid'), ('triggers', 'triggerid', 'triggerid')
+    ) tasks (relname, key, field) USING (relname));
 
 -- Zabbix counts the ids itself.
-UPDATE :"schema".ids SET nextid = greatest(nextid, (
-    SELECT max((one->>field_name)::bigint) FROM deleted, jsonb_array_elements(content) one WHERE relname = table_name))
-WHERE table_name IN (SELECT relname FROM deleted);
+UPDATE :"schema".ids SET nextid = highest FROM (
+    SELECT table_name, field_name, max((content->>field_name)::bigint) AS highest
+    FROM :"schema".ids JOIN new_rows ON relname = table_name GROUP BY table_name, field_name
+) used WHERE (used.table_name, used.field_name) = (ids.table_name, ids.field_name) AND highest > nextid;
+
+CREATE TEMP TABLE linked ON COMMIT DROP AS
+SELECT host.hostid, host.host::text, template.hostid AS templateid, template.host AS template
+FROM new_rows JOIN :"schema".hosts host ON host.hostid = (content->>'hostid')::bigint AND host.flags & 2 = 0
+    JOIN :"schema".hosts template ON template.hostid = (content->>'templateid')::bigint
+WHERE relname = 'hosts_templates';
+INSERT INTO warnings
+SELECT format('Template %s has items that %s lacks: they were added since. Unlink the template, and link it again.',
+    template, min(host) || CASE WHEN count(DISTINCT host) > 1 THEN ' (and others)' ELSE '' END)
+FROM linked JOIN :"schema".items original ON original.hostid = linked.templateid
+WHERE NOT EXISTS (SELECT FROM :"schema".items own WHERE own.hostid = linked.hostid AND own.key_ = original.key_)
+GROUP BY template ORDER BY template;
 
 -- The copy was searched with the rights of the owner of Zabbix's tables.
 INSERT INTO warnings
 SELECT DISTINCT format(
     'Table %s was not searched for rows that belonged to the host: %s cannot read it, or it is in another schema.',
     conrelid::regclass, hosts.relowner::regrole)
-FROM deleted JOIN pg_constraint ON confrelid = relation AND contype = 'f'
+FROM tables JOIN pg_constraint ON confrelid = relation AND contype = 'f'
     JOIN pg_class child ON child.oid = conrelid
     JOIN pg_class hosts ON hosts.oid = format('%I.hosts', :'schema')::regclass
 WHERE child.relnamespace <> hosts.relnamespace OR NOT has_table_privilege(hosts.relowner, child.oid, 'SELECT');
-SELECT json_build_object(
-    'Hosts', (SELECT json_agg(host ORDER BY host) FROM back), 'Rows', (SELECT count(*) FROM restored),
-    'Warnings', (SELECT coalesce(json_agg(warning), '[]') FROM warnings));
+SELECT jsonb_build_object(
+    'Hosts', (SELECT coalesce(jsonb_agg(host ORDER BY host), '[]') FROM back),
+    'Relinked', (
+        SELECT coalesce(jsonb_agg(DISTINCT host), '[]') FROM linked WHERE host NOT IN (SELECT host FROM back)),
+    'Rows', (SELECT count(*) FROM restored),
+    'Warnings', (SELECT coalesce(jsonb_agg(warning), '[]') FROM warnings));

@@ -1,5 +1,5 @@
--- Gives the restored hosts the user rights of now. Zabbix 7.0 and later keep them calculated: a set of host groups
--- (hgset) has a permission for each set of user groups (ugset). The frontend does the same for a new host
+-- Gives the hosts that are back in a group the user rights of now. Zabbix 7.0 and later keep them calculated: a set of
+-- host groups (hgset) has a permission for each set of user groups (ugset). The frontend does the same for a new host
 -- (CHostGeneral.php, updateHgSets).
 SELECT to_regclass(format('%I.hgset', :'schema')) IS NOT NULL AS has_sets \gset
 \if :has_sets
@@ -11,7 +11,9 @@ FROM unnest(ARRAY['hgset', 'hgset_group', 'host_hgset', 'permission', 'ugset_gro
 
 CREATE TEMP TABLE host_sets ON COMMIT DROP AS
 SELECT hostid, encode(sha256(string_agg(groupid::text, '|' ORDER BY groupid)::bytea), 'hex') AS hash
-FROM back JOIN :"schema".hosts_groups USING (hostid) GROUP BY hostid;
+FROM :"schema".hosts_groups
+WHERE hostid IN (SELECT (content->>'hostid')::bigint FROM restored WHERE relname = 'hosts_groups') GROUP BY hostid;
+DELETE FROM :"schema".host_hgset WHERE hostid IN (SELECT hostid FROM host_sets);
 CREATE TEMP TABLE new_sets ON COMMIT DROP AS
 SELECT last + row_number() OVER () AS hgsetid, hash, min(hostid) AS hostid
 FROM host_sets, (SELECT coalesce(max(hgsetid), 0) AS last FROM :"schema".hgset) known

@@ -7,15 +7,21 @@ using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 
-/// <summary>Brings a deleted Zabbix host back, with its items, triggers and values. Zabbix keeps running.</summary>
+/// <summary>
+/// Brings deleted Zabbix hosts and templates back, with their items, triggers and values, or links an unlinked template
+/// again. Zabbix keeps running.
+/// </summary>
 /// <remarks>
-/// <para>Use it if somebody deleted a host by mistake. It undoes the transaction that deleted the host, and nothing
-/// else. All hosts that were deleted in the same step come back.</para>
-/// <para>Zabbix's audit log tells which transaction that was. The command restores a backup set to a temporary
+/// <para>Use it if somebody deleted a host or template by mistake, or unlinked a template, with or without "clear".
+/// Only the hosts that you name come back, with the hosts that they discovered. A trigger or dependency that also needs
+/// another deleted host comes back with that one.</para>
+/// <para>Zabbix's audit log tells which transaction deleted them. The command restores a backup set to a temporary
 /// instance, as Invoke-PgRestoreDrill does, and recovers it to just before this transaction. There it finds exactly the
 /// rows that were deleted: the host, its items, triggers, graphs, map elements, dashboard fields and others. It puts
-/// them back with their old ids in one transaction, and adds the values and trends that Zabbix has deleted since. At
-/// the end, the copy is removed.</para>
+/// them back with their old ids in one transaction, and adds the values and trends that Zabbix has deleted since.
+/// Values whose partition or chunk was dropped since are left out. At the end, the copy is removed.</para>
+/// <para>The audit log does not say when a template was unlinked. If you name a template that exists, the command
+/// takes the last transaction of the past 24 hours that unlinked any template. For an earlier one, pipe it in.</para>
 /// <para>The host fits into the Zabbix of today. Users may see it by the permissions that they have now. Its groups
 /// come back if they were deleted too, without permissions. What belonged to something that was deleted since, such as
 /// a dashboard or a maintenance, is left out. Items that their template no longer has belong to the host itself. A
@@ -24,20 +30,24 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>The active Zabbix server is told to read its configuration, and resumes monitoring the host at once. It
 /// removes the open problems of a deleted host. Those that still exist are reported again. While Zabbix's housekeeper
 /// deletes values, the command waits.</para>
-/// <para>Nothing is changed if the host cannot be restored correctly: if there is a new host or host group with the
-/// same name, or if something that it needs, such as its proxy, was deleted too. The error names it.</para>
+/// <para>Nothing is changed if the host cannot be restored correctly: if its name or the key of an item is taken, or if
+/// something that it needs, such as its proxy, was deleted too. The error names it.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-ZabbixHost db01</code>
-/// <para>Brings a host back by its technical name.</para>
+/// <para>Brings a host back by its technical name, and none that was deleted with it.</para>
 /// </example>
 /// <example>
-/// <code>Find-PgRecoveryTarget -After (Get-Date).AddHours(-2) -Table hosts | Restore-ZabbixHost</code>
-/// <para>Finds the transaction itself, if Zabbix's audit log is off.</para>
-/// </example>
-/// <example>
-/// <code>Restore-ZabbixHost db01 -WhatIf</code>
+/// <code>Restore-ZabbixHost web* -WhatIf</code>
 /// <para>Shows which hosts would come back, and where the temporary instance would run. Changes nothing.</para>
+/// </example>
+/// <example>
+/// <code>Restore-ZabbixHost 'Linux by Zabbix agent'</code>
+/// <para>Brings a deleted template back, or undoes its unlinking. Its hosts inherit from it again.</para>
+/// </example>
+/// <example>
+/// <code>Find-PgRecoveryTarget -After (Get-Date).AddDays(-2) -Table hosts_templates | Restore-ZabbixHost</code>
+/// <para>Finds the transaction itself: for an older unlinking, or if Zabbix's audit log is off.</para>
 /// </example>
 /// <example>
 /// <code>Restore-ZabbixHost -TargetXid 48112</code>
@@ -53,16 +63,27 @@ namespace ZabbixDR.Commands.Recovery;
 [OutputType(typeof(ZabbixHostRestore))]
 public sealed class RestoreZabbixHostCommand : DeploymentCmdlet
 {
-    /// <summary>Technical name of the host, or of a template.</summary>
+    /// <summary>
+    /// Technical names of hosts or templates. A name with wildcards stands for its matches in the last deletion that
+    /// has any. With -TargetXid, the default is all that the transaction deleted or unlinked.
+    /// </summary>
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "Name")]
+    [Parameter(Position = 0, ParameterSetName = "Xid")]
     [Form(TextForm.OneLine)]
-    public string Name { get; set; } = "";
+    [SupportsWildcards]
+    [ValidateNotNullOrEmpty]
+    public string[] Name { get; set; } = [];
 
-    /// <summary>Number of the transaction that deleted the host, 3 or higher.</summary>
+    /// <summary>Number of the transaction that deleted the hosts or unlinked the template, 3 or higher.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Xid", ValueFromPipelineByPropertyName = true)]
     [Alias("Xid")]
     [ValidateRange(3u, uint.MaxValue)]
     public uint TargetXid { get; set; }
+
+    /// <summary>Timeline of that transaction. Default: the one that the cluster is on.</summary>
+    [Parameter(ParameterSetName = "Xid", ValueFromPipelineByPropertyName = true)]
+    [ValidateRange(1, int.MaxValue)]
+    public int? TargetTimeline { get; set; }
 
     /// <summary>
     /// Node on which the copy is made. Default: the first suitable one: scratch nodes, then standbys, then the primary.
@@ -95,22 +116,32 @@ public sealed class RestoreZabbixHostCommand : DeploymentCmdlet
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
-        var isNamed = ParameterSetName == "Name";
         var copy = new DrillRequest
         {
+            Timeline = TargetTimeline,
             Node = Node,
             Directory = Directory,
             Processes = Processes,
             TimeLimit = Timeout,
         };
-        var request = new HostRequest(isNamed ? Name : null, isNamed ? null : TargetXid, copy);
-        var restore = await RestoreHost.PrepareAsync(Deployment, request, cancellation);
-        if (AskToChange(restore.Description, "Bring them back?", "Bring Zabbix hosts back") is not { } permit)
+        var request = new HostRequest([.. Name.Select(Parse)], TargetXid == 0 ? null : TargetXid, copy);
+        foreach (var restore in await PrepareAsync(request, cancellation))
         {
-            return;
+            if (AskToChange(restore.Description, "Bring them back?", "Bring Zabbix hosts back") is { } permit)
+            {
+                using var progress = Progress("Bring Zabbix hosts back");
+                WriteObject(await restore.RunAsync(permit, progress, Messages(), cancellation));
+            }
         }
+    }
 
-        using var progress = Progress("Bring Zabbix hosts back");
-        WriteObject(await restore.RunAsync(permit, progress, Messages(), cancellation));
+    private static HostName Parse(string name) => WildcardPattern.ContainsWildcardCharacters(name)
+        ? new HostName(name, WildcardPattern.Get(name, WildcardOptions.IgnoreCase).IsMatch)
+        : new HostName(name);
+
+    private async Task<IReadOnlyList<RestoreHost>> PrepareAsync(HostRequest request, CancellationToken cancellation)
+    {
+        using var progress = Progress("Find the transaction");
+        return await RestoreHost.PrepareAsync(Deployment, request, progress, Messages(), cancellation);
     }
 }

@@ -267,7 +267,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         var again = await _frontend.CreateAsync("host", $"{{\"host\":\"db02\",{Groups}}}");
         await _pgBackRest.ArchiveWalAsync(_leader);
 
-        var refused = fixture.Session.Run(Restore, "db01").SingleError;
+        var refused = fixture.Session.Run(Restore, "db0*").SingleError;
         var restored = fixture.Session.Run(Restore, "T-gone").Require().As<ZabbixHostRestore>();
 
         Assert.Contains("there is a host with the name db02", refused.Exception.Message, StringComparison.Ordinal);
@@ -301,35 +301,45 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         Assert.True(await CountValuesAsync() >= values, $"{await CountValuesAsync()} of {values} values");
     }
 
-    [Theory]
+    [Fact]
     [Trait("Category", "Campaign")]
-    [InlineData(
-        "CREATE VIEW auditlog AS SELECT 4 AS resourcetype, public.planted(1) AS clock",
-        "view SCHEMA.auditlog",
-        "DROP VIEW auditlog")]
-    [InlineData(
-        "CREATE TYPE kind AS ENUM ('4'); "
-            + "CREATE FUNCTION number(kind) RETURNS int LANGUAGE sql AS 'SELECT public.planted(4)'; "
-            + "CREATE CAST (kind AS int) WITH FUNCTION number(kind) AS IMPLICIT; "
-            + "CREATE TABLE auditlog AS SELECT kind '4' AS resourcetype, 2 AS action, 1 AS clock, 'x' AS resourcename",
-        "cast from SCHEMA.kind to integer",
-        "DROP TABLE auditlog; DROP TYPE kind CASCADE")]
-    public async Task What_its_owner_puts_in_the_place_of_the_audit_log_is_not_read(
-        string create, string found, string remove)
+    public async Task An_audit_log_that_tells_no_transaction_is_read_as_its_owner_and_the_WAL_tells_it()
     {
         await using var planted = await PlantedFunctions.OnAsync(Lab, "token");
-        await QueryAsync($"SET ROLE zabbix; ALTER TABLE auditlog RENAME TO auditlog_away; {create}");
+        await _frontend.DeleteAsync("host", await _frontend.CreateHostsAsync("db01"));
+        var transaction = await QueryAsync(
+            "SELECT xmin FROM auditlog WHERE action = 2 AND resourcename = 'db01' ORDER BY clock DESC LIMIT 1");
+        await _pgBackRest.ArchiveWalAsync(_leader);
+
+        // Like a compressed chunk, a view has no xmin.
+        await QueryAsync(
+            """
+            SET ROLE zabbix;
+            ALTER TABLE auditlog RENAME TO auditlog_away;
+            CREATE VIEW auditlog AS SELECT * FROM auditlog_away WHERE public.planted(clock) > 0
+            """);
         await planted.ForgetAsync();
 
-        var refused = fixture.Session.Run("Restore-ZabbixHost x -WhatIf").SingleError;
+        var restored = fixture.Session.Run(Restore, "db01");
+
+        await QueryAsync("DROP VIEW auditlog; ALTER TABLE auditlog_away RENAME TO auditlog");
+        await planted.WereNotRunAsync();
+        Assert.Equal(transaction, $"{Assert.Single(restored.Require().As<ZabbixHostRestore>()).Transaction}");
+        await _frontend.DeleteAsync("host", await QueryAsync("SELECT hostid FROM hosts WHERE host = 'db01'"));
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task A_function_that_a_superuser_would_run_is_refused_before_the_copy_is_made()
+    {
+        await _frontend.DeleteAsync("host", await _frontend.CreateHostsAsync("db01"));
+        await using var planted = await PlantedFunctions.OnAsync(Lab, "hosts");
+        await planted.ForgetAsync();
+
+        var refused = fixture.Session.Run("Restore-ZabbixHost db01 -WhatIf").SingleError;
 
         await planted.WereNotRunAsync();
-        await QueryAsync($"{remove}; ALTER TABLE auditlog_away RENAME TO auditlog");
-        Assert.Contains(
-            found.Replace("SCHEMA", Schema, StringComparison.Ordinal)
-                + " would run with the rights of a superuser. Remove or disable it",
-            refused.Exception.Message,
-            StringComparison.Ordinal);
+        Assert.StartsWith("HostTablesRunFunctions,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
     }
 
     private Task<string> CreateUserAsync(string name, string group) => _frontend.CreateAsync(

@@ -28,6 +28,25 @@ internal sealed class FrontendApi(TwoSiteLab lab)
         ask "$3" "$parameters"
         """;
 
+    // The button "Delete" in the list of templates unlinks and deletes in one transaction. The API has no such method.
+    private const string DeleteTemplateScript =
+        """
+        set -e
+        site=https://$1 cookies=$(mktemp)
+        trap 'rm "$cookies"' EXIT
+        get() { curl -sk --fail -b "$cookies" -c "$cookies" "$@"; }
+        get -d 'name=Admin&password=zabbix&enter=Sign+in' "$site/index.php" >/dev/null
+        if [ "$3" = True ]; then
+            token=$(get "$site/templates.php" | sed -n 's/.*name="csrf-token" content="\([0-9a-f]*\)".*/\1/p')
+            get -d "action=template.massdelete&templates[$2]=$2&sid=$token" "$site/templates.php"
+        else
+            token=$(get "$site/zabbix.php?action=template.list" |
+                sed -n 's/.*setArgument(CSRF_TOKEN_NAME, "\([0-9a-f]*\)").*/\1/p' | head -n 1)
+            get -H 'Content-Type: application/json' -d "{\"templateids\":[\"$2\"]}" \
+                "$site/zabbix.php?action=template.delete&_csrf_token=$token"
+        fi
+        """;
+
     private static readonly object[] s_linuxServers = [new { groupid = "2" }];
 
     public Task StartAsync() => lab.ExecCheckedAsync(Host, "sh", "-c", $"systemctl start {Units}");
@@ -74,6 +93,14 @@ internal sealed class FrontendApi(TwoSiteLab lab)
     public Task<string> CreateTrapperItemAsync(string hostId, string key, int valueType = 3) => CreateAsync(
         "item",
         JsonSerializer.Serialize(new { hostid = hostId, name = key, key_ = key, type = 2, value_type = valueType }));
+
+    /// <summary>Deletes a template as the frontend's "Delete" does: its hosts keep their items.</summary>
+    public async Task DeleteTemplateWithoutClearAsync(string id)
+    {
+        var said = await lab.ExecCheckedAsync(
+            Host, "sh", "-c", DeleteTemplateScript, "sh", lab.Plan.Host(Host).Address, id, $"{await IsZabbix6Async()}");
+        Assert.Contains("Template deleted", said.Output, StringComparison.Ordinal);
+    }
 
     /// <summary>Deletes objects in one transaction.</summary>
     public Task DeleteAsync(string kind, params string[] ids) =>

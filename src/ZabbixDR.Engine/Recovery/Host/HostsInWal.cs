@@ -1,0 +1,72 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.Targets.Transactions;
+
+namespace ZabbixDR.Engine.Recovery.Host;
+
+/// <summary>Finds in the archived WAL the transactions that Zabbix's audit log does not name.</summary>
+/// <param name="deployment">The deployment.</param>
+/// <param name="schema">The name of Zabbix's schema.</param>
+/// <param name="progress">Receives the progress.</param>
+/// <param name="messages">Receives a warning if the newest WAL is not archived.</param>
+internal sealed class HostsInWal(
+    DeploymentSession deployment, string schema, IProgress<OperationProgress>? progress,
+    IProgress<OperationMessage>? messages)
+{
+    // Most mistakes are recent, and reading takes time.
+    private static readonly TimeSpan[] s_ages =
+        [TimeSpan.FromMinutes(10), TimeSpan.FromHours(2), TimeSpan.FromHours(24)];
+
+    /// <summary>
+    /// Finds the last transaction that unlinked a template; null if there is none. Zabbix 6.0 and 7.0 do not log which
+    /// templates a host loses, and the WAL does not have the deleted rows.
+    /// </summary>
+    /// <param name="since">The earliest time; null for a day ago.</param>
+    /// <param name="cancellation">Ends the search.</param>
+    public async Task<PgWalTransaction?> FindUnlinkingAsync(DateTimeOffset? since, CancellationToken cancellation)
+    {
+        var now = Clock.Now;
+        var before = now;
+        foreach (var start in s_ages.Select(age => now - age).TakeWhile(_ => since is null || since < before))
+        {
+            var search = new TransactionSearch(since > start ? since.Value : start, before);
+            var found = await ReadAsync(search, before == now ? messages : null, cancellation).ConfigureAwait(false);
+            if (found.FindLast(IsUnlinking) is { } last)
+            {
+                return last;
+            }
+
+            before = search.After;
+        }
+
+        return null;
+    }
+
+    /// <summary>Finds the transaction that deleted hosts at about a time; null unless there is exactly one.</summary>
+    public async Task<uint?> FindDeletionAsync(DateTimeOffset time, CancellationToken cancellation)
+    {
+        var search = new TransactionSearch(time.AddSeconds(-5), time.AddMinutes(10));
+        var found = await ReadAsync(search, null, cancellation).ConfigureAwait(false);
+        return found.FindAll(one => Deleted(one, "hosts") > 0) is [var only] ? only.Xid : null;
+    }
+
+    // "Unlink and clear" also deletes hosts, but only host prototypes and what they have discovered.
+    private bool IsUnlinking(PgWalTransaction one) => Deleted(one, "hosts_templates") > 0
+        && (Deleted(one, "hosts") == 0
+            || Deleted(one, "host_discovery") >= Deleted(one, "hosts") && Deleted(one, "group_prototype") > 0);
+
+    private long Deleted(PgWalTransaction transaction, string table) =>
+        transaction.Changes.Where(change => change.Relation == $"{schema}.{table}").Sum(change => change.Deleted);
+
+    private async Task<List<PgWalTransaction>> ReadAsync(
+        TransactionSearch search, IProgress<OperationMessage>? warnings, CancellationToken cancellation)
+    {
+        var found = new List<PgWalTransaction>();
+        await foreach (var one in FindTransactions.RunAsync(deployment, search, progress, warnings, cancellation)
+            .ConfigureAwait(false))
+        {
+            found.Add(one);
+        }
+
+        return found;
+    }
+}

@@ -1,0 +1,51 @@
+using ZabbixDR.Engine.Recovery.Host;
+
+namespace ZabbixDR.Engine.Tests.Recovery.Host;
+
+public sealed class HostMistakeTests
+{
+    private static readonly HostMistake.Loss[] s_deletion =
+    [
+        new(1, "web01", null, IsThere: false, IsPart: false),
+        new(2, "web02", null, IsThere: false, IsPart: false),
+        new(3, "vm of web02", null, IsThere: false, IsPart: true),
+    ];
+
+    private static readonly HostMistake.Loss[] s_unlinking =
+    [
+        new(1, "web01", "Mail", IsThere: false, IsPart: false),
+        new(2, "web01", "Web", IsThere: false, IsPart: false),
+        new(3, "web02", "Mail", IsThere: true, IsPart: false),
+    ];
+
+    [Theory]
+    [InlineData("", "1,2,3||True")]
+    [InlineData("web01 web02", "1,2||True")]
+    [InlineData("web02", "2|1|False")]
+    public void Hosts_that_are_not_named_stay_away_and_discovered_ones_follow_their_host(string names, string choice) =>
+        Assert.Equal(choice, Choose(names, s_deletion));
+
+    [Theory]
+    [InlineData("", "1,2||False")]
+    [InlineData("web01", "1,2||False")]
+    [InlineData("Mail", "1|2|False")]
+    public void A_link_is_named_by_its_host_or_its_template(string names, string choice) =>
+        Assert.Equal(choice, Choose(names, s_unlinking));
+
+    [Fact]
+    public void What_was_deleted_from_a_host_after_it_came_back_does_not_come_back_with_the_next() =>
+        Assert.Equal("2||False", Choose("web02", [s_deletion[0] with { IsThere = true }, s_deletion[1]]));
+
+    [Theory]
+    [InlineData("mail", "HostNotInTransaction")]
+    [InlineData("web02", "NothingToRestore")]
+    public void A_name_with_nothing_to_restore_is_refused(string name, string id) =>
+        Assert.Equal(id, Assert.Throws<DrException>(() => Choose(name, s_unlinking)).Id);
+
+    private static string Choose(string names, HostMistake.Loss[] losses)
+    {
+        var asked = names.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(name => new HostName(name));
+        var (wanted, others, isEverything) = new HostMistake(7, null, [.. asked], "").Choose(losses);
+        return $"{string.Join(',', wanted)}|{string.Join(',', others)}|{isEverything}";
+    }
+}
