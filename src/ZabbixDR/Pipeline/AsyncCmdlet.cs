@@ -17,6 +17,7 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
 {
     private const string NoScreen = "nobody can be asked in this session";
     private readonly CancellationTokenSource _stop = new();
+    private readonly Queue<DrException> _lastFailures = new();
     private int _inputs;
     private object?[] _first = [];
     private bool _cannotAsk;
@@ -193,6 +194,17 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     /// <summary>Writes the error of one item. The other items continue.</summary>
     protected void WriteFailure(DrException failure) => WriteError(ErrorRecords.From(failure));
 
+    /// <summary>
+    /// Writes errors after the rest of the work. With <c>-ErrorAction Stop</c>, the first error ends the command.
+    /// </summary>
+    protected void WriteFailuresLast(IEnumerable<DrException> failures)
+    {
+        foreach (var failure in failures)
+        {
+            _lastFailures.Enqueue(failure);
+        }
+    }
+
     /// <summary>Converts a path of the session to a path of the file system. Null stays null.</summary>
     [return: NotNullIfNotNull(nameof(path))]
     protected string? FileSystemPath(string? path) =>
@@ -298,6 +310,11 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
             foreach (var notice in _stop.IsCancellationRequested ? [] : Notices())
             {
                 WriteWarning(notice);
+            }
+
+            while (!_stop.IsCancellationRequested && _lastFailures.TryDequeue(out var failure))
+            {
+                WriteFailure(failure);
             }
         }
     }

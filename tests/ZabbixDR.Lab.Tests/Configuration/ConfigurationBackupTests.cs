@@ -318,6 +318,25 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
+    public async Task A_script_that_stops_at_the_first_error_still_copies_the_partial_archive()
+    {
+        var topology = WithKeyAndCopies();
+        var text = await File.ReadAllTextAsync(topology);
+        const string Closed = "address: 10.77.1.31\n    sshPort: 1";
+        await File.WriteAllTextAsync(topology, text.Replace("address: 10.77.1.31", Closed, StringComparison.Ordinal));
+        try
+        {
+            Assert.NotNull(Run("Backup-DrConfiguration -ErrorAction Stop", topology).Terminated);
+
+            Assert.All(await Task.WhenAll(s_places.Select(KeptOnAsync)), kept => Assert.NotEmpty(kept));
+        }
+        finally
+        {
+            await ForgetCopiesAsync();
+        }
+    }
+
+    [Fact]
     public async Task An_encrypted_archive_is_copied_and_a_changed_copy_is_noticed()
     {
         var topology = WithKeyAndCopies();

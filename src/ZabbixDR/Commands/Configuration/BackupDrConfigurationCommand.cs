@@ -24,7 +24,8 @@ namespace ZabbixDR.Commands.Configuration;
 /// archive does, the new archive is Partial. A warning says how to put the file back.</para>
 /// <para>A node that cannot be read is an error, and the archive of the other nodes has the status Partial. The command
 /// abandons a node that stops answering during the transfer after 15 to 30 seconds, and one whose files are larger than
-/// 1 GiB. It uses at most two thirds of the free disk space.</para>
+/// 1 GiB. It uses at most two thirds of the free disk space. Errors come last, so the archive is copied and old ones
+/// expire also with -ErrorAction Stop.</para>
 /// </remarks>
 /// <example>
 /// <code>Backup-DrConfiguration</code>
@@ -77,7 +78,7 @@ public sealed class BackupDrConfigurationCommand : DeploymentCmdlet
         using var progress = Progress("Backing up configuration");
         var outcome = await BackUpConfiguration.RunAsync(
             archives, directory, IncludeHostKey, ThrottleLimit, progress, cancellation);
-        WriteFailures(outcome.Failures);
+        WriteFailuresLast(outcome.Failures);
         foreach (var lost in outcome.Lost)
         {
             WriteWarning(lost);
@@ -89,7 +90,7 @@ public sealed class BackupDrConfigurationCommand : DeploymentCmdlet
         }
 
         var (backup, failures) = await CopyConfigurationBackup.RunAsync(archives, outcome.Backup, permit, cancellation);
-        WriteFailures(failures);
+        WriteFailuresLast(failures);
         WriteObject(backup);
         if (Directory is null)
         {
@@ -116,14 +117,6 @@ public sealed class BackupDrConfigurationCommand : DeploymentCmdlet
             WriteVerbose($"Removed {backup.Location}, which is older than configuration.keepDays.");
         }
 
-        WriteFailures(failures);
-    }
-
-    private void WriteFailures(IEnumerable<Engine.DrException> failures)
-    {
-        foreach (var failure in failures)
-        {
-            WriteFailure(failure);
-        }
+        WriteFailuresLast(failures);
     }
 }

@@ -103,10 +103,7 @@ public sealed class SaveEtcdSnapshotCommand : DeploymentCmdlet
             WriteVerbose($"Removed {place}, which is older than etcd.snapshots.keepDays.");
         }
 
-        foreach (var failure in failures)
-        {
-            WriteFailure(failure);
-        }
+        WriteFailuresLast(failures);
     }
 
     private async Task<EtcdSnapshot> CopyAsync(
@@ -117,7 +114,7 @@ public sealed class SaveEtcdSnapshotCommand : DeploymentCmdlet
         {
             if (outcome.Failure is not null)
             {
-                WriteFailure(outcome.Failure);
+                WriteFailuresLast([outcome.Failure]);
             }
 
             copies.Add(outcome.Value ?? CopyEtcdSnapshot.Failed(Deployment, snapshot, outcome));
