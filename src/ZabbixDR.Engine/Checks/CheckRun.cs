@@ -49,9 +49,10 @@ public static class CheckRun
         {
             foreach (var check in running)
             {
-                foreach (var result in await check.ConfigureAwait(false))
+                var results = await check.ConfigureAwait(false);
+                foreach (var result in results)
                 {
-                    yield return result;
+                    yield return result with { ResultCount = results.Count };
                 }
             }
         }

@@ -38,17 +38,24 @@ public static class TestFrontends
         CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(deployment);
-        if (frontends.FirstOrDefault(uri => uri.Scheme != Uri.UriSchemeHttps) is { } open)
+        var used = LoginAt(deployment, frontends, login, cancellation);
+        return await Task.WhenAll(
+            frontends.Select(uri => TestAsync(deployment.Topology, uri, used, timeLimit, cancellation)))
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>The given login, or else the API token of the topology. All frontends must have TLS.</summary>
+    internal static FrontendLogin LoginAt(
+        DeploymentSession deployment, IEnumerable<Uri> frontends, FrontendLogin? login, CancellationToken cancellation)
+    {
+        if (frontends.FirstOrDefault(uri => !uri.IsAbsoluteUri || uri.Scheme != Uri.UriSchemeHttps) is { } open)
         {
             throw FrontendWithoutTls(open);
         }
 
         var token = deployment.Topology.Zabbix?.ApiToken ?? (login is null ? throw FrontendLoginMissing() : null);
-        var used = login ?? new FrontendLogin(
+        return login ?? new FrontendLogin(
             null, deployment.Secrets.Read(token!, "the API token of Zabbix", cancellation));
-        return await Task.WhenAll(
-            frontends.Select(uri => TestAsync(deployment.Topology, uri, used, timeLimit, cancellation)))
-            .ConfigureAwait(false);
     }
 
     /// <summary>

@@ -9,6 +9,15 @@ internal static class SafeName
     /// <summary>The rule, for messages: "must be …".</summary>
     public const string Form = "a name of letters, digits, '.', '_' and '-' that does not begin with '-' or '..'";
 
+    /// <summary>
+    /// The longest part of a unit's name. systemd allows 255 characters for the whole name (UNIT_NAME_MAX).
+    /// </summary>
+    public const int LongestUnitPart = 100;
+
+    /// <summary>Whether a text can be a part of a unit's name: a short name, with a letter or digit first.</summary>
+    public static bool IsUnitPart(string text) =>
+        Is(text) && char.IsAsciiLetterOrDigit(text[0]) && text.Length <= LongestUnitPart;
+
     /// <summary>Makes a valid name of a text that is not empty, with underscores for other characters.</summary>
     public static string From(string text)
     {

@@ -44,6 +44,7 @@ internal sealed class TopologyBuilder
             Readiness = ReadinessSection.Read(root.Section("readiness"), nodes, Absolute),
             Approval = ReadApproval(root.Section("approval")),
             Hooks = ReadHooks(root.Section("hooks")),
+            Monitoring = new MonitoringSection(Secret, Absolute).Read(root.Section("monitoring")),
             Objectives = ReadObjectives(root.Section("objectives")),
         };
         root.RejectOthers();

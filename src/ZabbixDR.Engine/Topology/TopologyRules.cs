@@ -200,6 +200,13 @@ internal static class TopologyRules
     // Commands ignore upper and lower case in the names that a user types.
     private static void CheckNames(DrTopology topology, YamlSection root)
     {
+        if (topology.Name.Length > 0 && !SafeName.IsUnitPart(topology.Name))
+        {
+            root.Warning("name", "name cannot be a part of a systemd unit's name, so Install-DrSchedule and the checks"
+                + $" schedule.* fail. Use at most {SafeName.LongestUnitPart} letters, digits, '.', '_' and '-', and"
+                + " begin with a letter or digit.");
+        }
+
         var byName = topology.Nodes.GroupBy(node => node.Name, StringComparer.OrdinalIgnoreCase);
         foreach (var same in byName.Where(same => same.Count() > 1))
         {

@@ -31,6 +31,7 @@ public static class TopologyText
         ReadinessSection.Write(text, topology.Readiness);
         WriteApproval(text, topology.Approval);
         WriteHooks(text, topology.Hooks);
+        MonitoringSection.Write(text, topology.Monitoring);
         WriteObjectives(text, topology.Objectives);
         return text.ToString();
     }

@@ -7,6 +7,9 @@ using ZabbixDR.Engine.Files;
 
 namespace ZabbixDR.Engine.Zabbix;
 
+/// <summary>Calls a method of the API, and returns its result.</summary>
+internal delegate Task<JsonNode?> ZabbixCall(string method, JsonNode parameters);
+
 /// <summary>
 /// The API of a Zabbix frontend (Zabbix manual, "API"). It needs the database, unlike the login page.
 /// </summary>
@@ -54,18 +57,44 @@ internal sealed class ZabbixApi : IDisposable
     /// database.
     /// </summary>
     /// <exception cref="DrException"><c>FrontendFailed</c>.</exception>
-    public async Task LogInAsync(FrontendLogin login, Version version, CancellationToken cancellation)
+    public Task LogInAsync(FrontendLogin login, Version version, CancellationToken cancellation) => InSessionAsync(
+        login,
+        version,
+        call => login.User is null
+            ? call("host.get", new JsonObject { ["countOutput"] = true })
+            : Task.FromResult<JsonNode?>(null),
+        cancellation);
+
+    /// <summary>Does some work with the token, or between a login and a logout.</summary>
+    /// <exception cref="DrException"><c>FrontendFailed</c>.</exception>
+    public async Task<T> InSessionAsync<T>(
+        FrontendLogin login, Version version, Func<ZabbixCall, Task<T>> work, CancellationToken cancellation)
     {
         if (login.User is null)
         {
-            var count = new JsonObject { ["countOutput"] = true };
-            await AskAsync("host.get", count, (login.Secret.Reveal(), version), cancellation).ConfigureAwait(false);
-            return;
+            return await work(With(login.Secret.Reveal())).ConfigureAwait(false);
         }
 
         var user = new JsonObject { ["username"] = login.User, ["password"] = login.Secret.Reveal() };
-        var session = $"{await AskAsync("user.login", user, null, cancellation).ConfigureAwait(false)}";
-        await AskAsync("user.logout", new JsonArray(), (session, version), cancellation).ConfigureAwait(false);
+        var call = With($"{await AskAsync("user.login", user, null, cancellation).ConfigureAwait(false)}");
+        T result;
+        try
+        {
+            result = await work(call).ConfigureAwait(false);
+        }
+        catch (DrException)
+        {
+            await DrException.TryAsync(LogOutAsync).ConfigureAwait(false);
+            throw;
+        }
+
+        await LogOutAsync().ConfigureAwait(false);
+        return result;
+
+        Task<JsonNode?> LogOutAsync() => call("user.logout", new JsonArray());
+
+        ZabbixCall With(string token) =>
+            (method, parameters) => AskAsync(method, parameters, (token, version), cancellation);
     }
 
     /// <inheritdoc/>

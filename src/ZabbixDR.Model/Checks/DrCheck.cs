@@ -9,6 +9,12 @@ public partial record DrCheck
     /// </summary>
     public required string Id { get; init; }
 
+    /// <summary>
+    /// The number of results that this check had in its run of Test-DrReadiness; null for other commands. Send-DrMetric
+    /// tells by it whether a filter has removed some.
+    /// </summary>
+    public int? ResultCount { get; init; }
+
     /// <summary>A sentence that says what must be true; null if there is none.</summary>
     public string? Title { get; init; }
 

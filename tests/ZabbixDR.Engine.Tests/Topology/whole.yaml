@@ -56,6 +56,7 @@ readiness:
   runbook: runbook
   accepted:
     cluster.rewind: { status: warn, reason: "We rebuild: it is small", until: 2027-03-31, nodes: [pg-siteB] }
+monitoring: { zabbix: { host: DR of prod, group: Backups, via: direct, port: 10052, pskIdentity: dr, psk: vault:zabbix-psk }, heartbeat: vault:heartbeat, hook: /usr/local/sbin/page, prometheusFile: zabbixdr.prom }
 objectives:
   server-failure:           { rpo: 0, rto: 65s }
   database-failover-sync:   { rpo: 0, rto: 30 }

@@ -21,7 +21,7 @@ internal static class Layers
         ["Observation"],
         ["Recovery", "Schedules"],
         ["Checks"],
-        ["Setup", "Evidence", "Status", "Compatibility"],
+        ["Setup", "Evidence", "Status", "Monitoring", "Compatibility"],
     ];
 
     // The folders of Recovery that all recoveries may use. Each other one is a recovery.

@@ -16,6 +16,7 @@ public sealed class PlatformTests
         "ScriptedArchive", "ScriptedBackups", "ScriptedName", "SnapshotRetention", "SshConfigReader", "SshKeygen",
         "SshRoute", "SshTokens", "StateFiles", "TaskTimers", "TestConfigurationBackup", "ThisMachine",
         "TopologyBuilder", "TopologyReader", "TopologyText", "WholeFile", "WindowsShell", "YamlWriter",
+        "JobTrial", "VerdictHook",
     ];
 
     [Fact]

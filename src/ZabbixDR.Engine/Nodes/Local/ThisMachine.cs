@@ -14,12 +14,22 @@ internal static partial class ThisMachine
     /// <param name="line">The command line.</param>
     /// <param name="cancellation">Ends the command.</param>
     /// <returns>The exit code, and what the command has printed.</returns>
-    public static async Task<(int ExitCode, string Said)> RunAsync(string line, CancellationToken cancellation)
+    public static Task<(int ExitCode, string Said)> RunAsync(string line, CancellationToken cancellation) =>
+        RunAsync(line, [], cancellation);
+
+    /// <summary>The same, with further environment variables.</summary>
+    public static async Task<(int ExitCode, string Said)> RunAsync(
+        string line, IEnumerable<KeyValuePair<string, string>> environment, CancellationToken cancellation)
     {
         var start = OperatingSystem.IsWindows()
             ? WindowsShell.Start(line, ProgramOf(line))
             : new ProcessStartInfo("/bin/sh", ["-c", line]);
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
+        foreach (var (name, value) in environment)
+        {
+            start.Environment[name] = value;
+        }
+
         using var process = Process.Start(start)!;
         process.StandardInput.Close();
         try
@@ -50,7 +60,8 @@ internal static partial class ThisMachine
         return program.Length > 0 && (await RunAsync(search, cancellation).ConfigureAwait(false)).ExitCode == 0;
     }
 
-    private static string ProgramOf(string line) => FirstWord().Match(line).Groups["word"].Value;
+    /// <summary>The program that a command line begins with.</summary>
+    public static string ProgramOf(string line) => FirstWord().Match(line).Groups["word"].Value;
 
     [GeneratedRegex("""^\s*(?:"(?<word>[^"]+)"|'(?<word>[^']+)'|(?<word>\S+))""")]
     private static partial Regex FirstWord();

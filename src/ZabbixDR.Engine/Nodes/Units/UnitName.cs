@@ -1,13 +1,8 @@
-using System.Text.RegularExpressions;
-
 namespace ZabbixDR.Engine.Nodes.Units;
 
 /// <summary>The name of a unit: <c>zabbixdr-&lt;run&gt;-&lt;step&gt;</c>.</summary>
-public sealed partial record UnitName
+public sealed record UnitName
 {
-    // systemd allows 255 characters with the suffix (UNIT_NAME_MAX). In practice, both parts are much shorter.
-    private const int LongestPart = 100;
-
     /// <summary>Creates the name.</summary>
     /// <param name="run">
     /// The run's id: letters, digits, dots, underscores and hyphens, beginning with a letter or digit; at most 100
@@ -32,7 +27,7 @@ public sealed partial record UnitName
     public override string ToString() => Text;
 
     /// <summary>Whether a text can be one of the two parts.</summary>
-    public static bool IsPart(string text) => text.Length <= LongestPart && Allowed().IsMatch(text);
+    public static bool IsPart(string text) => SafeName.IsUnitPart(text);
 
     private static void Require(string part, string parameter)
     {
@@ -40,11 +35,8 @@ public sealed partial record UnitName
         {
             throw new ArgumentException(
                 $"'{part}' cannot be a part of a unit's name. Use letters, digits, '.', '_' and '-'."
-                + $" Begin with a letter or digit, and use at most {LongestPart} characters.",
+                + $" Begin with a letter or digit, and use at most {SafeName.LongestUnitPart} characters.",
                 parameter);
         }
     }
-
-    [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]*\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Allowed();
 }

@@ -1,0 +1,78 @@
+using ZabbixDR.Engine.Checks;
+using ZabbixDR.Engine.Deployment;
+
+namespace ZabbixDR.Engine.Monitoring;
+
+/// <summary>
+/// What the receivers are told. Of a filtered pipeline it has only what that proves: no verdict, and no good news of a
+/// check of which some results are missing.
+/// </summary>
+public sealed class MetricReport
+{
+    internal MetricReport(string deployment, IReadOnlyList<DrCheck> results)
+    {
+        if (results.FirstOrDefault(result => !ReadinessChecks.Ids.Contains(result.Id)) is { } other)
+        {
+            throw MetricNotOfReadiness(other.Id);
+        }
+
+        var checks = results.GroupBy(result => result.Id)
+            .Select(own => (Metric: CheckMetric.Of(own.Key, own), IsWhole: own.All(one => IsOf(one, own.Count()))))
+            .ToList();
+        Deployment = deployment;
+        Checks =
+        [
+            .. checks.Where(check => check.IsWhole || check.Metric.Status is CheckStatus.Fail or CheckStatus.Error)
+                .Select(check => check.Metric),
+        ];
+        Summary = checks.Count(check => check.IsWhole) == ReadinessChecks.Ids.Count
+            ? ReadinessSummary.Of(results)
+            : null;
+
+        static bool IsOf(DrCheck result, int count) => result.ResultCount == count;
+    }
+
+    /// <summary>What a filtered pipeline means for the receivers; null if it had all results.</summary>
+    public string? Warning => Summary is not null
+        ? null
+        : $"The pipeline has only a part of the results. {Checks.Count} of {ReadinessChecks.Ids.Count} checks are "
+            + "updated. The others, the verdict and the time of the last run stay as they were.";
+
+    internal string Deployment { get; }
+
+    internal IReadOnlyList<CheckMetric> Checks { get; }
+
+    /// <summary>The verdict; null for a filtered pipeline.</summary>
+    internal DrReadinessSummary? Summary { get; }
+
+    /// <summary>The measurements; null for a filtered pipeline.</summary>
+    internal Measurements? Measurements { get; private set; }
+
+    /// <summary>Makes the report. If the results are complete, it also reads backups and jobs.</summary>
+    /// <exception cref="DrException"><c>MetricNotOfReadiness</c>.</exception>
+    public static async Task<MetricReport> OfAsync(
+        DeploymentSession deployment, IReadOnlyList<DrCheck> results, CancellationToken cancellation)
+    {
+        var report = new MetricReport(deployment.Topology.Name, results);
+        return report.Summary is null
+            ? report
+            : report.With(await ReadMeasurements.RunAsync(deployment, cancellation).ConfigureAwait(false));
+    }
+
+    internal MetricReport With(Measurements measurements)
+    {
+        Measurements = measurements;
+        return this;
+    }
+
+    internal DrMetricDelivery Delivered(DrMetricReceiver receiver, string target) =>
+        new() { Receiver = receiver, Target = target, Verdict = Summary?.Verdict };
+
+    /// <error>The pipeline has a result that is not one of Test-DrReadiness.</error>
+    private static DrException MetricNotOfReadiness(string id) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        "Reading the pipeline",
+        $"{id} is not a readiness check",
+        "Nothing was sent or written. Pipe the results of Test-DrReadiness.");
+}

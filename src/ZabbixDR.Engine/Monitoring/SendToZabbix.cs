@@ -1,0 +1,98 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Monitoring;
+
+/// <summary>
+/// Delivers a report to Zabbix. The server refuses a value until it has loaded the host and the discovered item into
+/// its cache, which it does every CacheUpdateFrequency seconds. So after a refusal this waits, and sends again.
+/// </summary>
+internal sealed class SendToZabbix
+{
+    private const int LongestName = 100;
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
+    private readonly ZabbixSender _sender;
+    private readonly MetricReport _report;
+    private readonly string _host;
+    private readonly List<SenderValue> _discovery;
+    private readonly List<SenderValue> _values;
+
+    /// <exception cref="DrException">Those of <see cref="SenderTls"/>.</exception>
+    public SendToZabbix(DeploymentSession deployment, MetricReport report, CancellationToken cancellation)
+    {
+        var settings = SettingsOf(deployment.Topology);
+        var tls = new SenderTls(settings, deployment.Secrets, cancellation);
+        _sender = new ZabbixSender(deployment.Nodes.With(NodeRole.ZabbixServer), settings, tls);
+        (_report, _host) = (report, HostOf(deployment.Topology));
+        (_discovery, _values) = ([.. ZabbixValues.Discovery(report)], [.. ZabbixValues.Items(report)]);
+    }
+
+    public static ZabbixReceiverSettings SettingsOf(DrTopology topology) => topology.Monitoring?.Zabbix ?? new();
+
+    public static string HostOf(DrTopology topology) =>
+        SettingsOf(topology).Host ?? $"ZabbixDR {string.Concat(SafeName.From(topology.Name).Take(LongestName))}";
+
+    /// <summary>Whether a server answers, and has the host with the template.</summary>
+    public async Task<bool> IsInstalledAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return await _sender.SendAsync(_host, _discovery, cancellation).ConfigureAwait(false) < _discovery.Count;
+        }
+        catch (DrException)
+        {
+            return false;
+        }
+    }
+
+    /// <exception cref="DrException"><c>MetricsRefused</c>, <c>ZabbixServersSilent</c>.</exception>
+    public async Task<DrMetricDelivery> RunAsync(
+        TimeSpan timeLimit, IProgress<OperationProgress>? progress, CancellationToken cancellation)
+    {
+        List<SenderValue> all = [.. _discovery, .. _values];
+        var refused = await _sender.SendAsync(_host, all, cancellation).ConfigureAwait(false);
+        if (refused > 0)
+        {
+            await WaitForItemsAsync(refused < all.Count, timeLimit, progress, cancellation).ConfigureAwait(false);
+            refused = await _sender.SendAsync(_host, all, cancellation).ConfigureAwait(false);
+        }
+
+        // An administrator may disable single items.
+        return refused > 0 && refused * 2 >= _values.Count
+            ? throw MetricsRefused(refused, all.Count, timeLimit)
+            : _report.Delivered(DrMetricReceiver.Zabbix, _sender.Active!.Name) with
+            {
+                ValueCount = all.Count - refused,
+                RefusedCount = refused,
+            };
+    }
+
+    private async Task WaitForItemsAsync(
+        bool isHostKnown, TimeSpan timeLimit, IProgress<OperationProgress>? progress, CancellationToken cancellation)
+    {
+        List<SenderValue> empty = [.. _values.Select(value => new SenderValue(value.Key, null))];
+        for (var clock = ElapsedTimer.StartNew(); clock.Elapsed < timeLimit;)
+        {
+            var awaited = isHostKnown ? "the discovered items" : "the host";
+            progress?.Report(new OperationProgress($"Waiting until Zabbix has loaded {awaited} of '{_host}'"));
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
+            var sent = isHostKnown ? empty : _discovery;
+            var refused = await _sender.SendAsync(_host, sent, cancellation).ConfigureAwait(false);
+            if (isHostKnown && refused == 0)
+            {
+                return;
+            }
+
+            isHostKnown |= refused < sent.Count;
+        }
+    }
+
+    /// <error>The Zabbix server answers, but refuses most values.</error>
+    private DrException MetricsRefused(int refused, int count, TimeSpan waited) => DrException.Of(
+        DrErrorKind.Remote,
+        _sender.Active!.Name,
+        $"Sending to the Zabbix host '{_host}'",
+        $"the server still refused {refused} of {count} values after {Ages.Text(waited)}",
+        "Run Install-DrMonitoring. The host must be enabled, be monitored by the server and not by a proxy, and accept "
+            + "the encryption in monitoring.zabbix of the topology. The server's log may name the reason.");
+}
