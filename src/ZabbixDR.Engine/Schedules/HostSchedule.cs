@@ -136,6 +136,10 @@ public sealed class HostSchedule
         return With(wanted.Zip(_files, (file, old) => _timers.Compared(file, old.Found)), isChosen);
     }
 
+    /// <summary>Tries what the wanted jobs need in their own environment, and says why each would fail.</summary>
+    public Task<IReadOnlyList<string>> TryAsync(CancellationToken cancellation) =>
+        new JobTrial(_deployment, _host, [.. Jobs.Select(job => job.Job).Where(IsWanted)]).RunAsync(cancellation);
+
     /// <summary>The same schedule, to be removed.</summary>
     /// <param name="isChosen">Whether to remove a job. The others stay, with the program that all share.</param>
     public HostSchedule ToRemove(Func<DrScheduledJob, bool> isChosen)

@@ -18,6 +18,10 @@ internal sealed class JobPrograms(DeploymentSession deployment)
     private const string Functions = ": @functions@";
     private const string Jobs = "    @jobs@) true ;;";
 
+    /// <summary>The line that sets the PATH of all jobs.</summary>
+    public static string SearchPath { get; } = EmbeddedText.Read("scheduled-jobs.sh").Split('\n')
+        .First(line => line.StartsWith("PATH=", StringComparison.Ordinal));
+
     /// <summary>The path of the program that runs a host's jobs. No login user has a dot in its name.</summary>
     public string PathOn(ScheduledHost host) =>
         $"/usr/local/libexec/zabbixdr-{deployment.Topology.Name}.{(host.IsManagement ? "module" : "pgbackrest")}";

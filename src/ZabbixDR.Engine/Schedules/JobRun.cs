@@ -10,13 +10,18 @@ namespace ZabbixDR.Engine.Schedules;
 /// <param name="Message">The reason of a failure, or the last line of the output.</param>
 internal sealed record JobRun(DateTimeOffset? Started, DrScheduleResult Result, string Message)
 {
+    /// <summary>The message of a job that runs now, and whose run before this one failed.</summary>
+    public const string Retrying = "it failed, and runs again now";
+
     // Prints for each log: its first line, whether that process still runs, the last error, the last lines, and a NUL.
     internal const string Script =
         """
         for log; do
             if read -r first 2>/dev/null <"$log"; then
                 echo "$first"
-                if grep -qsa zabbixdr- "/proc/${first##* }/cmdline"; then echo running; else echo over; fi
+                if ! grep -qsa zabbixdr- "/proc/${first##* }/cmdline"; then echo over
+                elif head -n 2 "$log" | grep -qx 'again after a failure'; then echo retrying
+                else echo running; fi
                 grep -a 'ERROR: ' "$log" | tail -n 1 | cut -c 1-1000
                 echo
                 tail -n 2 "$log" | cut -c 1-1000
@@ -56,13 +61,14 @@ internal sealed record JobRun(DateTimeOffset? Started, DrScheduleResult Result, 
         var said = hasEnded ? rest[..^1] : rest;
         var result = (hasEnded ? rest[^1].Split(' ')[^1] : null, state) switch
         {
-            (null, "running") => DrScheduleResult.Running,
+            (null, "running" or "retrying") => DrScheduleResult.Running,
             ("0", _) => DrScheduleResult.Succeeded,
             ("75", _) => DrScheduleResult.Skipped,
             _ => DrScheduleResult.Failed,
         };
         var message = result switch
         {
+            DrScheduleResult.Running when state == "retrying" => Retrying,
             DrScheduleResult.Failed when !hasEnded => "it was interrupted",
             DrScheduleResult.Failed => said.FirstOrDefault(),
             _ => said.LastOrDefault(),

@@ -30,6 +30,11 @@ internal sealed class SystemdTimers(string deployment) : JobTimers(deployment)
         {
             throw ScheduleTimeInvalid(node, time, result.Error);
         }
+
+        if (result.Lines.Any(line => line.Trim() == "Next elapse: never"))
+        {
+            throw ScheduleTimeInvalid(node, time, "this time is past or does not exist, so the job would never run");
+        }
     }
 
     public override async Task<IReadOnlyDictionary<DrScheduledJob, TimerState>> ReadAsync(
@@ -41,7 +46,7 @@ internal sealed class SystemdTimers(string deployment) : JobTimers(deployment)
         }
 
         var units = times.SelectMany(time => new[] { $"{Unit(time.Job)}.timer", $"{Unit(time.Job)}.service" });
-        const string Properties = "--property=ActiveState,UnitFileState,NextElapseUSecRealtime,Result";
+        const string Properties = "--property=ActiveState,SubState,UnitFileState,NextElapseUSecRealtime,Result";
         var command = new ObservingCommand(Systemctl, ["show", Properties, .. units]);
         var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
         var shown = result.Output.Split("\n\n").Select(Read).Chunk(2);
@@ -82,7 +87,9 @@ internal sealed class SystemdTimers(string deployment) : JobTimers(deployment)
 
     private static TimerState StateOf(Dictionary<string, string> timer, Dictionary<string, string> service)
     {
-        var isActive = timer["ActiveState"] == "active" && timer["UnitFileState"] == "enabled";
+        // A timer whose last time is past stays active.
+        var isActive = timer["ActiveState"] == "active" && timer["UnitFileState"] == "enabled"
+            && timer.GetValueOrDefault("SubState") != "elapsed";
         var next = timer.GetValueOrDefault("NextElapseUSecRealtime");
         DateTimeOffset? nextRun = DateTimeOffset.TryParseExact(
             next, Time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;
@@ -127,7 +134,7 @@ internal sealed class SystemdTimers(string deployment) : JobTimers(deployment)
 
         """;
 
-    /// <error>systemd rejects a time of the schedule.</error>
+    /// <error>systemd rejects a time of the schedule, or it never comes.</error>
     private static DrException ScheduleTimeInvalid(INode node, string time, string said) => DrException.Of(
         DrErrorKind.InvalidInput,
         node.Name,

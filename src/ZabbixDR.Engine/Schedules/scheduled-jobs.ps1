@@ -12,10 +12,18 @@ try {
         configuration { Backup-DrConfiguration }
         restore-drill { Invoke-PgRestoreDrill }
         readiness {
-            Publish-DrReadiness -ErrorAction Continue
-            $bad = @((Test-DrReadiness -Summary).Findings | Where-Object Status -in Fail, Error)
+            $summary = Test-DrReadiness -Summary
+            $bad = @($summary.Findings | Where-Object Status -in Fail, Error)
             foreach ($check in $bad) { "$($check.Id) $($check.Node): $($check.Finding)" }
-            if ($bad) { throw "$($bad.Count) checks do not pass: $(($bad.Id | Select-Object -Unique) -join ', ')" }
+            $told = @($summary | Send-DrMetric -AllReceivers -ErrorAction Continue 2>&1)
+            $faults = @(
+                if (-not $summary.IsReady) { "$($summary.Verdict): $(($bad.Id | Select-Object -Unique) -join ', ')." }
+                $told | Where-Object { $_ -is [Management.Automation.ErrorRecord] }
+            )
+            $receivers = @($told | Where-Object { $_ -is [ZabbixDR.DrMetricDelivery] })
+            "$($summary.Verdict). Told: $(if ($receivers) { $receivers.Receiver -join ', ' } else { 'nobody' })."
+            try { Publish-DrReadiness -ErrorAction Continue } catch { $faults += $_ }
+            if ($faults) { throw "$faults" }
         }
         default { throw "there is no job $Job" }
     }

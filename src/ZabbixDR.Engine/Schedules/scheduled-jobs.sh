@@ -30,7 +30,12 @@ mkdir -p "$folder/schedule"
 if read -r _ _ process 2>/dev/null <"$log" && grep -qsaF -- "$0" "/proc/$process/cmdline"; then
     not_now "$job still runs, as process $process"
 fi
+before=$(tail -n 1 "$log" 2>/dev/null)
 echo "begun $(date +%s) $$" >"$log"
+case $before in
+'' | 'ended '*' 0' | 'ended '*' 75') ;;
+*) echo "again after a failure" >>"$log" ;;
+esac
 (work) >>"$log" 2>&1
 code=$?
 echo "ended $(date +%s) $code" >>"$log"

@@ -5,7 +5,7 @@ using ZabbixDR.Engine.Recovery.Copy.Drill;
 
 namespace ZabbixDR.Engine.Status;
 
-/// <summary>Reads the state of the whole deployment for the user, with its frontends and its last drill.</summary>
+/// <summary>Reads the state of the whole deployment for the user, with its frontends, drill and jobs.</summary>
 public static class ReadStatus
 {
     /// <inheritdoc cref="ReadDeployment.RunAsync"/>
@@ -17,9 +17,14 @@ public static class ReadStatus
         var drill = ReadDrillAsync(deployment, reading, cancellation);
         var frontends = Task.WhenAll(deployment.Topology.Sites.Select(site => site.Frontend).OfType<Uri>()
             .Select(uri => TestFrontends.TestAsync(deployment.Topology, uri, null, timeLimit, cancellation)));
-        await Task.WhenAll(reading, drill, frontends).ConfigureAwait(false);
-        return DescribeStatus.Of(await reading.ConfigureAwait(false)) with
+        var jobs = ReadFailedJobs.RunAsync(deployment, reading, cancellation);
+        await Task.WhenAll(reading, drill, frontends, jobs).ConfigureAwait(false);
+        var status = DescribeStatus.Of(await reading.ConfigureAwait(false));
+        var (failed, unread) = await jobs.ConfigureAwait(false);
+        return status with
         {
+            FailedJobs = failed,
+            Unread = status.Unread.Concat(unread).ToArray(),
             Elapsed = clock.Elapsed,
             RestoreProvenAt = await drill.ConfigureAwait(false),
             Frontends = await frontends.ConfigureAwait(false),

@@ -12,6 +12,6 @@ public enum DrScheduleState
     /// <summary>Its files have another content. Install-DrSchedule -WhatIf shows which ones.</summary>
     Changed,
 
-    /// <summary>Its timer is stopped, or does not start with the host.</summary>
+    /// <summary>Its timer is stopped, does not start with the host, or has no further time.</summary>
     Stopped,
 }

@@ -78,6 +78,9 @@ public sealed record DrStatus
     /// <summary>The time of the last restore drill that passed.</summary>
     public DateTimeOffset? RestoreProvenAt { get; init; }
 
+    /// <summary>The scheduled jobs whose last run failed or was missed, on this machine and on the nodes.</summary>
+    public IReadOnlyList<DrSchedule> FailedJobs { get => field.Listed(); init; } = [];
+
     /// <summary>The lock of an unfinished recovery run; null if there is none.</summary>
     public DrLock? Lock { get; init; }
 

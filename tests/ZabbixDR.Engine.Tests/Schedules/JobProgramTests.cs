@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Schedules;
@@ -147,6 +148,37 @@ public sealed class JobProgramTests : IDisposable
         _programs.Add("pgbackrest", $"echo 'P00   INFO: stanza: zabbix-cluster'; echo '      {report}'");
 
         Assert.Equal(code, await RunAsync("verify"));
+    }
+
+    [Fact]
+    public async Task A_job_that_failed_still_fails_its_check_until_the_next_run_has_succeeded()
+    {
+        File.WriteAllText(InFolder("read"), JobRun.Script);
+        var read = $"sh {InFolder("read")} {InFolder("schedule/lab-verify")} | tr -d '\\0' >{InFolder("seen")}";
+        _programs.Add("pgbackrest", $"{read}; echo 'status: error'");
+
+        await RunAsync("verify");
+        Assert.Equal(CheckStatus.Pass, WhileItRan());
+        await RunAsync("verify");
+        Assert.Equal(CheckStatus.Fail, WhileItRan());
+
+        CheckStatus WhileItRan()
+        {
+            var run = JobRun.Parse(File.ReadAllText(InFolder("seen")))!;
+            var job = new DrSchedule
+            {
+                Node = "a",
+                Job = DrScheduledJob.Verify,
+                Schedule = "07:00",
+                State = DrScheduleState.Installed,
+                Unit = "zabbixdr-lab-verify",
+                LastRun = run.Started,
+                LastResult = run.Result,
+                Message = run.Message,
+            };
+            Assert.Equal(DrScheduleResult.Running, run.Result);
+            return ScheduledJobRuns.Judge([job], unread: null, DateTimeOffset.UtcNow)[0].Status;
+        }
     }
 
     [Fact]

@@ -8,14 +8,12 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(3);
 
     private const long Lag = 1 << 20; // the lab's maximum_lag_on_failover
-    private const string Management = "zbx-siteB";
+    private const string Management = ManagementHost.Name;
     private const string Here = "([Environment]::MachineName)";
     private static readonly string[] s_servers = ["pg-siteA", "pg-siteB"];
     private readonly LabPgBackRest _pgBackRest = new(fixture.Lab);
+    private readonly ManagementHost _management = new(fixture.Lab);
     private string _topology = fixture.Lab.TopologyFile;
-
-    private static string PowerShellFolder =>
-        Path.GetDirectoryName(Path.GetDirectoryName(PowerShellFactAttribute.Program!.FullName))!;
 
     private TwoSiteLab Lab => fixture.Lab;
 
@@ -98,7 +96,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
     {
         var leader = await Lab.LeaderAsync();
         Assert.Equal(DrScheduleState.Missing, Job(leader).State);
-        Run("Install-DrSchedule pg-site* -WhatIf");
+        Assert.DoesNotContain(Run("Install-DrSchedule pg-site* -WhatIf").Warnings, IsObstacle);
         Assert.Equal("", await LeftAsync(leader));
         Run("Install-DrSchedule pg-site*");
         Assert.Equal(DrScheduleState.Installed, Job(leader).State);
@@ -115,6 +113,8 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
             var check = Check("schedule.diff-backup", leader);
             Assert.Equal(CheckStatus.Fail, check.Status);
             Assert.Contains(failed.Message!, check.Finding, StringComparison.Ordinal);
+            Assert.Equal(failed, Assert.Single(Run("Get-DrStatus -Timeout 30s").As<DrStatus>()[0].FailedJobs));
+            Assert.Contains(Run($"Install-DrSchedule {leader} -WhatIf").Warnings, IsObstacle);
         }
 
         const string Timer = "/etc/systemd/system/zabbixdr-lab-diff-backup.timer";
@@ -188,6 +188,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("name: lab", "name: lab\nschedule: { verify: \"2026-01-01 07:00\" }", "ScheduleTimeInvalid")]
     [InlineData("name: lab", "name: my lab", "DeploymentNameUnfit")]
     [InlineData("name: lab", "name: lab\nschedule: { verify: \"Son 01:00\" }", "ScheduleTimeInvalid")]
     public async Task What_does_not_belong_into_a_unit_is_refused_before_anything_is_written(
@@ -199,6 +200,24 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         Assert.StartsWith($"{id},", refused.SingleError.FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Equal("", await LeftAsync("pg-siteA"));
     }
+
+    [PowerShellFact]
+    [Trait("Category", "Campaign")]
+    public Task What_works_only_in_a_session_is_named_before_the_installation() => OnManagementHostAsync(async () =>
+    {
+        await _management.AddToTopologyAsync("monitoring: { hook: no-such-hook now, heartbeat: vault:it's }");
+        await Lab.ExecCheckedAsync(
+            Management, "sed", "-i", "s/file:etcd-root-password/env:ETCD_PASSWORD/; s/id_ed25519/id_wrong/",
+            "/etc/zabbixdr/zabbixdr.yaml");
+
+        var said = await _management.RunAsync(
+            $"$env:ETCD_PASSWORD = 'set'; Install-DrSchedule {Here} -WhatIf 3>&1 | ForEach-Object Message");
+
+        Assert.Matches("(?m)^EtcdSnapshot, Readiness on .* would fail: etcd.password is env:ETCD_PASSWORD", said);
+        Assert.Matches("would fail: without the variables and the ssh-agent of your session: ", said);
+        Assert.Matches("(?m)^Readiness on .* would fail: monitoring.hook needs the program no-such-hook", said);
+        Assert.Matches("(?m)^Readiness on .* would fail: monitoring.heartbeat: a job cannot read vault:it's", said);
+    });
 
     [PowerShellFact]
     public Task A_management_host_runs_the_jobs_that_need_the_module() => OnManagementHostAsync(async () =>
@@ -225,28 +244,24 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         await SnapshotComesAsync();
         await Wait.UntilAsync("its success", s_patience, async _ =>
         {
-            var jobs = await InPowerShellAsync($"(Get-DrSchedule {Here}).LastResult");
+            var jobs = await _management.RunAsync($"(Get-DrSchedule {Here}).LastResult");
             return jobs.Contains("Succeeded", StringComparison.Ordinal) ? null : jobs;
         }, CancellationToken.None);
     });
 
     private async Task OnManagementHostAsync(Func<Task> test)
     {
-        await CopyAsync(Management, PowerShellFolder, "/opt/powershell");
-        await CopyAsync(Management, Path.GetDirectoryName(ModuleSession.Manifest)!, "/opt/ZabbixDR");
-        await CopyAsync(Management, Lab.OperatorFolder, "/etc/zabbixdr");
-        await Lab.ExecCheckedAsync(Management, "sh", "-c", "rm -f /etc/zabbixdr/etcd-snapshots/*"); // of other tests
+        await _management.SetUpAsync();
         try
         {
             await test();
-            await InPowerShellAsync($"Uninstall-DrSchedule {Here}");
+            await _management.RunAsync($"Uninstall-DrSchedule {Here}");
         }
         finally
         {
             await Lab.ExecAsync(
-                Management, "sh", "-c",
-                "[ ! -e /run/systemd/away ] || mv /run/systemd/away /run/systemd/system; "
-                    + "rm -rf /opt/powershell /opt/ZabbixDR /etc/zabbixdr");
+                Management, "sh", "-c", "[ ! -e /run/systemd/away ] || mv /run/systemd/away /run/systemd/system");
+            await _management.RemoveAsync();
         }
 
         Assert.Equal("", await LeftAsync(Management));
@@ -255,11 +270,8 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
     private async Task InstallJobAsync(string time)
     {
         const string Others = "configuration: never, restore-drill: never, readiness: never";
-        var schedule = $"schedule: {{ etcd-snapshot: {time}, {Others} }}";
-        var topology = (await File.ReadAllTextAsync(Lab.TopologyFile))
-            .Replace("name: lab", $"name: lab\n{schedule}", StringComparison.Ordinal);
-        await File.WriteAllTextAsync(Lab.HostFile(Management, "/etc/zabbixdr/zabbixdr.yaml"), topology);
-        await InPowerShellAsync($"Install-DrSchedule {Here} -Confirm:$false");
+        await _management.AddToTopologyAsync($"schedule: {{ etcd-snapshot: {time}, {Others} }}");
+        Assert.DoesNotContain("would fail", await _management.RunAsync($"Install-DrSchedule {Here} -Confirm:$false"));
     }
 
     private Task SnapshotComesAsync() => Wait.UntilAsync(
@@ -269,12 +281,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
             .Contains(".db", StringComparison.Ordinal) ? null : "no snapshot",
         CancellationToken.None);
 
-    private async Task<string> InPowerShellAsync(string command) => (await Lab.ExecCheckedAsync(
-        Management,
-        "/opt/powershell" + PowerShellFactAttribute.Program!.FullName[PowerShellFolder.Length..],
-        "-NoProfile", "-Command",
-        "$ErrorActionPreference = 'Stop'; Import-Module /opt/ZabbixDR/ZabbixDR.psd1; "
-            + $"$null = Connect-DrDeployment /etc/zabbixdr/zabbixdr.yaml; {command}")).Output;
+    private static bool IsObstacle(string warning) => warning.Contains("would fail", StringComparison.Ordinal);
 
     private void UseSchedule(string schedule) =>
         _topology = fixture.TopologyWith("name: lab", $"name: lab\nschedule: {{ {schedule} }}");
@@ -309,8 +316,4 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         host, "sh", "-c",
         "find /etc/systemd/system /etc/cron.d /usr/local/libexec /var/lib/zabbixdr/schedule /var/lib/systemd/timers "
             + "-name '*zabbixdr-lab*' 2>/dev/null; find /var/lib/zabbixdr/schedule -type f 2>/dev/null")).Output;
-
-    private async Task CopyAsync(string host, string from, string to) =>
-        (await new ExternalCommand("cp", "-a", from, Lab.HostFile(host, to)) { Limit = s_patience }
-            .RunAsync(CancellationToken.None)).OrThrow("cp");
 }

@@ -20,17 +20,21 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : ICheck
     public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
     {
         var (jobs, failures) = await context.SchedulesAsync(cancellation).ConfigureAwait(false);
-        return Judge([.. jobs.Where(one => one.Job == job)], failures.Count > 0 ? failures[0] : null, context.Now);
+        var (unread, isInUse) = (failures.Count > 0 ? failures[0] : null, jobs.Any(IsThere));
+        return Judge([.. jobs.Where(one => one.Job == job)], unread, context.Now, isInUse);
+
+        static bool IsThere(DrSchedule one) => one.State != DrScheduleState.Missing;
     }
 
     /// <summary>The results: one for each fault, or a single Pass.</summary>
     /// <param name="jobs">The job on each host that has it.</param>
     /// <param name="unread">The failure of a host that could not be read; null if there is none.</param>
     /// <param name="now">The time of the check.</param>
+    /// <param name="isInUse">Whether any host has any job. If none has, another scheduler may do the work.</param>
     internal static IReadOnlyList<DrCheck> Judge(
-        IReadOnlyList<DrSchedule> jobs, DrException? unread, DateTimeOffset now)
+        IReadOnlyList<DrSchedule> jobs, DrException? unread, DateTimeOffset now, bool isInUse = true)
     {
-        var faults = jobs.Select(one => Fault(one, now)).OfType<DrCheck>().ToList();
+        var faults = jobs.Select(one => Fault(one, now, isInUse)).OfType<DrCheck>().ToList();
         var ended = jobs.Where(one => one.LastResult is not null).ToList();
 
         // On a replica there is nothing to do. But one host must have done it.
@@ -61,15 +65,20 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : ICheck
         return [Verdict.Pass(last?.Node, Expected, actual)];
     }
 
-    private static DrCheck? Fault(DrSchedule job, DateTimeOffset now)
+    private static DrCheck? Fault(DrSchedule job, DateTimeOffset now, bool isInUse)
     {
         // The readiness job fails because of the other checks. As a fault of its own, it would never succeed again.
-        var hasFailed = job.LastResult is DrScheduleResult.Failed && job.Job != DrScheduledJob.Readiness;
-        if (!hasFailed && job.State != DrScheduleState.Installed)
+        var hasFailed = job.Job != DrScheduledJob.Readiness
+            && job is { LastResult: DrScheduleResult.Failed } or { Message: JobRun.Retrying };
+        if (!hasFailed && job.State != DrScheduleState.Installed && job.LastResult != DrScheduleResult.Missed)
         {
             var state = $"{job.State}".ToLowerInvariant();
-            return Verdict.Warn(
+            var fault = Verdict.Fail(
                 job.Node, Expected, state, $"the job is {state}: see Get-DrSchedule", "Run Install-DrSchedule.");
+
+            // A changed job still runs, and one that the topology does not want need not.
+            var isHarmless = !isInUse || job.State == DrScheduleState.Changed || job.Schedule is null;
+            return isHarmless ? fault with { Status = CheckStatus.Warn } : fault;
         }
 
         if (!hasFailed && job.LastResult != DrScheduleResult.Missed)

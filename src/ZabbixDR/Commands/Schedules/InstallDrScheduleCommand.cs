@@ -19,6 +19,8 @@ namespace ZabbixDR.Commands.Schedules;
 /// <item>EtcdSnapshot, Configuration, RestoreDrill and Readiness need the module. They run on the management host, as
 /// the user who installs them. They do not see the environment variables of your session: use file: for secrets.</item>
 /// </list>
+/// <para>It first tries what each job needs in its own environment: secrets, the SSH login, directories, programs and
+/// repositories. A warning names what would fail, and the job is installed all the same.</para>
 /// <para>systemd starts the jobs, and makes up for a run that was due while the host was off. If the management host
 /// has no systemd, cron starts them, and nothing is made up for; a warning says so.</para>
 /// <para>No backup starts while a recovery run holds the node. Old backups expire by the retention, but only while
@@ -27,7 +29,7 @@ namespace ZabbixDR.Commands.Schedules;
 /// <para>A warning names each older cron job that backs up the same: in /etc/crontab, /etc/cron.d and the users'
 /// crontabs, also through a script. They stay unless you add -RetireCronJob.</para>
 /// <para>-WhatIf lists the files, and -WhatIf -Verbose also shows their content. Get-DrSchedule shows how the jobs
-/// ended, and Test-DrReadiness fails if one did not.</para>
+/// ended, and Test-DrReadiness fails if one did not. After Install-DrMonitoring, that opens a problem in Zabbix.</para>
 /// </remarks>
 /// <example>
 /// <code>Install-DrSchedule -WhatIf</code>
@@ -71,6 +73,7 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
     protected override async Task WorkAsync(HostSchedule schedule, CancellationToken cancellation)
     {
         var wanted = await schedule.ToInstallAsync(ChosenOn(schedule), cancellation);
+        (await wanted.TryAsync(cancellation)).ToList().ForEach(WriteWarning);
         if (wanted.IsRight)
         {
             Report(wanted.Jobs);

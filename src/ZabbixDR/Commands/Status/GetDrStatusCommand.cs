@@ -8,9 +8,9 @@ namespace ZabbixDR.Commands.Status;
 /// <summary>Gets the state of the whole deployment on one screen.</summary>
 /// <remarks>
 /// <para>It asks all nodes at the same time: SSH, etcd, Patroni, PostgreSQL, the Zabbix servers and proxies, the newest
-/// backup and the last restore drill. It also asks the frontends that the topology names, which must reach their
-/// database. The primary is the server that accepts writes now, whatever an old record says. The command changes
-/// nothing.</para>
+/// backup, the last restore drill and the scheduled jobs that failed. It also asks the frontends that the topology
+/// names, which must reach their database. The primary is the server that accepts writes now, whatever an old record
+/// says. The command changes nothing.</para>
 /// <para>A node that does not answer within -Timeout counts as silent, so that a dark site delays the result by only
 /// some seconds. LossBytes is the data that would be lost with the primary now. ArchiveAge tells how much would be lost
 /// with all PostgreSQL servers.</para>

@@ -58,13 +58,15 @@ public sealed class ScheduleChecksTests
     }
 
     [Theory]
-    [InlineData(DrScheduleState.Missing)]
-    [InlineData(DrScheduleState.Changed)]
-    [InlineData(DrScheduleState.Stopped)]
-    public void A_job_that_is_not_as_installed_is_a_warning(DrScheduleState state) =>
+    [InlineData(DrScheduleState.Missing, true, CheckStatus.Fail)]
+    [InlineData(DrScheduleState.Stopped, true, CheckStatus.Fail)]
+    [InlineData(DrScheduleState.Changed, true, CheckStatus.Warn)]
+    [InlineData(DrScheduleState.Missing, false, CheckStatus.Warn)]
+    public void A_job_of_the_schedule_in_use_that_will_not_run_fails(
+        DrScheduleState state, bool isInUse, CheckStatus status) =>
         Assert.Equal(
-            (CheckStatus.Warn, "Run Install-DrSchedule."),
-            ScheduledJobRuns.Judge([s_done with { State = state }], unread: null, s_now)
+            (status, "Run Install-DrSchedule."),
+            ScheduledJobRuns.Judge([s_done with { State = state }], unread: null, s_now, isInUse)
                 .Select(check => (check.Status, check.Remediation)).Single());
 
     // Otherwise one fault of the deployment would make this check fail for ever.
