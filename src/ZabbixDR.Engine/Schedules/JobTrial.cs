@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Local;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Schedules.Windows;
 
 namespace ZabbixDR.Engine.Schedules;
 
@@ -60,8 +61,14 @@ internal sealed class JobTrial(DeploymentSession deployment, ScheduledHost host,
         }
 
         // The Task Scheduler gives its jobs the user's own environment.
-        if (OperatingSystem.IsWindows())
+        if (TaskService.Here is { } service)
         {
+            var tasks = new TaskTimers(Topology.Name, service);
+            foreach (var (_, folder, job) in Folders(Topology.Configuration?.Directory))
+            {
+                Warn([job], tasks.ShareObstacle(job, folder));
+            }
+
             return;
         }
 
@@ -72,14 +79,7 @@ internal sealed class JobTrial(DeploymentSession deployment, ScheduledHost host,
             archives = Path.GetDirectoryName(archives);
         }
 
-        var metrics = Path.GetDirectoryName(Topology.Monitoring?.PrometheusFile);
-        (string Key, string? Folder, DrScheduledJob Job)[] folders =
-        [
-            ("etcd.snapshots.directory", Topology.Etcd?.SnapshotDirectory, DrScheduledJob.EtcdSnapshot),
-            ("configuration.directory", archives, DrScheduledJob.Configuration),
-            ("monitoring.prometheusFile", metrics, DrScheduledJob.Readiness),
-        ];
-        foreach (var (key, folder, job) in folders.Where(one => one.Folder is not null))
+        foreach (var (key, folder, job) in Folders(archives).Where(one => one.Folder is not null))
         {
             var obstacle = $"{key} needs the directory {folder}, and write access to it for {Environment.UserName}.";
             await TestAsync([job], "test -d \"$1\" && test -w \"$1\"", folder!, obstacle, cancellation)
@@ -92,6 +92,14 @@ internal sealed class JobTrial(DeploymentSession deployment, ScheduledHost host,
                 .ConfigureAwait(false);
         }
     }
+
+    private (string Key, string? Folder, DrScheduledJob Job)[] Folders(string? archives) =>
+    [
+        ("etcd.snapshots.directory", Topology.Etcd?.SnapshotDirectory, DrScheduledJob.EtcdSnapshot),
+        ("configuration.directory", archives, DrScheduledJob.Configuration),
+        ("monitoring.prometheusFile", Path.GetDirectoryName(Topology.Monitoring?.PrometheusFile),
+            DrScheduledJob.Readiness),
+    ];
 
     private string? ObstacleOf(string key, SecretReference place, CancellationToken cancellation)
     {

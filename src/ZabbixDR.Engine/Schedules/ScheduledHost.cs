@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Schedules.Windows;
 
 namespace ZabbixDR.Engine.Schedules;
 
@@ -29,6 +30,12 @@ internal sealed record ScheduledHost(INode Node, IReadOnlyList<JobTime> Jobs, bo
             yield return new ScheduledHost(node, [.. times[false]], IsManagement: true);
         }
     }
+
+    /// <summary>The command that starts an installed job now, and the file with the output of its last run.</summary>
+    public static (string Start, string Log) ByHand(DrSchedule job) =>
+        TaskService.Here is null || s_ofPgBackRest.Contains(job.Job)
+            ? ($"systemctl start {job.Unit}", JobRun.LogOf(job.Unit))
+            : ($"Start-ScheduledTask {job.Unit}", TaskTimers.LogOf(job.Unit));
 
     /// <summary>Why the deployment cannot have a job; null if it can.</summary>
     public static string? NotApplicable(DrTopology topology, DrScheduledJob job) => job switch

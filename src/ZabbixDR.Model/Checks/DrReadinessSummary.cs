@@ -34,11 +34,11 @@ public sealed record DrReadinessSummary
     /// The findings that are not accepted, in the order in which to fix them: Fail, Error, then Warn, and within each
     /// the causes before their effects.
     /// </summary>
-    public IReadOnlyList<DrCheck> Findings { get; init; } = [];
+    public IReadOnlyList<DrCheck> Findings { get => field.Listed(); init; } = [];
 
     /// <summary>The accepted findings, in the same order.</summary>
-    public IReadOnlyList<DrCheck> Accepted { get; init; } = [];
+    public IReadOnlyList<DrCheck> Accepted { get => field.Listed(); init; } = [];
 
     /// <summary>All results, in the order in which they came.</summary>
-    public IReadOnlyList<DrCheck> Checks { get; init; } = [];
+    public IReadOnlyList<DrCheck> Checks { get => field.Listed(); init; } = [];
 }

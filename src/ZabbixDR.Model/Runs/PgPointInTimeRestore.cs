@@ -42,7 +42,7 @@ public sealed record PgPointInTimeRestore : DrRun
     public required IReadOnlyDictionary<string, string> Checks { get; init => field = value.Listed(); }
 
     /// <summary>What came back, what was lost, and what acts in the recovered data or was held back.</summary>
-    public IReadOnlyList<PgRecoveryFinding> Findings { get; init; } = [];
+    public IReadOnlyList<PgRecoveryFinding> Findings { get => field.Listed(); init; } = [];
 
     /// <summary>The full backup that was taken afterwards; null if archiving does not work.</summary>
     public required string? Backup { get; init; }

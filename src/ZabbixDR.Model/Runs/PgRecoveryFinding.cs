@@ -6,6 +6,9 @@ namespace ZabbixDR;
 /// <param name="Names">The first 1,000 of the hosts, tables or other things that it is about.</param>
 public sealed record PgRecoveryFinding(string Id, string Text, IReadOnlyList<string> Names)
 {
+    /// <summary>The first 1,000 of the hosts, tables or other things that it is about.</summary>
+    public IReadOnlyList<string> Names { get => field.Listed(); init; } = Names;
+
     /// <summary>The text.</summary>
     public override string ToString() => Text;
 }

@@ -17,7 +17,7 @@ public sealed record DrSchedule
     /// <summary>Whether it is installed as it should be.</summary>
     public required DrScheduleState State { get; init; }
 
-    /// <summary>The name of its systemd unit; without systemd, of its file in /etc/cron.d.</summary>
+    /// <summary>The name of its systemd unit; without systemd, of its file in /etc/cron.d or its task.</summary>
     public required string Unit { get; init; }
 
     /// <summary>The start of the last run, in UTC; null if there was none.</summary>

@@ -8,5 +8,5 @@ namespace ZabbixDR;
 public sealed record AcceptedFinding(string Id, CheckStatus Status, string Reason, DateTimeOffset Until)
 {
     /// <summary>The nodes on which it is accepted; empty for every result of the check.</summary>
-    public IReadOnlyList<string> Nodes { get; init; } = [];
+    public IReadOnlyList<string> Nodes { get => field.Listed(); init; } = [];
 }

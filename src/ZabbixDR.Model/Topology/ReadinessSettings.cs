@@ -40,5 +40,5 @@ public sealed record ReadinessSettings
     public string? Runbook { get; init; }
 
     /// <summary>The accepted findings, in the order of their ids.</summary>
-    public IReadOnlyList<AcceptedFinding> Accepted { get; init; } = [];
+    public IReadOnlyList<AcceptedFinding> Accepted { get => field.Listed(); init; } = [];
 }

@@ -7,16 +7,15 @@ public sealed class PlatformTests
     // which GetFileName does correctly on every platform.
     private static readonly string[] s_local =
     [
-        "AppendedLine", "ArchiveReader", "ConfigurationAge", "ConfigurationArchiveFile", "ConfigurationArchives",
-        "ConfigurationRetention", "CopyConfigurationBackup", "CopyEtcdSnapshot", "CopySeed", "DiscoverPatroni",
-        "DiscoveredDeployment", "DraftDefaults", "DurableFile", "EtcdRestorePlan", "EtcdSnapshotCopies",
-        "ExportRunbook", "FetchConfigurationBackup", "FetchFile", "FilePattern", "KeptConfigurationBackups",
-        "LocalFiles", "LostFile", "ModuleRun", "NamedPath", "NamelessFile", "PlaceholderDraft", "PrepareFiles",
-        "PutPatroniConfiguration", "RebuildPossible", "RelayedSocket", "RemoveConfigurationBackup", "SaveTopology",
-        "ScriptedArchive", "ScriptedBackups", "ScriptedName", "SnapshotRetention", "SshConfigReader", "SshKeygen",
-        "SshRoute", "SshTokens", "StateFiles", "TaskTimers", "TestConfigurationBackup", "ThisMachine",
-        "TopologyBuilder", "TopologyReader", "TopologyText", "WholeFile", "WindowsShell", "YamlWriter",
-        "JobTrial", "VerdictHook",
+        "AppendedLine", "ArchiveReader", "ConfigurationArchiveFile", "ConfigurationArchives", "ConfigurationRetention",
+        "CopyConfigurationBackup", "CopyEtcdSnapshot", "CopySeed", "DiscoverPatroni", "DiscoveredDeployment",
+        "DraftDefaults", "DurableFile", "EtcdRestorePlan", "EtcdSnapshotCopies", "ExportRunbook",
+        "FetchConfigurationBackup", "FetchFile", "FilePattern", "JobTrial", "KeptConfigurationBackups", "LocalFiles",
+        "LostFile", "ModuleRun", "NamedPath", "NamelessFile", "NewestArchive", "PlaceholderDraft", "PrepareFiles",
+        "PutPatroniConfiguration", "RebuildPossible", "RelayedSocket", "RemoveConfigurationBackup", "RunbookCurrent",
+        "SaveTopology", "ScriptedArchive", "ScriptedBackups", "ScriptedName", "SnapshotRetention", "SshConfigReader",
+        "SshKeygen", "SshRoute", "SshTokens", "StateFiles", "TaskTimers", "TestConfigurationBackup", "ThisMachine",
+        "TopologyBuilder", "TopologyReader", "TopologyText", "VerdictHook", "WholeFile", "WindowsShell", "YamlWriter",
     ];
 
     [Fact]

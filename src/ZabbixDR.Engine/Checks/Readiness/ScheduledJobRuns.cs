@@ -86,13 +86,13 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : ICheck
             return null;
         }
 
+        var (start, log) = ScheduledHost.ByHand(job);
         var when = job.LastRun is { } run ? $", {Ages.Text(now - run)} ago" : "";
         return Verdict.Fail(
             job.Node,
             Expected,
             $"{job.LastResult}{when}",
             $"the last run: {job.Message}",
-            $"Correct the cause, then start it on the host: systemctl start {job.Unit}. Its whole output is in "
-            + JobRun.LogOf(job.Unit) + ".");
+            $"Correct the cause, then start it on the host: {start}. Its whole output is in {log}.");
     }
 }

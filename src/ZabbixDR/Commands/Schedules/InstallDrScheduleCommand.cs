@@ -22,7 +22,8 @@ namespace ZabbixDR.Commands.Schedules;
 /// <para>It first tries what each job needs in its own environment: secrets, the SSH login, directories, programs and
 /// repositories. A warning names what would fail, and the job is installed all the same.</para>
 /// <para>systemd starts the jobs, and makes up for a run that was due while the host was off. If the management host
-/// has no systemd, cron starts them, and nothing is made up for; a warning says so.</para>
+/// has no systemd, cron starts them, and nothing is made up for; a warning says so. On Windows, they are tasks of
+/// the Task Scheduler.</para>
 /// <para>No backup starts while a recovery run holds the node. Old backups expire by the retention, but only while
 /// backups with page errors are the oldest ones. A scheduled backup does not estimate the free space and does not look
 /// for a second primary, as Invoke-PgBackRestBackup does.</para>

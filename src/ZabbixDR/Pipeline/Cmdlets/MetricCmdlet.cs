@@ -18,6 +18,7 @@ public abstract class MetricCmdlet : DeploymentCmdlet
     /// <summary>The summary of Test-DrReadiness for this deployment.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = "Summary")]
     [ValidateNotNull]
+    [Deserialized(typeof(DrReadinessSummary))]
     public DrReadinessSummary? Summary { get; set; }
 
     /// <inheritdoc/>

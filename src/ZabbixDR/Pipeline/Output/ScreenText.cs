@@ -75,14 +75,13 @@ public static partial class ScreenText
         }));
     }
 
-    /// <summary>Free text. A long line continues below its value if it has a label, and else indented.</summary>
+    /// <summary>Free text. A long line continues below its beginning, after a label, a number or an arrow.</summary>
     /// <param name="host">The session's host.</param>
     /// <param name="text">The text.</param>
     public static string Text(PSHost host, string text) => string.Join('\n', ScreenLines.Split(text).Select(line =>
     {
         var lines = new ScreenLines(ColumnsOf(host));
-        var label = Label().Match(line);
-        lines.Add(line, 0, label.Success ? label.Length : line.Length - line.TrimStart().Length + 2);
+        lines.Add(line, 0, Lead().Match(line).Length);
         return lines.ToString();
     }));
 
@@ -98,6 +97,6 @@ public static partial class ScreenText
         }
     }
 
-    [GeneratedRegex(@"\A\w[\w ]{0,20} : ")]
-    private static partial Regex Label();
+    [GeneratedRegex(@"\A(?:\w[\w ]{0,20} : | *(?:→ |[0-9]+\. )?)")]
+    private static partial Regex Lead();
 }

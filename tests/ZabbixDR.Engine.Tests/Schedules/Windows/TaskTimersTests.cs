@@ -110,6 +110,7 @@ public sealed class TaskTimersTests : IAsyncLifetime
 
         Assert.Equal((result, task.LastRunTime), (job.LastResult, job.LastRun?.LocalDateTime));
         Assert.StartsWith(message, job.Message, StringComparison.Ordinal);
+        Assert.Equal(($"Start-ScheduledTask {Readiness}", TaskTimers.LogOf(Readiness)), ScheduledHost.ByHand(job));
     }
 
     [Fact]
@@ -134,6 +135,7 @@ public sealed class TaskTimersTests : IAsyncLifetime
         var task = _scheduler.Tasks[Readiness];
         task.Xml = task.Xml.Replace("S4U", "Password", StringComparison.Ordinal);
         Assert.Null(timers.ShareObstacle(DrScheduledJob.Readiness, @"\\a\b"));
+        Assert.Empty(await (await ReadAsync()).TryAsync(default));
         Assert.True((await HostCron.ReadAsync(_deployment, _deployment.Nodes.Here, false, default)).IsComplete);
     }
 
