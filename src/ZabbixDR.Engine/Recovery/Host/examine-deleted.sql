@@ -61,8 +61,8 @@ FROM (SELECT row_number() OVER () AS key, * FROM known) numbered;
 CREATE TEMP TABLE used ON COMMIT DROP AS
 SELECT relation FROM tables UNION SELECT target::regclass FROM keys
 UNION SELECT relation FROM unnest(ARRAY[
-    'hosts', 'hosts_templates', 'hstgrp', 'group_prototype', 'items', 'triggers', 'problem', 'changelog',
-    'housekeeper', 'ids', 'actions']) name, to_regclass(format('%I.%I', :'schema', name)) relation
+    'hosts', 'hosts_groups', 'hosts_templates', 'hstgrp', 'group_prototype', 'items', 'triggers', 'problem',
+    'changelog', 'housekeeper', 'ids', 'actions']) name, to_regclass(format('%I.%I', :'schema', name)) relation
 WHERE relation IS NOT NULL;
 SELECT format('LOCK TABLE %s IN SHARE UPDATE EXCLUSIVE MODE', relation) FROM used ORDER BY relation \gexec
 SELECT json_agg(relation::text) AS tables FROM used \gset
