@@ -10,7 +10,7 @@ internal static class ValueText
     /// <summary>For the getter of a list: <c>{ get => field.Listed(); init; }</c>.</summary>
     [return: NotNullIfNotNull(nameof(items))]
     public static IReadOnlyList<T>? Listed<T>(this IReadOnlyList<T>? items) =>
-        items is null or ValueList<T> ? items : new ValueList<T>(items as IList<T> ?? [.. items]);
+        items is null or ValueCollection<T> ? items : new ValueCollection<T>(items as IList<T> ?? [.. items]);
 
     /// <summary>
     /// For the setter of a dictionary: <c>{ get; init => field = value.Listed(); }</c>. A script may change an entry

@@ -4,9 +4,9 @@ namespace ZabbixDR;
 
 /// <summary>A list whose text is its items. Export-Csv writes the text of each property.</summary>
 /// <typeparam name="T">The type of the items.</typeparam>
-public sealed class ValueList<T> : ReadOnlyCollection<T>
+public sealed class ValueCollection<T> : ReadOnlyCollection<T>
 {
-    internal ValueList(IList<T> items)
+    internal ValueCollection(IList<T> items)
         : base(items)
     {
     }
