@@ -25,6 +25,7 @@
         'Dismount-PgBackRestRepository'
         'Enable-PgWalArchiving'
         'Export-DrMetric'
+        'Export-DrReport'
         'Export-DrRunbook'
         'Find-PgRecoveryTarget'
         'Get-DrConfigurationBackup'

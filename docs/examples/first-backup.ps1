@@ -25,5 +25,8 @@ Backup-DrConfiguration
 # Which Zabbix server is active?
 Get-ZabbixHaNode | Format-Table
 
-# Could it be recovered now? Fail and Error mean no.
-Test-DrReadiness | Format-Table
+# Could it be recovered now? The verdict, and what to fix first.
+($readiness = Test-DrReadiness -Summary)
+
+# The same as a page to hand over, with the sites, the recovery windows and the objectives.
+($readiness | Export-DrReport ./report.html -Force).FullName

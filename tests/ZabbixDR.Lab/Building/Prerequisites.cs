@@ -88,6 +88,13 @@ internal static class Prerequisites
         await InstallAsync([("mkfs.xfs", "xfsprogs", "makes a disk with reflinks")], phases, cancellation);
     }
 
+    /// <summary>What only the test of the report needs.</summary>
+    public static async Task EnsureBrowserAsync(Phases phases, CancellationToken cancellation)
+    {
+        using var held = await LabLock.TakeAsync("prerequisites", AptLimit, cancellation);
+        await InstallAsync([("chromium", "chromium", "shows the report")], phases, cancellation);
+    }
+
     /// <summary>What only labs with an edge need.</summary>
     public static async Task EnsureEdgeAsync(Phases phases, CancellationToken cancellation)
     {

@@ -24,20 +24,22 @@ internal static class Demo
         await Task.WhenAll(staging, upping);
         var lab = await upping;
 
-        Console.WriteLine();
-        var exitCode = await InsideAsync(lab, ["--script", Path.GetFullPath(script)], cancellation);
-        var ending = exitCode == 0 ? "Done" : "Ended by an error";
-        var command = $"dotnet run --project tests/ZabbixDR.Lab -- --name {plan.Name}";
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"""
+        Console.WriteLine($"""
 
-            {ending} after {phases.Total.TotalSeconds:0} s. The lab stays up. After {command} you can write:
+            The lab stays up. After dotnet run --project tests/ZabbixDR.Lab -- --name {plan.Name} you can write:
               shell             a prompt with the module, connected to this lab
               status            the hosts and what each says of itself
               kill pg-siteA     cut the leader's power, and see what the module says
               cut A B           cut the line between the sites
               reset             back to the saved state
               down              leave nothing behind
-            """));
+
+            """);
+        var exitCode = await InsideAsync(lab, ["--script", Path.GetFullPath(script)], cancellation);
+        var ending = exitCode == 0 ? "Done" : "Ended by an error";
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"\n{ending} after {phases.Total.TotalSeconds:0} s. The lab stays up: see the commands shell and down."));
         return exitCode;
     }
 

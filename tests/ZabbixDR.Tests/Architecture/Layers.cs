@@ -21,7 +21,8 @@ internal static class Layers
         ["Observation"],
         ["Recovery", "Schedules"],
         ["Checks"],
-        ["Setup", "Evidence", "Status", "Monitoring", "Compatibility"],
+        ["Setup", "Status", "Monitoring", "Compatibility"],
+        ["Evidence"],
     ];
 
     // The folders of Recovery that all recoveries may use. Each other one is a recovery.

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Runs.Journals;
@@ -27,36 +26,14 @@ internal sealed record ObjectiveFacts
     {
         var state = ReadDeployment.RunAsync(deployment, ReadDeployment.LongerTimeLimit, cancellation);
         var standbys = DrException.TryAsync(() => ReadReplication.RunAsync(deployment, cancellation));
-        var drill = ReadDrillAsync(deployment, cancellation);
+        var drill = ProvenRestore.ReadAllAsync(deployment, cancellation);
         var (runs, _) = await KnownRuns.ReadAsync(deployment, cancellation).ConfigureAwait(false);
         return new ObjectiveFacts
         {
             State = await state.ConfigureAwait(false),
             Standbys = await standbys.ConfigureAwait(false),
-            Drill = await drill.ConfigureAwait(false),
+            Drill = (await drill.ConfigureAwait(false)).Found.Select(one => one.Drill).MaxBy(one => one.StartedAt),
             Runs = [.. runs.OrderByDescending(run => run.Describe().StartedAt)],
         };
-    }
-
-    private static async Task<ProvenRestore?> ReadDrillAsync(
-        DeploymentSession deployment, CancellationToken cancellation)
-    {
-        if (deployment.Topology.PgBackRest is null)
-        {
-            return null;
-        }
-
-        ProvenRestore? last = null;
-        var nodes = deployment.Nodes.With(NodeRole.Postgres).Union(deployment.Nodes.With(NodeRole.Scratch));
-        var drills = nodes.ForEachAsync(
-            (node, stop) => ProvenRestore.ReadAsync(deployment, node, stop),
-            NodeFanOut.DefaultThrottleLimit,
-            cancellation);
-        await foreach (var outcome in drills.ConfigureAwait(false))
-        {
-            last = outcome.Value is { } drill && !(drill.StartedAt < last?.StartedAt) ? drill : last;
-        }
-
-        return last;
     }
 }

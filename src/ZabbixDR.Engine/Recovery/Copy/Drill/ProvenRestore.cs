@@ -53,6 +53,30 @@ internal sealed record ProvenRestore(string Set, string Target, DateTimeOffset S
         }
     }
 
+    /// <summary>Reads the last one that passed on each node that can run a drill.</summary>
+    public static async Task<(List<(string Node, ProvenRestore Drill)> Found, List<DrException> Failures)> ReadAllAsync(
+        DeploymentSession deployment, CancellationToken cancellation)
+    {
+        var (found, failures) = (new List<(string, ProvenRestore)>(), new List<DrException>());
+        var drills = deployment.Nodes.With(NodeRole.Postgres).Union(deployment.Nodes.With(NodeRole.Scratch))
+            .Where(_ => deployment.Topology.PgBackRest is not null)
+            .ForEachAsync(
+                (node, stop) => ReadAsync(deployment, node, stop), NodeFanOut.DefaultThrottleLimit, cancellation);
+        await foreach (var outcome in drills.ConfigureAwait(false))
+        {
+            if (outcome.Failure is { } failure)
+            {
+                failures.Add(failure);
+            }
+            else if (outcome.Value is { } drill)
+            {
+                found.Add((outcome.Node.Name, drill));
+            }
+        }
+
+        return (found, failures);
+    }
+
     // A node for drills may serve several deployments.
     private static string PathOf(DeploymentSession deployment) =>
         $"/var/lib/zabbixdr/drill-{deployment.PgBackRest.Stanza}.json";

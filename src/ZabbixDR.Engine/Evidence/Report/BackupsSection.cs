@@ -1,0 +1,76 @@
+namespace ZabbixDR.Engine.Evidence.Report;
+
+/// <summary>Size and duration of the backups over time.</summary>
+internal static class BackupsSection
+{
+    private const int Top = 20;
+    private const int Bottom = 110;
+    private const int MostListed = 7;
+
+    public static Html Of(ReportFacts facts)
+    {
+        var unread = Tone.Unread(facts.RepositoriesUnread);
+        if (facts.Backups.Count == 0)
+        {
+            return facts.RepositoriesUnread.Count > 0
+                ? unread
+                : Html.Of($"<p class=\"note bad\">There is no backup.</p>");
+        }
+
+        var axis = new TimeAxis([facts.At, .. facts.Backups.Select(set => set.StoppedAt)]);
+        var charts = facts.Backups.GroupBy(set => set.Repository).OrderBy(sets => sets.Key).Select(sets => Html.Of($"""
+            <div class="pair">
+            {Chart($"Size in repository {sets.Key}", axis, [.. sets], set => set.RepositoryBackupSize, Size)}
+            {Chart($"Duration in repository {sets.Key}", axis, [.. sets], set => set.Duration.Ticks, Duration)}</div>
+            """));
+        var newest = facts.Backups.OrderByDescending(set => set.StoppedAt).Take(MostListed);
+        return $"""
+            {unread}{charts}
+            <p class="legend"><span class="key full"></span>full
+            <span class="key part"></span>differential or incremental</p>
+            {Html.Table(["Backup", "Type", "Repository", "Ended", "Took", "Stored", "Database"], newest.Select(Row))}
+            {Html.If(facts.Backups.Count > MostListed, $"<p>The newest {MostListed} of {facts.Backups.Count}.</p>")}
+            """;
+    }
+
+    private static Html Chart(
+        string title,
+        TimeAxis axis,
+        List<PgBackRestBackup> sets,
+        Func<PgBackRestBackup, long> measure,
+        Func<long, string> text)
+    {
+        var most = sets.Max(measure);
+        var width = Math.Clamp(120 / sets.Count, 1, 8);
+        var bars = sets.OrderByDescending(measure).Select(set =>
+        {
+            var x = axis.At(set.StoppedAt);
+            var height = Math.Max(2, (Bottom - Top) * (double)measure(set) / Math.Max(most, 1));
+            var kind = set.Type == PgBackRestBackupType.Full ? "full" : "part";
+            return Html.Of($"""
+                <line class="{kind}" x1="{x}%" x2="{x}%" y1="{Bottom}" y2="{Bottom - height}"
+                stroke-width="{width}"><title>{set.Label}: {text(measure(set))}</title></line>
+                """);
+        });
+        return $"""
+            <figure><figcaption>{title}</figcaption><svg height="{Bottom + 24}" role="img" aria-label="{title}">
+            {axis.Draw(Bottom)}<line class="grid" x1="0" x2="100%" y1="{Top}" y2="{Top}"/>
+            <text x="0" y="{Top - 6}">{text(most)}</text>{bars}</svg></figure>
+            """;
+    }
+
+    private static string Size(long bytes) => ByteSize.ToText(bytes);
+
+    private static string Duration(long ticks) => Ages.Text(TimeSpan.FromTicks(ticks));
+
+    private static Html[] Row(PgBackRestBackup set) =>
+    [
+        $"<code>{set.Label}</code> {Html.If(set.HasPageErrors is true, Tone.Bad.Tag("Page errors"))}",
+        $"{set.Type.ToString()}",
+        $"{set.Repository}",
+        $"{set.StoppedAt}",
+        Html.Whole(Ages.Text(set.Duration)),
+        Html.Whole(Size(set.RepositoryBackupSize)),
+        Html.Whole(Size(set.DatabaseSize)),
+    ];
+}

@@ -1,0 +1,74 @@
+using ZabbixDR.Engine.Checks;
+
+namespace ZabbixDR.Engine.Evidence.Report;
+
+/// <summary>The verdict, what to fix first, and all results.</summary>
+internal static class ChecksSection
+{
+    public static Html Verdict(DrReadinessSummary summary)
+    {
+        var (tone, word, meaning) = summary.Verdict switch
+        {
+            DrReadinessVerdict.Ready => (Tone.Good, "Ready", "The deployment could be recovered now."),
+            DrReadinessVerdict.ReadyWithWarnings => (
+                Tone.Warning,
+                "Ready, with warnings",
+                "A recovery would work, but it may take longer, lose more or need manual work."),
+            DrReadinessVerdict.NotReady => (
+                Tone.Bad, "Not ready", "A recovery would not work, or the next failure would prevent it."),
+            _ => (Tone.Unknown, "Not known", "Not all checks could be done, so nobody knows if a recovery would work."),
+        };
+        var missing = ReadinessChecks.Ids.Except(summary.Checks.Select(check => check.Id)).ToList();
+        if (missing.Count > 0 && summary.IsReady)
+        {
+            (tone, word, meaning) = (Tone.Unknown, "Partly checked", "The checks that ran found no failure.");
+        }
+
+        (int Count, string Name)[] counts =
+        [
+            (summary.FailCount, "failed"), (summary.ErrorCount, "not known"), (summary.WarnCount, "with a warning"),
+            (summary.AcceptedCount, "accepted"), (summary.PassCount, "passed"), (summary.SkippedCount, "skipped"),
+        ];
+        var results = string.Join(", ", counts.Where(one => one.Count > 0).Select(one => $"{one.Count} {one.Name}"));
+        return $"""
+            <div class="verdict {tone.Class}"><strong>{tone.Sign} {word}</strong>
+            <p>{meaning} Results: {results}.</p>
+            {Html.If(missing.Count > 0, $"<p><small>Not checked: {string.Join(", ", missing)}.</small></p>")}</div>
+            """;
+    }
+
+    /// <summary>The findings in their order. The same one on several nodes stands once.</summary>
+    public static Html Findings(IEnumerable<DrCheck> findings)
+    {
+        var groups = findings.GroupBy(one => (one.Id, one.Status, one.Finding, one.Remediation, one.AcceptedReason));
+        return $"<ol class=\"findings\">{groups.Select(same => Finding([.. same]))}</ol>";
+    }
+
+    public static Html All(DrReadinessSummary summary) => Html.Table(
+        ["Status", "Check", "Node", "Finding"],
+        summary.Checks.Select(Html[] (check) =>
+        [
+            $"{Tone.Tag(check.Status)}{Html.If(check.IsAccepted, $" <small>accepted</small>")}",
+            $"<code>{check.Id}</code>",
+            $"<span class=\"id\">{check.Node}</span>",
+            $"{check.Finding}",
+        ]));
+
+    private static Html Finding(List<DrCheck> same)
+    {
+        var check = same[0];
+        var nodes = string.Join(", ", same.Select(one => one.Node).OfType<string>());
+        var acceptance = Html.Of($"""
+            <p><b>{(check.IsAccepted ? "Accepted" : "Was accepted")} until {check.AcceptedUntil ?? default}:</b>
+            {check.AcceptedReason}</p>
+            """);
+        return $"""
+            <li class="finding {Tone.Of(check.Status).Class}">
+            <p>{Tone.Tag(check.Status)} <b><code>{check.Id}</code></b> <small>{nodes}</small></p>
+            <p class="text">{check.Finding}</p>
+            {Html.If(check.Remediation is not null, $"<p class=\"text\"><b>What to do:</b> {check.Remediation}</p>")}
+            {Html.If(check.CausedBy is not null, $"<p><small>Fix <code>{check.CausedBy}</code> first.</small></p>")}
+            {Html.If(check.AcceptedUntil is not null, acceptance)}</li>
+            """;
+    }
+}

@@ -1,0 +1,66 @@
+using System.Text;
+using ZabbixDR.Engine.Checks;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Files;
+
+namespace ZabbixDR.Engine.Evidence.Report;
+
+/// <summary>Writes the report on a deployment's readiness.</summary>
+public static class ExportReport
+{
+    /// <summary>Reads the deployment, and writes the file.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="path">The absolute path of the file. Its directory is created if it does not exist.</param>
+    /// <param name="replace">Whether to replace an existing file.</param>
+    /// <param name="checks">The results of the readiness checks; null to run them.</param>
+    /// <param name="cancellation">Cancels the reading.</param>
+    /// <exception cref="DrException"><c>ReportPathTaken</c>, and those of the file system.</exception>
+    public static async Task<FileInfo> RunAsync(
+        DeploymentSession deployment,
+        string path,
+        bool replace,
+        IReadOnlyList<DrCheck>? checks,
+        CancellationToken cancellation)
+    {
+        ArgumentNullException.ThrowIfNull(deployment);
+        if (Directory.Exists(path) || Path.EndsInDirectorySeparator(path))
+        {
+            throw ReportPathTaken(path, "it is a directory", "Name a file, such as report.html.");
+        }
+
+        if (!replace && File.Exists(path))
+        {
+            throw ReportPathTaken(path, "the file exists", "Name another file, or replace it with -Force.");
+        }
+
+        // Not beside the other reads: they would slow the checks, which have a time limit.
+        checks ??= await CheckAsync(deployment, cancellation).ConfigureAwait(false);
+        var facts = await ReportFacts.ReadAsync(deployment, checks, cancellation).ConfigureAwait(false);
+        try
+        {
+            var file = new FileInfo(path);
+            file.Directory?.Create();
+            WholeFile.Write(path, Encoding.UTF8.GetBytes(ReportPage.Of(facts)), replace);
+            return file;
+        }
+        catch (Exception error) when (FileErrors.Knows(error))
+        {
+            throw FileErrors.From("Writing the report", path, error);
+        }
+    }
+
+    private static async Task<List<DrCheck>> CheckAsync(DeploymentSession deployment, CancellationToken cancellation)
+    {
+        var results = new List<DrCheck>();
+        await foreach (var check in CheckRun.ReadinessAsync(deployment, cancellation).ConfigureAwait(false))
+        {
+            results.Add(check);
+        }
+
+        return results;
+    }
+
+    /// <error>The path of the report is a directory, or a file that exists while -Force is missing.</error>
+    private static DrException ReportPathTaken(string path, string finding, string remedy) =>
+        DrException.Of(DrErrorKind.Precondition, null, $"Writing the report to {path}", finding, remedy);
+}

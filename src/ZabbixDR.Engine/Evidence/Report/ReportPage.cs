@@ -1,0 +1,46 @@
+using ZabbixDR.Engine.Checks;
+
+namespace ZabbixDR.Engine.Evidence.Report;
+
+/// <summary>The report as one page. It has no script, and its policy forbids the browser to load anything.</summary>
+internal static class ReportPage
+{
+    public static string Of(ReportFacts facts)
+    {
+        var summary = ReadinessSummary.Of(facts.Checks);
+        var version = typeof(ReportPage).Assembly.GetName().Version?.ToString(3);
+        Html?[] sections =
+        [
+            Html.If(summary.Findings.Count > 0, Section("Fix first", ChecksSection.Findings(summary.Findings))),
+            Html.If(summary.Accepted.Count > 0, Section("Accepted findings", ChecksSection.Findings(summary.Accepted))),
+            Section("Sites", SitesSection.Of(facts)),
+            Section("Recovery windows", WindowsSection.Of(facts)),
+            Section("Backups", BackupsSection.Of(facts)),
+            Section("Recovery objectives", ObjectivesSection.Of(facts)),
+            Section("Restore drills", RunsSection.Drills(facts)),
+            Section("Recoveries", RunsSection.Runs(facts)),
+            Section("All checks", ChecksSection.All(summary)),
+        ];
+        return Html.Of($"""
+            <!doctype html>
+            <html lang="en">
+            <head>
+            <meta charset="utf-8">
+            <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <title>{facts.Topology.Name}: disaster recovery report</title>
+            <style>
+            {Html.Embedded("report.css")}</style>
+            </head>
+            <body>
+            <header><h1>{facts.Topology.Name}: disaster recovery report</h1>
+            <p>{facts.At} UTC, by ZabbixDR {version}. All times are in UTC.</p></header>
+            {ChecksSection.Verdict(summary)}
+            {sections}</body>
+            </html>
+
+            """).ToString();
+    }
+
+    private static Html Section(string heading, Html content) => $"<section><h2>{heading}</h2>\n{content}</section>";
+}

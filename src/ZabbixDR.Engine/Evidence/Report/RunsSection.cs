@@ -1,0 +1,69 @@
+using ZabbixDR.Engine.Recovery.Copy.Drill;
+
+namespace ZabbixDR.Engine.Evidence.Report;
+
+/// <summary>The last restore drills and recoveries.</summary>
+internal static class RunsSection
+{
+    private const int MostListed = 10;
+
+    public static Html Drills(ReportFacts facts)
+    {
+        var drills = facts.Drills.OrderByDescending(one => one.Drill.StartedAt).Select(one => Row(one.Node, one.Drill));
+        var table = Html.Table(["Result", "Started", "Node", "Backup", "Target", "Took"], drills);
+        var failed = facts.Status.Value?.FailedJobs.Where(job => job.Job == DrScheduledJob.RestoreDrill) ?? [];
+        var isNone = facts.Drills.Count == 0 && facts.DrillsUnread.Count == 0;
+        return $"""
+            {Html.If(facts.Drills.Count > 0, $"<p>The last restore drill that passed on each node.</p>{table}")}
+            {Html.If(isNone, $"<p class=\"note warn\">No restore drill has passed yet. Run Invoke-PgRestoreDrill.</p>")}
+            {failed.Select(Failure)}{Tone.Unread(facts.DrillsUnread)}
+            """;
+    }
+
+    public static Html Runs(ReportFacts facts)
+    {
+        // One that waits for its operator is never cut off.
+        var listed = facts.Runs
+            .Where((run, at) => at < MostListed || run.Status is DrRunStatus.Failed or DrRunStatus.Unfinished).ToList();
+        var table = Html.Table(["Result", "Started", "Recovery", "Steps", "Took", "By"], listed.Select(Row));
+        return $"""
+            {Html.If(listed.Count > 0, table)}
+            {Html.If(facts.Runs.Count > listed.Count, $"<p>{listed.Count} of {facts.Runs.Count} runs.</p>")}
+            {Html.If(listed.Count == 0 && facts.RunsUnread.Count == 0, $"<p>No recovery has run.</p>")}
+            {Tone.Unread(facts.RunsUnread)}
+            """;
+    }
+
+    private static Html Failure(DrSchedule job) =>
+        $"<p class=\"note bad\"><b>The last scheduled drill did not pass.</b> {job.Message}</p>";
+
+    private static Html[] Row(string node, ProvenRestore drill) =>
+    [
+        Tone.Good.Tag("Passed"),
+        $"{drill.StartedAt}",
+        $"<span class=\"id\">{node}</span>",
+        $"<code>{drill.Set}</code>",
+        $"{drill.Target}",
+        Html.Whole(Ages.Text(drill.Elapsed)),
+    ];
+
+    private static Html[] Row(DrRun run)
+    {
+        var tone = run.Status switch
+        {
+            DrRunStatus.Succeeded => Tone.Good,
+            DrRunStatus.Failed => Tone.Bad,
+            DrRunStatus.Unfinished => Tone.Warning,
+            _ => Tone.Plain,
+        };
+        return
+        [
+            tone.Tag($"{run.Status}"),
+            $"{run.StartedAt}",
+            $"{run.Title}<br><small><code>{run.Id}</code></small>",
+            Html.Whole($"{run.Done} of {run.Steps.Count}"),
+            Html.Whole(run.Elapsed is { } elapsed ? Ages.Text(elapsed) : "not ended"),
+            $"{run.Operator}",
+        ];
+    }
+}

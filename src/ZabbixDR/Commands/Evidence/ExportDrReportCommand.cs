@@ -1,0 +1,83 @@
+using System.Management.Automation;
+using ZabbixDR.Engine.Evidence.Report;
+using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
+
+namespace ZabbixDR.Commands.Evidence;
+
+/// <summary>Writes a report on the readiness of the deployment, as one HTML page to hand over.</summary>
+/// <remarks>
+/// <para>The page has the verdict of Test-DrReadiness, what to fix first, a picture of the sites, the recovery windows
+/// with their gaps, size and duration of the backups, RPO and RTO beside their objectives, and the last restore drills
+/// and recoveries. What cannot be read is marked as not known, with the reason.</para>
+/// <para>The page needs no other file and has no script. It suits a phone and a printer. It has no secret, but it names
+/// hosts, addresses and weak points. The command changes nothing on the nodes, and succeeds whatever the verdict
+/// is.</para>
+/// </remarks>
+/// <example>
+/// <code>Export-DrReport ./report.html</code>
+/// <para>Runs all readiness checks, and writes the report.</para>
+/// </example>
+/// <example>
+/// <code>
+/// $readiness = Test-DrReadiness -Summary
+/// $readiness | Export-DrReport /srv/share/zabbix.html -Force
+/// </code>
+/// <para>Replaces an older report, with results that the script has already.</para>
+/// </example>
+/// <seealso cref="Checks.TestDrReadinessCommand"/>
+/// <seealso cref="GetDrRecoveryObjectiveCommand"/>
+/// <seealso cref="ExportDrRunbookCommand"/>
+[Cmdlet(
+    VerbsData.Export, "DrReport",
+    SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low, DefaultParameterSetName = "Run")]
+[OutputType(typeof(FileInfo))]
+public sealed class ExportDrReportCommand : DeploymentCmdlet
+{
+    private List<DrCheck>? _checks;
+
+    /// <summary>Path of the HTML file. Its directory is created if it does not exist.</summary>
+    [Parameter(Mandatory = true, Position = 0)]
+    [ValidateNotNullOrEmpty]
+    public string Path { get; set; } = "";
+
+    /// <summary>
+    /// Results of Test-DrReadiness. If checks are missing, the report names them and does not say Ready. Default: the
+    /// command runs all checks.
+    /// </summary>
+    [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = "Check")]
+    [Deserialized(typeof(DrCheck))]
+    [ValidateNotNullOrEmpty]
+    public DrCheck[]? InputObject { get; set; }
+
+    /// <summary>The summary of Test-DrReadiness, in place of its results.</summary>
+    [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = "Summary")]
+    [ValidateNotNull]
+    public DrReadinessSummary? Summary { get; set; }
+
+    /// <summary>Replaces an existing file.</summary>
+    [Parameter]
+    public SwitchParameter Force { get; set; }
+
+    /// <inheritdoc/>
+    protected override Task ProcessAsync(CancellationToken cancellation)
+    {
+        if ((Summary?.Checks ?? InputObject) is { } given)
+        {
+            (_checks ??= []).AddRange(given);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
+    protected override async Task EndAsync(CancellationToken cancellation)
+    {
+        var path = FileSystemPath(Path);
+        if (Ask(() => ShouldProcess(path, "Write report")))
+        {
+            using var progress = Progress("Reading the deployment");
+            WriteObject(await ExportReport.RunAsync(Deployment, path, Force, _checks, cancellation));
+        }
+    }
+}

@@ -1,0 +1,84 @@
+using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Evidence.Report;
+using static ZabbixDR.Engine.Tests.Evidence.ReportExample;
+
+namespace ZabbixDR.Engine.Tests.Evidence;
+
+public sealed partial class ReportTests
+{
+    [Fact]
+    public void The_verdict_is_Ready_only_if_all_checks_ran()
+    {
+        Assert.Contains("✓ Ready The deployment could be recovered now.", Text(Passing), StringComparison.Ordinal);
+
+        var part = Text(Passing with { Checks = [.. Passing.Checks.Where(check => check.Id != "backup.age")] });
+
+        Assert.DoesNotContain("Ready", part, StringComparison.Ordinal);
+        Assert.Contains("Not checked: backup.age.", part, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_same_finding_of_two_nodes_stands_once_and_an_accepted_one_apart()
+    {
+        var text = Text(With("X"));
+
+        Assert.Contains("Not ready", text, StringComparison.Ordinal);
+        Assert.Contains(
+            "Fix first ✕ Fail stanza.wal pg-a, pg-b X What to do: X Accepted findings ✕ Fail node.room",
+            text,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void What_could_not_be_read_is_not_called_missing()
+    {
+        string[] claims =
+            ["There is no backup", "no time to which", "No restore drill has passed", "No recovery has run"];
+        var unread = Text(Passing with { RepositoriesUnread = ["hung"], DrillsUnread = ["off"], RunsUnread = ["off"] });
+
+        Assert.All(claims, claim => Assert.Contains(claim, Text(Passing), StringComparison.Ordinal));
+        Assert.All(claims, claim => Assert.DoesNotContain(claim, unread, StringComparison.Ordinal));
+        Assert.Contains("Backups Not known. hung", unread, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_gap_lies_between_windows_and_names_its_segment()
+    {
+        var facts = With("X");
+
+        Assert.Equal([new PgTimeRange(Now.AddDays(-9), Now.AddDays(-8.3))], WindowsSection.Gaps(facts.Windows, Now));
+        Assert.Contains("WAL segment 0000000100000002000000A1 is missing", Text(facts), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_time_since_the_last_window_is_a_gap_unless_that_still_grows()
+    {
+        var stray = Window(-2, 0) with { Branch = PgTimelineBranch.Stray };
+        var left = Window(-4, -3) with { Branch = PgTimelineBranch.Left };
+
+        Assert.Equal([new PgTimeRange(Now.AddDays(-1), Now)], WindowsSection.Gaps([Window(-5, -1), left, stray], Now));
+        Assert.Empty(WindowsSection.Gaps([Window(-5, -1) with { IsCurrent = true }, left], Now));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(7)]
+    [InlineData(95)]
+    [InlineData(86_400)]
+    [InlineData(30 * 86_400)]
+    [InlineData(3_000 * 86_400)]
+    public void A_time_axis_of_any_length_has_a_few_labels(int seconds)
+    {
+        var axis = new TimeAxis([Now.AddSeconds(-seconds), Now]);
+
+        Assert.InRange(axis.Draw(10).ToString().Split("<text").Length - 1, 1, 4);
+        Assert.InRange(axis.At(Now.AddSeconds(-seconds)), 0, axis.At(Now));
+        Assert.InRange(axis.At(Now), 90, 100);
+    }
+
+    private static string Text(ReportFacts facts) =>
+        System.Net.WebUtility.HtmlDecode(Markup().Replace(ReportPage.Of(facts), " "));
+
+    [GeneratedRegex(@"(\s|<[^>]*>)+")]
+    private static partial Regex Markup();
+}
