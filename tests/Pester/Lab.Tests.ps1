@@ -51,7 +51,7 @@ Describe 'The lab' -ForEach @{ Topology = $topology } {
         $log = $log -replace "`e\[[\d;?]*[a-zA-Z]"
         $log | Where-Object Length -gt $Columns | Should -BeNullOrEmpty
         $log -match '…' | Should -BeNullOrEmpty -Because 'nothing is cut'
-        foreach ($header in 'Name +Site +Roles', 'Member +Site +Role', 'Label +Type +Stopped', 'Name +Status +Address', '(NOT )?READY') {
+        foreach ($header in 'Name +Site +Roles', 'Member +Site +Role', 'Label +Type +Stopped', 'Name +Status +Address', 'Verdict +:') {
             $log -match "^ *$header" | Should -Not -BeNullOrEmpty
         }
     }

@@ -23,10 +23,21 @@ public sealed partial class ReportTests
         var text = Text(With("X"));
 
         Assert.Contains("Not ready", text, StringComparison.Ordinal);
-        Assert.Contains(
-            "Fix first ✕ Fail stanza.wal pg-a, pg-b X What to do: X Accepted findings ✕ Fail node.room",
-            text,
-            StringComparison.Ordinal);
+        Assert.Contains("Fix first ✕ Fail stanza.wal pg-a, pg-b X What to do: X Sites", text, StringComparison.Ordinal);
+        Assert.Contains("Accepted findings ✕ Fail node.room", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(CheckStatus.Warn, 3)]
+    [InlineData(CheckStatus.Error, 5)]
+    [InlineData(CheckStatus.Fail, 5)]
+    public void Only_warnings_are_put_behind_the_pictures(CheckStatus status, int atTop)
+    {
+        var findings = Passing.Checks.Take(5).Select(one => one with { Status = status, Finding = $"broken {one.Id}" });
+
+        var top = Text(Passing with { Checks = [.. findings] }).Split(" Sites ")[0];
+
+        Assert.Equal(atTop, top.Split("broken").Length - 1);
     }
 
     [Fact]

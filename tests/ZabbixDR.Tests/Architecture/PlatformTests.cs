@@ -9,7 +9,7 @@ public sealed class PlatformTests
     [
         "AppendedLine", "ArchiveReader", "ConfigurationArchiveFile", "ConfigurationArchives", "ConfigurationRetention",
         "CopyConfigurationBackup", "CopyEtcdSnapshot", "CopySeed", "DiscoverPatroni", "DiscoveredDeployment",
-        "DraftDefaults", "DurableFile", "EtcdRestorePlan", "EtcdSnapshotCopies", "ExportRunbook",
+        "DraftDefaults", "DurableFile", "EtcdRestorePlan", "EtcdSnapshotCopies", "ExportReport", "ExportRunbook",
         "FetchConfigurationBackup", "FetchFile", "FilePattern", "JobTrial", "KeptConfigurationBackups", "LocalFiles",
         "LostFile", "ModuleRun", "NamedPath", "NamelessFile", "NewestArchive", "PlaceholderDraft", "PrepareFiles",
         "PutPatroniConfiguration", "RebuildPossible", "RelayedSocket", "RemoveConfigurationBackup", "RunbookCurrent",

@@ -37,12 +37,15 @@ internal static class ChecksSection
             """;
     }
 
-    /// <summary>The findings in their order. The same one on several nodes stands once.</summary>
-    public static Html Findings(IEnumerable<DrCheck> findings)
-    {
-        var groups = findings.GroupBy(one => (one.Id, one.Status, one.Finding, one.Remediation, one.AcceptedReason));
-        return $"<ol class=\"findings\">{groups.Select(same => Finding([.. same]))}</ol>";
-    }
+    /// <summary>The findings in their order. The same words of several checks or nodes stand once.</summary>
+    public static List<List<DrCheck>> Merged(IEnumerable<DrCheck> findings) =>
+    [
+        .. findings.GroupBy(one => (one.Status, one.Finding, one.Remediation, one.AcceptedReason, one.AcceptedUntil))
+            .Select(same => same.ToList()),
+    ];
+
+    public static Html Findings(IEnumerable<List<DrCheck>> merged) =>
+        $"<ol class=\"findings\">{merged.Select(Finding)}</ol>";
 
     public static Html All(DrReadinessSummary summary) => Html.Table(
         ["Status", "Check", "Node", "Finding"],
@@ -57,14 +60,15 @@ internal static class ChecksSection
     private static Html Finding(List<DrCheck> same)
     {
         var check = same[0];
-        var nodes = string.Join(", ", same.Select(one => one.Node).OfType<string>());
+        var nodes = string.Join(", ", same.Select(one => one.Node).OfType<string>().Distinct());
+        var ids = string.Join(", ", same.Select(one => one.Id).Distinct());
         var acceptance = Html.Of($"""
             <p><b>{(check.IsAccepted ? "Accepted" : "Was accepted")} until {check.AcceptedUntil ?? default}:</b>
             {check.AcceptedReason}</p>
             """);
         return $"""
             <li class="finding {Tone.Of(check.Status).Class}">
-            <p>{Tone.Tag(check.Status)} <b><code>{check.Id}</code></b> <small>{nodes}</small></p>
+            <p>{Tone.Tag(check.Status)} <code><b>{ids}</b></code> <small>{nodes}</small></p>
             <p class="text">{check.Finding}</p>
             {Html.If(check.Remediation is not null, $"<p class=\"text\"><b>What to do:</b> {check.Remediation}</p>")}
             {Html.If(check.CausedBy is not null, $"<p><small>Fix <code>{check.CausedBy}</code> first.</small></p>")}

@@ -5,20 +5,26 @@ namespace ZabbixDR.Engine.Evidence.Report;
 /// <summary>The report as one page. It has no script, and its policy forbids the browser to load anything.</summary>
 internal static class ReportPage
 {
+    // All failures stand at the top. Warnings fill that list up to this length, and the others follow the pictures.
+    private const int LeastAtTop = 3;
+
     public static string Of(ReportFacts facts)
     {
         var summary = ReadinessSummary.Of(facts.Checks);
+        var findings = ChecksSection.Merged(summary.Findings);
+        var first = Math.Max(LeastAtTop, findings.Count(same => same[0].Status != CheckStatus.Warn));
         var version = typeof(ReportPage).Assembly.GetName().Version?.ToString(3);
         Html?[] sections =
         [
-            Html.If(summary.Findings.Count > 0, Section("Fix first", ChecksSection.Findings(summary.Findings))),
-            Html.If(summary.Accepted.Count > 0, Section("Accepted findings", ChecksSection.Findings(summary.Accepted))),
+            Findings("Fix first", [.. findings.Take(first)]),
             Section("Sites", SitesSection.Of(facts)),
             Section("Recovery windows", WindowsSection.Of(facts)),
             Section("Backups", BackupsSection.Of(facts)),
             Section("Recovery objectives", ObjectivesSection.Of(facts)),
             Section("Restore drills", RunsSection.Drills(facts)),
             Section("Recoveries", RunsSection.Runs(facts)),
+            Findings("More to fix", [.. findings.Skip(first)]),
+            Findings("Accepted findings", ChecksSection.Merged(summary.Accepted)),
             Section("All checks", ChecksSection.All(summary)),
         ];
         return Html.Of($"""
@@ -41,6 +47,9 @@ internal static class ReportPage
 
             """).ToString();
     }
+
+    private static Html? Findings(string heading, List<List<DrCheck>> merged) =>
+        Html.If(merged.Count > 0, Section(heading, ChecksSection.Findings(merged)));
 
     private static Html Section(string heading, Html content) => $"<section><h2>{heading}</h2>\n{content}</section>";
 }
