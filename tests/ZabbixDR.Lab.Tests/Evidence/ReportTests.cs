@@ -15,7 +15,7 @@ public sealed class ReportTests(LabFixture fixture) : IDisposable
     {
         var canaries = await Canaries.OfAsync(fixture.Lab);
         var path = Path.Combine(_folder, "new", "report [1].html");
-        var backup = fixture.Session.Run("Invoke-PgBackRestBackup -Type Incr").Require().As<PgBackRestBackup>().First();
+        var backup = fixture.Session.Run("Invoke-PgBackRestBackup -Type Incr").Require().As<PgBackRestBackup>()[0];
 
         var file = Assert.Single(fixture.Session.Run("param($p) Export-DrReport $p", path).Require().As<FileInfo>());
 

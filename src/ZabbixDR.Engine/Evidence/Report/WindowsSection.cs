@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.PgBackRest.Wal;
+
 namespace ZabbixDR.Engine.Evidence.Report;
 
 /// <summary>The recovery windows of each repository on a time axis, with the gaps between them.</summary>
@@ -74,7 +76,7 @@ internal static class WindowsSection
             """;
 
         Html Dot(PgBackRestBackup set, int y) => $"""
-            <circle class="set" cx="{axis.At(set.StoppedAt)}%" cy="{y + 10}"
+            <circle class="set" cx="{axis.At(RecoverySpan.SurelyStopped(set))}%" cy="{y + 10}"
             r="{(set.Type == PgBackRestBackupType.Full ? 5 : 2.5)}"><title>{set.Label}</title></circle>
             """;
     }

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.PointInTime.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
