@@ -50,17 +50,20 @@ internal sealed class Edge(TwoSiteLab lab)
         await phases.RunAsync("edge of both sites", async () =>
         {
             await SystemctlAsync("start", cancellation);
-            await Task.WhenAll(Hosts.Select(host => Wait.UntilAsync(
-                $"the load balancer of {host.Name} to know the primary",
-                TimeSpan.FromMinutes(1),
-                async stop => (await lab.ExecAsync(host.Name, ["sh", "-c", AskThroughBalancer], cancellation: stop))
-                    .Succeeded ? null : "it leads to others too",
-                cancellation)));
+            await Task.WhenAll(Hosts.Select(host => WaitForBalancerAsync(host.Name, cancellation)));
         });
         File.Copy(
             LabHome.Description($"operator/{Hook}"), Path.Combine(lab.OperatorFolder, Hook), overwrite: true);
         return await WriteTopologyAsync(cancellation);
     }
+
+    /// <summary>Waits until the load balancer of a host leads only to the primary.</summary>
+    public Task WaitForBalancerAsync(string host, CancellationToken cancellation) => Wait.UntilAsync(
+        $"the load balancer of {host} to know the primary",
+        TimeSpan.FromMinutes(1),
+        async stop => (await lab.ExecAsync(host, ["sh", "-c", AskThroughBalancer], cancellation: stop))
+            .Succeeded ? null : "it leads to others too",
+        cancellation);
 
     public Task StopAsync(CancellationToken cancellation) => SystemctlAsync("stop", cancellation);
 

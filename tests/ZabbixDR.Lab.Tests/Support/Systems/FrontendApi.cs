@@ -49,7 +49,11 @@ internal sealed class FrontendApi(TwoSiteLab lab)
 
     private static readonly object[] s_linuxServers = [new { groupid = "2" }];
 
-    public Task StartAsync() => lab.ExecCheckedAsync(Host, "sh", "-c", $"systemctl start {Units}");
+    public async Task StartAsync()
+    {
+        await lab.ExecCheckedAsync(Host, "sh", "-c", $"systemctl start {Units}");
+        await lab.Edge.WaitForBalancerAsync(Host, default);
+    }
 
     public Task StopAsync() => lab.ExecCheckedAsync(Host, "sh", "-c", $"systemctl stop {Units}");
 
