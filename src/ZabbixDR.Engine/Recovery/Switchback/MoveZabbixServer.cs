@@ -3,10 +3,10 @@ using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Topology;
-using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Switchback;
 
@@ -20,7 +20,7 @@ internal sealed record MoveZabbixServer : RunStep
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_stopped = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
-    private ILookup<string?, INode>? _hostsByName;
+    private ZabbixHosts? _hosts;
 
     public required string Site { get; init; }
 
@@ -109,23 +109,10 @@ internal sealed record MoveZabbixServer : RunStep
     // While the primary moves, nobody can be asked.
     private async Task<IReadOnlyList<ZabbixHaNode>> ReadAsync(CancellationToken cancellation)
     {
-        _hostsByName ??= await ReadNamesAsync(cancellation).ConfigureAwait(false);
+        var reached = Deployment.Nodes.With(NodeRole.ZabbixServer).Where(host => RunNodes.IsReached(host.Name));
+        _hosts ??= await ZabbixHosts.ReadAsync(Deployment, reached, cancellation).ConfigureAwait(false);
         var asking = () => ReadZabbixHaNodes.RunAsync(Deployment, cancellation);
         return (await DrException.TryAsync(asking).ConfigureAwait(false)).Value?.Nodes ?? [];
-    }
-
-    private async Task<ILookup<string?, INode>> ReadNamesAsync(CancellationToken cancellation)
-    {
-        var hosts = Deployment.Nodes.With(NodeRole.ZabbixServer).Where(host => RunNodes.IsReached(host.Name)).ToList();
-        var names = await Task.WhenAll(hosts.Select(NameOnAsync)).ConfigureAwait(false);
-        return names.Zip(hosts).ToLookup(pair => pair.First, pair => pair.Second);
-
-        async Task<string?> NameOnAsync(INode host)
-        {
-            var layout = await NodePlatform.ReadAsync(host, cancellation).ConfigureAwait(false);
-            var path = new NodePaths(Deployment.Topology, layout).ZabbixServerConfigFile;
-            return (await ZabbixServerFile.ReadAsync(host, path, cancellation).ConfigureAwait(false))?.HaName;
-        }
     }
 
     // A load balancer may need longer to find the new primary. After the failover delay, the server counts as lost.
@@ -142,11 +129,7 @@ internal sealed record MoveZabbixServer : RunStep
 
     private bool IsHere(ZabbixHaNode node) => HostOf(node)?.Definition.Site == Site;
 
-    // NodeAddress is what frontends connect to, and need not be the address in the topology.
-    private INode? HostOf(ZabbixHaNode node) => _hostsByName![node.Name].ToList() is [var named]
-        ? named
-        : Deployment.Nodes.With(NodeRole.ZabbixServer)
-            .FirstOrDefault(host => node.RunsOn(host.Name, host.Definition.Address));
+    private INode? HostOf(ZabbixHaNode node) => _hosts!.Of(node);
 
     private static string NameOf(ZabbixHaNode node) => node.Name.Length == 0 ? node.Address : node.Name;
 }
