@@ -82,6 +82,7 @@
         'Restore-EtcdSnapshot'
         'Restore-PgPointInTime'
         'Restore-PgTable'
+        'Restore-ZabbixHistory'
         'Restore-ZabbixHost'
         'Resume-DrRun'
         'Resume-PatroniCluster'

@@ -38,12 +38,16 @@ internal static class Psql
     {
         var known = s_settings.Where(one => one.Since == 0 || postgres.Version >= one.Since).Select(one => one.Setting);
         return $"dbname='{Escape(database)}' options='{Escape(SessionSettings.With(known))}'";
-
-        static string Escape(string value) =>
-            value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("'", "\\'", StringComparison.Ordinal);
     }
+
+    /// <summary>The connection string for the topology's database, with the server's socket.</summary>
+    public static string Address(PostgresSettings postgres) =>
+        $"host='{Escape(postgres.SocketDirectory)}' port={postgres.Port} {Connection(postgres, postgres.Database)}";
 
     /// <summary>The psql command, as the user that owns the server.</summary>
     public static ChangingCommand Command(string user, params IEnumerable<string> arguments) =>
         new("psql", [.. arguments]) { User = user };
+
+    private static string Escape(string value) =>
+        value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("'", "\\'", StringComparison.Ordinal);
 }

@@ -81,6 +81,17 @@ internal sealed record StandaloneServer(
     /// <summary>The socket folder of a run's server.</summary>
     public static string FolderOf(string run) => $"/var/lib/zabbixdr/server-{run}";
 
+    /// <summary>Runs <see cref="FolderCommand"/>.</summary>
+    public Task MakeFolderAsync(IChangingNode node, CancellationToken cancellation)
+    {
+        var makeFolder = new ChangingCommand(FolderCommand[0], [.. FolderCommand.Skip(1)])
+        {
+            User = "root",
+            Title = $"the creation of {Folder}",
+        };
+        return node.RunAsync(makeFolder, cancellation);
+    }
+
     /// <summary>Starts the server if it does not run.</summary>
     /// <exception cref="DrException">Those of <see cref="NodeUnits.StartAsync"/>.</exception>
     public async Task StartAsync(IChangingNode node, CancellationToken cancellation)
@@ -91,12 +102,7 @@ internal sealed record StandaloneServer(
             return;
         }
 
-        var makeFolder = new ChangingCommand(FolderCommand[0], [.. FolderCommand.Skip(1)])
-        {
-            User = "root",
-            Title = $"the creation of {Folder}",
-        };
-        await node.RunAsync(makeFolder, cancellation).ConfigureAwait(false);
+        await MakeFolderAsync(node, cancellation).ConfigureAwait(false);
         if (reading.State != UnitState.Absent)
         {
             await NodeUnits.ForgetAsync(node, Unit, cancellation).ConfigureAwait(false);

@@ -8,6 +8,7 @@ internal static class StandaloneSettings
 {
     private const int FirstWithKeepSize = 13;
     private const int FirstWithArchiveLibrary = 15;
+    private const int FirstWithoutTriggerFile = 16;
 
     // Only the log says why a recovery has stopped. Times in its messages follow TimeZone, not log_timezone.
     private static readonly string[] s_log =
@@ -55,6 +56,20 @@ internal static class StandaloneSettings
     /// </summary>
     public static IReadOnlyList<string> ForDrill { get; } =
         ["archive_mode=off", "max_worker_processes=0", "max_prepared_transactions=1000", .. Beside];
+
+    /// <summary>
+    /// For a standby on kept data, which is only read. It has no source of WAL, and nothing can promote it. It removes
+    /// no WAL: some may not be archived.
+    /// </summary>
+    public static IEnumerable<string> ForKeptData(PostgresSettings postgres) =>
+    [
+        "hot_standby=on", "archive_mode=off", "restore_command=", "primary_conninfo=",
+        "recovery_target_timeline=current", "recovery_target_action=pause", "recovery_target=",
+        "recovery_target_time=", "recovery_target_xid=", "recovery_target_lsn=", "recovery_target_name=",
+        postgres.Version >= FirstWithKeepSize ? "wal_keep_size=100000000" : "wal_keep_segments=10000000",
+        .. postgres.Version < FirstWithoutTriggerFile ? ["promote_trigger_file="] : Array.Empty<string>(),
+        .. Beside,
+    ];
 
     /// <summary>For a server that no standby follows: it keeps no WAL for one.</summary>
     public static string KeepsNoWal(PostgresSettings postgres) =>

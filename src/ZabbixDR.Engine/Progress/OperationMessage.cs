@@ -7,4 +7,11 @@ public sealed record OperationMessage(bool IsWarning, string Text)
 {
     /// <summary>The text, cleaned by <see cref="SafeText"/>.</summary>
     public string Text { get; init; } = SafeText.Of(Text);
+
+    /// <summary>The progress that the message tells; null for a message of another kind.</summary>
+    public OperationProgress? Progress { get; private init; }
+
+    /// <summary>A message that tells the progress of a long step.</summary>
+    public static OperationMessage Of(OperationProgress progress) =>
+        new(IsWarning: false, progress.Status) { Progress = progress };
 }

@@ -50,6 +50,12 @@ public sealed record PgPointInTimeRestore : DrRun
     /// <summary>The directory with the old data on <see cref="Node"/>; null if it was overwritten.</summary>
     public required string? KeptData { get; init; }
 
+    /// <summary>What -KeepHistory has carried over; null without it, and if that failed.</summary>
+    public ZabbixHistoryRestore? History { get; init; }
+
+    /// <summary>Why -KeepHistory failed; null if it did not.</summary>
+    public string? HistoryFailure { get; init; }
+
     /// <summary>The run alone, as Get-DrRun returns it.</summary>
     public required DrRun Run { get; init; }
 }

@@ -180,7 +180,8 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     protected PipelineProgress Progress(string activity) => new(this, activity);
 
     /// <summary>Creates a sink for the messages of tools on the nodes.</summary>
-    protected PipelineMessages Messages() => new(this);
+    /// <param name="progress">The bar for messages that tell progress; null for none.</param>
+    protected PipelineMessages Messages(PipelineProgress? progress = null) => new(this, progress);
 
     /// <summary>
     /// Writes a message that is neither an object nor a warning. The host shows it, and <c>6></c> redirects it.

@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Documents;
+using ZabbixDR.Engine.Recovery.PointInTime.History;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -64,6 +65,7 @@ internal sealed record PointInTimeFound(
     public static async Task<PointInTimeFound> FindAsync(
         DeploymentSession deployment, PointInTimeRequest request, string run, CancellationToken cancellation)
     {
+        HistoryErrors.RequireFitting(request);
         _ = (deployment.Patroni, deployment.Postgres, deployment.PgBackRest);
         if (request.Target.AsTime > Clock.Now)
         {

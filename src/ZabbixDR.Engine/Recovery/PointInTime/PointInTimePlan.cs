@@ -136,6 +136,9 @@ public static class PointInTimePlan
             found.CommitsNeedStandby ? waitForZabbix : null,
             VerifyRecoveredData.Plan(target, postgres),
             CommitTestMessage.Plan([target.Node, .. replicas.Select(server => server.Node)], postgres, run),
+
+            // 7. Carry the history over, while the service runs.
+            request.KeepHistory ? KeepHistory.Plan(target, postgres.User, set, request.ExcludedItems) : null,
             .. FinalSteps.DeleteWorkFiles(target, backupNode),
         ];
         return steps.OfType<DrPlanStep>();

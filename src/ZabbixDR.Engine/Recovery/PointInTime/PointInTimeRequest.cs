@@ -37,6 +37,12 @@ public sealed record PointInTimeRequest(
     /// <summary>Whether the user starts the Zabbix servers afterwards.</summary>
     public bool LeaveZabbixStopped { get; init; }
 
+    /// <summary>Whether Zabbix's history and trends are carried from the old data into the recovered one.</summary>
+    public bool KeepHistory { get; init; }
+
+    /// <summary>Patterns of the items whose history is not carried, as /HOST/KEY.</summary>
+    public IReadOnlyList<string> ExcludedItems { get; init; } = [];
+
     internal RecoverySearch Search => new(Target, Set, Repository, Timeline);
 
     internal override Task<DrPlan> PlanAsync(

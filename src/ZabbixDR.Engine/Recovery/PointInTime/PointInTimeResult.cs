@@ -1,7 +1,9 @@
 using System.Globalization;
+using System.Text.Json;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
@@ -15,10 +17,7 @@ internal static class PointInTimeResult
     /// <param name="run">The run of the plan, which has succeeded.</param>
     public static PgPointInTimeRestore Of(PointInTimeRequest request, DrPlan plan, DrRun run)
     {
-        // A later step may record a newer value.
-        var facts = run.Steps.SelectMany(step => step.Facts)
-            .GroupBy(fact => fact.Key, StringComparer.Ordinal)
-            .ToDictionary(fact => fact.Key, fact => fact.Last().Value, StringComparer.Ordinal);
+        var facts = FactsOf(run);
         var checks = facts.Where(fact => fact.Key.StartsWith(PointInTimeFacts.Check, StringComparison.Ordinal));
         return new PgPointInTimeRestore
         {
@@ -37,6 +36,10 @@ internal static class PointInTimeResult
             Findings = [.. Findings.In(run)],
             Backup = facts.GetValueOrDefault(PointInTimeFacts.Backup),
             KeptData = plan.Steps.OfType<MoveDataAside>().FirstOrDefault()?.Aside,
+            History = facts.TryGetValue(PointInTimeFacts.History, out var history)
+                ? JsonSerializer.Deserialize<ZabbixHistoryRestore>(history, RunJson.Line)
+                : null,
+            HistoryFailure = facts.GetValueOrDefault(PointInTimeFacts.HistoryFailure),
             Run = run,
             Id = run.Id,
             Runbook = run.Runbook,
@@ -50,7 +53,13 @@ internal static class PointInTimeResult
         };
     }
 
-    private static DateTimeOffset? Time(string? text)
+    /// <summary>The facts of all steps. A later step may record a newer value.</summary>
+    public static Dictionary<string, string> FactsOf(DrRun run) => run.Steps.SelectMany(step => step.Facts)
+        .GroupBy(fact => fact.Key, StringComparer.Ordinal)
+        .ToDictionary(fact => fact.Key, fact => fact.Last().Value, StringComparer.Ordinal);
+
+    /// <summary>Reads a fact that is a time.</summary>
+    public static DateTimeOffset? Time(string? text)
     {
         const DateTimeStyles Utc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
 

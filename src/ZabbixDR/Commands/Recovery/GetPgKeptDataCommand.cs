@@ -9,7 +9,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Restore-PgPointInTime renames the data directory that was in use to DATADIRECTORY.before-RUN, and Undo-DrRun
 /// renames the restored one to DATADIRECTORY.undone-RUN. Nothing deletes them automatically, and each takes as much
 /// disk space as the database did.</para>
-/// <para>Use Remove-PgKeptData to remove them. Needed says why a directory may not be removed yet.</para>
+/// <para>Restore-ZabbixHistory carries the history from there that a recovery has undone. Use Remove-PgKeptData to
+/// remove them. Needed says why a directory may not be removed yet.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-PgKeptData</code>
@@ -20,6 +21,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Removes those that are older than two weeks, and asks before each one.</para>
 /// </example>
 /// <seealso cref="RemovePgKeptDataCommand"/>
+/// <seealso cref="RestoreZabbixHistoryCommand"/>
 /// <seealso cref="RestorePgPointInTimeCommand"/>
 /// <seealso cref="Runs.UndoDrRunCommand"/>
 [Cmdlet(VerbsCommon.Get, "PgKeptData")]

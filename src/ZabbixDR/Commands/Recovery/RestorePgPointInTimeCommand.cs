@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Recovery.PointInTime;
+using ZabbixDR.Engine.Recovery.PointInTime.History;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 
@@ -74,6 +75,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Restores it to just before a transaction.</para>
 /// </example>
 /// <example>
+/// <code>Restore-PgPointInTime -TargetXid 48112 -Exclusive -KeepHistory</code>
+/// <para>Undoes the transaction and all that followed, but keeps the values that Zabbix has collected since.</para>
+/// </example>
+/// <example>
 /// <code>Get-PgBackRestBackup -Type Full -Latest | Restore-PgPointInTime -Immediate</code>
 /// <para>Restores it to the end of the newest full backup.</para>
 /// </example>
@@ -113,6 +118,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <seealso cref="Runs.ResumeDrRunCommand"/>
 /// <seealso cref="Runs.UndoDrRunCommand"/>
 /// <seealso cref="GetPgKeptDataCommand"/>
+/// <seealso cref="RestoreZabbixHistoryCommand"/>
 /// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(
     VerbsData.Restore, "PgPointInTime",
@@ -179,6 +185,20 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     [Parameter]
     public SwitchParameter LeaveZabbixStopped { get; set; }
 
+    /// <summary>
+    /// Carries Zabbix's history and trends from the old data into the recovered database, as Restore-ZabbixHistory
+    /// does. This is the last step, and Zabbix runs meanwhile. Its active server is restarted once more. Not with
+    /// -InPlace.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter KeepHistory { get; set; }
+
+    /// <summary>Items that -KeepHistory leaves out, as /HOST/KEY. An asterisk stands for any text.</summary>
+    [Parameter]
+    [ValidateNotNullOrEmpty]
+    [Form(TextForm.ZabbixItem)]
+    public string[] ExcludeItem { get; set; } = [];
+
     /// <inheritdoc/>
     protected override bool TakesOneInput => true;
 
@@ -195,9 +215,11 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
             HoldAlerts = HoldAlerts,
             SuspendRetention = SuspendRetention,
             LeaveZabbixStopped = LeaveZabbixStopped,
+            KeepHistory = KeepHistory,
+            ExcludedItems = ExcludeItem,
         };
         var plan = await PointInTimePlan.MakeAsync(Deployment, request, cancellation);
         await LostSlots.WarnAsync(Deployment, plan, Messages(), cancellation);
-        await RunPlanAsync(plan, details: null, cancellation);
+        await RunPlanAsync(plan, RestoreHistory.Offer(request), cancellation);
     }
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.PointInTime.Examination;
+using ZabbixDR.Engine.Recovery.PointInTime.History;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Pipeline.Output;
 
@@ -30,7 +31,7 @@ public abstract class RunCmdlet : ArchiveCmdlet
         await PlanPrerequisites.TryAsync(Deployment, plan, Messages(), cancellation);
         return AskToRun(plan, details) is { } permit && await FollowAsync(
             plan,
-            onStep => RunControl.StartAsync(Deployment, plan, permit, onStep, Messages(), cancellation),
+            (onStep, messages) => RunControl.StartAsync(Deployment, plan, permit, onStep, messages, cancellation),
             cancellation);
     }
 
@@ -43,17 +44,17 @@ public abstract class RunCmdlet : ArchiveCmdlet
         var rest = await ResumableRun.FindRestAsync(Deployment, run, cancellation);
         return AskToRun(rest) is { } permit && await FollowAsync(
             rest,
-            onStep => RunControl.ResumeAsync(Deployment, run, permit, onStep, Messages(), cancellation),
+            (onStep, messages) => RunControl.ResumeAsync(Deployment, run, permit, onStep, messages, cancellation),
             cancellation);
     }
 
     private async Task<bool> FollowAsync(
-        DrPlan plan, Func<Action<DrStepResult>, Task<DrRun?>> run, CancellationToken cancellation)
+        DrPlan plan, Func<Action<DrStepResult>, PipelineMessages, Task<DrRun?>> run, CancellationToken cancellation)
     {
         DrRun? result;
         using (var progress = Progress(plan.Title))
         {
-            result = await run(Steps(progress));
+            result = await run(Steps(progress), Messages(progress));
         }
 
         if (result is null)
@@ -71,6 +72,11 @@ public abstract class RunCmdlet : ArchiveCmdlet
         if (MissingData.After(result) is { } missing)
         {
             WriteFailure(missing);
+        }
+
+        if (result is PgPointInTimeRestore { HistoryFailure: not null } recovery)
+        {
+            WriteFailure(HistoryErrors.HistoryNotCarried(recovery));
         }
 
         return true;

@@ -24,6 +24,12 @@ internal static class TasksAfterRun
                 + "data, and start the Zabbix servers.";
         }
 
+        if (plan.Request is PointInTimeRequest { KeepHistory: false, InPlace: false })
+        {
+            yield return "The history and trends since the target are only in the kept data. To carry them over: "
+                + $"Get-PgKeptData | Where-Object Run -eq {plan.Id} | Restore-ZabbixHistory";
+        }
+
         switch (plan.Request)
         {
             case PointInTimeRequest { Fenced.Count: > 0 } request:

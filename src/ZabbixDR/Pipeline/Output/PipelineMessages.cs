@@ -9,17 +9,27 @@ namespace ZabbixDR.Pipeline.Output;
 public sealed class PipelineMessages : IProgress<OperationMessage>
 {
     private readonly Cmdlet _cmdlet;
+    private readonly PipelineProgress? _progress;
     private readonly SynchronizationContext _pipeline;
 
-    internal PipelineMessages(Cmdlet cmdlet)
+    internal PipelineMessages(Cmdlet cmdlet, PipelineProgress? progress)
     {
         _cmdlet = cmdlet;
+        _progress = progress;
         _pipeline = SynchronizationContext.Current
             ?? throw new InvalidOperationException("Create this object on the pipeline thread.");
     }
 
     /// <inheritdoc/>
-    public void Report(OperationMessage value) => _pipeline.Post(_ => Show(value), null);
+    public void Report(OperationMessage value)
+    {
+        if (value.Progress is { } progress)
+        {
+            _progress?.Report(progress);
+        }
+
+        _pipeline.Post(_ => Show(value), null);
+    }
 
     private void Show(OperationMessage message)
     {

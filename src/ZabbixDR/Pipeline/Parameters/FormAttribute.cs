@@ -22,6 +22,8 @@ public sealed class FormAttribute : ValidateEnumeratedArgumentsAttribute
             "a position in the WAL as PostgreSQL writes it, such as 0/1F000028"),
         [TextForm.OneLine] = ("^[^\\r\\n\\0]+\\z", "one line of text"),
         [TextForm.OneWord] = ("^[!-~]+\\z", "one word of ASCII characters, such as anna@example.org"),
+        [TextForm.ZabbixItem] = (
+            "^/[^/\\r\\n\\0]+/[^\\r\\n\\0]+\\z", "an item as /HOST/KEY, such as /db01/agent.ping or /*/net.if.in[*]"),
         [TextForm.AbsolutePath] = ("^/", "an absolute path, such as /var/lib/pgbackrest"),
         [TextForm.PlainPath] = (
             "^/[A-Za-z0-9._/-]*\\z",

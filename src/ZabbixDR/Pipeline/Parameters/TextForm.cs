@@ -15,6 +15,9 @@ public enum TextForm
     /// <summary>One word of printable ASCII characters.</summary>
     OneWord,
 
+    /// <summary>An item of Zabbix as its expressions name it, with asterisks as wildcards.</summary>
+    ZabbixItem,
+
     /// <summary>An absolute path on a node.</summary>
     AbsolutePath,
 

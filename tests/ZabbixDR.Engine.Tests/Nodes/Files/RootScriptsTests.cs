@@ -21,6 +21,7 @@ public sealed partial class RootScriptsTests
         ["put-files.sh"] = "run by the folder's owner, or by root, which then only renames and links plain names",
         ["copy-timeline.sh"] = "run by the database's user",
         ["standalone-server.sh"] = "run by the database's user",
+        ["carry-history.sh"] = "run by the database's user",
         ["seed-copy.sh"] = "run by the database's user",
         ["RestoreCommand.cs"] = "run by PostgreSQL",
         ["ArchiveCommand.cs"] = "run by PostgreSQL",

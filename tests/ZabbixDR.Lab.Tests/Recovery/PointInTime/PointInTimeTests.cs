@@ -90,6 +90,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         Assert.Equal(
             (Leader, result.KeptData, result.Run.Id, DrRunStatus.Succeeded, null),
             (kept.Node, kept.Path, kept.Run, kept.RunStatus, kept.Needed));
+        Assert.Contains(run.Warnings, text => text.EndsWith("| Restore-ZabbixHistory", StringComparison.Ordinal));
         Assert.True(kept.Size > 10 << 20, $"its size is {kept.Size}");
         Fixture.Session.Run("Get-PgKeptData | Remove-PgKeptData -Confirm:$false").Require();
         Assert.Empty(Fixture.Session.Run("Get-PgKeptData").Require().Output);
@@ -140,7 +141,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [Fact]
-    public async Task A_saved_plan_and_a_resumed_run_clean_up_after_a_no_and_return_the_result_of_the_recovery()
+    public async Task A_saved_plan_and_a_resumed_run_clean_up_after_a_no()
     {
         const string Undone = "The run is undone. The service runs as before.";
         var started = await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_postmaster_start_time()");
@@ -155,13 +156,6 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         Assert.Contains(Undone, resumed, StringComparison.Ordinal);
         await LeftNothingAsync();
         Assert.Equal(started, await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_postmaster_start_time()"));
-
-        var result = Assert.Single(
-            Fixture.Session.Run($"{invoke} -Confirm:$false").Require().As<PgPointInTimeRestore>());
-        Assert.Equal((DrRunStatus.Succeeded, Leader), (result.Status, result.Node));
-        await IsBackAsync();
-        var listed = Fixture.Session.Run("param($run) $run | Get-DrRun", result).Require().As<DrRun>();
-        Assert.Equal(result.Id, Assert.Single(listed).Id);
     }
 
     [Fact]

@@ -15,6 +15,7 @@ public sealed class FormTests
         "'1F000028' is not a position in the WAL as PostgreSQL writes it, such as 0/1F000028.")]
     [InlineData("Restore-PgPointInTime -TargetName \"a`nb\"", "is not one line of text.")]
     [InlineData("Invoke-PgRestoreDrill -Latest -Directory scratch", "'scratch' is not an absolute path of letters,")]
+    [InlineData("Restore-PgPointInTime -Latest -KeepHistory -ExcludeItem db01:ping", "is not an item as /HOST/KEY")]
     public void It_is_said_which_form_is_meant(string script, string expected)
     {
         using var session = ModuleSession.Open();

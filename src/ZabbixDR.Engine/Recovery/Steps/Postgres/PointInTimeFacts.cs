@@ -21,6 +21,12 @@ internal static class PointInTimeFacts
     /// <summary>The new timeline: first that of the recovery, then the one that Patroni's promotion started.</summary>
     public const string Timeline = "timeline";
 
+    /// <summary>The history that was carried over, as JSON.</summary>
+    public const string History = "history";
+
+    /// <summary>Why it was not carried over.</summary>
+    public const string HistoryFailure = "historyFailure";
+
     /// <summary>The prefix of the facts about the content of the recovered database.</summary>
     public const string Check = "check.";
 

@@ -1,0 +1,177 @@
+using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Zabbix;
+using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Topology;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.History;
+
+/// <summary>
+/// Carries history and trends from kept data into the database in use, while Zabbix runs. It keeps no record of what it
+/// has done: each attempt compares both databases.
+/// </summary>
+/// <param name="deployment">The deployment.</param>
+/// <param name="source">The kept data.</param>
+/// <param name="zabbix">The nodes on which the active Zabbix server may be restarted.</param>
+/// <param name="change">Gives a node for changes, under the lock that the caller has.</param>
+internal sealed class CarryHistory(
+    DeploymentSession deployment,
+    HistorySource source,
+    IReadOnlyList<INode> zabbix,
+    Func<INode, CancellationToken, Task<IChangingNode>> change)
+{
+    // A server writes its caches before it ends.
+    private static readonly TimeSpan s_restart = TimeSpan.FromMinutes(20);
+    private static readonly TimeSpan s_cleanUp = TimeSpan.FromSeconds(10);
+
+    private PostgresSettings Postgres => deployment.Topology.Postgres!;
+
+    /// <summary>Throws unless the kept data is on the primary's node.</summary>
+    /// <exception cref="DrException"><c>KeptDataNotOnPrimary</c>, and those of <see cref="FindPrimary"/>.</exception>
+    public static async Task<INode> RequirePrimaryAsync(
+        DeploymentSession deployment, HistorySource source, CancellationToken cancellation)
+    {
+        var primary = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
+        return primary.Name == source.Node ? primary : throw HistoryErrors.KeptDataNotOnPrimary(source, primary.Name);
+    }
+
+    /// <summary>Carries them.</summary>
+    /// <param name="messages">Receives the progress and warnings.</param>
+    /// <param name="cancellation">Ends it. The slices that are complete stay.</param>
+    /// <exception cref="DrException">Those of <see cref="HistoryErrors"/> and <see cref="INode"/>.</exception>
+    public async Task<ZabbixHistoryRestore> RunAsync(
+        IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        var clock = ElapsedTimer.StartNew();
+        var primary = await RequirePrimaryAsync(deployment, source, cancellation).ConfigureAwait(false);
+        var server = await FindServerAsync(primary, cancellation).ConfigureAwait(false);
+        var node = await change(primary, cancellation).ConfigureAwait(false);
+
+        // Another attempt may run meanwhile. The server's folder is then its own.
+        var scripts = $"{server.Folder}/{RunIdentity.NewId(Clock.Now)}";
+        var leftover = scripts;
+        try
+        {
+            await SendScriptsAsync(node, server, scripts, cancellation).ConfigureAwait(false);
+            leftover = server.Folder;
+            var (output, restarted) = await FollowAsync(
+                node, HistoryScript.Command(server, scripts), messages, cancellation).ConfigureAwait(false);
+            if (output.Result is not { } counts)
+            {
+                leftover = scripts;
+                throw HistoryErrors.HistoryCarriedByAnother(source);
+            }
+
+            return new ZabbixHistoryRestore
+            {
+                Node = source.Node,
+                Path = source.Path,
+                After = source.After.ToUniversalTime(),
+                Items = counts.Items,
+                Values = counts.Values,
+                Trends = counts.Trends,
+                Unpaired = output.Unpaired,
+                UnpairedCount = output.Unpaired.Count,
+                Restarted = restarted,
+                Elapsed = clock.Elapsed,
+            };
+        }
+        finally
+        {
+            // The next attempt removes what stays.
+            using var limit = Clock.Limit(s_cleanUp, CancellationToken.None);
+            Task removal = node.RunAsync(AsOwner.Remove(leftover), limit.Token);
+            await removal.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task<StandaloneServer> FindServerAsync(INode primary, CancellationToken cancellation)
+    {
+        var live = await ServerToRecover.LookAsync(deployment, primary, source.Run, cancellation).ConfigureAwait(false);
+        return new StandaloneServer($"{source.Run}-kept", live.BinDirectory, source.Path, live.DataDirectory, Postgres)
+        {
+            ConfigDirectory = live.ConfigDirectory,
+            Options = StandaloneSettings.Arguments(StandaloneSettings.ForKeptData(Postgres)),
+        };
+    }
+
+    private async Task SendScriptsAsync(
+        IChangingNode node, StandaloneServer server, string scripts, CancellationToken cancellation)
+    {
+        var schema = await ZabbixSchema.FindAsync(statements => AskAsync(string.Join(";\n", statements)))
+            .ConfigureAwait(false) ?? throw ZabbixContent.ZabbixTablesMissing(node, Postgres.Database);
+        var tables = ValueTables.Parse(await AskAsync(ValueTables.Script(schema)).ConfigureAwait(false));
+        var settings = HistoryScript.Settings(source, tables, mayRestart: zabbix.Count > 0);
+        using var archive = HistoryScript.Archive(scripts[(server.Folder.Length + 1)..], schema, settings);
+        var unpack = new ChangingCommand("tar", "-xmf", "-", "-C", server.Folder)
+        {
+            User = Postgres.User,
+            Input = archive,
+        };
+        await server.MakeFolderAsync(node, cancellation).ConfigureAwait(false);
+        await node.RunAsync(unpack, cancellation).ConfigureAwait(false);
+
+        Task<string> AskAsync(string script) =>
+            new PsqlScript("the search for Zabbix's tables", script).ReadAsync(node, Postgres, cancellation);
+    }
+
+    private async Task<(HistoryOutput Output, string? Restarted)> FollowAsync(
+        IChangingNode node, ChangingCommand script, IProgress<OperationMessage>? messages,
+        CancellationToken cancellation)
+    {
+        var wanted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var output = new HistoryOutput(messages, () => wanted.TrySetResult());
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task running = node.RunAsync(script, output.Take, stop.Token);
+        try
+        {
+            await Task.WhenAny(running, wanted.Task).ConfigureAwait(false);
+            var restarted = running.IsCompleted
+                ? null
+                : await RestartAsync(messages, cancellation).ConfigureAwait(false);
+            await running.ConfigureAwait(false);
+            return (output, restarted);
+        }
+        catch (DrException) when (output.Unmatched is { } pattern)
+        {
+            throw HistoryErrors.ExcludedItemUnknown(source, pattern);
+        }
+        finally
+        {
+            await stop.CancelAsync().ConfigureAwait(false);
+            await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    // Zabbix has no command that empties its value cache. systemd completes the restart if the connection breaks.
+    private async Task<string> RestartAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        var hosts = await ZabbixHosts.ReadAsync(deployment, zabbix, cancellation).ConfigureAwait(false);
+        var servers = (await ReadZabbixHaNodes.RunAsync(deployment, cancellation).ConfigureAwait(false)).Nodes;
+        var active = servers.Where(server => server.Status == ZabbixHaStatus.Active).MinBy(server => server.Age)
+            ?? throw HistoryErrors.ZabbixNotRestarted("it has just stopped");
+        var host = hosts.Of(active)
+            ?? throw HistoryErrors.ZabbixNotRestarted($"no node of the topology runs it ({active.Address})");
+        messages?.Report(OperationMessage.Of(new OperationProgress($"Restarting the Zabbix server on {host.Name}")));
+        try
+        {
+            var platform = await NodePlatform.ReadAsync(host, cancellation).ConfigureAwait(false);
+            var unit = new NodePaths(deployment.Topology, platform).ZabbixServerUnit;
+            var restart = new ChangingCommand("systemctl", "restart", unit) { User = "root", TimeLimit = s_restart };
+            var changed = await change(host, cancellation).ConfigureAwait(false);
+            await changed.RunAsync(restart, cancellation).ConfigureAwait(false);
+            return host.Name;
+        }
+        catch (DrException failure)
+        {
+            throw HistoryErrors.ZabbixNotRestarted(failure.Finding, failure);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+namespace ZabbixDR.Engine.Recovery.PointInTime.History;
+
+/// <summary>The errors of carrying history over a recovery.</summary>
+public static class HistoryErrors
+{
+    private const string Carrying = "Carrying history from the kept data";
+
+    /// <summary>The error for a recovery that has succeeded, but could not carry the history.</summary>
+    /// <param name="recovery">The recovery.</param>
+    /// <error>The recovery has succeeded, but -KeepHistory has not. The old data is kept.</error>
+    public static DrException HistoryNotCarried(PgPointInTimeRestore recovery) => DrException.Of(
+        DrErrorKind.Remote,
+        recovery.Node,
+        Carrying,
+        recovery.HistoryFailure ?? "",
+        "The recovery itself has succeeded. Remove the cause, then run: "
+            + $"Restore-ZabbixHistory {recovery.Node}:{recovery.KeptData} (with your -ExcludeItem, if any).");
+
+    /// <summary>Refuses a request whose options for the history contradict the others.</summary>
+    internal static void RequireFitting(PointInTimeRequest request)
+    {
+        switch (request)
+        {
+            case { KeepHistory: true, InPlace: true }:
+                throw KeepHistoryInPlace();
+            case { KeepHistory: false, ExcludedItems.Count: > 0 }:
+                throw ExcludeItemAlone();
+        }
+    }
+
+    /// <error>-KeepHistory needs the old data, which -InPlace overwrites.</error>
+    private static DrException KeepHistoryInPlace() => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        "Planning the recovery",
+        "-KeepHistory reads the old data, which -InPlace overwrites",
+        "Nothing was changed. Leave out one of them.");
+
+    /// <error>-ExcludeItem has no meaning without -KeepHistory.</error>
+    private static DrException ExcludeItemAlone() => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        "Planning the recovery",
+        "-ExcludeItem leaves items out of -KeepHistory, which was not given",
+        "Nothing was changed. Add -KeepHistory, or leave out -ExcludeItem.");
+
+    /// <error>The kept directory is not the data that was in use before a recovery.</error>
+    internal static DrException KeptDataWithoutHistory(PgKeptData data) => DrException.Of(
+        DrErrorKind.InvalidData,
+        data.Node,
+        $"Carrying history from {data.Path}",
+        "it is not the data that was in use before a recovery",
+        "Only a directory DATADIRECTORY.before-RUN has values that a recovery left behind.");
+
+    /// <error>The run that kept the data has not ended, and its rollback needs the data as it is.</error>
+    internal static DrException KeptDataOfOpenRun(PgKeptData data) => DrException.Of(
+        DrErrorKind.Busy,
+        data.Node,
+        $"Carrying history from {data.Path}",
+        data.Needed!,
+        $"First finish the run. Get-DrRun {data.Run} shows its status.");
+
+    /// <error>No journal says to which time the database was recovered.</error>
+    internal static DrException HistoryStartUnknown(PgKeptData data) => DrException.Of(
+        DrErrorKind.NotFound,
+        data.Node,
+        $"Carrying history from {data.Path}",
+        $"no journal of run {data.Run} says to which time the database was recovered",
+        "Name the time of the earliest value with -After.");
+
+    /// <error>History is carried on the primary's node, and the kept data is on another one.</error>
+    internal static DrException KeptDataNotOnPrimary(HistorySource source, string primary) => DrException.Of(
+        DrErrorKind.Busy,
+        source.Node,
+        $"Carrying history from {source.Path}",
+        $"the primary is {primary}, and the values do not leave their node",
+        $"Make {source.Node} the primary with Invoke-PatroniSwitchover, and try again.");
+
+    /// <error>A pattern of -ExcludeItem matches no item of the kept data, so nothing was written.</error>
+    internal static DrException ExcludedItemUnknown(HistorySource source, string pattern) => DrException.Of(
+        DrErrorKind.NotFound,
+        source.Node,
+        $"Carrying history from {source.Path}",
+        $"no item there matches {pattern}",
+        "Nothing was written. Use the host's technical name and the item's key, as they were before the recovery.");
+
+    /// <error>Another command carries history from this kept data.</error>
+    internal static DrException HistoryCarriedByAnother(HistorySource source) => DrException.Of(
+        DrErrorKind.Busy,
+        source.Node,
+        $"Carrying history from {source.Path}",
+        "another command does so already",
+        "Wait until it ends.");
+
+    /// <error>The values were carried, but the active Zabbix server could not be restarted.</error>
+    internal static DrException ZabbixNotRestarted(string reason, Exception? cause = null) => DrException.Of(
+        DrErrorKind.Remote,
+        null,
+        "Restarting the active Zabbix server",
+        reason,
+        "The values are carried, but triggers see them only after a restart. Run Restore-ZabbixHistory again. "
+            + "Or run it with -NoRestart, and restart the server yourself.",
+        cause);
+}

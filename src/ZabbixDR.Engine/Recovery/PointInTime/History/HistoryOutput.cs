@@ -1,0 +1,81 @@
+using System.Globalization;
+using System.Text.Json;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.History;
+
+/// <summary>Reads the lines of carry-history.sql, and tells the user what they say.</summary>
+/// <param name="messages">Receives the progress and warnings.</param>
+/// <param name="onRestart">Is called when the script waits for a restart of the active Zabbix server.</param>
+internal sealed class HistoryOutput(IProgress<OperationMessage>? messages, Action onRestart)
+{
+    private const int Named = 3;
+
+    private const string NotRestarted =
+        "The active Zabbix server was not restarted. Until it is, triggers do not see the carried values, and the "
+        + "trends of the last two hours may lack some. Restore-ZabbixHistory corrects these when it runs again.";
+
+    private static readonly JsonSerializerOptions s_json = new(RunJson.Line) { PropertyNameCaseInsensitive = true };
+
+    private readonly List<ZabbixUnpairedItem> _unpaired = [];
+
+    /// <summary>The items that were not paired.</summary>
+    public IReadOnlyList<ZabbixUnpairedItem> Unpaired => _unpaired;
+
+    /// <summary>A pattern that matches no item, for which the script fails; null if there is none.</summary>
+    public string? Unmatched { get; private set; }
+
+    /// <summary>The last line; null until the script has ended.</summary>
+    public Counts? Result { get; private set; }
+
+    /// <summary>Takes a line.</summary>
+    public void Take(string line)
+    {
+        switch (line.Split('|', 2))
+        {
+            case ["progress", var rest] when rest.Split('|', 2) is [var done, var text]:
+                var isKnown = double.TryParse(done, CultureInfo.InvariantCulture, out var fraction);
+                messages?.Report(OperationMessage.Of(new OperationProgress(text, isKnown ? fraction : null)));
+                break;
+            case ["unmatched", var pattern]:
+                Unmatched = pattern;
+                break;
+            case ["partition", var name]:
+                Warn($"The partition {name} was made after the recovery's target. It was created again.");
+                break;
+            case ["restart"]:
+                onRestart();
+                break;
+            case ["unpaired", var json]:
+                _unpaired.Add(Read<ZabbixUnpairedItem>(json));
+                break;
+            case ["result", var json]:
+                End(Read<Counts>(json));
+                break;
+        }
+    }
+
+    private static T Read<T>(string json) => JsonSerializer.Deserialize<T>(SafeText.OfJson(json), s_json)!;
+
+    private void End(Counts counts)
+    {
+        Result = counts;
+        if (_unpaired.FindAll(item => item.Reason != ZabbixUnpairedReason.Excluded) is [_, ..] left)
+        {
+            var names = string.Join(", ", left.Take(Named).Select(item => $"/{item.Host}/{item.Key} ({item.Reason})"));
+            var more = left.Count > Named ? $" and {left.Count - Named} more" : "";
+            Warn($"The values of these items were not carried: {names}{more}. Unpaired in the result lists them. "
+                + "If you create or rename such an item, run Restore-ZabbixHistory again.");
+        }
+
+        if (counts.NeedsRestart)
+        {
+            Warn(NotRestarted);
+        }
+    }
+
+    private void Warn(string text) => messages?.Report(new OperationMessage(IsWarning: true, text));
+
+    /// <summary>What the script has counted, and whether a Zabbix server goes on without the values.</summary>
+    internal sealed record Counts(long Items, long Values, long Trends, bool NeedsRestart);
+}

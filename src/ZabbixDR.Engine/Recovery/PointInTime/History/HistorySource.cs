@@ -1,0 +1,44 @@
+using System.Globalization;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.PointInTime.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Runs.Journals;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.History;
+
+/// <summary>The kept data from which history is carried, and which of its values are meant.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="Path">The data directory.</param>
+/// <param name="Run">The run that kept it.</param>
+/// <param name="Target">The time to which the database in use was recovered.</param>
+internal sealed record HistorySource(string Node, string Path, string Run, DateTimeOffset Target)
+{
+    // A value can arrive long after its time. Proxies are commonly set to hold theirs for a day (ProxyOfflineBuffer).
+    private static readonly TimeSpan s_late = TimeSpan.FromDays(1);
+
+    /// <summary>The time of the earliest value.</summary>
+    public DateTimeOffset After { get; init; } = Target - s_late;
+
+    /// <summary>Patterns of the items to leave out, as /HOST/KEY.</summary>
+    public IReadOnlyList<string> Excluded { get; init; } = [];
+
+    /// <summary>The time that a point-in-time recovery has reached; null if no journal of one is found.</summary>
+    public static async Task<DateTimeOffset?> FindTargetAsync(
+        DeploymentSession deployment, string run, CancellationToken cancellation)
+    {
+        var (histories, _) = await KnownRuns.ReadAsync(deployment, cancellation).ConfigureAwait(false);
+        if (histories.FirstOrDefault(one => one.Plan.Id == run) is not { } history)
+        {
+            return null;
+        }
+
+        var reached = PointInTimeResult.FactsOf(history.Describe()).GetValueOrDefault(PointInTimeFacts.ReachedTime);
+        var set = history.Plan.Steps.OfType<VerifyTargetReachable>().FirstOrDefault()?.Request.Set;
+        return PointInTimeResult.Time(reached) ?? (set is null ? null : EarliestStartOf(set));
+    }
+
+    /// <summary>For a recovery that replayed no commit. A label has the time of its host's zone.</summary>
+    internal static DateTimeOffset EarliestStartOf(string label) => new(
+        DateTime.ParseExact(label.Split('_')[^1][..^1], "yyyyMMdd-HHmmss", CultureInfo.InvariantCulture),
+        TimeSpan.FromHours(14));
+}

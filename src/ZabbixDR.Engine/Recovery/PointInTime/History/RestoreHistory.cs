@@ -1,0 +1,79 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Runs.Locks;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.History;
+
+/// <summary>Carries history from the data that an earlier recovery kept. No run is needed for it.</summary>
+public sealed class RestoreHistory
+{
+    private readonly DeploymentSession _deployment;
+    private readonly HistorySource _source;
+    private readonly IReadOnlyList<INode> _zabbix;
+
+    private RestoreHistory(DeploymentSession deployment, HistorySource source, IReadOnlyList<INode> zabbix) =>
+        (_deployment, _source, _zabbix) = (deployment, source, zabbix);
+
+    /// <summary>The description for the confirmation prompt.</summary>
+    public string Description =>
+        $"""
+        Carry history and trends since {_source.After.UtcDateTime:u} into the database in use
+          from: {_source.Path} on {_source.Node}, which is opened read-only
+          left out: {string.Join(", ", _source.Excluded.DefaultIfEmpty("nothing"))}
+          {(_zabbix.Count > 0 ? "At the end, the active Zabbix server is restarted." : "Zabbix is not restarted.")}
+        """;
+
+    /// <summary>Says that the history can be kept, for a recovery that does not keep it; null for others.</summary>
+    /// <param name="request">The recovery.</param>
+    public static string? Offer(PointInTimeRequest request) => request is { KeepHistory: false, InPlace: false }
+        ? "The history and trends since the target need not be lost: -KeepHistory carries them over."
+        : null;
+
+    /// <summary>Verifies that history can be carried from a directory. Changes nothing.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="data">The directory, as <see cref="KeptPgData.ListAsync"/> returns it.</param>
+    /// <param name="after">The time of the earliest value; null for a day before the recovery's target.</param>
+    /// <param name="excluded">Patterns of the items to leave out, as /HOST/KEY.</param>
+    /// <param name="mayRestart">Whether the active Zabbix server is restarted.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    /// <exception cref="DrException">Those of <see cref="HistoryErrors"/>, and <c>RunHoldsNode</c>.</exception>
+    public static async Task<RestoreHistory> PrepareAsync(
+        DeploymentSession deployment, PgKeptData data, DateTimeOffset? after, IReadOnlyList<string> excluded,
+        bool mayRestart, CancellationToken cancellation)
+    {
+        if (!data.Path.EndsWith($".before-{data.Run}", StringComparison.Ordinal))
+        {
+            throw HistoryErrors.KeptDataWithoutHistory(data);
+        }
+
+        if (data.Needed is not null)
+        {
+            throw HistoryErrors.KeptDataOfOpenRun(data);
+        }
+
+        var target = await HistorySource.FindTargetAsync(deployment, data.Run, cancellation).ConfigureAwait(false)
+            ?? after ?? throw HistoryErrors.HistoryStartUnknown(data);
+        var source = new HistorySource(data.Node, data.Path, data.Run, target) { Excluded = excluded };
+        var primary = await CarryHistory.RequirePrimaryAsync(deployment, source, cancellation).ConfigureAwait(false);
+        await SharedNode.DemandFreeAsync(primary, "Carrying history", cancellation).ConfigureAwait(false);
+        return new RestoreHistory(
+            deployment,
+            source with { After = after ?? source.After },
+            mayRestart ? [.. deployment.Nodes.With(NodeRole.ZabbixServer)] : []);
+    }
+
+    /// <summary>Carries the history. A recovery run that begins meanwhile is refused.</summary>
+    /// <param name="permit">The user's confirmation.</param>
+    /// <param name="messages">Receives the progress and warnings.</param>
+    /// <param name="cancellation">Ends it. What was carried stays.</param>
+    /// <exception cref="DrException">Those of <see cref="HistoryErrors"/> and <see cref="INode"/>.</exception>
+    public Task<ZabbixHistoryRestore> RunAsync(
+        ChangePermit permit, IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        return new CarryHistory(_deployment, _source, _zabbix, ChangeAsync).RunAsync(messages, cancellation);
+
+        async Task<IChangingNode> ChangeAsync(INode node, CancellationToken stop) => await SharedNode.OfAsync(
+            await _deployment.Nodes.ChangingAsync(node, permit, stop).ConfigureAwait(false), stop)
+            .ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,50 @@
+# shellcheck shell=dash
+# Opens a kept data directory read-only, and runs carry-history.sql on the primary. The server ends with this script.
+# Arguments: the folder with the scripts; the data; the connections to it and to the primary; the server's command.
+set -eu
+scripts=$1 data=$2 primary=$4 server=
+export KEPT="$3"
+shift 4
+[ -f "$data/global/pg_control" ] || { echo "$data has no database" >&2; exit 1; }
+exec 8<"$data"
+flock -w 10 8 || exit 9
+cd "$scripts"
+# shellcheck disable=SC2016 # The file's own shell expands them.
+echo 'exec psql -XAtq -v ON_ERROR_STOP=1 -d "$KEPT" -c "SET jit = off" -f "${1:-question.sql}"' >ask-kept
+
+end() {
+    trap '' HUP INT TERM PIPE
+    if [ -n "$server" ]; then
+        kill -s INT "$server" 2>/dev/null || :
+        wait "$server" || :
+    fi
+    # The data of a former standby has an empty file of its own.
+    if grep -qs zabbixdr "$data/standby.signal"; then rm -- "$data/standby.signal"; fi
+}
+trap end EXIT
+trap 'exit 1' HUP INT TERM PIPE
+
+# As a standby without a source of WAL, the server takes no writes, begins no timeline, and starts no extension's job.
+[ -e "$data/standby.signal" ] || echo zabbixdr >"$data/standby.signal"
+"$@" >server.log 2>&1 &
+server=$!
+# Data that was not shut down cleanly replays its WAL first. That gets half an hour.
+tries=0
+until psql -Xq -d "$KEPT dbname=postgres" -c '' 2>/dev/null; do
+    tries=$((tries + 1))
+    if ! kill -s 0 "$server" 2>/dev/null || [ $tries -gt 3600 ]; then
+        echo "PostgreSQL does not start on it: $(tail -n 3 server.log)" >&2
+        exit 1
+    fi
+    if [ $((tries % 30)) -eq 0 ]; then
+        echo "progress||Waiting for PostgreSQL on the kept data: $(grep LOG: server.log | tail -n 1)"
+    fi
+    sleep 0.5
+done
+
+# An attempt that was interrupted may have written values that Zabbix does not know yet.
+unfinished=$data/zabbixdr.history-unfinished
+if [ -e "$unfinished" ]; then was_unfinished=true; else was_unfinished=false; fi
+: >"$unfinished"
+psql -XAtq -v ON_ERROR_STOP=1 -v "was_unfinished=$was_unfinished" -d "$primary" -f settings.sql -f carry-history.sql
+if [ -e finished ]; then rm -- "$unfinished"; fi

@@ -1,0 +1,84 @@
+using System.Text.Json;
+using ZabbixDR.Engine.Recovery.PointInTime.History;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Prerequisites;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+
+/// <summary>
+/// Carries history and trends from the old data into the recovered database. If that fails, the run still ends: the old
+/// data may be damaged, and a run that cannot end would keep the lock, and so stop the backups.
+/// </summary>
+internal sealed record KeepHistory : NodeStep
+{
+    // The journal is copied to every node.
+    private const int MostUnpaired = 1000;
+
+    private StepState? _done;
+
+    public required string Run { get; init; }
+    public required string User { get; init; }
+    public required string Kept { get; init; }
+    public required string Set { get; init; }
+    public required IReadOnlyList<string> Excluded { get; init; }
+
+    public static KeepHistory Plan(
+        ServerToRecover target, string user, PgBackRestBackup set, IReadOnlyList<string> excluded) => new()
+        {
+            Id = "keep-history",
+            Node = target.Node.Name,
+            What = "Carry history and trends from the old data, and restart the active Zabbix server",
+            Why = "The recovery has undone them too. Zabbix runs meanwhile. Its restart lets triggers see the values.",
+            Commands =
+            [
+                $"(PostgreSQL) open {target.AsidePath} read-only, without network and archiving",
+                "(PostgreSQL) pair the items by host, key and type; COPY the values that are missing",
+                .. excluded.Select(pattern => $"(PostgreSQL) leave out {pattern}"),
+                "(on the node of the active Zabbix server) systemctl restart",
+            ],
+            Idempotent = true,
+            Proof = "Each hour of each item is compared, and the values that were missing are committed.",
+            Undo = "Nothing to undo: no value is changed or written twice.",
+            TimeLimit = TimeSpan.FromHours(1),
+            Run = target.Run,
+            User = user,
+            Kept = target.AsidePath,
+            Set = set.Label,
+            Excluded = excluded,
+        };
+
+    public override IEnumerable<Prerequisite> Needs() =>
+        [new ProgramNeeded(Node!, User, "psql"), new ProgramNeeded(Node!, User, "tar")];
+
+    public override Task<StepState> LookAsync(CancellationToken cancellation) =>
+        Task.FromResult(_done ?? StepState.NotDone("not all values are carried yet"));
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        var target = await HistorySource.FindTargetAsync(Deployment, Run, cancellation).ConfigureAwait(false);
+        var carry = new CarryHistory(
+            Deployment,
+            new HistorySource(Node!, Kept, Run, target ?? HistorySource.EarliestStartOf(Set)) { Excluded = Excluded },
+            [.. Deployment.Nodes.With(NodeRole.ZabbixServer).Where(host => RunNodes.IsReached(host.Name))],
+            (node, _) => Task.FromResult(RunNodes.Change(node.Name)));
+        try
+        {
+            var carried = await carry.RunAsync(messages, cancellation).ConfigureAwait(false);
+            var stored = carried with { Unpaired = [.. carried.Unpaired.Take(MostUnpaired)] };
+            _done = Done(
+                $"{carried.Values} values and {carried.Trends} trends; {carried.UnpairedCount} items not paired",
+                PointInTimeFacts.History,
+                JsonSerializer.Serialize(stored, RunJson.Line));
+        }
+        catch (DrException failure) when (failure.Id != FencedNode.FencedOutId
+            && failure.Kind is not (DrErrorKind.Unreachable or DrErrorKind.Timeout))
+        {
+            _done = Done("NOT carried: the error follows the result", PointInTimeFacts.HistoryFailure, failure.Message);
+        }
+    }
+
+    private static StepState Done(string detail, string fact, string value) =>
+        StepState.Done(detail) with { Facts = new Dictionary<string, string> { [fact] = value } };
+}

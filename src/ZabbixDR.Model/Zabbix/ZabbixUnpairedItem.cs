@@ -1,0 +1,20 @@
+namespace ZabbixDR;
+
+/// <summary>An item whose values in the kept data were not carried into the database in use.</summary>
+public sealed record ZabbixUnpairedItem
+{
+    /// <summary>The technical name of its host.</summary>
+    public required string Host { get; init; }
+
+    /// <summary>Its key.</summary>
+    public required string Key { get; init; }
+
+    /// <summary>Its id in the kept data.</summary>
+    public required long ItemId { get; init; }
+
+    /// <summary>Why it has no partner.</summary>
+    public required ZabbixUnpairedReason Reason { get; init; }
+
+    /// <summary>The number of its values and trends from after the recovery's target.</summary>
+    public required long Rows { get; init; }
+}

@@ -1,0 +1,99 @@
+using System.Management.Automation;
+using ZabbixDR.Completers;
+using ZabbixDR.Engine.Recovery.PointInTime;
+using ZabbixDR.Engine.Recovery.PointInTime.History;
+using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
+
+namespace ZabbixDR.Commands.Recovery;
+
+/// <summary>Carries history and trends from the data that a recovery kept into the database in use.</summary>
+/// <remarks>
+/// <para>A point-in-time recovery also undoes the values that Zabbix stored after the target. They are still in the
+/// kept data, DATADIRECTORY.before-RUN. This command opens that read-only, and adds the values that are missing.
+/// Restore-PgPointInTime -KeepHistory does the same as its last step. Events, problems and alerts are not
+/// carried.</para>
+/// <para>Items are paired by host, key and type of information, never by their id. Unpaired in the result lists the
+/// items whose values stay behind. If you create or rename such an item, run the command again.</para>
+/// <para>Zabbix and PostgreSQL keep running. You can interrupt the command and repeat it: no value is written twice.
+/// Native partitions that were made after the target are created again.</para>
+/// <para>If anything was written, the active Zabbix server is restarted at the end, and a standby may take over.
+/// Otherwise its triggers would not see the values. The trends are completed from the history at that moment.</para>
+/// <para>The kept data must be on the primary's node (KeptDataNotOnPrimary), and its run must have ended.</para>
+/// </remarks>
+/// <example>
+/// <code>Get-PgKeptData | Restore-ZabbixHistory</code>
+/// <para>Carries the values from all kept data, and asks before each directory.</para>
+/// </example>
+/// <example>
+/// <code>Get-PgKeptData | Restore-ZabbixHistory -ExcludeItem '/*/net.if.in[*]', '/db01/*'</code>
+/// <para>Leaves out items whose values are wrong, for example because the mistake was a wrong multiplier.</para>
+/// </example>
+/// <example>
+/// <code>(Get-PgKeptData | Restore-ZabbixHistory).Unpaired</code>
+/// <para>Lists the items that could not be paired.</para>
+/// </example>
+/// <seealso cref="GetPgKeptDataCommand"/>
+/// <seealso cref="RestorePgPointInTimeCommand"/>
+/// <seealso cref="RemovePgKeptDataCommand"/>
+[Cmdlet(VerbsData.Restore, "ZabbixHistory", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
+[OutputType(typeof(ZabbixHistoryRestore))]
+public sealed class RestoreZabbixHistoryCommand : DeploymentCmdlet
+{
+    private const string Title = "Carry history";
+
+    private IReadOnlyList<PgKeptData>? _kept;
+
+    /// <summary>Directory from Get-PgKeptData, or as NODE:PATH.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true)]
+    [ArgumentCompleter(typeof(SeenCompleter<PgKeptData>))]
+    [ValidateNotNull]
+    public PgKeptData? InputObject { get; set; }
+
+    /// <summary>
+    /// Items to leave out, as /HOST/KEY. An asterisk stands for any text. If a pattern matches no item of the kept
+    /// data, nothing is written.
+    /// </summary>
+    [Parameter]
+    [ValidateNotNullOrEmpty]
+    [Form(TextForm.ZabbixItem)]
+    public string[] ExcludeItem { get; set; } = [];
+
+    /// <summary>
+    /// Time of the earliest value. Default: a day before the recovery's target, because proxies deliver values late.
+    /// </summary>
+    [Parameter]
+    [Moment]
+    [ValidateNotNullOrEmpty]
+    public string? After { get; set; }
+
+    /// <summary>Time zone of a time without an offset, such as Europe/Berlin.</summary>
+    [Parameter]
+    [ArgumentCompleter(typeof(TimeZoneCompleter))]
+    [ValidateNotNullOrEmpty]
+    public string? TimeZone { get; set; }
+
+    /// <summary>
+    /// Does not restart Zabbix. Triggers then see the values only after the next restart, and the trends of the last
+    /// two hours may lack some until the command runs again.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter NoRestart { get; set; }
+
+    /// <inheritdoc/>
+    protected override async Task ProcessAsync(CancellationToken cancellation)
+    {
+        DateTimeOffset? after = After is null ? null : TargetTime.Parse(After, TimeZone);
+        var asked = InputObject!;
+        _kept ??= (await KeptPgData.ListAsync(Deployment, Deployment.Nodes.All, cancellation)).Kept;
+        var data = _kept.FirstOrDefault(one => one.Node == asked.Node && one.Path == asked.Path)
+            ?? throw KeptPgData.KeptDataUnknown(asked.Node, asked.Path);
+        var restore = await RestoreHistory.PrepareAsync(Deployment, data, after, ExcludeItem, !NoRestart, cancellation);
+        if (AskToChange(restore.Description, "Carry them?", Title) is { } permit)
+        {
+            using var progress = Progress(Title);
+            WriteObject(await restore.RunAsync(permit, Messages(progress), cancellation));
+        }
+    }
+}
