@@ -92,27 +92,6 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
     }
 
     [Fact]
-    public async Task No_alert_that_was_held_back_is_sent()
-    {
-        var frontend = new FrontendApi(Lab);
-        await frontend.StartAsync();
-        try
-        {
-            await using var alerts = new PendingAlerts(Lab, frontend);
-            await alerts.StartAsync();
-            var target = await LoseAsync();
-
-            var run = Fixture.Session.Run($"Restore-PgPointInTime '{target:O}' -HoldAlerts -Confirm:$false").Require();
-
-            await alerts.WereHeldBackAsync(Assert.Single(run.As<PgPointInTimeRestore>()));
-        }
-        finally
-        {
-            await frontend.StopAsync();
-        }
-    }
-
-    [Fact]
     public async Task Ids_from_during_an_interruption_are_skipped_and_data_that_is_gone_again_is_an_error()
     {
         await ZabbixAsync("CREATE SEQUENCE IF NOT EXISTS examined_seq");

@@ -25,6 +25,9 @@ public abstract class DeletedHostsTests(LabFixture fixture) : HistoryGround(fixt
 
     private async Task RecoverAsync(ProxyCounter counter)
     {
+        await using var alerts = new PendingAlerts(Lab, Frontend);
+        await alerts.StartAsync();
+
         // It is a problem as long as Zabbix's value cache lacks a value of the counter.
         var gap = await Frontend.CreateAsync(
             "trigger", $$"""{"description":"gap","expression":"count({{Counter}},1h)<>last({{Counter}})"}""");
@@ -44,7 +47,7 @@ public abstract class DeletedHostsTests(LabFixture fixture) : HistoryGround(fixt
             $$"""
             $mistake = @(Find-PgRecoveryTarget '{{before:O}}' -Table hosts)[0]
             $null = New-DrPlan -OutFile '{{plan}}' {
-                $mistake | Restore-PgPointInTime -Exclusive -KeepHistory -ExcludeItem '/scal*/in[*]'
+                $mistake | Restore-PgPointInTime -Exclusive -KeepHistory -HoldAlerts -ExcludeItem '/scal*/in[*]'
             }
             Invoke-DrPlan '{{plan}}'
             """).Require();
@@ -66,6 +69,8 @@ public abstract class DeletedHostsTests(LabFixture fixture) : HistoryGround(fixt
         var last = await counter.StopAsync();
         Assert.Equal(Enumerable.Range(1, last), await counter.ValuesAsync());
         await UntilAsync($"value = 0 AND state = 0 FROM triggers WHERE triggerid = {gap}");
+        Assert.Equal(50, result.Findings.Single(finding => finding.Id == "hosts.back").Names.Count);
+        await alerts.WereHeldBackAsync(result);
 
         // What was left out can follow later. Zabbix restarts for it, and so writes its trends.
         var kept = await KeptStateAsync(result.KeptData!);
