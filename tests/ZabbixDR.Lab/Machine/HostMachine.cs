@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace ZabbixDR.Lab;
 
 /// <summary>
@@ -71,13 +73,22 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
             () => FindInit() is null ? "none yet; its console says:\n" + ConsoleTail() : null, cancellation);
     }
 
-    /// <summary>Waits until systemd has started all that it starts at boot.</summary>
-    public Task WaitBootedAsync(CancellationToken cancellation) =>
-        Wait.UntilAsync($"{host.Name} to boot", TimeSpan.FromMinutes(3),
-            async token => await SystemStateAsync(token) is "running" or "degraded"
-                ? null
-                : $"systemd says '{await SystemStateAsync(token)}'; its console says:\n{ConsoleTail()}",
+    /// <summary>
+    /// Waits until systemd has started all that it starts at boot. etcd gets half a minute: without a quorum it never
+    /// reports its start, and the unit of the reference deployment has no timeout.
+    /// </summary>
+    public Task WaitBootedAsync(CancellationToken cancellation)
+    {
+        var clock = Stopwatch.StartNew();
+        return Wait.UntilAsync($"{host.Name} to boot", TimeSpan.FromMinutes(3),
+            async token => await SystemStateAsync(token) switch
+            {
+                "running" or "degraded" => null,
+                "starting" when clock.Elapsed.TotalSeconds > 30 && await OnlyEtcdStartsAsync(token) => null,
+                var state => $"systemd says '{state}'; its console says:\n{ConsoleTail()}",
+            },
             cancellation);
+    }
 
     /// <summary>Cuts its power. The link goes first: a dead host answers nothing, not even with a reset.</summary>
     public async Task KillAsync(CancellationToken cancellation)
@@ -145,6 +156,15 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
         if (!IsRunning) return "off";
         var outcome = await ExecAsync(["systemctl", "is-system-running"], TimeSpan.FromSeconds(30), null, cancellation);
         return (outcome.Output + outcome.Error).Trim();
+    }
+
+    // Each line is: number, unit, type, state.
+    private async Task<bool> OnlyEtcdStartsAsync(CancellationToken cancellation)
+    {
+        string[] list = ["systemctl", "list-jobs", "--no-legend", "--full"];
+        var jobs = await ExecAsync(list, TimeSpan.FromSeconds(30), null, cancellation);
+        return jobs.Output.Split('\n').Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .Where(job => job is [.., "running"]).ToList() is [[_, "etcd.service", ..]];
     }
 
     /// <summary>Its process 1, by this machine's count.</summary>
