@@ -64,6 +64,7 @@ internal sealed class SystemdTimers(string deployment) : JobTimers(deployment)
             // With the time of the last run, a timer with a new time would start the job at once.
             var stamps = timers.Select(timer => $"/var/lib/systemd/timers/stamp-{timer}");
             await node.RunAsync(AsOwner.Remove([.. stamps]), cancellation).ConfigureAwait(false);
+            await node.RunAsync(ForgetFailures(jobs), cancellation).ConfigureAwait(false);
         }
     }
 
@@ -73,10 +74,16 @@ internal sealed class SystemdTimers(string deployment) : JobTimers(deployment)
         await node.RunAsync(AsRoot("daemon-reload"), cancellation).ConfigureAwait(false);
         if (jobs.Count > 0)
         {
+            await node.RunAsync(ForgetFailures(jobs), cancellation).ConfigureAwait(false);
             var timers = jobs.Select(job => $"{Unit(job)}.timer");
             await node.RunAsync(AsRoot("enable", ["--now", .. timers]), cancellation).ConfigureAwait(false);
         }
     }
+
+    // systemd keeps a failed unit also when its file is gone, and a new job would inherit the failure. The job's own
+    // log stays. For a unit that is not loaded, the command ends with 1.
+    private ChangingCommand ForgetFailures(IEnumerable<DrScheduledJob> jobs) =>
+        AsRoot("reset-failed", [.. jobs.Select(job => $"{Unit(job)}.service")]) with { AcceptedExitCodes = [0, 1] };
 
     private static ChangingCommand AsRoot(string verb, params string[] arguments) =>
         new(Systemctl, ["--quiet", verb, .. arguments]) { User = "root" };
