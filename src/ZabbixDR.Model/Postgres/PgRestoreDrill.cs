@@ -70,7 +70,10 @@ public sealed record PgRestoreDrill
     /// </summary>
     public DateTimeOffset? KeptUntil { get; init; }
 
-    /// <summary>A command for the node that dumps one table of the kept instance; null without -Keep.</summary>
+    /// <summary>
+    /// A command for the node that dumps one table of the kept instance, for pg_restore. Of a hypertable or a
+    /// partitioned table it dumps all rows, as SQL for psql. Null without -Keep.
+    /// </summary>
     public string? DumpCommand { get; init; }
 
     /// <summary>A command for the node that stops and removes the kept instance; null without -Keep.</summary>

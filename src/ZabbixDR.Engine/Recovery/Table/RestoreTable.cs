@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Copy;
@@ -16,12 +17,17 @@ namespace ZabbixDR.Engine.Recovery.Table;
 /// </summary>
 public sealed class RestoreTable
 {
-    // The server also writes the rows to its WAL.
+    // The server also writes the rows to its WAL. A hypertable has both twice, until it is converted.
     private const int RoomFactor = 2;
 
     // A foreign key needs a lock on the other table, and writers queue behind a lock that waits.
     private const string ShortWaits = "\nSET lock_timeout = '10s';\n";
 
+    private const string PoliciesMissing =
+        "The hypertable is back without compression, and without its jobs of TimescaleDB. Restart the active Zabbix "
+        + "server: it sets up the compression of its tables again. Add your own policies again yourself.";
+
+    private static readonly string s_convert = EmbeddedText.Read("convert-table.sql");
     private static readonly string s_finish = OwnerFunctions.ReadWith("finish-table.sql");
     private readonly DeploymentSession _deployment;
     private readonly TableRequest _request;
@@ -45,22 +51,35 @@ public sealed class RestoreTable
         """;
 
     /// <summary>
-    /// Finds the primary and the backup set, and verifies that the name is free and that a node can make the copy.
-    /// Changes nothing.
+    /// Finds the primary and the backup set, and verifies that the name is free and that a node can make the copy. If
+    /// production still has the table, it verifies that such a table can be restored. Changes nothing.
     /// </summary>
     /// <exception cref="DrException">
-    /// <c>TableExists</c>, those of <see cref="FindPrimary"/> and <see cref="RunDrill.PrepareAsync"/>.
+    /// <c>TableNameTooLong</c>, <c>TableSchemaMissing</c>, <c>TableExists</c>, <c>TableUnfit</c>,
+    /// <c>TableRunsFunctions</c>, those of <see cref="FindPrimary"/> and <see cref="RunDrill.PrepareAsync"/>.
     /// </exception>
     public static async Task<RestoreTable> PrepareAsync(
         DeploymentSession deployment, TableRequest request, CancellationToken cancellation)
     {
+        if (request.TooLong is { } tooLong)
+        {
+            throw TableErrors.TableNameTooLong(tooLong);
+        }
+
         var primary = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
         if (await FindSchemaAsync(deployment, primary, cancellation).ConfigureAwait(false) is { } schema)
         {
             request = request with { DefaultSchema = schema.Name };
         }
 
-        await RequireFreeAsync(deployment, primary, request, cancellation).ConfigureAwait(false);
+        var production = CatalogOf(deployment, primary, cancellation);
+        request = await production.RequirePlaceAsync(request).ConfigureAwait(false);
+        if (request.IsRenamed)
+        {
+            await production.FindAsync(await production.LocateAsync(request).ConfigureAwait(false))
+                .ConfigureAwait(false);
+        }
+
         var copy = request.Copy with { Keep = true, Skipped = [PgDrillSubject.Amcheck, PgDrillSubject.Checksums] };
         var drill = await RunDrill.PrepareAsync(deployment, copy, cancellation).ConfigureAwait(false);
         return new RestoreTable(deployment, request, primary, drill);
@@ -107,44 +126,59 @@ public sealed class RestoreTable
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
-        var copy = await new TableCopy(database, _request).LocateAsync(cancellation).ConfigureAwait(false);
-        await RequireFreeAsync(_deployment, _primary, copy.Request, cancellation).ConfigureAwait(false);
-        var facts = await copy.FindAsync(cancellation).ConfigureAwait(false);
-        await RequireRoomAsync(facts.Bytes * RoomFactor, cancellation).ConfigureAwait(false);
-        var table = await copy.PrepareAsync(cancellation).ConfigureAwait(false);
+        var catalog = new TableCatalog(
+            database.Node, (script, variables) => database.AskAsync(script, cancellation, variables));
+        var request = await catalog.LocateAsync(_request).ConfigureAwait(false);
+        await CatalogOf(_deployment, _primary, cancellation).RequirePlaceAsync(request).ConfigureAwait(false);
+        var facts = await catalog.FindAsync(request).ConfigureAwait(false)
+            ?? throw TableErrors.TableMissing(database.Node, request);
+
+        // Under another name the table is only for reading, and an ordinary one takes half the time and space.
+        var conversion = request.IsRenamed ? null : facts.Conversion;
+        await RequireRoomAsync(facts.Bytes * RoomFactor * (conversion is null ? 1 : 2), cancellation)
+            .ConfigureAwait(false);
+        var copy = new TableCopy(database, request);
+        var table = await copy.PrepareAsync(facts, cancellation).ConfigureAwait(false);
+        var name = request.Quote(request.Name);
 
         // A recovery run that begins meanwhile is refused.
         var primary = await SharedNode.OfAsync(
             await _deployment.Nodes.ChangingAsync(_primary, permit, cancellation).ConfigureAwait(false), cancellation)
             .ConfigureAwait(false);
-        using var transaction = new CopyTransaction(database, primary, Server, progress);
+        using var transaction = new CopyTransaction(database with { Role = table.Reader }, primary, Server, progress);
         var warnings = await transaction.RunAsync(FillAsync, cancellation).ConfigureAwait(false);
         progress?.Report(new OperationProgress("Checking the foreign keys"));
-        var name = copy.Request.Quote(copy.Request.Name);
-        var more = await FinishAsync(primary, name, facts, table, cancellation).ConfigureAwait(false);
-        foreach (var warning in warnings.Concat(more))
+        var more = table.IsConnected
+            ? await FinishAsync(primary, name, facts, table, cancellation).ConfigureAwait(false)
+            : [];
+        string[] policies = conversion is not null && facts.HasPolicies ? [PoliciesMissing] : [];
+        foreach (var warning in warnings.Concat(more).Concat(policies))
         {
             messages?.Report(new OperationMessage(IsWarning: true, warning));
         }
 
-        return (copy.Request.FullName, transaction.RowsRead, transaction.RowsWritten);
+        return (request.FullName, transaction.RowsRead, transaction.RowsWritten);
 
         async Task FillAsync(CancellationToken stop)
         {
             // Under the name of a function or type of the copy, production may have another one.
             var tables = await copy.DumpAsync(table.Tables, "pre-data", stop).ConfigureAwait(false);
-            var names = JsonSerializer.Serialize(table.Tables).Replace("'", "''", StringComparison.Ordinal);
-            await transaction
-                .SendAsync($"{tables}\nSELECT '{names}' AS tables \\gset\n{OwnerFunctions.Refusal}", stop)
-                .ConfigureAwait(false);
+            var names = Variable("tables", JsonSerializer.Serialize(table.Tables));
+            await transaction.SendAsync($"{tables}\n{names}{OwnerFunctions.Refusal}", stop).ConfigureAwait(false);
             foreach (var filled in table.Filled)
             {
-                await transaction.CopyAsync(filled, filled, stop).ConfigureAwait(false);
+                await transaction.CopyAsync(table.Query ?? filled, filled, stop).ConfigureAwait(false);
             }
 
             progress?.Report(new OperationProgress("Building the indexes"));
             var indexes = await copy.DumpAsync(table.Tables, "post-data", stop).ConfigureAwait(false);
             await transaction.SendAsync($"{indexes}{ShortWaits}{Joined(table.Within)}", stop).ConfigureAwait(false);
+            if (conversion is not null)
+            {
+                progress?.Report(new OperationProgress("Building the indexes, and moving the rows into chunks"));
+                var convert = s_convert.Replace("@conversion@", conversion, StringComparison.Ordinal);
+                await transaction.SendAsync(Variable("table", name) + convert, stop).ConfigureAwait(false);
+            }
         }
     }
 
@@ -158,24 +192,12 @@ public sealed class RestoreTable
         }
     }
 
-    private static async Task RequireFreeAsync(
-        DeploymentSession deployment, INode primary, TableRequest request, CancellationToken cancellation)
-    {
-        var session = await deployment.Postgres.OpenAsync(primary, null, cancellation).ConfigureAwait(false);
-        await using (session.ConfigureAwait(false))
-        {
-            var isFree = await session.QueryAsync(
-                $"Looking for {request.FullName}",
-                "SELECT to_regclass($1) IS NULL",
-                row => row.GetBoolean(0),
-                cancellation,
-                request.Quote(request.Name)).ConfigureAwait(false);
-            if (!isFree[0])
-            {
-                throw TableErrors.TableExists(primary, request);
-            }
-        }
-    }
+    private static TableCatalog CatalogOf(DeploymentSession deployment, INode primary, CancellationToken stop) =>
+        new(primary, (script, variables) => new PsqlScript("the search in the catalog", script, variables)
+            .ReadAsync(primary, deployment.Topology.Postgres!, stop));
+
+    private static string Variable(string name, string value) =>
+        $"SELECT '{value.Replace("'", "''", StringComparison.Ordinal)}' AS \"{name}\" \\gset\n";
 
     private async Task RequireRoomAsync(long needed, CancellationToken cancellation)
     {

@@ -20,6 +20,23 @@ internal static class TableErrors
         "Give the restored table another name with -NewName. Then compare the two, and take over what is missing. "
             + NothingChanged);
 
+    /// <error>The database does not have the table's schema.</error>
+    public static DrException TableSchemaMissing(INode primary, TableRequest request) => DrException.Of(
+        DrErrorKind.NotFound,
+        primary.Name,
+        $"Restoring {request.FullName}",
+        $"there is no schema {TableRequest.Identifier(request.Schema)}",
+        "Create the schema first. If a dot is a part of the table's name, put the name in double quotes: "
+            + $"'{request.WithoutSchema.Table.Replace("'", "''", StringComparison.Ordinal)}'. {NothingChanged}");
+
+    /// <error>The name of the table or its schema is longer than 63 bytes.</error>
+    public static DrException TableNameTooLong(string name) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        $"Reading the name {name}",
+        "it is longer than 63 bytes, which is PostgreSQL's limit",
+        $"Give the name as PostgreSQL shows it, or a shorter -NewName. {NothingChanged}");
+
     /// <error>The database did not have the table at the target.</error>
     public static DrException TableMissing(INode copy, TableRequest request) => DrException.Of(
         DrErrorKind.NotFound,
@@ -29,17 +46,17 @@ internal static class TableErrors
         $"Check the name, also its case and schema, and the target. {NothingChanged}");
 
     /// <error>The table cannot be restored on its own.</error>
-    public static DrException TableUnfit(INode copy, TableRequest request, string problem) => DrException.Of(
+    public static DrException TableUnfit(INode node, TableRequest request, string problem) => DrException.Of(
         DrErrorKind.Precondition,
-        copy.Name,
+        node.Name,
         $"Checking whether {request.Table} can be restored alone",
         problem,
         $"{ByHand} {NothingChanged}");
 
     /// <error>The restore would run functions that are not safe for a superuser.</error>
-    public static DrException TableRunsFunctions(INode copy, TableRequest request, string functions) => DrException.Of(
+    public static DrException TableRunsFunctions(INode node, TableRequest request, string functions) => DrException.Of(
         DrErrorKind.Precondition,
-        copy.Name,
+        node.Name,
         $"Checking whether {request.Table} can be restored by a superuser",
         $"the table, or one that a foreign key connects it with, uses {functions}. "
             + "A superuser must not run that for the owner of the table",

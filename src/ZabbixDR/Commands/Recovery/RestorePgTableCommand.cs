@@ -24,9 +24,12 @@ namespace ZabbixDR.Commands.Recovery;
 /// keys.</para>
 /// <para>Zabbix servers keep most of their configuration in memory. If you restore a table of it, such as items,
 /// restart them afterwards.</para>
-/// <para>It refuses tables that it cannot restore completely, such as hypertables of TimescaleDB and unlogged tables
-/// (TableUnfit). It also refuses tables whose constraints, generated columns or indexes use functions that no superuser
-/// owns, or that are not immutable: the restore would run them as a superuser (TableRunsFunctions).</para>
+/// <para>A hypertable of TimescaleDB comes back as a hypertable with all its rows, but not compressed and without its
+/// policies. Under another name it is an ordinary table.</para>
+/// <para>It refuses tables that it cannot restore completely, such as unlogged tables (TableUnfit). It also refuses
+/// tables whose constraints, generated columns or indexes use functions that no superuser owns, or that are not
+/// immutable: the restore would run them as a superuser (TableRunsFunctions). If the database still has the table, it
+/// is checked before the copy is made, also with -WhatIf. A dropped table can be checked only in the copy.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-PgTable history_text '2026-03-14 02:40:00+00'</code>
@@ -34,7 +37,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// </example>
 /// <example>
 /// <code>
-/// Find-PgRecoveryTarget -After (Get-Date).AddHours(-2)
+/// Find-PgRecoveryTarget -After (Get-Date).AddHours(-2) -ExcludeHousekeeping
 /// Restore-PgTable history_text -TargetXid 1169 -Exclusive
 /// </code>
 /// <para>Shows the transactions that dropped something, and brings the table back as it was just before one of
@@ -58,7 +61,10 @@ namespace ZabbixDR.Commands.Recovery;
 [OutputType(typeof(PgTableRestore))]
 public sealed class RestorePgTableCommand : RecoveryTargetCmdlet
 {
-    /// <summary>Table to restore. A name without a schema is looked up in Zabbix's schema, then in public.</summary>
+    /// <summary>
+    /// Table to restore, in its exact case. A name without a schema is looked up in Zabbix's schema, then in public.
+    /// The first dot ends the schema, unless it is within double quotes: '"v1.0"'.
+    /// </summary>
     [Parameter(Mandatory = true, Position = 0)]
     [Form(TextForm.TableName)]
     public string Table { get; set; } = "";

@@ -9,8 +9,6 @@ namespace ZabbixDR.Pipeline.Parameters;
 /// </summary>
 public sealed class FormAttribute : ValidateEnumeratedArgumentsAttribute
 {
-    private const string PlainName = "[A-Za-z_][A-Za-z0-9_]{0,62}";
-
     private static readonly Dictionary<TextForm, (string Pattern, string InWords)> s_forms = new()
     {
         [TextForm.BackupLabel] = (
@@ -28,10 +26,10 @@ public sealed class FormAttribute : ValidateEnumeratedArgumentsAttribute
         [TextForm.PlainPath] = (
             "^/[A-Za-z0-9._/-]*\\z",
             "an absolute path of letters, digits, dots, underscores and hyphens, such as /var/lib/scratch"),
-        [TextForm.TableName] = (
-            $"^({PlainName}\\.)?{PlainName}\\z",
-            "the name of a table, such as history_text or public.history_text"),
-        [TextForm.PlainTableName] = ($"^{PlainName}\\z", "the name of a table without a schema, such as history_old"),
+        [TextForm.TableName] = (@"^\P{Cc}+\z", "the name of a table, such as history_text or public.history_text"),
+        [TextForm.PlainTableName] = (
+            @"^([^.\p{Cc}]+|""([^""\p{Cc}]|"""")+"")\z",
+            "the name of a table without a schema, such as history_old. A name with a dot needs double quotes"),
     };
 
     private readonly TextForm _form;

@@ -86,13 +86,30 @@ internal sealed record DrillScript(
             Path.Set, Target, Path.Timeline, Scratch, Request.Processes));
 
     /// <summary>
-    /// The command that dumps one table from the kept instance. The user replaces TABLE with its name.
+    /// The command that dumps one table from the kept instance. The user replaces TABLE with its name. pg_dump writes
+    /// no row of a hypertable or a partitioned table, so a query reads those.
     /// </summary>
-    public string DumpCommand(PostgresSettings postgres)
+    /// <param name="postgres">The topology's settings.</param>
+    /// <param name="owner">The owner of Zabbix's tables, who runs the query; null if there is none.</param>
+    public string DumpCommand(PostgresSettings postgres, string? owner)
     {
-        var program = $"{Place.BinDirectory}/pg_dump";
-        string[] dump = ["-u", postgres.User, program, .. Connection(postgres), "-d", postgres.Database, "-Fc", "-t"];
-        return $"sudo {ShellQuoting.Quote(dump)} TABLE >TABLE.dump";
+        string[] database = [.. Connection(postgres), "-d", postgres.Database];
+        var dump = ShellQuoting.Quote([$"{Place.BinDirectory}/pg_dump", .. database, "-Fc", "-t"]);
+        if (owner is not null)
+        {
+            var psql = ShellQuoting.Quote(["psql", .. database, "-U", owner, "-XAtc"]);
+            string[] script =
+            [
+                $$"""ask() { {{psql}} "$1"; }""",
+                """n=$(ask "SELECT count(*) FROM pg_inherits WHERE inhparent = to_regclass(\$n\$$1\$n\$)")""",
+                $$"""[ "${n:-0}" = 0 ] && exec {{dump}} "$1" """.TrimEnd(),
+                """echo "$1 has chunks or partitions. The dump has only its rows, as SQL for psql." >&2""",
+                """echo "COPY $1 FROM stdin;" && ask "COPY (SELECT * FROM $1) TO STDOUT" && echo \\.""",
+            ];
+            dump = ShellQuoting.Quote(["sh", "-c", string.Join("; ", script), "sh"]);
+        }
+
+        return $"sudo -u {ShellQuoting.Quote([postgres.User])} {dump} TABLE >TABLE.dump";
     }
 
     /// <summary>The topology's settings with the socket of the kept instance.</summary>

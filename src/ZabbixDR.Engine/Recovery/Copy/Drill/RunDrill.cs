@@ -7,6 +7,7 @@ using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 
@@ -247,11 +248,12 @@ public sealed class RunDrill
             Phases = phases,
             EstimatedRecovery = _estimate.At(phases),
         };
+        var schemas = ZabbixSchema.Parse(output.TextOf(DrillOutput.Tables).Split('\n', StringSplitOptions.TrimEntries));
         return !output.IsKept ? result : result with
         {
             KeptDirectory = _script.Scratch.Directory,
             KeptUntil = started + _script.Request.TimeLimit,
-            DumpCommand = _script.DumpCommand(postgres),
+            DumpCommand = _script.DumpCommand(postgres, schemas.Select(one => one.Owner).FirstOrDefault()),
             EndCommand = _script.EndCommand,
         };
     }
