@@ -1,16 +1,26 @@
 namespace ZabbixDR.Engine.Postgres;
 
-/// <summary>A relation that has a file, as the catalog of its database describes it.</summary>
+/// <summary>A relation that has a file or partitions, as the catalog of its database describes it.</summary>
 /// <param name="Oid">Its object identifier, which never changes.</param>
 /// <param name="Tablespace">The tablespace of its file.</param>
 /// <param name="FileNode">The number of its file, which changes when the relation is rewritten.</param>
 /// <param name="Kind">
-/// Its kind (pg_class.relkind): r a table, m a materialized view, t a TOAST table, i an index, S a sequence.
+/// Its kind (pg_class.relkind): r a table, p a partitioned table, m a materialized view, t a TOAST table, i an index,
+/// S a sequence.
 /// </param>
 /// <param name="Schema">Its schema.</param>
 /// <param name="Name">Its name.</param>
 internal sealed record PgRelation(uint Oid, uint Tablespace, uint FileNode, char Kind, string Schema, string Name)
 {
+    /// <summary>The table that it is a partition, a chunk or a child of; 0 for none.</summary>
+    public uint Parent { get; init; }
+
+    /// <summary>Whether it is a table that has partitions, chunks or children, or had them.</summary>
+    public bool IsParent { get; init; }
+
+    /// <summary>The number of its partitioned indexes. Each adds a row to pg_inherits for each partition.</summary>
+    public int PartitionedIndexes { get; init; }
+
     /// <summary>Whether it belongs to PostgreSQL itself.</summary>
     public bool IsCatalog => Schema is "pg_catalog" or "information_schema";
 

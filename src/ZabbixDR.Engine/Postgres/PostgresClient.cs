@@ -77,18 +77,6 @@ public class PostgresClient(PostgresSettings settings)
         + "coalesce(array_agg(modification ORDER BY name), '{}')\n"
         + "FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'";
 
-    // In pg_class, zero means the default tablespace of the database.
-    private const string Tablespace = "coalesce(nullif(relation.reltablespace, 0), own.dattablespace)::bigint";
-    private const string OwnDatabase = "pg_database own ON own.datname = current_database()";
-
-    private const string RelationsQuery =
-        $"""
-        SELECT relation.oid::bigint, {Tablespace}, pg_relation_filenode(relation.oid)::bigint,
-               relation.relkind::text, space.nspname::text, relation.relname::text
-        FROM pg_class relation JOIN pg_namespace space ON space.oid = relation.relnamespace JOIN {OwnDatabase}
-        WHERE pg_relation_filenode(relation.oid) IS NOT NULL
-        """;
-
     /// <summary>
     /// Opens a session in a database of the server on the node. It is read-only, in time zone UTC. Statements may take
     /// 30 s, waits for a lock 10 s.
@@ -252,23 +240,6 @@ public class PostgresClient(PostgresSettings settings)
             row => row.SafeString(0),
             cancellation);
 
-    /// <summary>Lists the relations of a database that have a file.</summary>
-    internal Task<IReadOnlyList<PgRelation>> GetRelationsAsync(
-        INode node, string database, CancellationToken cancellation) =>
-        ReadAllAsync(
-            node,
-            $"Listing the relations of database {database}",
-            RelationsQuery,
-            row => new PgRelation(
-                (uint)row.GetInt64(0),
-                (uint)row.GetInt64(1),
-                (uint)row.GetInt64(2),
-                row.SafeString(3)[0],
-                row.SafeString(4).Replace('\n', '?'),
-                row.SafeString(5).Replace('\n', '?')),
-            cancellation,
-            database);
-
     /// <summary>
     /// Lists the finished WAL files of the server on the node that are not archived yet, oldest first.
     /// </summary>
@@ -344,22 +315,18 @@ public class PostgresClient(PostgresSettings settings)
         (await ReadAllAsync(node, tried, query, read, cancellation).ConfigureAwait(false))[0];
 
     private async Task<IReadOnlyList<T>> ReadAllAsync<T>(
-        INode node,
-        string tried,
-        string query,
-        Func<DbDataReader, T> read,
-        CancellationToken cancellation,
-        string database = MaintenanceDatabase)
+        INode node, string tried, string query, Func<DbDataReader, T> read, CancellationToken cancellation)
     {
-        if (SharedReads.Current is { } shared && database == MaintenanceDatabase)
+        if (SharedReads.Current is { } shared)
         {
-            var open = await shared.OnceAsync((this, node), stop => OpenAsync(node, database, stop), cancellation)
+            var open = await shared
+                .OnceAsync((this, node), stop => OpenAsync(node, MaintenanceDatabase, stop), cancellation)
                 .ConfigureAwait(false);
             return await shared.InTurnAsync(open, stop => open.QueryAsync(tried, query, read, stop), cancellation)
                 .ConfigureAwait(false);
         }
 
-        var session = await OpenAsync(node, database, cancellation).ConfigureAwait(false);
+        var session = await OpenAsync(node, MaintenanceDatabase, cancellation).ConfigureAwait(false);
         await using (session.ConfigureAwait(false))
         {
             return await session.QueryAsync(tried, query, read, cancellation).ConfigureAwait(false);

@@ -12,6 +12,14 @@ public sealed record PgRelationChange
     /// </summary>
     public required string Relation { get; init; }
 
+    /// <summary>
+    /// The table that the relation is a partition or a chunk of, with its schema; null for other relations.
+    /// </summary>
+    public string? Parent { get; init; }
+
+    /// <summary>The table that the change counts for: the <see cref="Parent"/>, or the relation itself.</summary>
+    public string Table => Parent ?? Relation;
+
     /// <summary>The name of the database, or its object identifier if the database no longer exists.</summary>
     public required string Database { get; init; }
 
@@ -38,10 +46,16 @@ public sealed record PgRelationChange
             .Select(count => string.Create(CultureInfo.InvariantCulture, $"{count.Word} {count.Count}")));
         if (Fate == PgRelationFate.Kept)
         {
-            return $"{rows} rows of {Relation}";
+            return $"{rows} rows of {Table}";
         }
 
-        return $"{Word(Fate)} {Relation}{(rows.Length > 0 ? $", {rows} rows of it" : "")}";
+        var what = Relation;
+        if (Parent is not null)
+        {
+            what = Relation == File ? $"partitions of {Parent}" : $"partition {Relation} of {Parent}";
+        }
+
+        return $"{Word(Fate)} {what}{(rows.Length > 0 ? $", {rows} rows of it" : "")}";
     }
 
     /// <summary>The change of a relation, as a verb.</summary>

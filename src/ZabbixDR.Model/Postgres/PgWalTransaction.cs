@@ -3,6 +3,8 @@ namespace ZabbixDR;
 /// <summary>A committed transaction in the archived WAL, and its changes.</summary>
 public sealed partial record PgWalTransaction
 {
+    private const int MostParts = 4;
+
     /// <summary>The commit time, by the clock of the primary.</summary>
     public required DateTimeOffset Time { get; init; }
 
@@ -19,8 +21,8 @@ public sealed partial record PgWalTransaction
     public required int TargetTimeline { get; init; }
 
     /// <summary>
-    /// The changes to each relation, the most destructive first. Relations of the catalogue and temporary relations are
-    /// left out.
+    /// The changes to each relation, first those that were asked for, then the most destructive. Relations of the
+    /// catalogue and temporary relations are left out.
     /// </summary>
     public required IReadOnlyList<PgRelationChange> Changes { get => field.Listed(); init; }
 
@@ -31,6 +33,20 @@ public sealed partial record PgWalTransaction
     /// True if the transaction may have begun before the WAL that was read. Its counts can then be too low.
     /// </summary>
     public required bool IsPartial { get; init; }
+
+    /// <summary>The routine work that it looks like.</summary>
+    public PgHousekeeping Housekeeping { get; init; }
+
+    /// <summary>The entries that it wrote to Zabbix's audit log.</summary>
+    public IReadOnlyList<ZabbixAuditEntry> Audit { get; init; } = [];
+
+    /// <summary>The Zabbix user who made the change; null if the audit log has no entry.</summary>
+    public string? User => Audit is [var entry, ..] ? entry.User : null;
+
+    /// <summary>
+    /// What it did in Zabbix, such as "Admin deleted host web01"; null if only its tables are known.
+    /// </summary>
+    public string? Activity { get; init; }
 
     /// <summary>The total number of inserted rows.</summary>
     public long Inserted => Changes.Sum(change => change.Inserted);
@@ -46,36 +62,68 @@ public sealed partial record PgWalTransaction
         DroppedDatabases.Count > 0 || Changes.Any(change => change.Fate != PgRelationFate.Kept);
 
     /// <summary>A short description of the changes.</summary>
-    public string Summary
+    public string Summary => Housekeeping switch
     {
-        get
-        {
-            const int Most = 4;
-            var words = DroppedDatabases.Select(database => $"dropped database {database}")
-                .Concat(Changes.GroupBy(GroupOf).Select(Describe)).ToList();
-            if (words.Count == 0)
-            {
-                return "changed only the catalogue, or nothing";
-            }
-
-            var more = words.Count > Most ? $"; and {words.Count - Most} more" : "";
-            var earlier = IsPartial ? "; perhaps more, before the WAL that was read" : "";
-            return $"{string.Join("; ", words.Take(Most))}{more}{earlier}";
-        }
-    }
+        PgHousekeeping.Housekeeper => $"[housekeeper] {Describe(MostParts)}",
+        PgHousekeeping.Compression => $"[compression] chunks of {Parents()}",
+        PgHousekeeping.Retention => $"[retention] dropped partitions of {Parents()}",
+        _ => Activity is null ? Describe(MostParts) : $"{Activity} ({Describe(1)})",
+    };
 
     /// <inheritdoc/>
     public override string ToString() => $"{Xid}: {Summary}";
 
-    // Dropped files without a name are described together: a table is several files, and their numbers say nothing.
+    private string Parents()
+    {
+        var parents = Changes.Select(change => change.Parent).OfType<string>().Distinct().ToList();
+        return parents.Count == 0 ? "an unknown table" : string.Join(", ", parents);
+    }
+
+    private string Describe(int most)
+    {
+        var words = DroppedDatabases.Select(database => $"dropped database {database}")
+            .Concat(Changes.GroupBy(GroupOf).Select(Describe)).ToList();
+        if (words.Count == 0)
+        {
+            return "changed only the catalogue, or nothing";
+        }
+
+        var more = words.Count > most ? $"; and {words.Count - most} more" : "";
+        var earlier = IsPartial ? "; perhaps more, before the WAL that was read" : "";
+        return $"{string.Join("; ", words.Take(most))}{more}{earlier}";
+    }
+
+    // The partitions of a table are described together. So are dropped files without a name: a table is several files,
+    // and their numbers say nothing.
     private static string GroupOf(PgRelationChange change)
     {
+        if (change.Parent is not null)
+        {
+            return $"{change.Fate} {change.Database} {change.Parent}";
+        }
+
         var isDropped = change.Fate is PgRelationFate.Dropped or PgRelationFate.DroppedOrRewritten;
         var hasRows = change is not { Inserted: 0, Updated: 0, Deleted: 0 };
         return isDropped && !hasRows && change.Relation == change.File ? $"{change.Fate}" : change.File;
     }
 
-    private static string Describe(IGrouping<string, PgRelationChange> alike) => alike.Count() == 1
-        ? $"{alike.First()}"
-        : $"{PgRelationChange.Word(alike.First().Fate)} {alike.Count()} files: {alike.First().File} and others";
+    private static string Describe(IGrouping<string, PgRelationChange> alike)
+    {
+        var first = alike.First();
+        if (alike.Count() == 1)
+        {
+            return $"{first}";
+        }
+
+        var together = first with
+        {
+            Relation = first.File,
+            Inserted = alike.Sum(change => change.Inserted),
+            Updated = alike.Sum(change => change.Updated),
+            Deleted = alike.Sum(change => change.Deleted),
+        };
+        return first.Parent is null
+            ? $"{PgRelationChange.Word(first.Fate)} {alike.Count()} files: {first.File} and others"
+            : $"{together}";
+    }
 }

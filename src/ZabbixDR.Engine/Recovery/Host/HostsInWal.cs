@@ -60,13 +60,9 @@ internal sealed class HostsInWal(
     private async Task<List<PgWalTransaction>> ReadAsync(
         TransactionSearch search, IProgress<OperationMessage>? warnings, CancellationToken cancellation)
     {
-        var found = new List<PgWalTransaction>();
-        await foreach (var one in FindTransactions.RunAsync(deployment, search, progress, warnings, cancellation)
-            .ConfigureAwait(false))
-        {
-            found.Add(one);
-        }
-
-        return found;
+        var found = await FindTransactions
+            .RunAsync(deployment, search with { IsWalOnly = true }, progress, warnings, cancellation)
+            .ConfigureAwait(false);
+        return [.. found];
     }
 }

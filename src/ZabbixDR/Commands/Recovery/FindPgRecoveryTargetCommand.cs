@@ -16,7 +16,14 @@ namespace ZabbixDR.Commands.Recovery;
 /// deleted rows, with its time, its number, and the number of rows in each relation. With -All, it also returns the
 /// others. They come in the order of the WAL, in which a recovery replays them. Changes of a subtransaction count for
 /// its transaction, unless they were rolled back.</para>
-/// <para>To recover to just before a transaction, pipe it into Restore-PgPointInTime with -Exclusive.</para>
+/// <para>Zabbix's audit log adds the user and the names: "Admin deleted 50 hosts: web01, web02, web03, …". -Name and
+/// -User search in it. A warning says if the log is off or has no entry for a deletion. Zabbix does not log the link
+/// between a host and a template, so an unlinked template has no name, and may have no user.</para>
+/// <para>The work of Zabbix's housekeeper, the compression of chunks and the retention of chunks and partitions are
+/// marked, and -ExcludeHousekeeping leaves them out. The WAL does not say who made a change: a partition that was
+/// dropped by hand is marked as retention too. Chunks and partitions count for their parent table.</para>
+/// <para>To undo a transaction, pipe it into Restore-ZabbixHost, or with -Exclusive into Restore-PgPointInTime or
+/// Restore-PgTable.</para>
 /// <para>WAL contains the numbers of files, not names. The names are from the primary's current catalogue. A relation
 /// that was dropped or rewritten since then has only the number of its file (tablespace, database, filenode), unless
 /// -NamesFrom gives a kept drill. A dropped table is several files: its own, and those of its indexes and its TOAST
@@ -31,15 +38,26 @@ namespace ZabbixDR.Commands.Recovery;
 /// shortest time range that you can.</para>
 /// </remarks>
 /// <example>
-/// <code>Find-PgRecoveryTarget -After '2026-03-14 02:00+00' -Before '2026-03-14 03:00+00'</code>
-/// <para>Shows what was dropped, truncated and deleted in this hour.</para>
+/// <code>Find-PgRecoveryTarget -After '2026-03-14 02:00+00' -Before '2026-03-14 03:00+00' -ExcludeHousekeeping</code>
+/// <para>Shows what was dropped, truncated and deleted in this hour, without routine work.</para>
 /// </example>
 /// <example>
 /// <code>
-/// Find-PgRecoveryTarget -After '2026-03-14 02:00+00' -MinimumRows 1000 | Select-Object -First 1 |
+/// Find-PgRecoveryTarget -After '2026-03-14 02:00+00' -Name web01 -Table hosts | Select-Object -Last 1 |
 ///     Restore-PgPointInTime -Exclusive -WhatIf
 /// </code>
-/// <para>Shows how the cluster would be restored to just before the first of these transactions.</para>
+/// <para>Shows how the cluster would be restored to just before host web01 was deleted.</para>
+/// </example>
+/// <example>
+/// <code>
+/// Find-PgRecoveryTarget -After (Get-Date).AddHours(-2) -Table history_text -ExcludeHousekeeping |
+///     Select-Object -First 1 | Restore-PgTable history_text -NewName history_before -Exclusive
+/// </code>
+/// <para>Restores a table beside the one in use, as it was before the first deletion that was not routine.</para>
+/// </example>
+/// <example>
+/// <code>(Find-PgRecoveryTarget -After (Get-Date).AddHours(-2) -User anna -All).Audit</code>
+/// <para>Lists all that this Zabbix user added, updated and deleted.</para>
 /// </example>
 /// <seealso cref="TestPgRecoveryTargetCommand"/>
 /// <seealso cref="RestorePgPointInTimeCommand"/>
@@ -69,12 +87,31 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
 
     /// <summary>
     /// Return only transactions that changed one of these tables or indexes: a name with or without its schema, or the
-    /// number of a file. Wildcards are permitted. Dropped tables have no name any more.
+    /// number of a file. Wildcards are permitted. A table stands for its partitions and chunks too. Dropped tables have
+    /// no name any more.
     /// </summary>
     [Parameter, Alias("Relation")]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     public string[]? Table { get; set; }
+
+    /// <summary>
+    /// Return only transactions that changed a host, template, item or other object of Zabbix with one of these names,
+    /// according to the audit log. Wildcards are permitted.
+    /// </summary>
+    [Parameter, SupportsWildcards, ValidateNotNullOrEmpty]
+    public string[]? Name { get; set; }
+
+    /// <summary>
+    /// Return only transactions of these Zabbix users, according to the audit log. The Zabbix server is System.
+    /// Wildcards are permitted.
+    /// </summary>
+    [Parameter, SupportsWildcards, ValidateNotNullOrEmpty]
+    public string[]? User { get; set; }
+
+    /// <summary>Leaves out the transactions that are marked as housekeeper, compression or retention.</summary>
+    [Parameter]
+    public SwitchParameter ExcludeHousekeeping { get; set; }
 
     /// <summary>Also returns transactions that dropped, truncated and deleted nothing.</summary>
     [Parameter]
@@ -127,6 +164,10 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
         var search = new TransactionSearch(TargetTime.Parse(After, TimeZone), before)
         {
             All = All,
+            Table = NameFilter.Matcher(Table),
+            Name = NameFilter.Matcher(Name),
+            User = NameFilter.Matcher(User),
+            ExcludeHousekeeping = ExcludeHousekeeping,
             MinimumRows = MinimumRows,
             Node = Node,
             Repository = Repository,
@@ -135,29 +176,7 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
             TimeLimit = Timeout,
         };
         using var progress = Progress("Looking for transactions in the archived WAL");
-        var found = new List<PgWalTransaction>();
-        var nameless = 0;
-        var transactions = FindTransactions.RunAsync(Deployment, search, progress, Messages(), cancellation);
-        await foreach (var transaction in transactions)
-        {
-            var isMeant = Table is null || transaction.Changes.Any(IsMeant);
-            found.AddRange(isMeant ? [transaction] : []);
-            nameless += !isMeant && transaction.Changes.Any(change => change.Relation == change.File) ? 1 : 0;
-        }
-
-        if (nameless > 0)
-        {
-            WriteWarning("Dropped tables have no name any more, so -Table does not find them. "
-                + $"Transactions left out for this reason: {nameless}. Search without -Table, or use -NamesFrom.");
-        }
-
+        var found = await FindTransactions.RunAsync(Deployment, search, progress, Messages(), cancellation);
         WriteObject(found, enumerateCollection: true);
-    }
-
-    private bool IsMeant(PgRelationChange change)
-    {
-        string[] names = [change.Relation, change.Relation.Split('.', 2)[^1], change.File];
-        return Table!.Select(name => WildcardPattern.Get(name, WildcardOptions.IgnoreCase))
-            .Any(pattern => names.Any(pattern.IsMatch));
     }
 }

@@ -14,6 +14,21 @@ public sealed class NameFilter
     public IReadOnlyCollection<string> Literals =>
         [.. _names.Where(name => !WildcardPattern.ContainsWildcardCharacters(name))];
 
+    /// <summary>
+    /// The test for names and patterns; null if none were given. A name also matches itself: those of Zabbix's items
+    /// often have brackets, which a pattern takes for a range.
+    /// </summary>
+    internal static Func<string, bool>? Matcher(string[]? names)
+    {
+        if (names is null)
+        {
+            return null;
+        }
+
+        var patterns = Array.ConvertAll(names, name => WildcardPattern.Get(name, WildcardOptions.IgnoreCase));
+        return text => names.Contains(text, StringComparer.OrdinalIgnoreCase) || patterns.Any(one => one.IsMatch(text));
+    }
+
     /// <summary>Adds names.</summary>
     /// <param name="names">The names, or null.</param>
     public void Add(IEnumerable<string>? names) => _names.AddRange(names ?? []);

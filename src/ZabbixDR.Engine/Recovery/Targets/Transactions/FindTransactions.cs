@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Topology;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 
@@ -19,19 +20,19 @@ public static class FindTransactions
     /// <param name="deployment">The deployment.</param>
     /// <param name="search">The criteria.</param>
     /// <param name="progress">Receives the progress.</param>
-    /// <param name="messages">Receives a warning for each part of the period that the WAL does not cover.</param>
-    /// <param name="cancellation">Cancels the search. Leaving the enumeration does the same.</param>
+    /// <param name="messages">Receives a warning for what the WAL, the catalog or the audit log does not cover.</param>
+    /// <param name="cancellation">Cancels the search.</param>
     /// <exception cref="DrException">
     /// <c>SpanEmpty</c>, <c>WalNotArchived</c>, <c>WalUnreadable</c>, <c>WalDumpMissing</c>,
     /// <c>PostgresNodeMissing</c>, those of <see cref="RelationNames.OfAsync"/>, of <see cref="ReadBackups"/> and of
     /// <see cref="INode"/>.
     /// </exception>
-    public static async IAsyncEnumerable<PgWalTransaction> RunAsync(
+    public static async Task<IReadOnlyList<PgWalTransaction>> RunAsync(
         DeploymentSession deployment,
         TransactionSearch search,
         IProgress<OperationProgress>? progress,
         IProgress<OperationMessage>? messages,
-        [EnumeratorCancellation] CancellationToken cancellation)
+        CancellationToken cancellation)
     {
         if (search.Before <= search.After)
         {
@@ -62,6 +63,7 @@ public static class FindTransactions
         var fetch = deployment.PgBackRest.FetchSegmentCommand(node, wal.Repository);
         var total = (double)wal.Stretches.Sum(stretch => stretch.Count);
         var done = 0L;
+        var lines = new List<WalDumpLine>();
         for (var index = 0; index < wal.Stretches.Count && !gaps.IsBehind; index++)
         {
             var stretch = wal.Stretches[index];
@@ -70,15 +72,6 @@ public static class FindTransactions
             {
                 switch (WalDumpLine.Read(line))
                 {
-                    case WalDumpLine.Found found:
-                        var transaction = await TransactionReport.MakeAsync(
-                            found.Transaction, wal.Path.Timeline, names, cancellation).ConfigureAwait(false);
-                        if (Matches(transaction, search))
-                        {
-                            yield return transaction;
-                        }
-
-                        break;
                     case WalDumpLine.Progressed { Segments: var count }:
                         var segment = wal.Name(stretch.First + count - 1);
                         progress?.Report(new OperationProgress($"reading {segment}", (done + count) / total));
@@ -88,6 +81,9 @@ public static class FindTransactions
                         break;
                     case WalDumpLine.Ended ended:
                         gaps.Seen(index, ended);
+                        break;
+                    case var other:
+                        lines.Add(other);
                         break;
                 }
             }
@@ -101,15 +97,63 @@ public static class FindTransactions
                 .ConfigureAwait(false);
             gaps.NotArchived(status, read.Node!.Name);
         }
+
+        progress?.Report(new OperationProgress("reading the catalog and Zabbix's audit log"));
+        var all = await NameAsync(lines, wal.Path.Timeline, names, cancellation).ConfigureAwait(false);
+        return await SelectAsync(deployment, read.Node!, search, all, messages, cancellation).ConfigureAwait(false);
     }
 
-    // Dropped or emptied relations always match. Otherwise the number of changed rows decides.
-    private static bool Matches(PgWalTransaction transaction, TransactionSearch search)
+    // Only at the end: a later transaction can show whose partition an earlier one changed.
+    private static async Task<IReadOnlyList<PgWalTransaction>> NameAsync(
+        List<WalDumpLine> lines, int timeline, RelationNames names, CancellationToken cancellation)
     {
-        var changed = transaction.Inserted + transaction.Updated + transaction.Deleted;
-        return transaction.IsDestructive
-            || transaction.Deleted >= Math.Max(1, search.MinimumRows)
-            || (search.All && changed >= search.MinimumRows);
+        var parents = new PartitionParents(names);
+        await parents.LearnAsync(lines, cancellation).ConfigureAwait(false);
+        var all = new List<PgWalTransaction>();
+        foreach (var found in lines.OfType<WalDumpLine.Found>())
+        {
+            all.Add(await TransactionReport.MakeAsync(found.Transaction, timeline, names, parents, cancellation)
+                .ConfigureAwait(false));
+        }
+
+        return all;
+    }
+
+    private static async Task<IReadOnlyList<PgWalTransaction>> SelectAsync(
+        DeploymentSession deployment, INode node, TransactionSearch search, IReadOnlyList<PgWalTransaction> all,
+        IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        var filter = new TransactionFilter(search);
+        if (search.IsWalOnly)
+        {
+            return filter.ByChanges(all, messages);
+        }
+
+        var (schema, failure) = await DrException.TryAsync(() => FindSchemaAsync(deployment, node, cancellation))
+            .ConfigureAwait(false);
+        if (schema is null)
+        {
+            var warning = "Zabbix's tables were not found, so users, names and the housekeeper's transactions are "
+                + $"unknown. {failure?.Message}";
+            messages?.Report(new OperationMessage(IsWarning: true, warning.TrimEnd()));
+            return filter.ByAudit(filter.ByChanges(all, messages), null);
+        }
+
+        var tables = new ZabbixTables(deployment.Topology.Postgres!.Database, SafeText.Of(schema.Name));
+        var changed = filter.ByChanges(ZabbixHousekeeper.Mark(all, tables), messages);
+        var audited = await AuditedTransactions.ReadAsync(deployment, schema, tables, changed, messages, cancellation)
+            .ConfigureAwait(false);
+        return filter.ByAudit(audited, tables);
+    }
+
+    private static async Task<ZabbixSchema?> FindSchemaAsync(
+        DeploymentSession deployment, INode node, CancellationToken cancellation)
+    {
+        var session = await deployment.Postgres.OpenAsync(node, null, cancellation).ConfigureAwait(false);
+        await using (session.ConfigureAwait(false))
+        {
+            return await ZabbixSchema.FindAsync(session, cancellation).ConfigureAwait(false);
+        }
     }
 
     private static WalToRead Choose(RepositoriesRead read, TransactionSearch search)

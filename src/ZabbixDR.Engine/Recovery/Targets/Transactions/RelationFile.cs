@@ -13,6 +13,12 @@ internal readonly record struct RelationFile(uint Tablespace, uint Database, uin
     /// </summary>
     public const uint Relations = 1259;
 
+    /// <summary>The initial filenode of pg_type.</summary>
+    public const uint Types = 1247;
+
+    /// <summary>The rows that a table has in pg_type: for its row, and for an array of that.</summary>
+    public const int TypesOfTable = 2;
+
     // FirstNormalObjectId (src/include/access/transam.h).
     private const uint FirstUserNumber = 16384;
 

@@ -19,7 +19,9 @@ internal sealed class RelationNames(
     Func<string, CancellationToken, Task<IReadOnlyList<PgRelation>>> read,
     RelationNames? older = null)
 {
-    private readonly Dictionary<uint, IReadOnlyDictionary<RelationFile, PgRelation>> _read = [];
+    private readonly HashSet<uint> _read = [];
+    private readonly Dictionary<RelationFile, PgRelation> _byFile = [];
+    private readonly Dictionary<(uint Database, uint Oid), PgRelation> _byOid = [];
 
     /// <summary>Opens the catalogs of a node's server.</summary>
     /// <param name="client">The PostgreSQL client.</param>
@@ -34,7 +36,7 @@ internal sealed class RelationNames(
         return new RelationNames(
             await OrNothingAsync(() => client.GetDatabasesAsync(node, cancellation), new Dictionary<uint, string>())
                 .ConfigureAwait(false),
-            (database, token) => OrNothingAsync(() => client.GetRelationsAsync(node, database, token), []),
+            (database, token) => OrNothingAsync(() => RelationCatalog.ReadAsync(client, node, database, token), []),
             older);
 
         async Task<T> OrNothingAsync<T>(Func<Task<T>> ask, T nothing)
@@ -64,7 +66,7 @@ internal sealed class RelationNames(
         var client = new PostgresClient(settings with { SocketDirectory = socket, MonitorUser = null });
         return new RelationNames(
             await client.GetDatabasesAsync(node, cancellation).ConfigureAwait(false),
-            (database, token) => client.GetRelationsAsync(node, database, token));
+            (database, token) => RelationCatalog.ReadAsync(client, node, database, token));
     }
 
     /// <summary>The name of the file's database; its OID if the database does not exist any more.</summary>
@@ -72,12 +74,18 @@ internal sealed class RelationNames(
         databases.GetValueOrDefault(file.Database) ?? older?.Database(file) ?? $"{file.Database}";
 
     /// <summary>Reads the catalogs that contain the names of these files.</summary>
-    public async Task PrepareAsync(IEnumerable<RelationFile> files, CancellationToken cancellation)
+    public async Task PrepareAsync(IReadOnlyList<RelationFile> files, CancellationToken cancellation)
     {
-        var needed = files.Where(file => !file.IsInitial).Select(file => file.Database).Distinct();
-        foreach (var database in needed.Where(database => !_read.ContainsKey(database)).ToList())
+        foreach (var database in files.Where(file => !file.IsInitial).Select(file => file.Database))
         {
-            _read[database] = await ReadAsync(database, cancellation).ConfigureAwait(false);
+            if (_read.Add(database) && databases.TryGetValue(database, out var name))
+            {
+                foreach (var relation in await read(name, cancellation).ConfigureAwait(false))
+                {
+                    _byFile[new RelationFile(relation.Tablespace, database, relation.FileNode)] = relation;
+                    _byOid[(database, relation.Oid)] = relation;
+                }
+            }
         }
 
         if (older is not null)
@@ -89,25 +97,24 @@ internal sealed class RelationNames(
     /// <summary>
     /// The relation that has the file now, or had it at the earlier point in time; null if there is none.
     /// </summary>
-    public PgRelation? Find(RelationFile file)
-    {
-        var relation = _read.TryGetValue(file.Database, out var relations) ? relations.GetValueOrDefault(file) : null;
-        return relation ?? older?.Find(file);
-    }
+    public PgRelation? Find(RelationFile file) => _byFile.GetValueOrDefault(file) ?? older?.Find(file);
 
-    private async Task<IReadOnlyDictionary<RelationFile, PgRelation>> ReadAsync(
-        uint database, CancellationToken cancellation)
+    /// <summary>The relation that has the OID now, or had it at the earlier point in time; null if none.</summary>
+    public PgRelation? Find(uint database, uint oid) =>
+        _byOid.GetValueOrDefault((database, oid)) ?? older?.Find(database, oid);
+
+    /// <summary>The topmost parent of a table, or the table itself; null if the OID is no table's.</summary>
+    public PgRelation? Root(uint database, uint oid)
     {
-        var found = new Dictionary<RelationFile, PgRelation>();
-        if (databases.TryGetValue(database, out var name))
+        // Two catalogs of different times could form a circle.
+        const int Deepest = 32;
+        var table = Find(database, oid) is { Kind: 'r' or 'p' } found ? found : null;
+        for (var level = 0; level < Deepest && table is { Parent: not 0 }; level++)
         {
-            foreach (var relation in await read(name, cancellation).ConfigureAwait(false))
-            {
-                found[new RelationFile(relation.Tablespace, database, relation.FileNode)] = relation;
-            }
+            table = Find(database, table.Parent);
         }
 
-        return found;
+        return table;
     }
 
     /// <error>The drill in -NamesFrom ran without -Keep.</error>

@@ -9,29 +9,34 @@ internal sealed class TransactionReport
 {
     private readonly DumpedTransaction _dumped;
     private readonly RelationNames _names;
+    private readonly PartitionParents _parents;
     private readonly Dictionary<RelationFile, PgRelationChange> _changes = [];
 
-    private TransactionReport(DumpedTransaction dumped, RelationNames names) => (_dumped, _names) = (dumped, names);
+    private TransactionReport(DumpedTransaction dumped, RelationNames names, PartitionParents parents) =>
+        (_dumped, _names, _parents) = (dumped, names, parents);
 
     public static async Task<PgWalTransaction> MakeAsync(
-        DumpedTransaction dumped, int timeline, RelationNames names, CancellationToken cancellation)
+        DumpedTransaction dumped, int timeline, RelationNames names, PartitionParents parents,
+        CancellationToken cancellation)
     {
         var files = dumped.Changed.Select(rows => rows.File).Concat(dumped.Made.Select(made => made.File));
-        await names.PrepareAsync([.. files], cancellation).ConfigureAwait(false);
-        var report = new TransactionReport(dumped, names);
+        await names.PrepareAsync([.. files, .. dumped.Lost], cancellation).ConfigureAwait(false);
+        var report = new TransactionReport(dumped, names, parents);
         report.AddRows();
         report.AddFates();
         var changes = report._changes.Values.OrderBy(Severity)
             .ThenByDescending(change => change.Deleted)
             .ThenByDescending(change => change.Updated + change.Inserted)
-            .ThenBy(change => change.Relation, StringComparer.Ordinal);
+            .ThenBy(change => change.Relation, StringComparer.Ordinal).ToList();
+        var types = dumped.Changed.Where(rows => rows.File.Number == RelationFile.Types).Sum(rows => rows.Deleted);
         return new PgWalTransaction
         {
             Time = dumped.Time,
             Xid = dumped.Xid,
             Lsn = dumped.Lsn,
             TargetTimeline = timeline,
-            Changes = [.. changes],
+            Changes = changes,
+            Housekeeping = PartitionUpkeep.Of(changes, types / RelationFile.TypesOfTable, parents.AreAllOf(dumped.Xid)),
             DroppedDatabases = dumped.Databases,
             IsPartial = dumped.IsPartial,
         };
@@ -111,6 +116,7 @@ internal sealed class TransactionReport
     private PgRelationChange Of(RelationFile file) => new()
     {
         Relation = _names.Find(file)?.FullName ?? $"{file}",
+        Parent = _parents.Of(file)?.FullName,
         Database = _names.Database(file),
         File = $"{file}",
     };

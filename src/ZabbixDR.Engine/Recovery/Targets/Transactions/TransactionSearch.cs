@@ -14,6 +14,21 @@ public sealed record TransactionSearch(DateTimeOffset After, DateTimeOffset Befo
     /// </summary>
     public long MinimumRows { get; init; }
 
+    /// <summary>Selects transactions by the name of a changed relation or of its parent; null for all.</summary>
+    public Func<string, bool>? Table { get; init; }
+
+    /// <summary>Selects transactions by the name of a resource in Zabbix's audit log; null for all.</summary>
+    public Func<string, bool>? Name { get; init; }
+
+    /// <summary>Selects transactions by the user in Zabbix's audit log; null for all.</summary>
+    public Func<string, bool>? User { get; init; }
+
+    /// <summary>Whether to leave out housekeeping, compression and retention.</summary>
+    public bool ExcludeHousekeeping { get; init; }
+
+    /// <summary>Whether to leave out what only Zabbix's tables tell: users, names and the housekeeper.</summary>
+    internal bool IsWalOnly { get; init; }
+
     /// <summary>The repository's number; null for the repository with the most complete WAL.</summary>
     public int? Repository { get; init; }
 

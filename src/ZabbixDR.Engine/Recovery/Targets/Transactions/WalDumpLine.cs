@@ -17,6 +17,13 @@ internal abstract record WalDumpLine
             ["P", var count] => new Progressed(Number(count)),
             ["W", var segment, var text] => new Complained(segment, text.Trim()),
             ["E", var done, var first, var newest] => new Ended(done == "1", OptionalTime(first), OptionalTime(newest)),
+            ["I", var database, var child, var parent] => new Inherits(Oid(database), Oid(child), Oid(parent)),
+            ["K", var xid, var files, var oids, var links, var types] => new Regrouped(
+                Oid(xid),
+                [.. Words(files).Select(RelationFile.Parse)],
+                [.. Words(oids).Select(Oid)],
+                Number(links),
+                Number(types)),
             ["T", ..] when fields.Length == 9 => new Found(ReadTransaction(fields)),
             _ => throw new FormatException($"'{line}' is not a line of a WAL dump."),
         };
@@ -47,6 +54,8 @@ internal abstract record WalDumpLine
 
     private static long Number(string text) => long.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture);
 
+    private static uint Oid(string text) => (uint)Number(text);
+
     private static DateTimeOffset Time(string text) =>
         DateTimeOffset.ParseExact(text, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal);
 
@@ -57,6 +66,19 @@ internal abstract record WalDumpLine
 
     /// <summary>pg_waldump could not read a segment completely.</summary>
     internal sealed record Complained(string Segment, string Text) : WalDumpLine;
+
+    /// <summary>A row of pg_inherits, from an image of its page.</summary>
+    internal sealed record Inherits(uint DatabaseOid, uint Child, uint Parent) : WalDumpLine;
+
+    /// <summary>A transaction that created or dropped partitions, also outside the period.</summary>
+    /// <param name="Xid">Its number.</param>
+    /// <param name="Files">The files that it created or removed.</param>
+    /// <param name="Relations">The OIDs of the relations whose definition it changed.</param>
+    /// <param name="Links">The number of rows that it inserted or deleted in pg_inherits.</param>
+    /// <param name="Types">The same for pg_type.</param>
+    internal sealed record Regrouped(
+        uint Xid, IReadOnlyList<RelationFile> Files, IReadOnlyList<uint> Relations, long Links, long Types)
+        : WalDumpLine;
 
     /// <summary>A transaction.</summary>
     internal sealed record Found(DumpedTransaction Transaction) : WalDumpLine;

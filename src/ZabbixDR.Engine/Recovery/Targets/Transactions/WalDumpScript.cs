@@ -76,7 +76,6 @@ internal static class WalDumpScript
         $"after={Text(search.After)}",
         $"before={Text(search.Before)}",
         $"stop={Text(search.Before + s_disorder)}",
-        string.Create(CultureInfo.InvariantCulture, $"least={Math.Max(1, search.MinimumRows)}"),
         string.Create(CultureInfo.InvariantCulture, $"minimum={search.MinimumRows}"),
         $"all={(search.All ? 1 : 0)}",
     ];

@@ -78,8 +78,37 @@ function tell(xid, lsn, text, time,  list, count, i, file, own, lost, created, c
             most += inserted[xid, file] + updated[xid, file] + deleted[xid, file]
         }
     }
-    if (lost != "" || databases[xid] != "" || dead >= least || (all && most >= minimum))
+    if (lost != "" || databases[xid] != "" || dead > 0 || (all && most >= minimum))
         print "T", xid, lsn, time, begunBefore(xid), lost, created, databases[xid], changes
+}
+# A transaction that changed pg_inherits (2611): its files, the relations that it invalidated, and its rows of pg_inherits and pg_type (1247).
+function regrouped(xid, text,  list, count, i, file, links, types, files, seen, oids) {
+    count = split(touched[xid], list, " ")
+    for (i = 1; i <= count; i++) {
+        if (list[i] ~ /\/2611$/) links += inserted[xid, list[i]] + deleted[xid, list[i]]
+        if (list[i] ~ /\/1247$/) types += inserted[xid, list[i]] + deleted[xid, list[i]]
+    }
+    if (links == 0) return
+    count = split(section(text, "rels"), list, " ")
+    for (i = 1; i <= count; i++) if ((file = fileOf(list[i])) != "") files = files " " file
+    count = split(section(text, "inval msgs"), list, " ")
+    for (i = 1; i < count; i++) if (list[i] == "relcache" && !(list[i + 1] in seen)) { seen[list[i + 1]] = 1; oids = oids " " list[i + 1] }
+    print "K", xid, files made[xid], oids, links, types + 0
+}
+# The first change of a page after a checkpoint puts the whole page into the WAL. A page of pg_inherits has the parents of
+# partitions that are dropped later. Its line pointers begin at word 6, and the two OIDs at word 6 of a row (bufpage.h,
+# htup_details.h). Before PostgreSQL 16, pg_waldump cannot save a page.
+function inherits(line,  file, command, text, part, count, word, words, i, at, pair) {
+    split(relation(line), file, "/")
+    command = "cd \"$scratch\" && \"$bin/pg_waldump\" -q -p . -t " timeline " -s " place(line) " -n 1 --save-fullpage=page >/dev/null 2>&1 && od -An -v -tu4 page/*.2611.*; rm -rf \"$scratch/page\""
+    while ((command | getline text) > 0) { count = split(text, part, " "); for (i = 1; i <= count; i++) word[words++] = part[i] }
+    close(command)
+    for (i = 6; i < word[3] % 65536 / 4 && i < words; i++) {
+        at = word[i] % 32768 / 4 + 6
+        if (int(word[i] / 32768) % 4 != 1 || !((at + 1) in word)) continue
+        pair = file[2] OFS word[at] OFS word[at + 1]
+        if (!(pair in told)) { told[pair] = 1; print "I", pair }
+    }
 }
 function ends(xid, operation, line, text,  time, list, count, i) {
     if (match(text, /[0-9]+-[0-9][0-9]-[0-9][0-9] [0-9:.]+/) == 0) return
@@ -91,6 +120,7 @@ function ends(xid, operation, line, text,  time, list, count, i) {
     count = split(section(text, "subxacts"), list, " ")
     if (operation ~ /^COMMIT/) {
         for (i = 1; i <= count; i++) merge(xid, list[i])
+        regrouped(xid, text)
         if (time >= after && time <= before) tell(xid, place(line), text, time)
     }
     else for (i = 1; i <= count; i++) forget(list[i])
@@ -99,6 +129,7 @@ function ends(xid, operation, line, text,  time, list, count, i) {
 function read(line,  manager, xid, text, operation, file) {
     manager = substr(line, 7, 5)
     if (manager !~ /^(Heap|Trans|Stora|XLOG|Stand|Datab)/) return
+    if (index(line, "/2611 blk ") && line ~ /\/2611 blk [0-9]+ FPW/) inherits(line)
     xid = substr(line, index(line, ", tx:") + 5) + 0
     text = substr(line, index(line, ", desc: ") + 8)
     operation = substr(text, 1, index(text " ", " ") - 1)

@@ -102,7 +102,7 @@ public sealed class TransactionReportTests
             WalDumpLine.Read("T\t750\t0/1A2B3C\t2026-03-14 02:45:12.000001\t0\t\t\t 1663/16400 1700/16400\t"));
 
         Assert.Equal(["16400"], read.Transaction.Databases);
-        var told = await TransactionReport.MakeAsync(read.Transaction, 1, Names(), CancellationToken.None);
+        var told = await TellAsync(read);
         Assert.Equal("dropped database 16400", told.Summary);
     }
 
@@ -110,7 +110,14 @@ public sealed class TransactionReportTests
     {
         var line = Assert.IsType<WalDumpLine.Found>(
             WalDumpLine.Read($"T\t748\t0/1A2B3C\t2026-03-14 02:45:12.000001\t0\t{lost}\t{made}\t\t{rows}"));
-        return TransactionReport.MakeAsync(line.Transaction, 1, Names(), CancellationToken.None);
+        return TellAsync(line);
+    }
+
+    private static Task<PgWalTransaction> TellAsync(WalDumpLine.Found line)
+    {
+        var names = Names();
+        return TransactionReport.MakeAsync(
+            line.Transaction, 1, names, new PartitionParents(names), CancellationToken.None);
     }
 
     private static RelationNames Names() => new(

@@ -1,0 +1,88 @@
+using System.Data.Common;
+using ZabbixDR.Engine.Nodes;
+
+namespace ZabbixDR.Engine.Postgres;
+
+/// <summary>Lists the relations of a database, each with the table that it is a part of.</summary>
+internal static class RelationCatalog
+{
+    private const string Hypertables = "_timescaledb_catalog.hypertable";
+    private const string Compressed = "_compressed";
+
+    // In pg_class, zero means the default tablespace of the database.
+    private const string Query =
+        """
+        SELECT relation.oid::bigint, coalesce(nullif(reltablespace, 0), dattablespace)::bigint,
+               coalesce(pg_relation_filenode(relation.oid), 0)::bigint, relkind::text, nspname::text, relname::text,
+               coalesce(inhparent, 0)::bigint, relkind = 'p' OR relkind = 'r' AND relhassubclass,
+               (SELECT count(*) FROM pg_index WHERE indrelid = relation.oid AND relkind = 'p')::int
+        FROM pg_class relation JOIN pg_namespace space ON space.oid = relnamespace
+            JOIN pg_database ON datname = current_database()
+            LEFT JOIN pg_inherits ON inhrelid = relation.oid AND inhseqno = 1 AND relkind IN ('r', 'p')
+        WHERE pg_relation_filenode(relation.oid) IS NOT NULL OR relkind = 'p'
+        """;
+
+    /// <summary>Reads them.</summary>
+    /// <exception cref="DrException">Those of <see cref="PostgresClient"/>.</exception>
+    public static async Task<IReadOnlyList<PgRelation>> ReadAsync(
+        PostgresClient client, INode node, string database, CancellationToken cancellation)
+    {
+        var session = await client.OpenAsync(node, database, cancellation).ConfigureAwait(false);
+        await using (session.ConfigureAwait(false))
+        {
+            var relations = await session
+                .QueryAsync($"Listing the relations of database {database}", Query, Relation, cancellation)
+                .ConfigureAwait(false);
+            if (!relations.Any(relation => relation.FullName == Hypertables))
+            {
+                return relations;
+            }
+
+            var (hypertables, _) = await DrException.TryAsync(() => session.CopyAsync(
+                Hypertables,
+                "id, schema_name, table_name, compressed_hypertable_id",
+                row => new Hypertable(row.Read<int>(), $"{row.Read<string>()}.{row.Read<string>()}", row.Read<int?>()),
+                cancellation)).ConfigureAwait(false);
+            return WithCompressed(relations, hypertables ?? []);
+        }
+    }
+
+    /// <summary>
+    /// Gives the tables with compressed rows their parent. TimescaleDB keeps these rows in the chunks of a second
+    /// hypertable. Its newest versions keep them in a table that is named after the chunk (compression/create.c).
+    /// </summary>
+    internal static IReadOnlyList<PgRelation> WithCompressed(
+        IReadOnlyList<PgRelation> relations, IReadOnlyList<Hypertable> hypertables)
+    {
+        var oids = relations.DistinctBy(relation => relation.FullName)
+            .ToDictionary(one => one.FullName, one => one.Oid);
+        var owners = hypertables.Join(hypertables, one => one.Id, one => one.CompressedId, (second, first) =>
+            (Second: second.Name, First: first.Name)).ToDictionary(pair => pair.Second, pair => pair.First);
+        return [.. relations.Select(relation => relation with { Parent = ParentOf(relation) })];
+
+        uint ParentOf(PgRelation relation)
+        {
+            var name = relation.FullName;
+            var owner = name.EndsWith($"_chunk{Compressed}", StringComparison.Ordinal)
+                ? name[..^Compressed.Length]
+                : owners.GetValueOrDefault(name);
+            return owner is null ? relation.Parent : oids.GetValueOrDefault(owner, relation.Parent);
+        }
+    }
+
+    private static PgRelation Relation(DbDataReader row) => new(
+        (uint)row.GetInt64(0),
+        (uint)row.GetInt64(1),
+        (uint)row.GetInt64(2),
+        row.SafeString(3)[0],
+        row.SafeString(4).Replace('\n', '?'),
+        row.SafeString(5).Replace('\n', '?'))
+    {
+        Parent = (uint)row.GetInt64(6),
+        IsParent = row.GetBoolean(7),
+        PartitionedIndexes = row.GetInt32(8),
+    };
+
+    /// <summary>A hypertable, and the id of the one that has its compressed rows.</summary>
+    internal sealed record Hypertable(int? Id, string Name, int? CompressedId);
+}

@@ -1,0 +1,73 @@
+using ZabbixDR.Engine.Postgres;
+
+namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
+
+/// <summary>
+/// Finds the table that a partition or chunk belongs to. The catalog knows those that still exist. For the dropped
+/// ones, the WAL has images of pg_inherits, and the transactions that created or dropped them: such a transaction
+/// invalidates the cached definition of the parent, except when it drops a chunk.
+/// </summary>
+/// <param name="names">The catalogs.</param>
+internal sealed class PartitionParents(RelationNames names)
+{
+    // By the number of a file or by OID. A relation's first file has its OID as its number.
+    private readonly Dictionary<(uint Database, uint Number), uint> _parents = [];
+    private readonly HashSet<uint> _onlyPartitions = [];
+
+    /// <summary>Takes in what the WAL says, in its order.</summary>
+    public async Task LearnAsync(IReadOnlyList<WalDumpLine> lines, CancellationToken cancellation)
+    {
+        foreach (var row in lines.OfType<WalDumpLine.Inherits>())
+        {
+            _parents[(row.DatabaseOid, row.Child)] = row.Parent;
+        }
+
+        foreach (var transaction in lines.OfType<WalDumpLine.Regrouped>().Where(one => one.Files.Count > 0))
+        {
+            await names.PrepareAsync(transaction.Files, cancellation).ConfigureAwait(false);
+            Learn(transaction);
+        }
+    }
+
+    /// <summary>The table whose partition or chunk has or had this file; null if there is none.</summary>
+    public PgRelation? Of(RelationFile file) => (names.Find(file) ?? names.Find(file.Database, file.Number)) switch
+    {
+        null => Former(file.Database, file.Number),
+        { Parent: 0 } => null,
+        var partition => names.Root(file.Database, partition.Parent),
+    };
+
+    /// <summary>Whether all tables that a transaction created or dropped were partitions or chunks.</summary>
+    public bool AreAllOf(uint xid) => _onlyPartitions.Contains(xid);
+
+    private PgRelation? Former(uint database, uint number) =>
+        _parents.TryGetValue((database, number), out var parent) ? names.Root(database, parent) : null;
+
+    private void Learn(WalDumpLine.Regrouped transaction)
+    {
+        var database = transaction.Files[0].Database;
+        var roots = transaction.Relations.Select(oid => names.Find(database, oid) switch
+        {
+            null => Former(database, oid),
+            { IsParent: true } or { Parent: not 0 } => names.Root(database, oid),
+            _ => null,
+        }).OfType<PgRelation>().DistinctBy(root => root.Oid).ToList();
+
+        // With another number of rows in pg_inherits, a table was no partition, and must not count for a parent.
+        var tables = transaction.Types / RelationFile.TypesOfTable;
+        var links = roots.ConvertAll(root => tables * (1 + root.PartitionedIndexes));
+        if (links.Count == 0 || transaction.Links < links.Min() || transaction.Links > links.Max())
+        {
+            return;
+        }
+
+        _onlyPartitions.Add(transaction.Xid);
+        if (roots is [var only])
+        {
+            foreach (var file in transaction.Files)
+            {
+                _parents[(database, file.Number)] = only.Oid;
+            }
+        }
+    }
+}

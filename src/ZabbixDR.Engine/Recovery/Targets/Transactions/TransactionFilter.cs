@@ -1,0 +1,67 @@
+namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
+
+/// <summary>Selects the transactions that a search asks for, and puts what it asks for first.</summary>
+/// <param name="search">The criteria.</param>
+internal sealed class TransactionFilter(TransactionSearch search)
+{
+    /// <summary>Selects by what the WAL says.</summary>
+    /// <param name="all">The transactions.</param>
+    /// <param name="messages">Receives a warning if a table could not be compared, because it has no name.</param>
+    public IReadOnlyList<PgWalTransaction> ByChanges(
+        IEnumerable<PgWalTransaction> all, IProgress<OperationMessage>? messages)
+    {
+        var byTable = all.Where(IsLargeEnough)
+            .Where(one => !search.ExcludeHousekeeping || one.Housekeeping == PgHousekeeping.None)
+            .ToLookup(one => search.Table is null || one.Changes.Any(IsAsked));
+        if (byTable[false].Count(HasNameless) is > 0 and var nameless)
+        {
+            var warning = "Dropped tables have no name any more, so -Table does not find them. "
+                + $"Transactions left out for this reason: {nameless}. Search without -Table, or use -NamesFrom.";
+            messages?.Report(new OperationMessage(IsWarning: true, warning));
+        }
+
+        return [.. byTable[true]];
+    }
+
+    /// <summary>Selects by what the audit log says, and describes each transaction.</summary>
+    /// <param name="audited">The transactions, with their entries.</param>
+    /// <param name="tables">Zabbix's tables; null if they are unknown.</param>
+    public IReadOnlyList<PgWalTransaction> ByAudit(IEnumerable<PgWalTransaction> audited, ZabbixTables? tables) =>
+    [
+        .. audited.Where(one => (search.Name is null && search.User is null) || one.Audit.Any(IsAsked))
+            .Select(one => one with
+            {
+                Changes =
+                    [.. one.Changes.OrderByDescending(IsAsked).ThenByDescending(change => IsHosts(change, tables))],
+                Activity = tables is null ? null : ZabbixWords.Of(one, tables, search.Name ?? (_ => false)),
+            }),
+    ];
+
+    // Dropped or emptied relations always match. Otherwise the number of changed rows decides.
+    private bool IsLargeEnough(PgWalTransaction transaction)
+    {
+        var changed = transaction.Inserted + transaction.Updated + transaction.Deleted;
+        return transaction.IsDestructive
+            || transaction.Deleted >= Math.Max(1, search.MinimumRows)
+            || (search.All && changed >= search.MinimumRows);
+    }
+
+    private bool IsAsked(PgRelationChange change)
+    {
+        string[] names = [change.Relation, change.Table];
+        return search.Table is { } isAsked
+            && (isAsked(change.File) || names.Any(name => isAsked(name) || isAsked(name.Split('.', 2)[^1])));
+    }
+
+    private bool IsAsked(ZabbixAuditEntry entry) =>
+        search.Name?.Invoke(entry.Name) != false && search.User?.Invoke(entry.User) != false;
+
+    // A few hosts mean more than the thousands of rows that went with them.
+    private static bool IsHosts(PgRelationChange change, ZabbixTables? tables) =>
+        change is { Deleted: > 0 } && tables?.NameOf(change) == "hosts";
+
+    // The indexes of a dropped partition have no name either, and say nothing more.
+    private static bool HasNameless(PgWalTransaction transaction) =>
+        transaction.Changes.Any(change => change.Table == change.File)
+        && (transaction.Housekeeping == PgHousekeeping.None || transaction.Changes.All(one => one.Parent is null));
+}

@@ -1,0 +1,137 @@
+using System.Globalization;
+using ZabbixDR.Engine.Recovery.Targets.Transactions;
+
+namespace ZabbixDR.Engine.Tests.Recovery.Targets.Transactions;
+
+public sealed class ZabbixTransactionTests
+{
+    private static readonly ZabbixTables s_tables = new("zabbix", "public");
+    private static readonly DateTimeOffset s_start = new(2026, 3, 14, 2, 0, 0, TimeSpan.Zero);
+    private static readonly TransactionSearch s_search = new(s_start, s_start.AddHours(1));
+
+    [Fact]
+    public void What_was_asked_for_comes_first()
+    {
+        var deletion = Transaction(7, 0, "item_tag:5856 items:100 hosts:50") with
+        {
+            Audit =
+            [
+                .. Enumerable.Range(1, 100).Select(number => Entry(ZabbixAuditResource.Item, "cpu", number)),
+                .. Enumerable.Range(1, 50).Select(number => Entry(ZabbixAuditResource.Host, $"web{number:00}", number)),
+            ],
+        };
+
+        var plain = new TransactionFilter(s_search).ByAudit([deletion], s_tables);
+        var search = s_search with { Name = name => name == "web37", Table = name => name == "items" };
+        var asked = new TransactionFilter(search).ByAudit([deletion], s_tables);
+        var other = new TransactionFilter(search with { User = user => user == "anna" }).ByAudit([deletion], s_tables);
+
+        Assert.Equal(
+            "Admin deleted 50 hosts: web01, web02, web03, …; deleted 100 items "
+                + "(deleted 50 rows of public.hosts; and 2 more)",
+            Assert.Single(plain).Summary);
+        Assert.Equal(
+            "Admin deleted 50 hosts: web37, web01, web02, …; deleted 100 items "
+                + "(deleted 100 rows of public.items; and 2 more)",
+            Assert.Single(asked).Summary);
+        Assert.Empty(other);
+    }
+
+    [Theory]
+    [InlineData(ZabbixAuditAction.Delete, ZabbixAuditResource.Proxy, "deleted 2 proxies: a, b")]
+    [InlineData(ZabbixAuditAction.Add, ZabbixAuditResource.TemplateGroup, "added 2 template groups: a, b")]
+    [InlineData(ZabbixAuditAction.HistoryClear, ZabbixAuditResource.Item, "cleared the history of 2 items: a, b")]
+    [InlineData(ZabbixAuditAction.Update, ZabbixAuditResource.Housekeeping, "updated the housekeeping settings")]
+    [InlineData(ZabbixAuditAction.Logout, ZabbixAuditResource.User, "logged out")]
+    [InlineData((ZabbixAuditAction)40, (ZabbixAuditResource)99, "did action 40 on 2 type 99 resources: a, b")]
+    public void Each_entry_has_words(ZabbixAuditAction action, ZabbixAuditResource resource, string expected)
+    {
+        var transaction = Transaction(7, 0, "other:1") with
+        {
+            Audit =
+                [Entry(resource, "b", 1) with { Action = action }, Entry(resource, "a", 2) with { Action = action }],
+        };
+
+        Assert.Equal($"Admin {expected}", ZabbixWords.Of(transaction, s_tables, _ => false));
+    }
+
+    [Theory]
+    [InlineData("7", 1, 1, true)]
+    [InlineData("8", 1, 1, false)]
+    [InlineData("7", 3600, 2, false)]
+    [InlineData("7", -1, 2, true)]
+    [InlineData("compressed", -1, 1, true)]
+    [InlineData("compressed", -300, 1, false)]
+    [InlineData("compressed compressed", -1, 1, false)]
+    public void An_entry_belongs_to_its_transaction_and_without_a_number_to_the_only_one_that_fits(
+        string numbers, int seconds, int timeline, bool isJoined)
+    {
+        var entries = numbers.Split(' ').Select((number, index) => Entry(ZabbixAuditResource.Host, "a", 1) with
+        {
+            Xid = uint.TryParse(number, out var xid) ? xid : null,
+            Time = s_start.AddSeconds(seconds),
+            RecordSet = $"set{index}",
+        });
+
+        var joined = AuditedTransactions.Join(
+            [Transaction(7, 0, "hosts:1 auditlog:-1")], [.. entries], s_tables, timeline);
+
+        Assert.Equal(isJoined ? "Admin" : null, Assert.Single(joined).User);
+        Assert.Equal(isJoined, AuditedTransactions.Warning(joined, isOff: false, s_tables) is null);
+    }
+
+    [Theory]
+    [InlineData("history:60,history:60,history:1,history:60,history:3600", "+++++")]
+    [InlineData("history:60,history:60,history:900000,history:60,history:60", "++-++")]
+    [InlineData("history_text:4098,history_str:3923", "--")]
+    [InlineData("history:9,history_uint:9,history_str:9,history_text:9,history_log:9,trends:9", "------")]
+    [InlineData("history:5000,trends:70000,housekeeper:8000", "+-+")]
+    [InlineData("events:300 alerts:900 event_tag:600,escalations:2,task:1 task_data:1", "+++")]
+    [InlineData("events:80000,alerts:5,history:5 auditlog:-1,housekeeper:1 hosts:1", "----")]
+    public void Only_the_pattern_of_the_housekeeper_is_marked(string transactions, string expected)
+    {
+        var all = transactions.Split(',').Select((changes, index) => Transaction((uint)index + 3, index, changes));
+
+        var marks = ZabbixHousekeeper.Mark([.. all], s_tables)
+            .Select(one => one.Housekeeping == PgHousekeeping.Housekeeper ? '+' : '-');
+
+        Assert.Equal(expected, string.Concat(marks));
+    }
+
+    // A change is table:deleted. A negative number stands for inserted rows.
+    private static PgWalTransaction Transaction(uint xid, int second, string changes) => new()
+    {
+        Time = s_start.AddSeconds(second),
+        Xid = xid,
+        Lsn = new PgLsn(xid),
+        TargetTimeline = 1,
+        DroppedDatabases = [],
+        IsPartial = false,
+        Changes = [.. changes.Split(' ').Select(word => word.Split(':')).Select(word => Change(word[0], word[1]))],
+    };
+
+    private static PgRelationChange Change(string table, string count)
+    {
+        var rows = long.Parse(count, CultureInfo.InvariantCulture);
+        return new PgRelationChange
+        {
+            Relation = $"public.{table}",
+            Database = "zabbix",
+            File = $"file of {table}",
+            Deleted = Math.Max(0, rows),
+            Inserted = Math.Max(0, -rows),
+        };
+    }
+
+    private static ZabbixAuditEntry Entry(ZabbixAuditResource resource, string name, long id) => new()
+    {
+        Time = s_start,
+        User = "Admin",
+        Address = "10.1.0.5",
+        Action = ZabbixAuditAction.Delete,
+        Resource = resource,
+        ResourceId = id,
+        Name = name,
+        RecordSet = "set",
+    };
+}

@@ -1,0 +1,180 @@
+using System.Globalization;
+using Xunit.Abstractions;
+
+namespace ZabbixDR.Lab.Tests;
+
+/// <summary>Mistakes that were made through Zabbix's API or in partitions, found among routine work.</summary>
+[Collection(LabTestGroup.Name)]
+public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper output) : IAsyncLifetime
+{
+    private const string Cleanup = "DROP TABLE IF EXISTS find_days, find_other; DROP TABLE IF EXISTS find_chunks";
+
+    private readonly LabPgBackRest _pgBackRest = new(fixture.Lab);
+    private readonly FrontendApi _api = new(fixture.Lab);
+    private readonly string _prefix = $"f{Guid.NewGuid():N}"[..6];
+    private string _leader = "";
+    private string _after = "";
+
+    private TwoSiteLab Lab => fixture.Lab;
+
+    public async Task InitializeAsync()
+    {
+        await Lab.WaitHealthyAsync();
+        _leader = await Lab.LeaderAsync();
+        await QueryAsync(Cleanup);
+        _after = await QueryAsync("SELECT to_jsonb(clock_timestamp())->>0");
+    }
+
+    public async Task DisposeAsync()
+    {
+        await QueryAsync(Cleanup);
+        await _api.StopAsync();
+    }
+
+    [Fact]
+    public async Task Deleted_hosts_and_templates_are_told_by_user_and_name_and_pipe_into_each_restore()
+    {
+        await _api.StartAsync();
+        var hosts = await _api.CreateHostsAsync(Enumerable.Range(1, 50).Select(number => $"{_prefix}-{number:00}"));
+        var group = await _api.CreateAsync(
+            await _api.IsZabbix6Async() ? "hostgroup" : "templategroup", $$"""{"name":"{{_prefix}}"}""");
+        var template = await _api.CreateAsync(
+            "template", $$"""{"host":"{{_prefix}} Mail","groups":[{"groupid":"{{group}}"}]}""");
+        await _api.CreateTrapperItemAsync(template, "mail");
+        var linked = string.Join(',', hosts[..3].Select(id => $$"""{"hostid":"{{id}}"}"""));
+        await _api.AskAsync("host.massadd", $$"""{"hosts":[{{linked}}],"templates":[{"templateid":"{{template}}"}]}""");
+        await _api.AskAsync("host.update", $$"""{"hostid":"{{hosts[0]}}","templates":[]}""");
+        await _api.AskAsync(
+            "host.update", $$"""{"hostid":"{{hosts[1]}}","templates_clear":[{"templateid":"{{template}}"}]}""");
+        await _api.DeleteAsync("template", template);
+        await _api.DeleteAsync("host", hosts);
+        await using var planted = await PlantedFunctions.OnAsync(Lab, "config");
+        await _pgBackRest.ArchiveWalAsync(_leader);
+        await planted.ForgetAsync();
+
+        var found = Find("-Table hosts_templates, hosts -ExcludeHousekeeping");
+        var named = Assert.Single(Find($"-Name {_prefix}-37 -User adm*"));
+
+        await planted.WereNotRunAsync();
+        Assert.Collection(
+            found.Select(one => one.Activity),
+            text => Assert.EndsWith(" unlinked a template", text?.Split(';')[0], StringComparison.Ordinal),
+            text => Assert.Contains(" unlinked and cleared a template", text, StringComparison.Ordinal),
+            text => Assert.StartsWith($"Admin deleted template {_prefix} Mail", text, StringComparison.Ordinal),
+            text => Assert.StartsWith(
+                $"Admin deleted 50 hosts: {_prefix}-01, {_prefix}-02, ", text, StringComparison.Ordinal));
+        Assert.Equal(found[^1].Xid, named.Xid);
+        Assert.Contains($"50 hosts: {_prefix}-37, ", named.Summary, StringComparison.Ordinal);
+        Assert.Equal($"deleted 50 rows of {Lab.Plan.Generation.ZabbixSchema}.hosts", $"{named.Changes[0]}");
+
+        fixture.Session.Run(
+            """
+            param($t)
+            $t | Restore-PgPointInTime -Exclusive -WhatIf
+            $t | Restore-PgTable hosts -NewName find_hosts -Exclusive -WhatIf
+            $t | Restore-ZabbixHost -WhatIf
+            """,
+            named).Require();
+        output.WriteLine(string.Join('\n', fixture.Session.Shown));
+        var before = $"transaction {named.Xid}, itself left out";
+        Assert.True(fixture.Session.Shown.Count(text => text.Contains(before, StringComparison.Ordinal)) >= 2);
+        Assert.Contains(fixture.Session.Shown, text => text.Contains("Bring back", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Partitions_and_chunks_count_for_their_table_also_after_they_were_dropped()
+    {
+        var hasChunks = Lab.Plan.Generation.IsReference;
+        await QueryAsync("CREATE TABLE find_days (clock int PRIMARY KEY, value text) PARTITION BY RANGE (clock)");
+        for (var day = 0; day < 3; day++)
+        {
+            await QueryAsync(
+                $"CREATE TABLE find_days_{day} PARTITION OF find_days FOR VALUES FROM ({day}00) TO ({day + 1}00)");
+        }
+
+        await QueryAsync("INSERT INTO find_days SELECT generate_series(0, 299); CREATE TABLE find_other (n int)");
+        await QueryAsync("DELETE FROM find_days WHERE clock BETWEEN 50 AND 249");
+        await QueryAsync("DROP TABLE find_days_0");
+        var mixed = await QueryAsync("DROP TABLE find_days_1, find_other; SELECT txid_current() & 4294967295");
+        if (hasChunks)
+        {
+            // They are created together with their table, so only the page of pg_inherits names their parent.
+            await QueryAsync("CREATE TABLE find_chunks (clock int PRIMARY KEY, value text); "
+                + "SELECT create_hypertable('find_chunks', 'clock', chunk_time_interval => 100); "
+                + "INSERT INTO find_chunks SELECT generate_series(0, 299)");
+            await QueryAsync("CHECKPOINT");
+            await QueryAsync("DELETE FROM find_chunks WHERE clock BETWEEN 50 AND 249");
+            await QueryAsync("SELECT drop_chunks('find_chunks', older_than => 200)");
+        }
+
+        await _pgBackRest.ArchiveWalAsync(_leader);
+
+        var found = Find("-Table find_days, find_chunks");
+        var left = Find("-ExcludeHousekeeping");
+
+        string[] tables = hasChunks ? ["find_days", "find_chunks"] : ["find_days"];
+        var number = uint.Parse(mixed, CultureInfo.InvariantCulture);
+        Assert.Equal(
+            tables.SelectMany(table => new[]
+            {
+                $"deleted 200 rows of public.{table}", $"[retention] dropped partitions of public.{table}",
+            }),
+            found.Where(one => one.Xid != number).Select(one => one.Summary));
+        Assert.Contains(left, one => one.Xid == number);
+        Assert.DoesNotContain(left, one => one.Housekeeping != PgHousekeeping.None);
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task An_audit_log_that_is_off_is_told_and_the_housekeeper_is_marked()
+    {
+        await _api.StartAsync();
+        var host = (await _api.CreateHostsAsync(_prefix))[0];
+        var item = await _api.CreateTrapperItemAsync(host, "old");
+        await QueryAsync($"INSERT INTO history_uint VALUES ({item}, extract(epoch FROM now()), 1, 0)");
+        await _api.AskAsync("settings.update", """{"auditlog_enabled":0}""");
+        try
+        {
+            await _api.DeleteAsync("host", host);
+            await QueryAsync("INSERT INTO sessions (sessionid, userid, lastaccess) VALUES (md5(now()::text), 1, 1)");
+            foreach (var server in Lab.Plan.WithRole(LabPlan.ZabbixRole))
+            {
+                await Lab.ExecAsync(server.Name, "zabbix_server", "-R", "housekeeper_execute");
+            }
+
+            var tasks = $"SELECT count(*) FROM housekeeper WHERE value = {item} AND tablename = 'events'";
+            for (var attempt = 0; await QueryAsync(tasks) != "0"; attempt++)
+            {
+                Assert.True(attempt < 200, "the housekeeper has not run");
+                await Task.Delay(300);
+            }
+
+            await _pgBackRest.ArchiveWalAsync(_leader);
+
+            var run = fixture.Session.Run("param($a) Find-PgRecoveryTarget -After $a", _after).Require();
+
+            var found = run.As<PgWalTransaction>();
+            output.WriteLine(string.Join('\n', found));
+            Assert.Contains(run.Warnings, text => text.Contains("audit log is switched off", StringComparison.Ordinal));
+            var schema = Lab.Plan.Generation.ZabbixSchema;
+            Assert.Null(found.Single(one => one.Changes is [var first, ..] && first.Table == $"{schema}.hosts").User);
+            var cleanups = found.Where(one => one.Changes is [{ Table: var only }]
+                && only.Split('.')[^1] is "housekeeper" or "sessions" or "history_uint").ToList();
+            Assert.True(cleanups.Count >= 2);
+            Assert.All(cleanups, one => Assert.Equal(PgHousekeeping.Housekeeper, one.Housekeeping));
+        }
+        finally
+        {
+            await _api.AskAsync("settings.update", """{"auditlog_enabled":1}""");
+        }
+    }
+
+    private IReadOnlyList<PgWalTransaction> Find(string arguments)
+    {
+        var run = fixture.Session.Run($"param($a) Find-PgRecoveryTarget -After $a {arguments}", _after).Require();
+        output.WriteLine(string.Join('\n', [arguments, .. run.Warnings, .. run.Output.Select(one => $"{one}")]));
+        return run.As<PgWalTransaction>();
+    }
+
+    private Task<string> QueryAsync(string sql) => Lab.QueryAsync(_leader, "zabbix", sql);
+}
