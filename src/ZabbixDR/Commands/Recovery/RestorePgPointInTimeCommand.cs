@@ -88,10 +88,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// </example>
 /// <example>
 /// <code>
-/// Find-PgRecoveryTarget -After (Get-Date).AddHours(-2) -Table hosts |
-///     Select-Object -First 1 | Restore-PgPointInTime -Exclusive
+/// Find-PgRecoveryTarget -After (Get-Date).AddHours(-2) -Name web01 -Table hosts |
+///     Select-Object -Last 1 | Restore-PgPointInTime -Exclusive
 /// </code>
-/// <para>Finds the first transaction of the last two hours that deleted hosts, and recovers to just before it.</para>
+/// <para>Finds the transaction of the last two hours that deleted host web01, and recovers to just before it.</para>
 /// </example>
 /// <example>
 /// <code>Restore-PgPointInTime -TargetName before-upgrade -LeaveZabbixStopped</code>
