@@ -38,7 +38,7 @@ public sealed partial record PgWalTransaction
     public PgHousekeeping Housekeeping { get; init; }
 
     /// <summary>The entries that it wrote to Zabbix's audit log.</summary>
-    public IReadOnlyList<ZabbixAuditEntry> Audit { get; init; } = [];
+    public IReadOnlyList<ZabbixAuditEntry> Audit { get => field.Listed(); init; } = [];
 
     /// <summary>The Zabbix user who made the change; null if the audit log has no entry.</summary>
     public string? User => Audit is [var entry, ..] ? entry.User : null;
