@@ -35,7 +35,12 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
     public async Task Deleted_hosts_and_templates_are_told_by_user_and_name_and_pipe_into_each_restore()
     {
         await _api.StartAsync();
-        var hosts = await _api.CreateHostsAsync(Enumerable.Range(1, 50).Select(number => $"{_prefix}-{number:00}"));
+        string[] hosts = [];
+        foreach (var numbers in Enumerable.Range(1, 50).Chunk(10))
+        {
+            hosts = [.. hosts, .. await _api.CreateHostsAsync(numbers.Select(number => $"{_prefix}-{number:00}"))];
+        }
+
         var group = await _api.CreateAsync(
             await _api.IsZabbix6Async() ? "hostgroup" : "templategroup", $$"""{"name":"{{_prefix}}"}""");
         var template = await _api.CreateAsync(
@@ -95,13 +100,14 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
         await QueryAsync("INSERT INTO find_days SELECT generate_series(0, 299); CREATE TABLE find_other (n int)");
         await QueryAsync("DELETE FROM find_days WHERE clock BETWEEN 50 AND 249");
         await QueryAsync("DROP TABLE find_days_0");
-        var mixed = await QueryAsync("DROP TABLE find_days_1, find_other; SELECT txid_current() & 4294967295");
+        var mixed = await QueryAsync(
+            "BEGIN; DROP TABLE find_days_1, find_other; SELECT txid_current() & 4294967295; COMMIT");
         if (hasChunks)
         {
             // They are created together with their table, so only the page of pg_inherits names their parent.
-            await QueryAsync("CREATE TABLE find_chunks (clock int PRIMARY KEY, value text); "
+            await QueryAsync("BEGIN; CREATE TABLE find_chunks (clock int PRIMARY KEY, value text); "
                 + "SELECT create_hypertable('find_chunks', 'clock', chunk_time_interval => 100); "
-                + "INSERT INTO find_chunks SELECT generate_series(0, 299)");
+                + "INSERT INTO find_chunks SELECT generate_series(0, 299); COMMIT");
             await QueryAsync("CHECKPOINT");
             await QueryAsync("DELETE FROM find_chunks WHERE clock BETWEEN 50 AND 249");
             await QueryAsync("SELECT drop_chunks('find_chunks', older_than => 200)");
