@@ -54,7 +54,7 @@ internal static class ChecksSection
             $"{Tone.Tag(check.Status)}{Html.If(check.IsAccepted, $" <small>accepted</small>")}",
             $"<code>{check.Id}</code>",
             $"<span class=\"id\">{check.Node}</span>",
-            $"{check.Finding}",
+            $"{Html.If(check.Title is not null, $"<small>{check.Title}:</small> ")}{check.Finding}",
         ]));
 
     private static Html Finding(List<DrCheck> same)

@@ -17,13 +17,14 @@ internal static class ReportPage
         Html?[] sections =
         [
             Findings("Fix first", [.. findings.Take(first)]),
+            Html.If(findings.Count > first, $"<p><a href=\"#more\">More warnings</a> follow the recoveries.</p>"),
             Section("Sites", SitesSection.Of(facts)),
             Section("Recovery windows", WindowsSection.Of(facts)),
             Section("Backups", BackupsSection.Of(facts)),
             Section("Recovery objectives", ObjectivesSection.Of(facts)),
             Section("Restore drills", RunsSection.Drills(facts)),
             Section("Recoveries", RunsSection.Runs(facts)),
-            Findings("More to fix", [.. findings.Skip(first)]),
+            Html.Of($"<div id=\"more\">{Findings("More warnings", [.. findings.Skip(first)])}</div>"),
             Findings("Accepted findings", ChecksSection.Merged(summary.Accepted)),
             Section("All checks", ChecksSection.All(summary)),
         ];
