@@ -53,6 +53,7 @@ public sealed class ExportDrReportCommand : DeploymentCmdlet
     /// <summary>The summary of Test-DrReadiness, in place of its results.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = "Summary")]
     [ValidateNotNull]
+    [Deserialized(typeof(DrReadinessSummary))]
     public DrReadinessSummary? Summary { get; set; }
 
     /// <summary>Replaces an existing file.</summary>

@@ -49,6 +49,7 @@ public sealed class RestoreZabbixHistoryCommand : DeploymentCmdlet
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true)]
     [ArgumentCompleter(typeof(SeenCompleter<PgKeptData>))]
     [ValidateNotNull]
+    [Deserialized(typeof(PgKeptData))]
     public PgKeptData? InputObject { get; set; }
 
     /// <summary>
