@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
@@ -168,6 +169,16 @@ internal sealed class JobTrial(DeploymentSession deployment, ScheduledHost host,
         {
             var content = await deployment.PgBackRest.ReadAsync(node, null, cancellation).ConfigureAwait(false);
             content.Failures.ToList().ForEach(failure => Warn([], failure.Message));
+
+            // info works without the stanza's section, and backup does not.
+            var configuration = await PgBackRestOnNode.ReadAsync(deployment, node, cancellation).ConfigureAwait(false);
+            var stanza = deployment.PgBackRest.Stanza;
+            if (!configuration.File.DataDirectories.ContainsKey(stanza))
+            {
+                Warn(
+                    [DrScheduledJob.FullBackup, DrScheduledJob.DiffBackup],
+                    $"{configuration.Path} has no pg1-path for the stanza {stanza}. Run Debug-DrDeployment.");
+            }
         }).ConfigureAwait(false);
     }
 
