@@ -54,6 +54,8 @@ public sealed class GateTests(LabFixture fixture, ITestOutputHelper output) : IC
         await BreakPatroniAsync(hosts);
         await BreakRepositoryAsync(hosts, await Lab.LeaderAsync());
         await hosts.ManageAsync("Uninstall-DrSchedule pg-site* -Confirm:$false");
+        var verify = await Lab.ExecAsync(await Lab.LeaderAsync(), "systemctl", "is-failed", "zabbixdr-lab-verify");
+        Assert.False(verify.Succeeded, "the failure of a removed job would count after the next installation");
         await AssertRedAsync(hosts, ("schedule.full-backup", "missing"), ("schedule.diff-backup", "missing"));
 
         await ShellAsync(

@@ -49,6 +49,10 @@ public sealed class RightsTests(LabFixture fixture, WatcherRights rights) : ICla
             var names = fixture.Session.Run("(Get-Command -Module ZabbixDR | Where-Object Verb -in Get, Test).Name")
                 .Require().As<string>();
             Assert.Contains("Get-PgBackRestBackup", names);
+
+            // The scheduled job of another test may have left its record.
+            await Task.WhenAll(fixture.Lab.Hosts.Select(
+                host => fixture.Lab.ExecCheckedAsync(host.Name, "rm", "-f", PipelineHosts.Record)));
             var operate = fixture.TopologyWith(WatcherRights.Copies);
             fixture.Session.Run("param($t) Save-EtcdSnapshot -Topology $t", operate).Require();
             fixture.Session.Run("param($t) Backup-DrConfiguration -Topology $t", operate).Require();

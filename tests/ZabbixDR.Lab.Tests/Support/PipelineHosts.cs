@@ -46,7 +46,7 @@ internal sealed class PipelineHosts(TwoSiteLab lab) : IAsyncDisposable
     /// <summary>Sets both up. The management host has a new snapshot, archive and runbook, and no record yet.</summary>
     public async Task InstallAsync()
     {
-        await Task.WhenAll(InstallManagementAsync(), InstallAgentAsync());
+        await Task.WhenAll(InstallManagementAsync(), InstallAgentAsync(), RemoveAsync(Record));
         await ManageAsync(
             "Install-DrSchedule -Confirm:$false; Invoke-PgBackRestBackup Diff; Save-EtcdSnapshot; "
                 + "Backup-DrConfiguration; Export-DrRunbook /etc/zabbixdr/runbook");
@@ -92,10 +92,12 @@ internal sealed class PipelineHosts(TwoSiteLab lab) : IAsyncDisposable
         finally
         {
             await lab.ExecCheckedAsync(Management, "rm", "-rf", "/etc/zabbixdr");
-            await Task.WhenAll(
-                lab.Hosts.Select(host => lab.ExecCheckedAsync(host.Name, "rm", "-rf", Record, "/opt/gate")));
+            await RemoveAsync(Record, "/opt/gate");
         }
     }
+
+    private Task<CommandOutcome[]> RemoveAsync(params string[] paths) =>
+        Task.WhenAll(lab.Hosts.Select(host => lab.ExecCheckedAsync(host.Name, ["rm", "-rf", .. paths])));
 
     private static string[] PowerShell(string script) =>
     [
