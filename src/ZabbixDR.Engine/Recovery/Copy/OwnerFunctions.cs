@@ -13,6 +13,7 @@ internal static class OwnerFunctions
         .Replace("@functions@", Script, StringComparison.Ordinal);
 
     /// <summary>Reads a script that refuses them.</summary>
-    public static string ReadWith(string name) =>
-        EmbeddedText.Read(name).Replace("@refuse-functions@", Refusal, StringComparison.Ordinal);
+    public static string ReadWith(string name) => EmbeddedText.Read(name)
+        .Replace("@refuse-functions@", Refusal, StringComparison.Ordinal)
+        .Replace("@refuse-chunk-functions@", EmbeddedText.Read("refuse-chunk-functions.sql"), StringComparison.Ordinal);
 }

@@ -25,7 +25,6 @@ SELECT "Name" AS name, "IsTrend" AS is_trend, "IsHypertable" AS is_hypertable, "
         AND attnum > 1 AND NOT attisdropped AND attgenerated = '') AS after_itemid
 FROM json_to_recordset(:'settings'::json->'Tables')
     AS tables ("Name" text, "IsTrend" bool, "IsHypertable" bool, "Periods" jsonb);
-SELECT EXISTS (SELECT FROM pg_extension WHERE extname = 'timescaledb') AS has_timescaledb \gset
 CREATE TEMP TABLE written (is_trend bool, rows bigint);
 CREATE TEMP TABLE missed (old bigint, rows bigint);
 
