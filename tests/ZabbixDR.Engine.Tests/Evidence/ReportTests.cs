@@ -23,7 +23,8 @@ public sealed partial class ReportTests
         var text = Text(With("X"));
 
         Assert.Contains("Not ready", text, StringComparison.Ordinal);
-        Assert.Contains("Fix first ✕ Fail stanza.wal pg-a, pg-b X What to do: X Sites", text, StringComparison.Ordinal);
+        Assert.Contains(
+            "Fix first ✕ Fail stanza.wal pg-a, pg-b X What to do: X Sites", text, StringComparison.Ordinal);
         Assert.Contains("Accepted findings ✕ Fail node.room", text, StringComparison.Ordinal);
     }
 
