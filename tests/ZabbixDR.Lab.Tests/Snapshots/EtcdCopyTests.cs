@@ -217,7 +217,8 @@ public sealed class EtcdCopyTests : IAsyncLifetime
             "RetentionUnset,",
             Run("Remove-EtcdSnapshot -Confirm:$false").SingleError.FullyQualifiedErrorId,
             StringComparison.Ordinal);
-        Assert.Contains("7d", Run("Remove-EtcdSnapshot -OlderThan 7").SingleError.ToString(), StringComparison.Ordinal);
+        Assert.Contains(
+            "has no unit", Run("Remove-EtcdSnapshot -OlderThan 7").SingleError.ToString(), StringComparison.Ordinal);
         Run("Remove-EtcdSnapshot -KeepLast 1 -WhatIf").Require();
         Assert.Contains(
             _fixture.Session.Shown, line => line.Contains($"pg-siteA:{Kept}/{old[1]}", StringComparison.Ordinal));
