@@ -32,6 +32,17 @@ internal sealed record ControlFile(
         }
     }
 
+    /// <summary>
+    /// Whether this is a stopped primary with WAL after the end of a replay. On a clean stop, a primary closes its last
+    /// segment and archives it, and then writes the shutdown checkpoint. If the replay reached a later timeline,
+    /// another server had taken over: what this one wrote after the fork is not part of the cluster's history.
+    /// </summary>
+    /// <param name="timeline">The timeline of the last replayed segment; null if it is not known.</param>
+    /// <param name="end">The position of the last replayed record.</param>
+    public bool WroteAfter(int? timeline, PgLsn end) => IsOfStoppedPrimary
+        && (timeline ?? Timeline) <= Timeline
+        && end.Position / SegmentSize < (Checkpoint.Position / SegmentSize) - 1;
+
     /// <summary>Reads the output; null if it has another format.</summary>
     public static ControlFile? Parse(IEnumerable<string> lines)
     {

@@ -17,6 +17,20 @@ public sealed class ControlFileTests
         Assert.Equal((false, (2, PgLsn.Parse("0/20008170"))), (standby.IsOfStoppedPrimary, standby.End));
     }
 
+    [Theory]
+    [InlineData(2, "0/EFFF818", true)]
+    [InlineData(1, "0/EFFF818", true)]
+    [InlineData(null, "0/EFFF818", true)]
+    [InlineData(2, "0/F000028", false)]
+    [InlineData(3, "0/EFFF818", false)]
+    public void A_replay_misses_WAL_of_the_old_primary_unless_a_later_timeline_took_over(
+        int? timeline, string end, bool isMissing)
+    {
+        var old = Read("primary") with { Timeline = 2, Checkpoint = PgLsn.Parse("0/10000028") };
+
+        Assert.Equal(isMissing, old.WroteAfter(timeline, PgLsn.Parse(end)));
+    }
+
     [Fact]
     public void What_is_no_control_file_is_told_apart() =>
         Assert.Null(ControlFile.Parse(["pg_controldata: error: could not open file"]));

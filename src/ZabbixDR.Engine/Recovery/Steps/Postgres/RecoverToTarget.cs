@@ -2,6 +2,7 @@ using System.Globalization;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs;
 
@@ -104,8 +105,7 @@ internal sealed record RecoverToTarget : StandaloneServerStep
         }
     }
 
-    // The latest state is where the old primary ended. On a clean stop, the primary closes its last segment and
-    // archives it, and then writes the shutdown checkpoint.
+    // The latest state is where the old primary ended.
     private async Task<string?> FindMissingWalAsync(RecoveryLog log, CancellationToken cancellation)
     {
         if (Target.Kind != RecoveryTargetKind.Latest || log.RedoneTo is not { } end
@@ -121,10 +121,9 @@ internal sealed record RecoverToTarget : StandaloneServerStep
 
         var command = new ObservingCommand($"{Server.BinDirectory}/pg_controldata", "-D", old) { User = "root" };
         var control = ControlFile.Parse((await Seen.RunAsync(command, cancellation).ConfigureAwait(false)).Lines);
-        return control is { IsOfStoppedPrimary: true }
-            && end.Position / control.SegmentSize < (control.Checkpoint.Position / control.SegmentSize) - 1
-                ? $"the primary had written up to {control.Checkpoint}, and the archive ends at {end}"
-                : null;
+        return control?.WroteAfter(InfoReader.TimelineOf(log.LastSegment), end) == true
+            ? $"the primary had written up to {control.Checkpoint}, and the archive ends at {end}"
+            : null;
     }
 
     /// <error>The recovery ended before the last commits, which are not in the archive.</error>
