@@ -10,6 +10,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
     private const string Survival = "Test-DrSurvival | Where-Object Id -eq site.A | Format-List Status, Finding";
 
     [PowerShellFact]
+    [Trait("Category", "Campaign")]
     public async Task A_failover_gets_past_a_mount_that_hangs_and_no_confirmed_row_is_lost()
     {
         await ConnectAsync(AtSiteA());

@@ -220,6 +220,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
     });
 
     [PowerShellFact]
+    [Trait("Category", "Campaign")]
     public Task A_management_host_runs_the_jobs_that_need_the_module() => OnManagementHostAsync(async () =>
     {
         await InstallJobAsync("\"*:*:0/20\"");

@@ -33,6 +33,7 @@ public sealed class ExactRestoreTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Hosts_of_a_mass_deletion_come_back_one_by_one_and_so_does_their_deleted_template()
     {
         var hasChunks = await _mail.QueryAsync("SELECT count(*) FROM pg_extension WHERE extname ~ 'timescale'") == "1";

@@ -12,6 +12,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     private static readonly TimeSpan s_mostOutage = TimeSpan.FromSeconds(45);
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_dropped_table_is_back_with_every_row_from_before_and_none_from_after()
     {
         var identifier = await Lab.QueryAsync(Leader, "zabbix", "SELECT system_identifier FROM pg_control_system()");
@@ -141,6 +142,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_saved_plan_and_a_resumed_run_clean_up_after_a_no()
     {
         const string Undone = "The run is undone. The service runs as before.";

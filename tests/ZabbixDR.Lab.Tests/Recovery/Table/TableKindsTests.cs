@@ -27,6 +27,7 @@ public sealed class TableKindsTests(LabFixture fixture) : IAsyncLifetime
             + $"DROP TABLE IF EXISTS {Quote($"X{Name[1..]}")}; DROP FUNCTION IF EXISTS kinds_time");
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_table_with_any_name_comes_back_with_its_text_and_as_the_hypertable_that_it_was()
     {
         // Like Zabbix's auditlog, it is partitioned by a function of its owner. This one tries to be a superuser.

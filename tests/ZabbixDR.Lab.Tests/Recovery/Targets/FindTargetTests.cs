@@ -11,6 +11,7 @@ public sealed class FindTargetTests(LabFixture fixture, RepositoryCopy copy) : I
     private const string Scratch = "/var/tmp/zabbixdr-wal.*";
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Each_drop_truncation_and_mass_delete_is_found_with_its_number_its_rows_and_its_name()
     {
         var leader = copy.Leader;
@@ -116,6 +117,7 @@ public sealed class FindTargetTests(LabFixture fixture, RepositoryCopy copy) : I
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_segment_that_is_missing_in_the_middle_is_told_and_what_lies_on_both_sides_is_found()
     {
         var stop = copy.Sets[^1].WalStop!;
