@@ -37,6 +37,10 @@ public static class ReadinessSummary
         };
     }
 
+    /// <summary>Whether these are all the results of one check: no filter has removed any.</summary>
+    internal static bool IsWhole(IReadOnlyCollection<DrCheck> results) =>
+        results.Count > 0 && results.All(result => result.ResultCount == results.Count);
+
     private static int Urgency(DrCheck check) => check.Status switch
     {
         CheckStatus.Fail => 0,

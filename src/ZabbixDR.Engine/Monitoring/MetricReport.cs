@@ -17,7 +17,7 @@ public sealed class MetricReport
         }
 
         var checks = results.GroupBy(result => result.Id)
-            .Select(own => (Metric: CheckMetric.Of(own.Key, own), IsWhole: own.All(one => IsOf(one, own.Count()))))
+            .Select(own => (Metric: CheckMetric.Of(own.Key, own), IsWhole: ReadinessSummary.IsWhole([.. own])))
             .ToList();
         Deployment = deployment;
         Checks =
@@ -28,8 +28,6 @@ public sealed class MetricReport
         Summary = checks.Count(check => check.IsWhole) == ReadinessChecks.Ids.Count
             ? ReadinessSummary.Of(results)
             : null;
-
-        static bool IsOf(DrCheck result, int count) => result.ResultCount == count;
     }
 
     /// <summary>What a filtered pipeline means for the receivers; null if it had all results.</summary>

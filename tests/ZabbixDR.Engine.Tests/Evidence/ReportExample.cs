@@ -13,7 +13,13 @@ internal static class ReportExample
     public static ReportFacts Passing => new(
         SimulatedTopology.Of,
         Now,
-        [.. ReadinessChecks.Ids.Select(id => new DrCheck { Id = id, Status = CheckStatus.Pass, Finding = "as set" })]);
+        [.. ReadinessChecks.Ids.Select(id => new DrCheck
+        {
+            Id = id,
+            Status = CheckStatus.Pass,
+            Finding = "as set",
+            ResultCount = 1,
+        })]);
 
     public static ReportFacts With(string text)
     {

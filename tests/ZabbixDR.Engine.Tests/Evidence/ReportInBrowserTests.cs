@@ -11,7 +11,8 @@ public sealed class ReportInBrowserTests : IDisposable
 {
     private const string Hostile =
         "\"'></title></style></svg><img src=x id=planted><script>document.title=1</script> &amp; "
-        + "/a/path/without/a/space/that/is/much/longer/than/the/screen/of/any/phone/0123456789012345678901234567890123";
+        + "/a/path/without/a/space/that/is/much/longer/than/the/screen/of/any/phone/0123456789012345678901234567890123"
+        + " Run Set-PatroniConfiguration, or else Set-PatroniConfiguration, and then Set-PatroniConfiguration.";
 
     private const string Measure = """
         addEventListener('load', () => document.body.replaceChildren(JSON.stringify(
@@ -26,6 +27,17 @@ public sealed class ReportInBrowserTests : IDisposable
               Foreign: all('script, img, link, #planted').length + view.performance.getEntriesByType('resource').length,
               Title: page.title,
               Finding: page.querySelector('.finding .text').textContent,
+              BrokenWords: all('.finding .text').flatMap(text => {
+                const walk = page.createTreeWalker(text, NodeFilter.SHOW_TEXT), range = page.createRange(), found = [];
+                while (walk.nextNode()) {
+                  for (const { index, 0: word } of walk.currentNode.data.matchAll(/Set-\w+/g)) {
+                    range.setStart(walk.currentNode, index);
+                    range.setEnd(walk.currentNode, index + word.length);
+                    found.push(range.getClientRects().length);
+                  }
+                }
+                return found;
+              }).filter(lines => lines > 1).length,
               GapWidth: boxes('rect.gap')[0].width,
               Bars: boxes('line.full, line.part').filter(bar => bar.height > 1).length,
             };
@@ -55,6 +67,7 @@ public sealed class ReportInBrowserTests : IDisposable
         {
             Assert.Equal((0, 0, 0, 42), (one.TooWide, one.Overlaps, one.Foreign, one.Bars));
             Assert.Equal(($"{Hostile}: disaster recovery report", Hostile), (one.Title, one.Finding));
+            Assert.Equal(0, one.BrokenWords);
             Assert.InRange(one.GapWidth, 2, 50);
         });
     }
@@ -81,5 +94,6 @@ public sealed class ReportInBrowserTests : IDisposable
     }
 
     private sealed record Measured(
-        int TooWide, int Overlaps, int Foreign, string Title, string Finding, double GapWidth, int Bars);
+        int TooWide, int Overlaps, int Foreign, string Title, string Finding, int BrokenWords, double GapWidth,
+        int Bars);
 }

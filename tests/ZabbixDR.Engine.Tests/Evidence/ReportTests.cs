@@ -18,6 +18,27 @@ public sealed partial class ReportTests
     }
 
     [Fact]
+    public void A_check_whose_other_results_were_filtered_out_proves_nothing()
+    {
+        var left = Passing.Checks.Select(check => check.Id == "node.room" ? check with { ResultCount = 2 } : check);
+
+        var text = Text(Passing with { Checks = [.. left] });
+
+        Assert.DoesNotContain("Ready", text, StringComparison.Ordinal);
+        Assert.Contains("Not checked: node.room (in part).", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Old_results_do_not_say_that_the_deployment_is_ready_now()
+    {
+        var old = Text(Passing with { CheckedAt = Now.AddDays(-7) });
+
+        Assert.DoesNotContain("Ready", old, StringComparison.Ordinal);
+        Assert.Contains("The checks ran at 2026-03-15 09:30:00 , 7 d ago.", old, StringComparison.Ordinal);
+        Assert.Contains("✓ Ready", Text(Passing with { CheckedAt = Now.AddMinutes(-5) }), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_same_finding_of_two_nodes_stands_once_and_an_accepted_one_apart()
     {
         var text = Text(With("X"));

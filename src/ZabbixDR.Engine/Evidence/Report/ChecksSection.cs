@@ -5,7 +5,10 @@ namespace ZabbixDR.Engine.Evidence.Report;
 /// <summary>The verdict, what to fix first, and all results.</summary>
 internal static class ChecksSection
 {
-    public static Html Verdict(DrReadinessSummary summary)
+    // The job Readiness runs every hour.
+    private static readonly TimeSpan s_current = TimeSpan.FromHours(1);
+
+    public static Html Verdict(DrReadinessSummary summary, ReportFacts facts)
     {
         var (tone, word, meaning) = summary.Verdict switch
         {
@@ -18,10 +21,18 @@ internal static class ChecksSection
                 Tone.Bad, "Not ready", "A recovery would not work, or the next failure would prevent it."),
             _ => (Tone.Unknown, "Not known", "Not all checks could be done, so nobody knows if a recovery would work."),
         };
-        var missing = ReadinessChecks.Ids.Except(summary.Checks.Select(check => check.Id)).ToList();
+        var given = summary.Checks.ToLookup(check => check.Id);
+        var missing = ReadinessChecks.Ids.Where(id => !ReadinessSummary.IsWhole([.. given[id]]))
+            .Select(id => given.Contains(id) ? $"{id} (in part)" : id).ToList();
+        var checkedAt = facts.CheckedAt ?? facts.At;
+        var isOld = facts.At - checkedAt > s_current;
         if (missing.Count > 0 && summary.IsReady)
         {
             (tone, word, meaning) = (Tone.Unknown, "Partly checked", "The checks that ran found no failure.");
+        }
+        else if (isOld && summary.IsReady)
+        {
+            (tone, word, meaning) = (Tone.Unknown, "Checked earlier", "The checks found no failure then.");
         }
 
         (int Count, string Name)[] counts =
@@ -33,6 +44,7 @@ internal static class ChecksSection
         return $"""
             <div class="verdict {tone.Class}"><strong>{tone.Sign} {word}</strong>
             <p>{meaning} Results: {results}.</p>
+            {Html.If(isOld, $"<p>The checks ran at {checkedAt}, {Ages.Text(facts.At - checkedAt)} ago.</p>")}
             {Html.If(missing.Count > 0, $"<p><small>Not checked: {string.Join(", ", missing)}.</small></p>")}</div>
             """;
     }
@@ -54,7 +66,7 @@ internal static class ChecksSection
             $"{Tone.Tag(check.Status)}{Html.If(check.IsAccepted, $" <small>accepted</small>")}",
             $"<code>{check.Id}</code>",
             $"<span class=\"id\">{check.Node}</span>",
-            $"{Html.If(check.Title is not null, $"<small>{check.Title}:</small> ")}{check.Finding}",
+            $"{Html.If(check.Title is not null, $"<small>{check.Title}:</small> ")}{Html.Words(check.Finding)}",
         ]));
 
     private static Html Finding(List<DrCheck> same)
@@ -62,15 +74,16 @@ internal static class ChecksSection
         var check = same[0];
         var nodes = string.Join(", ", same.Select(one => one.Node).OfType<string>().Distinct());
         var ids = string.Join(", ", same.Select(one => one.Id).Distinct());
+        var remedy = Html.Words(check.Remediation);
         var acceptance = Html.Of($"""
             <p><b>{(check.IsAccepted ? "Accepted" : "Was accepted")} until {check.AcceptedUntil ?? default}:</b>
             {check.AcceptedReason}</p>
             """);
         return $"""
             <li class="finding {Tone.Of(check.Status).Class}">
-            <p>{Tone.Tag(check.Status)} <code><b>{ids}</b></code> <small>{nodes}</small></p>
-            <p class="text">{check.Finding}</p>
-            {Html.If(check.Remediation is not null, $"<p class=\"text\"><b>What to do:</b> {check.Remediation}</p>")}
+            <p>{Tone.Tag(check.Status)} <code><b>{Html.Words(ids)}</b></code> <small>{Html.Words(nodes)}</small></p>
+            <p class="text">{Html.Words(check.Finding)}</p>
+            {Html.If(check.Remediation is not null, $"<p class=\"text\"><b>What to do:</b> {remedy}</p>")}
             {Html.If(check.CausedBy is not null, $"<p><small>Fix <code>{check.CausedBy}</code> first.</small></p>")}
             {Html.If(check.AcceptedUntil is not null, acceptance)}</li>
             """;

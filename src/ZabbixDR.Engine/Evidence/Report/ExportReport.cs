@@ -13,6 +13,7 @@ public static class ExportReport
     /// <param name="path">The absolute path of the file. Its directory is created if it does not exist.</param>
     /// <param name="replace">Whether to replace an existing file.</param>
     /// <param name="checks">The results of the readiness checks; null to run them.</param>
+    /// <param name="checkedAt">When those checks ran; null if that is not known.</param>
     /// <param name="cancellation">Cancels the reading.</param>
     /// <exception cref="DrException"><c>ReportPathTaken</c>, and those of the file system.</exception>
     public static async Task<FileInfo> RunAsync(
@@ -20,18 +21,11 @@ public static class ExportReport
         string path,
         bool replace,
         IReadOnlyList<DrCheck>? checks,
+        DateTimeOffset? checkedAt,
         CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(deployment);
-        if (Directory.Exists(path) || Path.EndsInDirectorySeparator(path))
-        {
-            throw ReportPathTaken(path, "it is a directory", "Name a file, such as report.html.");
-        }
-
-        if (!replace && File.Exists(path))
-        {
-            throw ReportPathTaken(path, "the file exists", "Name another file, or replace it with -Force.");
-        }
+        RequireFree(path, replace);
 
         // Not beside the other reads: they would slow the checks, which have a time limit.
         checks ??= await CheckAsync(deployment, cancellation).ConfigureAwait(false);
@@ -40,12 +34,29 @@ public static class ExportReport
         {
             var file = new FileInfo(path);
             file.Directory?.Create();
-            WholeFile.Write(path, Encoding.UTF8.GetBytes(ReportPage.Of(facts)), replace);
+            WholeFile.Write(path, Encoding.UTF8.GetBytes(ReportPage.Of(facts with { CheckedAt = checkedAt })), replace);
             return file;
         }
         catch (Exception error) when (FileErrors.Knows(error))
         {
             throw FileErrors.From("Writing the report", path, error);
+        }
+    }
+
+    /// <summary>Refuses a path at which no report may be written.</summary>
+    /// <param name="path">The absolute path of the file.</param>
+    /// <param name="replace">Whether to replace an existing file.</param>
+    /// <exception cref="DrException"><c>ReportPathTaken</c>.</exception>
+    public static void RequireFree(string path, bool replace)
+    {
+        if (Directory.Exists(path) || Path.EndsInDirectorySeparator(path))
+        {
+            throw ReportPathTaken(path, "it is a directory", "Name a file, such as report.html.");
+        }
+
+        if (!replace && File.Exists(path))
+        {
+            throw ReportPathTaken(path, "the file exists", "Name another file, or replace it with -Force.");
         }
     }
 

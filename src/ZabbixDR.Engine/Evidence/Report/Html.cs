@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace ZabbixDR.Engine.Evidence.Report;
 
@@ -9,7 +10,7 @@ namespace ZabbixDR.Engine.Evidence.Report;
 /// Markup, made from an interpolated string. Only the literal parts are markup: each string in a hole is escaped.
 /// </summary>
 [InterpolatedStringHandler]
-internal sealed class Html(int literalLength, int formattedCount)
+internal sealed partial class Html(int literalLength, int formattedCount)
 {
     private readonly StringBuilder _markup = new(literalLength + (16 * formattedCount));
 
@@ -20,6 +21,21 @@ internal sealed class Html(int literalLength, int formattedCount)
 
     /// <summary>A short text that is not broken over lines.</summary>
     public static Html Whole(string text) => $"<span class=\"whole\">{text}</span>";
+
+    /// <summary>
+    /// A text whose lines do not end at a hyphen: on paper, nobody could tell whether it belongs to the command.
+    /// </summary>
+    public static Html Words(string? text)
+    {
+        var html = new Html(0, 0);
+        foreach (var part in Space().Split(text ?? ""))
+        {
+            var hasHyphen = part.Contains('-', StringComparison.Ordinal);
+            html.AppendFormatted(hasHyphen ? Of($"<span class=\"word\">{part}</span>") : Of($"{part}"));
+        }
+
+        return html;
+    }
 
     /// <summary>A file of the module's own, which is not escaped.</summary>
     public static Html Embedded(string name)
@@ -58,4 +74,7 @@ internal sealed class Html(int literalLength, int formattedCount)
     }
 
     public override string ToString() => _markup.ToString();
+
+    [GeneratedRegex(@"(\s+)")]
+    private static partial Regex Space();
 }

@@ -15,7 +15,7 @@ internal static class ObjectivesSection
         $"<div class=\"failure\">{Name(one.Scenario)}</div>",
         Cell(one.ExpectedRpo, one.Rpo, one.RpoStatus),
         Cell(one.ExpectedRto, one.Rto, one.RtoStatus),
-        $"<small>{string.Join(' ', one.Evidence)}</small>",
+        $"<small>{Html.Words(string.Join(' ', one.Evidence))}</small>",
     ];
 
     private static Html Cell(TimeSpan? expected, TimeSpan? objective, DrObjectiveStatus status)
@@ -44,7 +44,7 @@ internal static class ObjectivesSection
         FailureScenario.DatabaseFailoverSync => "Failover to a synchronous standby",
         FailureScenario.DatabaseFailoverAsync => "Failover to an asynchronous standby",
         FailureScenario.SiteLoss => "A site is lost",
-        FailureScenario.SiteLossWithoutQuorum => "A site is lost, with etcd's quorum",
+        FailureScenario.SiteLossWithoutQuorum => "A site and etcd's quorum are lost",
         FailureScenario.DatabaseCorruption => "Data is damaged",
         _ => "Everything is lost",
     };

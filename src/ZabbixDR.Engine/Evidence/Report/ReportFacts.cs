@@ -13,6 +13,9 @@ internal sealed record ReportFacts(DrTopology Topology, DateTimeOffset At, IRead
 {
     private static readonly TimeSpan s_listLimit = TimeSpan.FromMinutes(5);
 
+    /// <summary>When the checks ran; null if their results do not say.</summary>
+    public DateTimeOffset? CheckedAt { get; init; }
+
     public Fact<DrStatus> Status { get; init; }
 
     public Fact<IReadOnlyList<DrRecoveryObjective>> Objectives { get; init; }

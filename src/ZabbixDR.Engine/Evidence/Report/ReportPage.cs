@@ -42,7 +42,7 @@ internal static class ReportPage
             <body>
             <header><h1>{facts.Topology.Name}: disaster recovery report</h1>
             <p>{facts.At} UTC, by ZabbixDR {version}. All times are in UTC.</p></header>
-            {ChecksSection.Verdict(summary)}
+            {ChecksSection.Verdict(summary, facts)}
             {sections}</body>
             </html>
 

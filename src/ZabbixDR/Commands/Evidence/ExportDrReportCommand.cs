@@ -30,11 +30,12 @@ namespace ZabbixDR.Commands.Evidence;
 /// <seealso cref="ExportDrRunbookCommand"/>
 [Cmdlet(
     VerbsData.Export, "DrReport",
-    SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low, DefaultParameterSetName = "Run")]
+    SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low, DefaultParameterSetName = "Check")]
 [OutputType(typeof(FileInfo))]
 public sealed class ExportDrReportCommand : DeploymentCmdlet
 {
     private List<DrCheck>? _checks;
+    private DateTimeOffset? _checkedAt;
 
     /// <summary>Path of the HTML file. Its directory is created if it does not exist.</summary>
     [Parameter(Mandatory = true, Position = 0)]
@@ -42,15 +43,18 @@ public sealed class ExportDrReportCommand : DeploymentCmdlet
     public string Path { get; set; } = "";
 
     /// <summary>
-    /// Results of Test-DrReadiness. If checks are missing, the report names them and does not say Ready. Default: the
-    /// command runs all checks.
+    /// Results of Test-DrReadiness. If some are missing, the report names their checks and does not say Ready. Default:
+    /// the command runs all checks.
     /// </summary>
-    [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = "Check")]
+    [Parameter(ValueFromPipeline = true, ParameterSetName = "Check")]
     [Deserialized(typeof(DrCheck))]
     [ValidateNotNullOrEmpty]
     public DrCheck[]? InputObject { get; set; }
 
-    /// <summary>The summary of Test-DrReadiness, in place of its results.</summary>
+    /// <summary>
+    /// The summary of Test-DrReadiness, in place of its results. If it is older than an hour, the report gives its time
+    /// and does not say Ready.
+    /// </summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = "Summary")]
     [ValidateNotNull]
     [Deserialized(typeof(DrReadinessSummary))]
@@ -68,6 +72,7 @@ public sealed class ExportDrReportCommand : DeploymentCmdlet
             (_checks ??= []).AddRange(given);
         }
 
+        _checkedAt = new[] { _checkedAt, Summary?.CheckedAt }.Min();
         return Task.CompletedTask;
     }
 
@@ -75,10 +80,11 @@ public sealed class ExportDrReportCommand : DeploymentCmdlet
     protected override async Task EndAsync(CancellationToken cancellation)
     {
         var path = FileSystemPath(Path);
+        ExportReport.RequireFree(path, Force);
         if (Ask(() => ShouldProcess(path, "Write report")))
         {
             using var progress = Progress("Reading the deployment");
-            WriteObject(await ExportReport.RunAsync(Deployment, path, Force, _checks, cancellation));
+            WriteObject(await ExportReport.RunAsync(Deployment, path, Force, _checks, _checkedAt, cancellation));
         }
     }
 }
