@@ -138,7 +138,10 @@ public sealed class HostSchedule
 
     /// <summary>Tries what the wanted jobs need in their own environment, and says why each would fail.</summary>
     public Task<IReadOnlyList<string>> TryAsync(CancellationToken cancellation) =>
-        new JobTrial(_deployment, _host, [.. Jobs.Select(job => job.Job).Where(IsWanted)]).RunAsync(cancellation);
+        new JobTrial(_deployment, _host, [.. Jobs.Select(job => job.Job).Where(IsWanted)])
+        {
+            Replaced = [.. Touched.Select(job => job.Job)],
+        }.RunAsync(cancellation);
 
     /// <summary>The same schedule, to be removed.</summary>
     /// <param name="isChosen">Whether to remove a job. The others stay, with the program that all share.</param>

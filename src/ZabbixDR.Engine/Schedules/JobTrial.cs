@@ -22,6 +22,9 @@ internal sealed class JobTrial(DeploymentSession deployment, ScheduledHost host,
     private const string Obstacle = "obstacle: ";
     private readonly List<string> _warnings = [];
 
+    /// <summary>The jobs whose timers are about to be set again.</summary>
+    public IReadOnlyList<DrScheduledJob> Replaced { get; init; } = [];
+
     private DrTopology Topology => deployment.Topology;
 
     /// <summary>One sentence for each obstacle, with the jobs that it stops.</summary>
@@ -64,12 +67,7 @@ internal sealed class JobTrial(DeploymentSession deployment, ScheduledHost host,
         // The Task Scheduler gives its jobs the user's own environment.
         if (TaskService.Here is { } service)
         {
-            var tasks = new TaskTimers(Topology.Name, service);
-            foreach (var (_, folder, job) in Folders(Topology.Configuration?.Directory))
-            {
-                Warn([job], tasks.ShareObstacle(job, folder));
-            }
-
+            await TryTasksAsync(new TaskTimers(Topology.Name, service), cancellation).ConfigureAwait(false);
             return;
         }
 
@@ -91,6 +89,26 @@ internal sealed class JobTrial(DeploymentSession deployment, ScheduledHost host,
         {
             await FindAsync([DrScheduledJob.Readiness], ThisMachine.ProgramOf(hook), "monitoring.hook", cancellation)
                 .ConfigureAwait(false);
+        }
+    }
+
+    private async Task TryTasksAsync(TaskTimers tasks, CancellationToken cancellation)
+    {
+        var run = ModuleRun.OfThisSession(Topology);
+        Warn([], TaskTimers.PowerShellObstacle(run.PowerShell));
+        foreach (var job in jobs)
+        {
+            // The module is on a share if the user's Documents folder is redirected.
+            var folders = Folders(Topology.Configuration?.Directory).Where(one => one.Job == job);
+            string?[] paths = [run.Module, run.Topology, .. folders.Select(one => one.Folder)];
+            var obstacles = paths.Select(path => tasks.ShareObstacle(job, path, Replaced.Contains(job)));
+            Warn([job], obstacles.OfType<string>().FirstOrDefault());
+        }
+
+        if (Topology.Monitoring?.Hook is { } hook
+            && !await ThisMachine.HasProgramAsync(hook, cancellation).ConfigureAwait(false))
+        {
+            Warn([DrScheduledJob.Readiness], $"monitoring.hook needs the program {ThisMachine.ProgramOf(hook)}.");
         }
     }
 

@@ -78,11 +78,22 @@ internal sealed class TaskTimers(string deployment, TaskService service) : JobTi
         return Task.FromResult<IReadOnlyDictionary<DrScheduledJob, TimerState>>(states);
     }
 
-    /// <summary>Why a job could not open a directory on a share; null if it could, or if that is no share.</summary>
-    public string? ShareObstacle(DrScheduledJob job, string? directory) =>
-        directory is not ['\\', '\\', ..] || (service.Find(Unit(job)) is { } task && TaskXml.HasPassword(task.Xml))
+    /// <summary>Why a task cannot rely on this path of PowerShell; null if it can.</summary>
+    public static string? PowerShellObstacle(string program) =>
+        program.Contains(@"\WindowsApps\", StringComparison.OrdinalIgnoreCase)
+            ? $"{program} is gone after the next update of PowerShell, as with each Store or MSIX package. Install "
+                + "PowerShell from its MSI or ZIP file, and run Install-DrSchedule there."
+            : null;
+
+    /// <summary>Why a job could not open a path on a share; null if it could, or if that is no share.</summary>
+    /// <param name="job">The job.</param>
+    /// <param name="path">A file or directory that it needs.</param>
+    /// <param name="isReplaced">Whether its task is about to be registered again, which drops its password.</param>
+    public string? ShareObstacle(DrScheduledJob job, string? path, bool isReplaced) =>
+        path is not ['\\', '\\', ..]
+        || (!isReplaced && service.Find(Unit(job)) is { } task && TaskXml.HasPassword(task.Xml))
             ? null
-            : $"a task without a password cannot open {directory}. After the installation, run schtasks /Change "
+            : $"a task without a password cannot open {path}. After the installation, run schtasks /Change "
                 + $@"/TN {Unit(job)} /RU {Environment.UserDomainName}\{Environment.UserName} /RP *";
 
     /// <summary>Writes and removes scripts and tasks. No task ever names a script that is missing.</summary>

@@ -40,7 +40,8 @@ internal static class TaskXml
 
     /// <summary>Whether a task has the password of its user, and so can open shares.</summary>
     public static bool HasPassword(string xml) =>
-        XElement.Parse(xml).Descendants(s_schema + "LogonType").Any(type => type.Value == "Password");
+        XElement.Parse(xml).Descendants(s_schema + "LogonType")
+            .Any(type => type.Value is "Password" or "InteractiveTokenOrPassword");
 
     private static IEnumerable<string> Essence(string xml) => XElement.Parse(xml).Elements()
         .Where(part => part.Name.LocalName is "Triggers" or "Actions").Descendants()

@@ -130,13 +130,35 @@ public sealed class TaskTimersTests : IAsyncLifetime
         await InstallAsync();
         var timers = new TaskTimers(_name, UseScheduler());
 
-        Assert.Null(timers.ShareObstacle(DrScheduledJob.Readiness, @"D:\metrics"));
-        Assert.Contains("/RP *", timers.ShareObstacle(DrScheduledJob.Readiness, @"\\a\b"), StringComparison.Ordinal);
+        Assert.Null(Obstacle(@"D:\metrics", isReplaced: true));
+        Assert.Contains("/RP *", Obstacle(@"\\a\b", isReplaced: false), StringComparison.Ordinal);
         var task = _scheduler.Tasks[Readiness];
         task.Xml = task.Xml.Replace("S4U", "Password", StringComparison.Ordinal);
-        Assert.Null(timers.ShareObstacle(DrScheduledJob.Readiness, @"\\a\b"));
+        Assert.Null(Obstacle(@"\\a\b", isReplaced: false));
+        Assert.Contains("/RP *", Obstacle(@"\\a\b", isReplaced: true), StringComparison.Ordinal);
         Assert.Empty(await (await ReadAsync()).TryAsync(default));
         Assert.True((await HostCron.ReadAsync(_deployment, _deployment.Nodes.Here, false, default)).IsComplete);
+
+        string? Obstacle(string path, bool isReplaced) =>
+            timers.ShareObstacle(DrScheduledJob.Readiness, path, isReplaced);
+    }
+
+    [Theory]
+    [InlineData(@"C:\Program Files\WindowsApps\Microsoft.PowerShell_7.6.2.0_x64__8wekyb3d8bbwe\pwsh.exe", false)]
+    [InlineData(@"C:\Program Files\PowerShell\7\pwsh.exe", true)]
+    public void PowerShell_from_the_Store_has_no_lasting_path(string program, bool lasts) =>
+        Assert.Equal(lasts, TaskTimers.PowerShellObstacle(program) is null);
+
+    [Fact]
+    public async Task A_hook_without_its_program_is_an_obstacle()
+    {
+        await File.AppendAllTextAsync(_file, "\nmonitoring: { hook: /nonexistent/tell }");
+        await _deployment.DisposeAsync();
+        _deployment = DeploymentSession.Open(_file, new SessionAccess());
+
+        var warning = Assert.Single(await (await ReadAsync()).TryAsync(default));
+
+        Assert.EndsWith("monitoring.hook needs the program /nonexistent/tell.", warning, StringComparison.Ordinal);
     }
 
     private TaskService UseScheduler() => TaskService.Here = new TaskService(() => _scheduler);
