@@ -25,6 +25,7 @@ internal sealed partial record WrittenTime(DateTime Clock, string? Zone)
     {
         // .NET puts a narrow no-break space before AM and PM. Zabbix and PostgreSQL pad with spaces.
         text = string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+        text = Remark().Replace(text, "");
         if (UnixTime().Match(text) is { Success: true } unix)
         {
             return FromUnixTime(unix, text);
@@ -58,6 +59,8 @@ internal sealed partial record WrittenTime(DateTime Clock, string? Zone)
         _ when BackupLabel().IsMatch(text) => "it is the label of a backup set, which -BackupSet takes",
         _ when OnlyDate().IsMatch(text) => "it has no time of day",
         _ when OnlyTime().IsMatch(text) => "it has no date",
+        _ when Relative().IsMatch(text) =>
+            "it is a duration. For a time before now, use an expression such as (Get-Date).AddHours(-1)",
         _ => "it is not a valid date and time",
     };
 
@@ -125,7 +128,8 @@ internal sealed partial record WrittenTime(DateTime Clock, string? Zone)
     // The log of Zabbix, with or without the process id, and the names of snapshots and archives.
     [GeneratedRegex(
         @"\A(?:[0-9]{1,7}:)?(?<year>[0-9]{4})(?<month>[0-9]{2})(?<day>[0-9]{2})[T:_ -]?"
-        + "(?<hour>[0-9]{2})(?<minute>[0-9]{2})(?<second>[0-9]{2})" + Fraction + @"(?![FDI]\z)" + AnyZone + @"\z",
+        + "(?<hour>[0-9]{2})(?<minute>[0-9]{2})(?<second>[0-9]{2})" + Fraction
+        + @"(?![FDI](?:_|\z))" + AnyZone + @"\z",
         Options)]
     private static partial Regex Compact();
 
@@ -146,6 +150,13 @@ internal sealed partial record WrittenTime(DateTime Clock, string? Zone)
     // Seconds, as in the clock columns of Zabbix, or milliseconds, microseconds or nanoseconds.
     [GeneratedRegex(@"\A@?(?<seconds>[0-9]{10})(?:\.(?<fraction>[0-9]{1,9})|(?<fraction>(?:[0-9]{3}){1,3}))?\z")]
     private static partial Regex UnixTime();
+
+    // systemctl status adds "; 3h 5min ago", and Go's programs add the name of the zone to its offset.
+    [GeneratedRegex(@"; [0-9a-z. ]+ (?:ago|left)\z|(?<= [+-][0-9]{4}) [A-Z]{3,5}\z")]
+    private static partial Regex Remark();
+
+    [GeneratedRegex(@"\A-?(?:[0-9.]{1,7} ?(?:[smhdw]|min|(?:second|minute|hour|day|week)s?) ?)+(?:ago)?\z", Options)]
+    private static partial Regex Relative();
 
     [GeneratedRegex(@"\A[0-9]{8}-[0-9]{6}F(?:_|\z)")]
     private static partial Regex BackupLabel();

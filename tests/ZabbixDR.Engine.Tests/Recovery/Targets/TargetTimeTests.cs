@@ -42,6 +42,8 @@ public sealed class TargetTimeTests
     [InlineData("2026-12-25 12:52 AM -02", null, 0)]
     [InlineData("2026-12-25 2:52", "UTC", 0)]
     [InlineData("Fri 2026-12-25 02:52:00 UTC", null, 0)]
+    [InlineData("Fri 2026-12-25 03:52:00 CET; 3h 5min ago", null, 0)]
+    [InlineData("2026-12-25 10:52:00.123 +0800 CST", null, 123)]
     [InlineData("20261225T025200Z", null, 0)]
     [InlineData("1798167120", null, 0)]
     [InlineData("@1798167120.123", null, 123)]
@@ -75,6 +77,9 @@ public sealed class TargetTimeTests
     [InlineData("2026-12-25 13:52 PM", "no such time of day")]
     [InlineData("2026122502", "or a Unix time")]
     [InlineData("20261225-025200F", "the label of a backup set")]
+    [InlineData("20261225-025200F_20261226-025200D", "the label of a backup set")]
+    [InlineData("1h", "(Get-Date).AddHours(-1)")]
+    [InlineData("10 minutes ago", "it is a duration")]
     [InlineData("0001-01-01 00:00+01", "not within the years 1 to 9999")]
     [InlineData("9999-12-31 23:59-01", "not within the years 1 to 9999")]
     public void What_is_ambiguous_or_incomplete_is_refused_with_the_cause(string text, string why)
