@@ -55,4 +55,7 @@ public partial record DrCheck
 
     /// <summary>The last second of the acceptance, in UTC, also of one that has ended; null if there is none.</summary>
     public DateTimeOffset? AcceptedUntil { get; init; }
+
+    /// <inheritdoc/>
+    public sealed override string ToString() => $"{Status} {Id}{(Node is null ? "" : $" on {Node}")}: {Finding}";
 }

@@ -78,4 +78,7 @@ public sealed record EtcdEndpoint
 
     /// <summary>The duration of the test.</summary>
     public required TimeSpan Elapsed { get; init; }
+
+    /// <inheritdoc/>
+    public override string ToString() => $"{Name} ({State})";
 }

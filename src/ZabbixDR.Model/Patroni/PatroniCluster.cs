@@ -86,4 +86,7 @@ public sealed record PatroniCluster
 
     /// <summary>The time of this result, by the clock of the management host.</summary>
     public required DateTimeOffset ObservedAt { get; init; }
+
+    /// <inheritdoc/>
+    public override string ToString() => Scope;
 }

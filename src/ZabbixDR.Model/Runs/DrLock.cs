@@ -19,4 +19,7 @@ public sealed partial record DrLock
     /// The highest number that was ever given out on the node. The node refuses commands of a run with a lower number.
     /// </summary>
     public required long FencingNumber { get; init; }
+
+    /// <inheritdoc/>
+    public override string ToString() => Run is null ? Node : $"{Run} on {Node}";
 }

@@ -39,4 +39,7 @@ public sealed record DrStepResult
 
     /// <summary>The duration of the step; null if it has not ended.</summary>
     public TimeSpan? Elapsed { get; init; }
+
+    /// <inheritdoc/>
+    public override string ToString() => $"{Step} ({Status})";
 }

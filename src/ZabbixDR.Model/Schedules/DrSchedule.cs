@@ -31,4 +31,7 @@ public sealed record DrSchedule
 
     /// <summary>The next run, in UTC; null if there will be none.</summary>
     public DateTimeOffset? NextRun { get; init; }
+
+    /// <inheritdoc/>
+    public override string ToString() => $"{Job} on {Node}";
 }

@@ -11,4 +11,7 @@ public sealed record DrSite(string Name, Uri? Frontend)
     /// The virtual address through which Zabbix reaches the primary from this site; null if there is none.
     /// </summary>
     public DatabaseAddress? Database { get; init; }
+
+    /// <inheritdoc/>
+    public override string ToString() => Name;
 }

@@ -22,4 +22,7 @@ public sealed record ZabbixFrontend
 
     /// <summary>The duration of the test.</summary>
     public required TimeSpan Elapsed { get; init; }
+
+    /// <inheritdoc/>
+    public override string ToString() => $"{Uri.Authority} ({(Works ? "works" : "does not work")})";
 }

@@ -17,4 +17,7 @@ public sealed record ZabbixUnpairedItem
 
     /// <summary>The number of its values and trends from after the recovery's target.</summary>
     public required long Rows { get; init; }
+
+    /// <inheritdoc/>
+    public override string ToString() => $"{Host}:{Key} ({Reason})";
 }

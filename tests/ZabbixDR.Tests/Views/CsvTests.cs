@@ -31,6 +31,24 @@ public sealed class CsvTests
     }
 
     [Theory]
+    [InlineData("DrStatus")]
+    [InlineData("DrRun")]
+    [InlineData("DrReadinessSummary")]
+    [InlineData("ZabbixHistoryRestore")]
+    public void An_object_within_a_result_is_named_and_not_dumped(string type)
+    {
+        using var session = ModuleSession.Open();
+        var result = session.Run($"[ZabbixDR.{type}]").Require().As<Type>().Single();
+
+        var inner = result.GetProperties().Select(property => property.PropertyType)
+            .Select(one => one.GenericTypeArguments.LastOrDefault(one))
+            .Where(one => one.Assembly == result.Assembly && one.IsClass);
+
+        Assert.NotEmpty(inner);
+        Assert.All(inner, one => Assert.DoesNotContain(" = ", $"{Sample.Of(one)}", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("$list.ToString()", "etcd-1, etcd-2, pg")]
     [InlineData("([ZabbixDR.DrCheck]@{ Evidence = [string[]]('a, b', 'c') }).Evidence.ToString()", "a, b; c")]
     [InlineData("([ZabbixDR.DrCheck]@{}).Evidence.ToString()", "")]
