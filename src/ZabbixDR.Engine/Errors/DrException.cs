@@ -52,7 +52,7 @@ public sealed class DrException : Exception
         var where = node is null ? "" : $" on {node}";
         var finding = SafeText.Of($"{tried}{where} failed: {cameBack.TrimEnd().TrimEnd('.')}");
         var action = SafeText.Of(remedy);
-        return new DrException(id, kind, node, $"{finding}. {action}", action, cause);
+        return new DrException(id, kind, node, $"{finding}{(finding is [.., '?'] ? "" : ".")} {action}", action, cause);
     }
 
     /// <summary>The same failure, with the name of the node that it makes unreachable.</summary>

@@ -196,8 +196,14 @@ internal sealed partial class YamlSection
 
     public string? RequiredWord(string key, IReadOnlyList<string> words) => Required(key) ? Word(key, words) : null;
 
-    /// <summary>Reads true or false.</summary>
-    public bool? Flag(string key) => Word(key, s_truths) is { } word ? word == "true" : null;
+    /// <summary>Reads true or false, in the three spellings of YAML's core schema.</summary>
+    public bool? Flag(string key) => Text(key) switch
+    {
+        null => null,
+        "true" or "True" or "TRUE" => true,
+        "false" or "False" or "FALSE" => false,
+        var other => Wrong<bool?>(Child(key)!, key, "one of true, false", Nearest.Hint(other, s_truths)),
+    };
 
     public void Error(string key, Func<string> message) => _findings.Error(Child(key)?.Start ?? Start, message);
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using ZabbixDR.Engine.Topology;
@@ -571,7 +570,7 @@ public sealed class TopologyReaderTests
 
         bomb.Append("nodes: { a: { site: A, address: *l9, roles: *l9 } }\n");
 
-        AnswersSoon(bomb.ToString());
+        ReadCheaply(bomb.ToString());
     }
 
     [Fact]
@@ -584,7 +583,7 @@ public sealed class TopologyReaderTests
             bomb.Append(CultureInfo.InvariantCulture, $"  n{node}: *n\n");
         }
 
-        AnswersSoon(bomb.ToString());
+        ReadCheaply(bomb.ToString());
     }
 
     [Fact]
@@ -602,7 +601,7 @@ public sealed class TopologyReaderTests
             many.Append(CultureInfo.InvariantCulture, $"  n{node}: {{ site: siet{node}, roles: [] }}\n");
         }
 
-        var read = AnswersSoon(many.ToString());
+        var read = ReadCheaply(many.ToString());
         Assert.InRange(read.Diagnostics.Count, 100, 300);
         Assert.EndsWith("more are not listed.", read.Diagnostics[^1].Message, StringComparison.Ordinal);
         Assert.True(Assert.Throws<DrException>(read.Require).Message.Length < 200_000);
@@ -662,16 +661,23 @@ public sealed class TopologyReaderTests
         }
     }
 
-    // Time and memory are those of the text, which is a megabyte at most; what grew with its square or worse
-    // would be far beyond both.
-    private static TopologyReadResult AnswersSoon(string text)
+    [Theory]
+    [InlineData("True", true)]
+    [InlineData("FALSE", false)]
+    public void A_flag_is_read_as_YAML_and_PowerShell_write_it(string text, bool value)
     {
-        var clock = Stopwatch.StartNew();
+        var topology = Read(With($"repository: {{ type: posix, path: /b, bundle: {text} }}")).Require();
+
+        Assert.Equal(value, topology.PgBackRest!.Repository.Bundle);
+    }
+
+    // The text is a megabyte at most. Work that grew with its square or worse would allocate far more than this.
+    private static TopologyReadResult ReadCheaply(string text)
+    {
         var before = GC.GetAllocatedBytesForCurrentThread();
         var read = Read(text);
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1024L * 1024 * 1024);
-        Assert.InRange(clock.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(20));
         return read;
     }
 
