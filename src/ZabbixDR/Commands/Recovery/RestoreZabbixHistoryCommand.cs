@@ -23,6 +23,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>The kept data must be on the primary's node (KeptDataNotOnPrimary), and its run must have ended.</para>
 /// </remarks>
 /// <example>
+/// <code>Restore-ZabbixHistory</code>
+/// <para>Carries the values from the kept data. If several recoveries have kept some, the error lists them.</para>
+/// </example>
+/// <example>
 /// <code>Get-PgKeptData | Restore-ZabbixHistory</code>
 /// <para>Carries the values from all kept data, and asks before each directory.</para>
 /// </example>
@@ -45,8 +49,8 @@ public sealed class RestoreZabbixHistoryCommand : DeploymentCmdlet
 
     private IReadOnlyList<PgKeptData>? _kept;
 
-    /// <summary>Directory from Get-PgKeptData, or as NODE:PATH.</summary>
-    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true)]
+    /// <summary>Directory from Get-PgKeptData, or as NODE:PATH. Default: the only one that a recovery kept.</summary>
+    [Parameter(Position = 0, ValueFromPipeline = true)]
     [ArgumentCompleter(typeof(SeenCompleter<PgKeptData>))]
     [ValidateNotNull]
     [Deserialized(typeof(PgKeptData))]
@@ -86,8 +90,8 @@ public sealed class RestoreZabbixHistoryCommand : DeploymentCmdlet
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
         DateTimeOffset? after = After is null ? null : TargetTime.Parse(After, TimeZone);
-        var asked = InputObject!;
         _kept ??= (await KeptPgData.ListAsync(Deployment, Deployment.Nodes.All, cancellation)).Kept;
+        var asked = InputObject ?? RestoreHistory.Only(_kept);
         var data = _kept.FirstOrDefault(one => one.Node == asked.Node && one.Path == asked.Path)
             ?? throw KeptPgData.KeptDataUnknown(asked.Node, asked.Path);
         var restore = await RestoreHistory.PrepareAsync(Deployment, data, after, ExcludeItem, !NoRestart, cancellation);

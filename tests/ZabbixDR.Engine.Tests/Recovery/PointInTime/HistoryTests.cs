@@ -28,6 +28,20 @@ public sealed class HistoryTests
         Assert.Null(RestoreHistory.Offer(s_request with { InPlace = true }));
     }
 
+    [Fact]
+    public void Without_a_name_only_the_single_directory_from_before_a_recovery_is_taken()
+    {
+        var (first, second, undone) = (Kept("before", "1"), Kept("before", "2"), Kept("undone", "3"));
+
+        Assert.Same(first, RestoreHistory.Only([undone, first]));
+        Assert.Equal("KeptHistoryMissing", Assert.Throws<DrException>(() => RestoreHistory.Only([undone])).Id);
+        var several = Assert.Throws<DrException>(() => RestoreHistory.Only([first, second, undone]));
+        Assert.EndsWith("pg:/data.before-1, pg:/data.before-2", several.Finding, StringComparison.Ordinal);
+
+        static PgKeptData Kept(string kind, string run) =>
+            new() { Node = "pg", Path = $"/data.{kind}-{run}", Run = run };
+    }
+
     [Theory]
     [InlineData("/*/net.if.in[*]", "%", "net.if.in[%]")]
     [InlineData("/db_1/vfs.fs.size[/var,50%]", @"db\_1", @"vfs.fs.size[/var,50\%]")]

@@ -44,6 +44,22 @@ public static class HistoryErrors
         "-ExcludeItem leaves items out of -KeepHistory, which was not given",
         "Nothing was changed. Add -KeepHistory, or leave out -ExcludeItem.");
 
+    /// <error>No directory was named, and none has the data from before a recovery.</error>
+    internal static DrException KeptHistoryMissing() => DrException.Of(
+        DrErrorKind.NotFound,
+        null,
+        Carrying,
+        "no data from before a recovery was found",
+        "Get-PgKeptData lists the kept data, and names the nodes that do not answer. -InPlace keeps none.");
+
+    /// <error>No directory was named, and several have the data from before a recovery.</error>
+    internal static DrException KeptHistoryAmbiguous(IEnumerable<PgKeptData> kept) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        Carrying,
+        $"several recoveries have kept data: {string.Join(", ", kept.Select(data => $"{data.Node}:{data.Path}"))}",
+        "Nothing was changed. Name one of them, or take all: Get-PgKeptData | Restore-ZabbixHistory");
+
     /// <error>The kept directory is not the data that was in use before a recovery.</error>
     internal static DrException KeptDataWithoutHistory(PgKeptData data) => DrException.Of(
         DrErrorKind.InvalidData,

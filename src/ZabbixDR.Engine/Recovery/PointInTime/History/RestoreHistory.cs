@@ -29,6 +29,16 @@ public sealed class RestoreHistory
         ? "The history and trends since the target need not be lost: -KeepHistory carries them over."
         : null;
 
+    /// <summary>The only directory that has the data from before a recovery.</summary>
+    /// <param name="kept">The directories, as <see cref="KeptPgData.ListAsync"/> returns them.</param>
+    /// <exception cref="DrException"><c>KeptHistoryMissing</c>, <c>KeptHistoryAmbiguous</c>.</exception>
+    public static PgKeptData Only(IEnumerable<PgKeptData> kept) => kept.Where(HasHistory).ToList() switch
+    {
+        [var only] => only,
+        [] => throw HistoryErrors.KeptHistoryMissing(),
+        var several => throw HistoryErrors.KeptHistoryAmbiguous(several),
+    };
+
     /// <summary>Verifies that history can be carried from a directory. Changes nothing.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="data">The directory, as <see cref="KeptPgData.ListAsync"/> returns it.</param>
@@ -41,7 +51,7 @@ public sealed class RestoreHistory
         DeploymentSession deployment, PgKeptData data, DateTimeOffset? after, IReadOnlyList<string> excluded,
         bool mayRestart, CancellationToken cancellation)
     {
-        if (!data.Path.EndsWith($".before-{data.Run}", StringComparison.Ordinal))
+        if (!HasHistory(data))
         {
             throw HistoryErrors.KeptDataWithoutHistory(data);
         }
@@ -76,4 +86,7 @@ public sealed class RestoreHistory
             await _deployment.Nodes.ChangingAsync(node, permit, stop).ConfigureAwait(false), stop)
             .ConfigureAwait(false);
     }
+
+    private static bool HasHistory(PgKeptData data) =>
+        data.Path.EndsWith($".before-{data.Run}", StringComparison.Ordinal);
 }

@@ -57,6 +57,48 @@ public sealed class RestoreHistoryTests(LabFixture fixture) : HistoryGround(fixt
         await Frontend.StopAsync();
     }
 
+    [Fact]
+    public async Task Without_input_and_restart_it_carries_from_the_given_time_into_a_table_of_an_old_version()
+    {
+        const string Active = "SELECT ha_sessionid FROM ha_node WHERE status = 3";
+        const string Values = "SELECT string_agg(value, ' ' ORDER BY clock) FROM history_text WHERE itemid = 900001";
+        try
+        {
+            // Zabbix 3.2 has dropped the first column of this table.
+            await QueryAsync(
+                """
+                SET ROLE zabbix;
+                CREATE TABLE upgraded (id bigint, LIKE history_text);
+                ALTER TABLE upgraded DROP id;
+                DROP TABLE history_text;
+                ALTER TABLE upgraded RENAME TO history_text;
+                INSERT INTO hosts (hostid, host, status) VALUES (900001, 'old', 1);
+                INSERT INTO items (itemid, hostid, type, key_, value_type) VALUES (900001, 900001, 2, 'text', 4)
+                """);
+            var target = await ClockAsync();
+            await QueryAsync(
+                $"""
+                INSERT INTO history_text SELECT 900001, {target.ToUnixTimeSeconds()} - 86400 * days, days, 0
+                FROM generate_series(0, 4, 2) days
+                """);
+            Run($"Restore-PgPointInTime '{target:O}'").Require();
+            await GoOnAsync(isEmptied: false);
+            var server = await QueryAsync(Active);
+
+            var first = Run("Restore-ZabbixHistory -NoRestart").Require();
+            Assert.Equal("0", await QueryAsync(Values));
+            Assert.Contains(first.Warnings, text => text.Contains("was not restarted", StringComparison.Ordinal));
+            Assert.Equal(server, await QueryAsync(Active));
+
+            Assert.NotNull(Carry($"-After '{target.AddDays(-3):O}'").Restarted);
+            Assert.Equal("2 0", await QueryAsync(Values));
+        }
+        finally
+        {
+            await Lab.ResetAsync();
+        }
+    }
+
     private async Task CarryIntoAnyTableAsync()
     {
         var host = (await Frontend.CreateHostsAsync("old"))[0];

@@ -18,11 +18,13 @@ WHERE NOT pg_try_advisory_lock(hashtextextended('zabbixdr history', 0)) \gexec
 
 SELECT "After" AS after, "Target" AS target, "MayRestart" AS may_restart
 FROM json_to_record(:'settings') AS settings ("After" int, "Target" int, "MayRestart" bool) \gset
+
+-- A table from before Zabbix 3.2 may have a dropped column before itemid.
 CREATE TEMP TABLE value_tables AS
 SELECT "Name" AS name, "IsTrend" AS is_trend, "IsHypertable" AS is_hypertable, "Periods" AS periods, (
     SELECT string_agg(format('%I::%s', attname, format_type(atttypid, -1)), ', ' ORDER BY attnum)
     FROM pg_attribute WHERE attrelid = format('%I.%I', :'schema', "Name")::regclass
-        AND attnum > 1 AND NOT attisdropped AND attgenerated = '') AS after_itemid
+        AND attnum > 0 AND attname <> 'itemid' AND NOT attisdropped AND attgenerated = '') AS after_itemid
 FROM json_to_recordset(:'settings'::json->'Tables')
     AS tables ("Name" text, "IsTrend" bool, "IsHypertable" bool, "Periods" jsonb);
 CREATE TEMP TABLE written (is_trend bool, rows bigint);
