@@ -2,6 +2,8 @@
 -- For events and alerts, the server ignores table ids and goes on from the highest row (zbx_db_get_maxid_num in
 -- src/libs/zbxdbhigh/db.c). So each gets a row with that id. The event is an OK event of no trigger, which the
 -- housekeeper keeps as long as any. The alert has failed (status 2), and is never sent.
+-- A proxy group redirects an agent with the revision of its row in host_proxy. The agent ignores a revision below the
+-- last one that it has seen (comms_check_redirect in src/libs/zbxcommshigh/commshigh.c), so each row gets the new one.
 WITH given AS (
     SELECT split_part(key, '.', 1) AS name, split_part(key, '.', 2) AS field, value::bigint AS id
     FROM json_each_text(current_setting('zabbixdr.given')::json)
@@ -25,5 +27,8 @@ WITH given AS (
               'ZabbixDR: alert ids go on from here after a recovery', 'This is only a marker. Nothing was to be sent.'
           FROM actions WHERE NOT EXISTS (SELECT FROM alerts WHERE alertid >= %1$s) ORDER BY actionid LIMIT 1$$, id)
     FROM given WHERE name = 'alerts'
+    UNION ALL
+    SELECT 4, 'revisions of host_proxy', format('UPDATE host_proxy SET revision = %1$s WHERE revision < %1$s', id)
+    FROM given WHERE (name, field) = ('host_proxy', 'revision') AND to_regclass('host_proxy') IS NOT NULL
 )
 SELECT name, statement || ' RETURNING 1' FROM parts ORDER BY position
