@@ -81,7 +81,8 @@ public static class PointInTimePlan
         var waitForZabbix = zabbix.Count == 0 || request.LeaveZabbixStopped ? null : WaitForZabbix.Plan();
         var savePasswords = primary is null ? null : SavePasswords.Plan(target.Node, primary.Node, postgres, run);
         var saveInUse = primary is null ? null : SaveDataInUse.Plan(target, primary.Node, postgres);
-        var advanceIds = AdvanceIds.Plan(target, server, found.StopsFirst ? null : primary!.Node);
+        var serving = found.StopsFirst ? null : primary!.Node;
+        var advanceIds = AdvanceIds.Plan(target, server, serving);
         IEnumerable<DrPlanStep?> steps =
         [
             // 1. Prepare, while everything runs.
@@ -102,7 +103,7 @@ public static class PointInTimePlan
             found.StopsFirst ? null : savePasswords,
             EndRecovery.Plan(target, server),
             primary is null ? null : CarryPasswordsOver.Plan(target, server),
-            PrepareRecoveredData.Plan(target, server, request, stopsZabbix: zabbix.Count > 0),
+            PrepareRecoveredData.Plan(target, server, request, stopsZabbix: zabbix.Count > 0, primary: serving),
             advanceIds,
             StopStandaloneServer.Plan(target, server),
 

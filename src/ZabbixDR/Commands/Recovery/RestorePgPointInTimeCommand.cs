@@ -165,8 +165,8 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     public SwitchParameter InPlace { get; set; }
 
     /// <summary>
-    /// Sends none of the escalations, unsent alerts and remote commands in the recovered data. Its open problems stay
-    /// open, without further messages. New problems alert as usual.
+    /// Sends none of the escalations, unsent alerts and remote commands in the recovered data, and reads no SNMP trap
+    /// again. Its open problems stay open, without further messages. New problems alert as usual.
     /// </summary>
     [Parameter]
     public SwitchParameter HoldAlerts { get; set; }

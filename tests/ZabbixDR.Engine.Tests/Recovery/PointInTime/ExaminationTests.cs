@@ -32,6 +32,31 @@ public sealed class ExaminationTests
             ZabbixFindings.Compare(then, now).Select(finding => string.Join(' ', finding.Names.Prepend(finding.Id))));
     }
 
+    [Theory]
+    [InlineData("100", "250", false, false, "will be read again", null)]
+    [InlineData(null, "250", false, false, "will be read again", null)]
+    [InlineData("100", "250", true, false, "will not be read", "250")]
+    [InlineData("100", "250", false, true, "will not be read", "250")]
+    [InlineData("100", "100", false, false, null, null)]
+    [InlineData("100", null, true, true, null, null)]
+    public void Later_traps_are_skipped_if_alerts_are_held_back_or_the_history_is_kept(
+        string? then, string? now, bool holdAlerts, bool keepHistory, string? said, string? position)
+    {
+        var data = new ExaminedData(Survey(then), Survey(now), "zabbix");
+        var chosen = new CutoverNotes(holdAlerts, SuspendRetention: false) { KeepHistory = keepHistory };
+
+        var finding = data.Describe(chosen).SingleOrDefault(one => one.Id == "traps");
+
+        Assert.Equal(said, finding?.Text[..(said?.Length ?? 0)]);
+        Assert.Equal(position, data.Note(chosen).TrapPosition?["snmp_lastsize"]);
+
+        static DataSurvey Survey(string? offset)
+        {
+            var read = offset is null ? null : new Dictionary<string, string> { ["snmp_lastsize"] = offset };
+            return new(new Dictionary<string, SurveyedTable[]?>(), new ZabbixSurvey { TrapPosition = read }, []);
+        }
+    }
+
     // The first line of zabbix_server -V.
     [Theory]
     [InlineData("zabbix_server (Zabbix) 7.0.22", "7.0")]

@@ -7,6 +7,12 @@ namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
 /// <param name="SuspendRetention">Whether retention jobs and the housekeeper are suspended.</param>
 internal sealed record CutoverNotes(bool HoldAlerts, bool SuspendRetention)
 {
+    /// <summary>Whether the values since the target are carried over.</summary>
+    public bool KeepHistory { get; init; }
+
+    /// <summary>The position in the file of SNMP traps from which Zabbix is to go on; null for the target's.</summary>
+    public IReadOnlyDictionary<string, string>? TrapPosition { get; init; }
+
     public IReadOnlyList<SurveyedTable> Tables { get; init; } = [];
     public IReadOnlyList<ZabbixObject> Hosts { get; init; } = [];
     public IReadOnlyList<ZabbixObject> Templates { get; init; } = [];

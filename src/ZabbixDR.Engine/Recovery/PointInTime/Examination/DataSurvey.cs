@@ -31,10 +31,17 @@ internal sealed record DataSurvey(
             unread.AddRange(why is null ? [] : [$"database {database} ({why})"]);
         }
 
+        var (zabbix, failures) = await ReadZabbixAsync(server, cancellation).ConfigureAwait(false);
+        return new DataSurvey(tables, zabbix, [.. unread, .. failures]);
+    }
+
+    /// <summary>Reads what can be read of Zabbix's tables.</summary>
+    public static async Task<(ZabbixSurvey Zabbix, IEnumerable<string> Unread)> ReadZabbixAsync(
+        QueriedServer server, CancellationToken cancellation)
+    {
         var (zabbix, failure) = await QueriedServer.TryAsync(
             () => server.OnZabbixAsync<ZabbixSurvey>(s_zabbix, null, cancellation)).ConfigureAwait(false);
-        unread.AddRange(zabbix?.ListFailures() ?? [$"Zabbix's tables ({failure})"]);
-        return new DataSurvey(tables, zabbix?.Found ?? new ZabbixSurvey(), unread);
+        return (zabbix?.Found ?? new ZabbixSurvey(), zabbix?.ListFailures() ?? [$"Zabbix's tables ({failure})"]);
     }
 }
 
@@ -71,6 +78,12 @@ internal sealed record ZabbixSurvey
 
     /// <summary>The open problems of triggers.</summary>
     public IReadOnlyList<ZabbixObject>? Problems { get; init; }
+
+    /// <summary>The hosts and items that low-level discovery no longer finds, and whose period is over.</summary>
+    public IReadOnlyList<ZabbixObject>? Expired { get; init; }
+
+    /// <summary>How far the server has read its file of SNMP traps; also null if it reads none.</summary>
+    public IReadOnlyDictionary<string, string>? TrapPosition { get; init; }
 
     public long? Escalations { get; init; }
 

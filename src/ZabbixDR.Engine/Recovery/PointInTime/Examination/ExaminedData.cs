@@ -43,6 +43,7 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
         Templates = ZabbixFindings.OnlyIn(Then.Zabbix.Templates, Now?.Zabbix.Templates),
         Jobs = Jobs,
         Periods = Then.Zabbix.Periods,
+        TrapPosition = SkipsTraps(chosen) ? Now?.Zabbix.TrapPosition : null,
     };
 
     /// <summary>All findings: first what changes, then what will act or block.</summary>
@@ -56,6 +57,10 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
             TableDifference.All(Then, Database).Where(table => table.IsUnlogged).Select(table => table.Name)),
         .. Acting(chosen),
         .. Findings.Listing(
+            "discovery.expired",
+            "low-level discovery deletes these at its next run, unless it finds them again:",
+            (Then.Zabbix.Expired ?? []).Select(lost => lost.Name)),
+        .. Findings.Listing(
             "partitions.missing",
             "tables without a partition for the present, where Zabbix can store nothing until you add one:",
             Then.Zabbix.WithoutPartition ?? []),
@@ -68,6 +73,9 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
             [.. Then.Unread, .. Unread, .. (Now?.Unread ?? []).Select(what => $"in use, {what}")]),
     ];
 
+    // A trap that is read again alerts again, and its value would stand beside the one that is carried over.
+    private static bool SkipsTraps(CutoverNotes chosen) => chosen.HoldAlerts || chosen.KeepHistory;
+
     private IEnumerable<PgRecoveryFinding> Acting(CutoverNotes chosen)
     {
         if (ZabbixFindings.Pending(Then.Zabbix) is { } pending)
@@ -77,6 +85,15 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
                 chosen.HoldAlerts
                     ? $"will be held back: {pending}"
                     : $"will be sent, perhaps a second time, unless held back (-HoldAlerts): {pending}");
+        }
+
+        if (ZabbixFindings.HasLaterTraps(Then.Zabbix, Now?.Zabbix))
+        {
+            yield return Findings.Of(
+                "traps",
+                SkipsTraps(chosen)
+                    ? "will not be read again: the SNMP traps since the target"
+                    : "will be read again and may alert, unless held back (-HoldAlerts): SNMP traps since the target");
         }
 
         var fate = chosen.SuspendRetention

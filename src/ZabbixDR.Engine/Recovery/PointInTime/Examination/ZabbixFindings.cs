@@ -42,6 +42,14 @@ internal static class ZabbixFindings
         return string.Join(", ", counted) is { Length: > 0 } text ? text : null;
     }
 
+    /// <summary>Whether the server in use has read SNMP traps that the recovered data does not know.</summary>
+    public static bool HasLaterTraps(ZabbixSurvey then, ZabbixSurvey? now)
+    {
+        return now?.TrapPosition is not null && Offset(now) != Offset(then);
+
+        static string Offset(ZabbixSurvey data) => data.TrapPosition?.GetValueOrDefault("snmp_lastsize") ?? "0";
+    }
+
     /// <summary>What the housekeeper keeps; null if it deletes nothing.</summary>
     public static string? Housekeeping(ZabbixSurvey data)
     {

@@ -18,7 +18,12 @@ FROM (VALUES
         WHERE status = 0 AND token IS NOT NULL AND (expires_at = 0 OR expires_at > extract(epoch FROM now()))$$),
     ('Maintenances', $$SELECT maintenanceid, name, NULL FROM maintenances
         WHERE active_till > extract(epoch FROM now())$$),
-    ('Problems', $$SELECT eventid, left(name, 60), NULL FROM problem WHERE source = 0 AND r_eventid IS NULL$$)
+    ('Problems', $$SELECT eventid, left(name, 60), NULL FROM problem WHERE source = 0 AND r_eventid IS NULL$$),
+    ('Expired', $$SELECT hostid, hosts.host, NULL FROM hosts JOIN host_discovery USING (hostid)
+        WHERE ts_delete BETWEEN 1 AND extract(epoch FROM now())::int
+        UNION ALL SELECT hostid, format('items of %s (%s)', host, count(*)), NULL
+        FROM item_discovery JOIN items USING (itemid) JOIN hosts USING (hostid)
+        WHERE ts_delete BETWEEN 1 AND extract(epoch FROM now())::int GROUP BY hostid, host$$)
 ) lists (name, query)
 UNION ALL VALUES
     ('Version', $$SELECT mandatory FROM dbversion$$),
@@ -26,6 +31,10 @@ UNION ALL VALUES
     ('Alerts', $$SELECT count(*) FROM alerts WHERE status IN (0, 3) AND alerttype = 0$$),
     ('Commands', $$SELECT count(*) FROM task WHERE type = 2 AND status IN (1, 2)$$),
     ('Updates', $$SELECT count(*) FROM task WHERE type = 4 AND status IN (1, 2)$$),
+    -- 6.0 has a column for the one variable, and 7.0 a row for each.
+    ('TrapPosition', $$SELECT json_object_agg(variable, coalesce(fields ->> 'value', fields ->> variable))
+        FROM globalvars vars, to_jsonb(vars) fields, coalesce(fields ->> 'name', 'snmp_lastsize') variable
+        WHERE variable LIKE 'snmp%'$$),
     ('Deletions', $$SELECT count(*) FROM housekeeper$$),
     ('Periods', $$SELECT json_agg(subject || ' ' || period) FROM config, LATERAL (VALUES
         ('history', hk_history_mode, CASE hk_history_global WHEN 1 THEN hk_history ELSE 'by item' END),

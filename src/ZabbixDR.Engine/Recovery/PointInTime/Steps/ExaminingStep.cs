@@ -14,7 +14,8 @@ internal abstract record ExaminingStep : StandaloneServerStep
     public required PointInTimeRequest Request { get; init; }
 
     /// <summary>What the request has chosen.</summary>
-    protected CutoverNotes Requested => new(Request.HoldAlerts, Request.SuspendRetention);
+    protected CutoverNotes Requested =>
+        new(Request.HoldAlerts, Request.SuspendRetention) { KeepHistory = Request.KeepHistory };
 
     /// <summary>Examines the data.</summary>
     protected Task<ExaminedData> ExamineAsync(DataSurvey? inUse, CancellationToken cancellation) =>

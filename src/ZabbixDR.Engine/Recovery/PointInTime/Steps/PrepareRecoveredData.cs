@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.PointInTime.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -18,8 +19,12 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
     /// <summary>Whether the run stops the Zabbix servers.</summary>
     public bool StopsZabbix { get; init; }
 
+    /// <summary>The server in use; null if it has stopped.</summary>
+    public string? Primary { get; init; }
+
     public static PrepareRecoveredData Plan(
-        ServerToRecover server, StandaloneServer standalone, PointInTimeRequest request, bool stopsZabbix) => new()
+        ServerToRecover server, StandaloneServer standalone, PointInTimeRequest request, bool stopsZabbix,
+        INode? primary) => new()
         {
             Id = "prepare-data",
             Node = server.Node.Name,
@@ -31,6 +36,7 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
             [
                 "(psql) UPDATE ha_node: the servers have stopped",
                 "(psql, to hold alerts back) DELETE FROM escalations; UPDATE alerts, task: failed, expired",
+                "(psql, to hold alerts back or keep the history) UPDATE globalvars: skip the SNMP traps that were read",
                 "(psql, to suspend retention) UPDATE config, part_config, cron.job, bgw_job",
             ],
             Idempotent = true,
@@ -39,6 +45,7 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
             TimeLimit = TimeSpan.FromMinutes(15),
             Server = standalone,
             StopsZabbix = stopsZabbix,
+            Primary = primary?.Name,
         };
 
     public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(_look);
@@ -48,14 +55,21 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
         await EnsureAsync(cancellation).ConfigureAwait(false);
         var notes = await CutoverNotes.FileOf(Server.Run).ReadAsync(Seen, cancellation).ConfigureAwait(false)
             ?? new CutoverNotes(HoldAlerts: false, SuspendRetention: false);
-        var wishes = new { Alerts = notes.HoldAlerts, Housekeeper = notes.SuspendRetention, Nodes = StopsZabbix };
+        var wishes = new
+        {
+            Alerts = notes.HoldAlerts,
+            Housekeeper = notes.SuspendRetention,
+            Nodes = StopsZabbix,
+            Traps = notes.TrapPosition is not null,
+            TrapPosition = await ReadTrapPositionAsync(notes, cancellation).ConfigureAwait(false),
+        };
         var (changed, failure) = await QueriedServer.TryAsync(
             () => Recovered.OnZabbixAsync<Dictionary<string, long>>(s_parts, wishes, cancellation))
             .ConfigureAwait(false);
 
         // Without the change of ha_node, Zabbix only starts later.
         failure ??= changed!.Failed.Where(part => part.Key != "Nodes").Select(part => part.Value).FirstOrDefault();
-        if (failure is not null && (notes.HoldAlerts || notes.SuspendRetention))
+        if (failure is not null && (wishes.Alerts || wishes.Housekeeper || wishes.Traps))
         {
             throw RecoveredDataUnprepared(failure);
         }
@@ -73,6 +87,20 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
         messages.Warn(findings);
         var rows = (changed?.Found ?? []).Select(part => $"{part.Key} {part.Value}");
         _look = StepState.Done($"rows changed: {string.Join(", ", rows.DefaultIfEmpty("none"))}").With(findings);
+    }
+
+    // The question may have waited for hours.
+    private async Task<IReadOnlyDictionary<string, string>?> ReadTrapPositionAsync(
+        CutoverNotes notes, CancellationToken cancellation)
+    {
+        if (notes.TrapPosition is null || Primary is null)
+        {
+            return notes.TrapPosition;
+        }
+
+        var primary = new QueriedServer(RunNodes.Change(Primary), Server.Settings);
+        var (now, _) = await DataSurvey.ReadZabbixAsync(primary, cancellation).ConfigureAwait(false);
+        return now.TrapPosition ?? notes.TrapPosition;
     }
 
     // A table may have been locked when the data was examined.
@@ -109,5 +137,5 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
         What,
         why,
         $"The recovered data is not in use. Fix the cause there (its socket is in {Server.Folder}), or recover again "
-            + "without -HoldAlerts and -SuspendRetention.");
+            + "without -HoldAlerts, -SuspendRetention and -KeepHistory.");
 }
