@@ -26,7 +26,8 @@ Backup-DrConfiguration
 Get-ZabbixHaNode | Format-Table
 
 # Could it be recovered now? The verdict, and what to fix first.
-($readiness = Test-DrReadiness -Summary)
+# Before the schedule is installed and failsafe mode is on, -FailOnWarning @() lets these two count as warnings.
+($readiness = Test-DrReadiness -Summary -FailOnWarning @())
 
 # The same as a page to hand over, with the sites, the recovery windows and the objectives.
 ($readiness | Export-DrReport ./report.html -Force).FullName

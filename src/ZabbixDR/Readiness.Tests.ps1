@@ -7,7 +7,8 @@ Each check of Test-DrReadiness is one test for each node. Its tags are Readiness
 the id before the dot. Fail and Error fail the test. Warn makes it inconclusive. An accepted finding is skipped.
 If the checks cannot run, or none applies, one test fails with the reason.
 
-Thresholds and accepted findings come from the section readiness of the topology file.
+Thresholds, accepted findings and the warnings that count as Fail come from the section readiness of the topology file.
+So the gate is red exactly when Test-DrReadiness -Quiet returns $false.
 
 .PARAMETER Topology
 Path of the topology file. Default: $env:ZABBIXDR_TOPOLOGY, or else the deployment of Connect-DrDeployment.
@@ -19,8 +20,7 @@ Ids of the checks. Wildcards are permitted. Default: all checks.
 Ids of checks to leave out. Wildcards are permitted.
 
 .PARAMETER FailOnWarning
-Ids of the checks whose Warn fails the test too. Wildcards are permitted. Default: the jobs that take and verify
-backups, and Patroni's failsafe mode.
+As for Test-DrReadiness: ids of the checks whose Warn counts as Fail. Default: those of the topology.
 
 .EXAMPLE
 $gate = Join-Path (Import-Module ZabbixDR -PassThru).ModuleBase Readiness.Tests.ps1
@@ -30,9 +30,7 @@ param(
     [string] $Topology = $env:ZABBIXDR_TOPOLOGY,
     [string[]] $Id = '*',
     [string[]] $Exclude = @(),
-    [string[]] $FailOnWarning = @(
-        'schedule.*-backup', 'schedule.verify', 'schedule.etcd-snapshot', 'schedule.configuration', 'patroni.failsafe'
-    )
+    [string[]] $FailOnWarning
 )
 
 BeforeDiscovery {
@@ -44,8 +42,7 @@ BeforeDiscovery {
 
     function Get-Outcome([object] $Check) {
         if ($Check.IsAccepted) { return 'Accepted' }
-        $isStrict = $Check.Status -eq 'Warn' -and @($FailOnWarning | Where-Object { $Check.Id -like $_ })
-        if ($isStrict -or $Check.Status -eq 'Error') { 'Fail' } else { "$($Check.Status)" }
+        if ($Check.Status -eq 'Error') { 'Fail' } else { "$($Check.Status)" }
     }
 
     function Get-Message([object] $Check) {
@@ -79,13 +76,10 @@ BeforeDiscovery {
     $allIds = $schema.properties.readiness.properties.accepted.propertyNames.enum
     try {
         if (-not (Get-Module ZabbixDR)) { Import-Module (Join-Path $PSScriptRoot ZabbixDR.psd1) -ErrorAction Stop }
-        foreach ($pattern in $FailOnWarning) {
-            if (-not ($allIds -like $pattern)) { throw "FailOnWarning: no readiness check has the id $pattern." }
-        }
-
         $arguments = @{ Id = $Id; Exclude = $Exclude }
         if ($Topology) { $arguments.Topology = $Topology }
-        $checks = @(Test-DrReadiness @arguments -ErrorAction Stop)
+        if ($null -ne $FailOnWarning) { $arguments.FailOnWarning = $FailOnWarning }
+        $checks = (Test-DrReadiness @arguments -Summary -ErrorAction Stop).Checks
         if (-not ($checks | Where-Object Status -ne Skipped)) {
             throw "Every check was skipped: $(@($checks | ForEach-Object { "$($_.Id): $($_.Finding)" }) -join '; ')"
         }

@@ -20,6 +20,8 @@ readiness:
         Mixed = @{ Data = @{ Topology = $topology; Id = 'node.*', 'configuration.*', 'backup.age' } }
         Green = @{ Data = @{ Topology = $topology; Id = 'node.*', 'configuration.*'; Exclude = '*.age' } }
         Strict = @{ Data = @{ Topology = $topology; Id = 'configuration.protection'; FailOnWarning = '*' } }
+        NoJob = @{ Data = @{ Topology = $topology; Id = 'schedule.configuration' } }
+        Lenient = @{ Data = @{ Topology = $topology; Id = 'schedule.configuration'; FailOnWarning = @() } }
         Tagged = @{ Data = @{ Topology = $topology; Id = 'node.*', 'configuration.*' }; Tag = 'node' }
         NoFile = @{ Data = @{ Topology = "$topology.missing" }; Tag = 'backup.age' }
         NotConnected = @{ Data = @{ Topology = '' } }
@@ -71,6 +73,11 @@ Describe 'The readiness gate' {
     It 'passes with a warning and an accepted finding, unless the warning is to fail' {
         $runs.Green.Result | Should -Be Passed
         $runs.Strict.Result | Should -Be Failed
+    }
+
+    It 'is red without a backup job, as the verdict is' {
+        $runs.NoJob.Result | Should -Be Failed
+        $runs.Lenient.Result | Should -Be Passed
     }
 
     It 'selects by tag' {

@@ -15,7 +15,8 @@ public static class CheckRun
 
     /// <summary>
     /// Runs readiness checks in parallel. The results have the order of <see cref="ReadinessChecks.Ids"/>. A check that
-    /// could not be done is an Error: it is never left out. The findings that the topology accepts are marked.
+    /// could not be done is an Error: it is never left out. Accepted findings are marked, and so are the warnings that
+    /// count as failures.
     /// </summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="ids">The ids of the checks.</param>
@@ -29,7 +30,11 @@ public static class CheckRun
     {
         await foreach (var result in ResultsAsync(deployment, ids, thresholds, cancellation).ConfigureAwait(false))
         {
-            yield return Acceptances.Apply(result, deployment.Topology.Readiness, Clock.Now);
+            var check = Acceptances.Apply(result, deployment.Topology.Readiness, Clock.Now);
+            yield return check is { Status: CheckStatus.Warn, IsAccepted: false }
+                && thresholds.FailOnWarning.Contains(check.Id)
+                ? check with { CountsAsFail = true, Finding = $"{check.Finding} (a failure by failOnWarning)" }
+                : check;
         }
     }
 

@@ -39,6 +39,15 @@ public sealed record CheckThresholds
     /// <summary>10 percent.</summary>
     public const int DefaultFreePercent = 10;
 
+    private static readonly string[] s_failOnWarning =
+    [
+        "schedule.full-backup", "schedule.diff-backup", "schedule.verify", "schedule.etcd-snapshot",
+        "schedule.configuration", "patroni.failsafe",
+    ];
+
+    /// <summary>The ids of the checks whose warnings count as failures.</summary>
+    public IReadOnlyList<string> FailOnWarning { get; init; } = s_failOnWarning;
+
     /// <summary>The maximum age of the newest backup.</summary>
     public TimeSpan BackupAge { get; init; } = DefaultBackupAge;
 
@@ -89,6 +98,7 @@ public sealed record CheckThresholds
             TimeLimit = settings.Timeout ?? DefaultTimeLimit,
             ClockSkew = settings.MaxClockSkew ?? DefaultClockSkew,
             FreePercent = settings.MinFreePercent ?? DefaultFreePercent,
+            FailOnWarning = settings.FailOnWarning ?? s_failOnWarning,
         };
     }
 }

@@ -9,7 +9,8 @@ public static class ReadinessSummary
     /// <param name="checks">The results, as <see cref="CheckRun"/> returns them.</param>
     public static DrReadinessSummary Of(IEnumerable<DrCheck> checks)
     {
-        var all = checks.ToList();
+        var all = checks.Select(check => check.CountsAsFail ? check with { Status = CheckStatus.Fail } : check)
+            .ToList();
         var findings = all.Where(check => check.Status is not (CheckStatus.Pass or CheckStatus.Skipped))
             .OrderBy(Urgency).ThenBy(check => check.CausedBy is not null).ThenBy(Place)
             .ToLookup(check => check.IsAccepted);

@@ -37,6 +37,7 @@ internal static class ReadinessSection
             MinFreePercent = section.Integer("minFreePercent", 0, 100),
             Timeout = section.Duration("timeout"),
             Runbook = absolute(section.Text("runbook")),
+            FailOnWarning = ReadIds(section, "failOnWarning"),
             Accepted = ReadAccepted(section.Section("accepted"), [.. nodes.Select(node => node.Name)]),
         };
         if (settings.Timeout == TimeSpan.Zero || settings.Timeout > s_longestTimeout)
@@ -70,6 +71,11 @@ internal static class ReadinessSection
             text.Value("minFreePercent", settings.MinFreePercent);
             text.Duration("timeout", settings.Timeout);
             text.File("runbook", settings.Runbook);
+            if (settings.FailOnWarning is { } ids)
+            {
+                text.List("failOnWarning", ids);
+            }
+
             if (settings.Accepted.Count > 0)
             {
                 text.Section("accepted", null, () => WriteAccepted(text, settings.Accepted));
@@ -80,6 +86,18 @@ internal static class ReadinessSection
     /// <summary>The day of a time, as the file has it.</summary>
     public static string DayOf(DateTimeOffset time) =>
         time.UtcDateTime.ToString(DateForm, CultureInfo.InvariantCulture);
+
+    private static IReadOnlyList<string>? ReadIds(YamlSection section, string key)
+    {
+        var ids = section.Texts(key);
+        foreach (var id in ids?.Except(ReadinessIds.InFixOrder) ?? [])
+        {
+            section.Error(key, () => $"{section.Path}.{key}: there is no readiness check {id}."
+                + Nearest.Hint(id, ReadinessIds.InFixOrder));
+        }
+
+        return ids;
+    }
 
     private static List<AcceptedFinding> ReadAccepted(YamlSection? section, List<string> nodes)
     {

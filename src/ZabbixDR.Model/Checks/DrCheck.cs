@@ -50,6 +50,12 @@ public partial record DrCheck
     /// </summary>
     public bool IsAccepted { get; init; }
 
+    /// <summary>
+    /// Whether this is a warning that counts as a failure, by readiness.failOnWarning of the topology. In a summary,
+    /// it has the status Fail.
+    /// </summary>
+    public bool CountsAsFail { get; init; }
+
     /// <summary>The reason of the acceptance, also of one that has ended; null if there is none.</summary>
     public string? AcceptedReason { get; init; }
 

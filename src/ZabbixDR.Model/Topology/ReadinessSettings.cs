@@ -39,6 +39,9 @@ public sealed record ReadinessSettings
     /// <summary>The directory of Export-DrRunbook on the management host; null if it is not to be checked.</summary>
     public string? Runbook { get; init; }
 
+    /// <summary>The ids of the checks whose warnings count as failures.</summary>
+    public IReadOnlyList<string>? FailOnWarning { get => field?.Listed(); init; }
+
     /// <summary>The accepted findings, in the order of their ids.</summary>
     public IReadOnlyList<AcceptedFinding> Accepted { get => field.Listed(); init; } = [];
 }

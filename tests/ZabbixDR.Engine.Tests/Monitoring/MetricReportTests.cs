@@ -22,6 +22,15 @@ public sealed class MetricReportTests
     }
 
     [Fact]
+    public void A_warning_that_counts_as_a_failure_is_one_for_the_receivers()
+    {
+        var report = Whole(Result("patroni.failsafe", CheckStatus.Warn) with { CountsAsFail = true });
+
+        Assert.StartsWith("Fail:", Value(report, "check[patroni.failsafe]")?.Value, StringComparison.Ordinal);
+        Assert.Equal("NotReady", Value(report, "verdict")?.Value);
+    }
+
+    [Fact]
     public void An_accepted_finding_is_no_problem_and_hides_no_other()
     {
         var accepted = Result("node.room", CheckStatus.Fail, "a") with { IsAccepted = true, AcceptedReason = "soon" };

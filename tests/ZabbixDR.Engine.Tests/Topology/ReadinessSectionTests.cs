@@ -28,9 +28,10 @@ public sealed class ReadinessSectionTests
                 FreePercent = 20,
                 TimeLimit = TimeSpan.FromMinutes(2),
             },
-            CheckThresholds.Of(topology));
+            CheckThresholds.Of(topology) with { FailOnWarning = new CheckThresholds().FailOnWarning });
         Assert.Equal(new CheckThresholds(), CheckThresholds.Of(topology with { Readiness = null }));
         Assert.Equal("/etc/zdr/runbook", topology.Readiness!.Runbook);
+        Assert.Equal(["recovery.drill"], CheckThresholds.Of(topology).FailOnWarning);
         var accepted = Assert.Single(topology.Readiness.Accepted);
         Assert.Equal(new DateTimeOffset(2027, 3, 31, 23, 59, 59, TimeSpan.Zero), accepted.Until);
         Assert.Equal((CheckStatus.Warn, "pg-siteB"), (accepted.Status, Assert.Single(accepted.Nodes)));
@@ -49,6 +50,7 @@ public sealed class ReadinessSectionTests
     [InlineData("nodes: [pg-siteB]", "nodes: []", "is empty")]
     [InlineData("  timeout: 2m", "  timeout: 0", "more than 0")]
     [InlineData("  timeout: 2m", "  timeout: 50d", "at most 49d")]
+    [InlineData("[recovery.drill]", "[recovery.dril]", "Did you mean recovery.drill?")]
     [InlineData("maxBackupAge", "maxBakupAge", "Did you mean maxBackupAge?")]
     public void A_mistake_is_an_error_with_its_line(string right, string wrong, string message)
     {

@@ -49,6 +49,7 @@ readiness:
   maxConfigurationAge: 14h
   maxDrillAge: 15d
   maxRecordAge: 45m
+  failOnWarning: [recovery.drill]
   minCertificateValidity: 30d
   maxClockSkew: 2s
   minFreePercent: 20

@@ -6,6 +6,7 @@ namespace ZabbixDR.Tests.Checks;
 public sealed class ReadinessCommandTests
 {
     private const string Full = "minFreePercent: 100";
+    private const string NoJob = "Test-DrReadiness schedule.configuration";
     private const string Accepted = Full + ", accepted: { node.room: { status: fail, reason: ordered, until: ";
 
     [Theory]
@@ -13,6 +14,7 @@ public sealed class ReadinessCommandTests
     [InlineData("Test-DrReadiness node.*, bakup.* -Quiet", "ReadinessCheckUnknown")]
     [InlineData("Test-DrReadiness -Exclude bakup.*", "ReadinessCheckUnknown")]
     [InlineData("Test-DrReadiness node.room -Exclude node.* -Quiet", "ReadinessChecksExcluded")]
+    [InlineData("Test-DrReadiness -FailOnWarning bakup.*", "ReadinessCheckUnknown")]
     [InlineData("Test-DrReadiness -Quiet -Summary", "AmbiguousParameterSet")]
     public void No_gate_passes_on_nothing(string script, string id)
     {
@@ -34,6 +36,16 @@ public sealed class ReadinessCommandTests
     [InlineData(Accepted + "9999-12-31 } }", "(Test-DrReadiness node.room).Status", "Fail")]
     [InlineData(Accepted + "2020-12-31 } }", "Test-DrReadiness node.* -Quiet", "False")]
     [InlineData("runbook: /nonexistent", "(Test-DrReadiness runbook.current).Actual", "none")]
+    [InlineData("", NoJob + " -Quiet", "False")]
+    [InlineData("", "(" + NoJob + ").Status", "Warn")]
+    [InlineData("", "(" + NoJob + " -Summary).Findings.Status", "Fail")]
+    [InlineData("", NoJob + " -Quiet -FailOnWarning @()", "True")]
+    [InlineData("failOnWarning: []", NoJob + " -Quiet", "True")]
+    [InlineData("accepted: { schedule.configuration: { status: warn, reason: a, until: 9999-12-31 } }",
+        NoJob + " -Quiet", "True")]
+    [InlineData("", "Test-DrReadiness *.protection -Quiet", "True")]
+    [InlineData("", "Test-DrReadiness *.protection -Quiet -FailOnWarning *", "False")]
+    [InlineData("failOnWarning: [configuration.protection]", "Test-DrReadiness *.protection -Quiet", "False")]
     public void The_topology_and_the_parameters_decide(string readiness, string script, string answer) =>
         Assert.Equal(answer, $"{Assert.Single(Run(readiness, script).Require().Output)}");
 

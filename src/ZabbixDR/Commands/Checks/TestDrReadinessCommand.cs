@@ -22,7 +22,7 @@ namespace ZabbixDR.Commands.Checks;
 /// <para>A limit that you do not give comes from the section readiness of the topology file, or else has its default.
 /// The defaults suit the schedule of Install-DrSchedule, and WAL that is archived every minute. The same section
 /// accepts findings until a date: such a result keeps its status and has IsAccepted, and -Summary and -Quiet do not
-/// count it.</para>
+/// count it. Some warnings count as failures for them: see -FailOnWarning.</para>
 /// <para>With the profile Observe, the results about the management host come from Publish-DrReadiness. For a
 /// pipeline, the module's folder has the Pester tests Readiness.Tests.ps1.</para>
 /// </remarks>
@@ -74,6 +74,16 @@ public sealed class TestDrReadinessCommand : ThresholdsCmdlet
     [ValidateNotNull]
     public string[] Exclude { get; set; } = [];
 
+    /// <summary>
+    /// Ids of the checks whose Warn counts as Fail for the verdict. Wildcards are permitted; @() is none. Default:
+    /// readiness.failOnWarning of the topology, or else the jobs that take and verify backups, and patroni.failsafe.
+    /// </summary>
+    [Parameter]
+    [ArgumentCompleter(typeof(ReadinessIdCompleter))]
+    [SupportsWildcards]
+    [ValidateNotNull]
+    public string[]? FailOnWarning { get; set; }
+
     /// <summary>Returns only $true or $false: the property IsReady of the summary.</summary>
     [Parameter(ParameterSetName = nameof(Quiet))]
     public SwitchParameter Quiet { get; set; }
@@ -85,11 +95,15 @@ public sealed class TestDrReadinessCommand : ThresholdsCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var ids = ReadinessChecks.Matching(
-            Id, Exclude, pattern => WildcardPattern.Get(pattern, WildcardOptions.IgnoreCase).IsMatch);
+        var (ids, thresholds) = (Matching(Id, Exclude), Thresholds());
+        if (FailOnWarning is not null)
+        {
+            thresholds = thresholds with { FailOnWarning = FailOnWarning is [] ? [] : Matching(FailOnWarning, []) };
+        }
+
         var checks = new List<DrCheck>();
         Action<DrCheck> take = Quiet || Summary ? checks.Add : check => WriteObject(check);
-        await foreach (var check in CheckRun.ReadinessAsync(Deployment, ids, Thresholds(), cancellation))
+        await foreach (var check in CheckRun.ReadinessAsync(Deployment, ids, thresholds, cancellation))
         {
             take(new ReadinessCheck(check));
         }
@@ -100,4 +114,7 @@ public sealed class TestDrReadinessCommand : ThresholdsCmdlet
             WriteObject(Quiet ? summary.IsReady : summary);
         }
     }
+
+    private static IReadOnlyList<string> Matching(string[] included, string[] excluded) => ReadinessChecks.Matching(
+        included, excluded, pattern => WildcardPattern.Get(pattern, WildcardOptions.IgnoreCase).IsMatch);
 }
