@@ -16,13 +16,15 @@ try {
             $bad = @($summary.Findings | Where-Object Status -in Fail, Error)
             foreach ($check in $bad) { "$($check.Id) $($check.Node): $($check.Finding)" }
             $told = @($summary | Send-DrMetric -AllReceivers -ErrorAction Continue 2>&1)
-            $faults = @(
-                if (-not $summary.IsReady) { "$($summary.Verdict): $(($bad.Id | Select-Object -Unique) -join ', ')." }
-                $told | Where-Object { $_ -is [Management.Automation.ErrorRecord] }
-            )
+            $faults = @($told | Where-Object { $_ -is [Management.Automation.ErrorRecord] })
             $receivers = @($told | Where-Object { $_ -is [ZabbixDR.DrMetricDelivery] })
             "$($summary.Verdict). Told: $(if ($receivers) { $receivers.Receiver -join ', ' } else { 'nobody' })."
             try { Publish-DrReadiness -ErrorAction Continue } catch { $faults += $_ }
+
+            # Last: the check schedule.readiness tells by the first word whether the job itself has worked.
+            if (-not $summary.IsReady) {
+                $faults += "$($summary.Verdict): $(($bad.Id | Select-Object -Unique) -join ', ')."
+            }
             if ($faults) { throw "$faults" }
         }
         default { throw "there is no job $Job" }

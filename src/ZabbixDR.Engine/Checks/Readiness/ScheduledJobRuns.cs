@@ -67,7 +67,6 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : ICheck
 
     private static DrCheck? Fault(DrSchedule job, DateTimeOffset now, bool isInUse)
     {
-        // The readiness job fails because of the other checks. As a fault of its own, it would never succeed again.
         var hasFailed = job.Job != DrScheduledJob.Readiness
             && job is { LastResult: DrScheduleResult.Failed } or { Message: JobRun.Retrying };
         if (!hasFailed && job.State != DrScheduleState.Installed && job.LastResult != DrScheduleResult.Missed)
@@ -81,18 +80,26 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : ICheck
             return isHarmless ? fault with { Status = CheckStatus.Warn } : fault;
         }
 
-        if (!hasFailed && job.LastResult != DrScheduleResult.Missed)
+        var isUntold = MayHaveToldNobody(job);
+        if (!hasFailed && !isUntold && job.LastResult != DrScheduleResult.Missed)
         {
             return null;
         }
 
         var (start, log) = ScheduledHost.ByHand(job);
         var when = job.LastRun is { } run ? $", {Ages.Text(now - run)} ago" : "";
-        return Verdict.Fail(
+        var failed = Verdict.Fail(
             job.Node,
             Expected,
             $"{job.LastResult}{when}",
             $"the last run: {job.Message}",
             $"Correct the cause, then start it on the host: {start}. Its whole output is in {log}.");
+        return isUntold ? failed with { Status = CheckStatus.Warn } : failed;
     }
+
+    // The readiness job also fails because of the other checks: its error then begins with the verdict. That is no
+    // fault of its own. Nor is a retry, or the job would find a fault in itself and never succeed again.
+    private static bool MayHaveToldNobody(DrSchedule job) =>
+        job is { Job: DrScheduledJob.Readiness, LastResult: DrScheduleResult.Failed }
+        && job.Message?.Split(": ") is not ["ERROR", "NotReady" or "Unknown", ..];
 }

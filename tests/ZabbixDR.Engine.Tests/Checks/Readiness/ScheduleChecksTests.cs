@@ -69,13 +69,19 @@ public sealed class ScheduleChecksTests
             ScheduledJobRuns.Judge([s_done with { State = state }], unread: null, s_now, isInUse)
                 .Select(check => (check.Status, check.Remediation)).Single());
 
-    // Otherwise one fault of the deployment would make this check fail for ever.
-    [Fact]
-    public void The_readiness_job_does_not_fail_because_it_failed_before()
+    // If every failure counted, one fault of the deployment would make this check fail for ever.
+    [Theory]
+    [InlineData(DrScheduleResult.Failed, "ERROR: NotReady: backup.age.", CheckStatus.Pass)]
+    [InlineData(DrScheduleResult.Failed, "ERROR: Unknown: node.room.", CheckStatus.Pass)]
+    [InlineData(DrScheduleResult.Running, "it failed, and runs again now", CheckStatus.Pass)]
+    [InlineData(DrScheduleResult.Failed, "ERROR: The specified module 'ZabbixDR' was not loaded", CheckStatus.Warn)]
+    [InlineData(DrScheduleResult.Failed, "ERROR: Running the hook failed: 1. NotReady: backup.age.", CheckStatus.Warn)]
+    public void The_readiness_job_is_at_fault_only_if_it_may_have_told_nobody(
+        DrScheduleResult result, string message, CheckStatus status)
     {
-        var job = s_done with { Job = DrScheduledJob.Readiness, LastResult = DrScheduleResult.Failed };
+        var job = s_done with { Job = DrScheduledJob.Readiness, LastResult = result, Message = message };
 
-        Assert.Equal(CheckStatus.Pass, Assert.Single(ScheduledJobRuns.Judge([job], unread: null, s_now)).Status);
+        Assert.Equal(status, Assert.Single(ScheduledJobRuns.Judge([job], unread: null, s_now)).Status);
     }
 
     [Fact]
