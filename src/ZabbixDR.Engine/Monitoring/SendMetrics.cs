@@ -44,22 +44,36 @@ public sealed class SendMetrics(DeploymentSession deployment, MetricReport repor
         bool isForAll, TimeSpan timeLimit, IProgress<OperationProgress>? progress, CancellationToken cancellation)
     {
         var settings = deployment.Topology.Monitoring ?? new MonitoringSettings();
+        SendToZabbix? zabbix = null;
         await TryAsync(async () =>
         {
-            var zabbix = new SendToZabbix(deployment, report, cancellation);
+            zabbix = new SendToZabbix(deployment, report, cancellation);
             var isWanted = !isForAll || settings.Zabbix is not null
                 || await zabbix.IsInstalledAsync(cancellation).ConfigureAwait(false);
             return isWanted ? await zabbix.RunAsync(timeLimit, progress, cancellation).ConfigureAwait(false) : null;
         }).ConfigureAwait(false);
-        if (isForAll)
+        if (!isForAll)
         {
-            await TellOthersAsync(settings, cancellation).ConfigureAwait(false);
+            return;
+        }
+
+        var isInZabbix = _deliveries.Count > 0;
+        await TellOthersAsync(settings, isInZabbix, cancellation).ConfigureAwait(false);
+
+        // A broken hook must be known before the day on which Zabbix is down.
+        if (isInZabbix && report.Summary is not null)
+        {
+            await TryAsync(async () =>
+            {
+                await zabbix!.SendAsync(ZabbixValues.Receivers(_failures), cancellation).ConfigureAwait(false);
+                return null;
+            }).ConfigureAwait(false);
         }
     }
 
-    private async Task TellOthersAsync(MonitoringSettings settings, CancellationToken cancellation)
+    private async Task TellOthersAsync(MonitoringSettings settings, bool isInZabbix, CancellationToken cancellation)
     {
-        var (isInZabbix, undelivered) = (_deliveries.Count > 0, _failures.FirstOrDefault());
+        var undelivered = _failures.FirstOrDefault();
         if (settings.PrometheusFile is { } file)
         {
             await TryAsync(() => Task.FromResult<DrMetricDelivery?>(PrometheusFile.Write(report, file)))

@@ -67,6 +67,11 @@ internal sealed class SendToZabbix
             };
     }
 
+    /// <summary>Sends one more value. It does not wait for its item.</summary>
+    /// <exception cref="DrException"><c>ZabbixServersSilent</c>.</exception>
+    public Task SendAsync(SenderValue value, CancellationToken cancellation) =>
+        _sender.SendAsync(_host, [value], cancellation);
+
     private async Task WaitForItemsAsync(
         bool isHostKnown, TimeSpan timeLimit, IProgress<OperationProgress>? progress, CancellationToken cancellation)
     {

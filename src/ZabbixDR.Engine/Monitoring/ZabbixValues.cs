@@ -28,6 +28,11 @@ internal static class ZabbixValues
             : checks;
     }
 
+    /// <summary>The value that says whether the other receivers were told.</summary>
+    public static SenderValue Receivers(IReadOnlyList<DrException> failures) => new(
+        "zabbixdr.receivers",
+        failures.Count == 0 ? "Pass" : CheckMetric.Of("", failures.Select(one => Verdict.Unknown(one))).Text);
+
     private static IEnumerable<SenderValue> Items(Measurements measured)
     {
         var (now, repositories) = (measured.At, measured.Repositories);

@@ -45,6 +45,27 @@ zabbix_export:
               tags:
                 - tag: check
                   value: silence
+        - uuid: c372e65d0baf49af8d36e593a4c2dc4a
+          name: 'Other receivers'
+          type: TRAP
+          key: 'zabbixdr.receivers'
+          delay: '0'
+          trends: '0'
+          value_type: TEXT
+          allowed_hosts: '{$ZABBIXDR.SENDERS}'
+          description: 'Whether the job Readiness could call the hook and the heartbeat, and write the Prometheus file.'
+          triggers:
+            - uuid: 1094f46a977b476b88a52cec58585c2a
+              expression: 'left(last(/ZabbixDR/zabbixdr.receivers),6)="Error:"'
+              name: 'A receiver of the readiness results fails'
+              event_name: 'receivers: {ITEM.VALUE}'
+              priority: AVERAGE
+              description: |
+                If Zabbix fails, nobody may be told. After the repair, run on the management host:
+                Test-DrReadiness | Send-DrMetric -AllReceivers
+              tags:
+                - tag: check
+                  value: receivers
         - uuid: 7795c7ebe4694b5bbe66f7bbad053358
           name: 'Backup age'
           type: TRAP

@@ -88,12 +88,23 @@ public sealed class MetricReportTests
     }
 
     [Fact]
+    public void The_failure_of_another_receiver_is_sent_with_its_remedy()
+    {
+        var failure = DrException.Of(DrErrorKind.Remote, null, "Running the hook", "exit code 3", "Correct it.");
+
+        Assert.Equal("Pass", ZabbixValues.Receivers([]).Value);
+        Assert.Equal(
+            "Error: Running the hook failed: exit code 3. Remedy: Correct it.",
+            ZabbixValues.Receivers([failure]).Value);
+    }
+
+    [Fact]
     public void The_template_has_an_item_for_each_value()
     {
         var (template, report) = (EmbeddedText.Read("zabbixdr-template.yaml"), Whole());
 
         Assert.All(
-            ZabbixValues.Discovery(report).Concat(ZabbixValues.Items(report)),
+            ZabbixValues.Discovery(report).Concat(ZabbixValues.Items(report)).Append(ZabbixValues.Receivers([])),
             value => Assert.Matches($"\n *key: '?{value.Key.Split('[')[0]}['[\n]", template));
     }
 

@@ -39,6 +39,9 @@ public sealed class AlertTests(LabFixture fixture)
             await ShellAsync($"systemctl start {Timer}");
             await _host.ClosesAsync("schedule.verify");
 
+            await ShellAsync("systemctl stop heartbeat");
+            Assert.Contains("heartbeat URL", await _host.OpensAsync("receivers"));
+
             await ShellAsync($"systemctl stop {Units}");
             await _host.SetMacroAsync("SILENCE", "30s");
             Assert.Contains("Get-DrSchedule", await _host.OpensAsync("silence"));

@@ -37,7 +37,7 @@ public sealed class MonitoringTests(LabFixture fixture) : IAsyncLifetime
 
         Assert.Equal((DrReadinessVerdict.NotReady, 0), (first.Verdict, first.RefusedCount));
         await MonitoredHost.UntilAsync("a value for each item", async () => (await _host.ValuesAsync()).All(
-            item => item.Value.Length > 0 || item.Key.StartsWith("zabbixdr.job.age", StringComparison.Ordinal)));
+            item => item.Value.Length > 0 || item.Key.Split('[')[0] is "zabbixdr.job.age" or "zabbixdr.receivers"));
         var values = await _host.ValuesAsync();
         Assert.Equal("NotReady", values["zabbixdr.verdict"]);
         Assert.Equal("Missing", values["zabbixdr.job.result[verify,pg-siteA]"]);
