@@ -1,4 +1,6 @@
+using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Monitoring;
@@ -11,6 +13,8 @@ internal sealed class SendToZabbix
 {
     private const int LongestName = 100;
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_databaseLimit = TimeSpan.FromSeconds(20);
+    private readonly DeploymentSession _deployment;
     private readonly ZabbixSender _sender;
     private readonly MetricReport _report;
     private readonly string _host;
@@ -23,7 +27,7 @@ internal sealed class SendToZabbix
         var settings = SettingsOf(deployment.Topology);
         var tls = new SenderTls(settings, deployment.Secrets, cancellation);
         _sender = new ZabbixSender(deployment.Nodes.With(NodeRole.ZabbixServer), settings, tls);
-        (_report, _host) = (report, HostOf(deployment.Topology));
+        (_deployment, _report, _host) = (deployment, report, HostOf(deployment.Topology));
         (_discovery, _values) = ([.. ZabbixValues.Discovery(report)], [.. ZabbixValues.Items(report)]);
     }
 
@@ -45,12 +49,19 @@ internal sealed class SendToZabbix
         }
     }
 
-    /// <exception cref="DrException"><c>MetricsRefused</c>, <c>ZabbixServersSilent</c>.</exception>
+    /// <exception cref="DrException">
+    /// <c>MonitoringNotInstalled</c>, <c>MetricsRefused</c>, <c>ZabbixServersSilent</c>.
+    /// </exception>
     public async Task<DrMetricDelivery> RunAsync(
         TimeSpan timeLimit, IProgress<OperationProgress>? progress, CancellationToken cancellation)
     {
         List<SenderValue> all = [.. _discovery, .. _values];
         var refused = await _sender.SendAsync(_host, all, cancellation).ConfigureAwait(false);
+        if (refused == all.Count && await LacksHostAsync(cancellation).ConfigureAwait(false))
+        {
+            throw MonitoringNotInstalled();
+        }
+
         if (refused > 0)
         {
             await WaitForItemsAsync(refused < all.Count, timeLimit, progress, cancellation).ConfigureAwait(false);
@@ -72,14 +83,30 @@ internal sealed class SendToZabbix
     public Task SendAsync(SenderValue value, CancellationToken cancellation) =>
         _sender.SendAsync(_host, [value], cancellation);
 
+    // The server answers alike for a host that does not exist, and for one that it has not loaded yet.
+    private async Task<bool> LacksHostAsync(CancellationToken cancellation)
+    {
+        using var deadline = new Deadline(s_databaseLimit, cancellation);
+        var hosts = await deadline.AskAsync(null, "Reading Zabbix's hosts", async stop =>
+        {
+            var primary = await FindPrimary.RunAsync(_deployment, stop).ConfigureAwait(false);
+            var session = await _deployment.Postgres.OpenAsync(primary.Node, null, stop).ConfigureAwait(false);
+            await using (session.ConfigureAwait(false))
+            {
+                return await ZabbixDatabase.ReadHostNamesAsync(session, primary.Node.Name, stop).ConfigureAwait(false);
+            }
+        }).ConfigureAwait(false);
+        return hosts.Value?.Contains(_host) is false;
+    }
+
     private async Task WaitForItemsAsync(
         bool isHostKnown, TimeSpan timeLimit, IProgress<OperationProgress>? progress, CancellationToken cancellation)
     {
         List<SenderValue> empty = [.. _values.Select(value => new SenderValue(value.Key, null))];
         for (var clock = ElapsedTimer.StartNew(); clock.Elapsed < timeLimit;)
         {
-            var awaited = isHostKnown ? "the discovered items" : "the host";
-            progress?.Report(new OperationProgress($"Waiting until Zabbix has loaded {awaited} of '{_host}'"));
+            var awaited = isHostKnown ? $"the items of '{_host}'" : $"'{_host}', the host of Install-DrMonitoring";
+            progress?.Report(new OperationProgress($"Waiting until Zabbix has loaded {awaited}"));
             await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
             var sent = isHostKnown ? empty : _discovery;
             var refused = await _sender.SendAsync(_host, sent, cancellation).ConfigureAwait(false);
@@ -91,6 +118,14 @@ internal sealed class SendToZabbix
             isHostKnown |= refused < sent.Count;
         }
     }
+
+    /// <error>Zabbix does not have the host that receives the results.</error>
+    private DrException MonitoringNotInstalled() => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Sending to the Zabbix host '{_host}'",
+        "Zabbix has no host of this name",
+        "Run Install-DrMonitoring.");
 
     /// <error>The Zabbix server answers, but refuses most values.</error>
     private DrException MetricsRefused(int refused, int count, TimeSpan waited) => DrException.Of(

@@ -99,6 +99,17 @@ public static class ZabbixDatabase
         return [];
     }
 
+    /// <summary>Reads the technical names of all hosts and templates.</summary>
+    /// <exception cref="DrException"><c>ZabbixSchemaMissing</c>, and those of <see cref="PostgresClient"/>.</exception>
+    internal static async Task<IReadOnlyList<string>> ReadHostNamesAsync(
+        PostgresSession session, string node, CancellationToken cancellation)
+    {
+        var schema = await ZabbixSchema.FindAsync(session, cancellation).ConfigureAwait(false)
+            ?? throw ZabbixSchemaMissing(node, session.Connection.Database, null);
+        return await session.CopyAsync($"{schema.Quoted}.hosts", "host", row => row.Read<string>(), cancellation)
+            .ConfigureAwait(false);
+    }
+
     private static ZabbixProxy Proxy(string name, int seconds, DateTimeOffset now)
     {
         DateTimeOffset? seen = seconds == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(seconds);

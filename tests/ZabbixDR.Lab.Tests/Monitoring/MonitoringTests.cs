@@ -127,8 +127,9 @@ public sealed class MonitoringTests(LabFixture fixture) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_host_of_somebody_else_is_left_alone()
+    public async Task A_missing_host_is_named_at_once_and_that_of_somebody_else_is_left_alone()
     {
+        Assert.Equal("MonitoringNotInstalled", FailureOf(_host.Topology()));
         await new FrontendApi(fixture.Lab).CreateHostsAsync(MonitoredHost.Name);
 
         var refused = _host.TryInstall(_host.Topology());
