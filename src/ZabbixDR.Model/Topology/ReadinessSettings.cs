@@ -40,7 +40,7 @@ public sealed record ReadinessSettings
     public string? Runbook { get; init; }
 
     /// <summary>The ids of the checks whose warnings count as failures.</summary>
-    public IReadOnlyList<string>? FailOnWarning { get => field?.Listed(); init; }
+    public IReadOnlyList<string>? FailOnWarning { get => field.Listed(); init; }
 
     /// <summary>The accepted findings, in the order of their ids.</summary>
     public IReadOnlyList<AcceptedFinding> Accepted { get => field.Listed(); init; } = [];

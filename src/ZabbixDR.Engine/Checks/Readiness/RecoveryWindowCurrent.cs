@@ -29,7 +29,11 @@ internal sealed class RecoveryWindowCurrent : ICheck
     {
         if (windows.FirstOrDefault(window => window.IsCurrent) is { } current)
         {
-            return Verdict.Pass(null, Expected, $"repository {repository}: since {current.From:u}");
+            // An older gap is no finding: nothing can close it, and retention-archive makes such gaps on purpose.
+            var gap = windows.Where(window => window.Hole is not null && window.UpperEdge < current.From)
+                .MaxBy(window => window.UpperEdge);
+            var before = gap is null ? "" : $", after a WAL gap at {gap.Hole}";
+            return Verdict.Pass(null, Expected, $"repository {repository}: since {current.From:u}{before}");
         }
 
         // The newest window shows where the WAL ends, and why.
