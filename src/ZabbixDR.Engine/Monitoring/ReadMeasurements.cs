@@ -73,12 +73,9 @@ internal static class ReadMeasurements
     private static async Task<Measured<DateTimeOffset>> VerifiedRestoreAsync(
         DeploymentSession deployment, Deadline deadline)
     {
-        var nodes = deployment.Nodes.With(NodeRole.Postgres).Union(deployment.Nodes.With(NodeRole.Scratch));
-        var drills = await Task.WhenAll(nodes.Select(node => deadline.AskAsync<ProvenRestore>(
-            node.Name, "Reading the last restore drill", stop => ProvenRestore.ReadAsync(deployment, node, stop)!)))
+        var (startedAt, failure) = await ProvenRestore.NewestAsync(deployment, _ => true, deadline)
             .ConfigureAwait(false);
-        var failure = drills.Select(drill => drill.Unknown).FirstOrDefault(unknown => unknown is not null);
-        return new(drills.Max(drill => drill.Value?.StartedAt), failure?.Finding ?? "no restore has been verified");
+        return new(startedAt, failure?.Finding ?? "no restore has been verified");
     }
 
     private static async Task<IReadOnlyList<JobMeasurement>> JobsAsync(DeploymentSession deployment, Deadline deadline)

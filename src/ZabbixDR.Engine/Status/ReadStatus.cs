@@ -36,13 +36,9 @@ public static class ReadStatus
     {
         var state = await reading.ConfigureAwait(false);
         using var deadline = new Deadline(ReadDeployment.DefaultTimeLimit, cancellation);
-        var nodes = deployment.Nodes.With(NodeRole.Postgres).Union(deployment.Nodes.With(NodeRole.Scratch))
-            .Where(node => deployment.Topology.PgBackRest is not null)
-            .Where(node => state.Node(node.Name).State == NodeState.Reachable);
-        var drills = await Task.WhenAll(nodes.Select(ReadAsync)).ConfigureAwait(false);
-        return drills.Max(drill => drill.Value?.StartedAt);
-
-        Task<Fact<ProvenRestore>> ReadAsync(Nodes.INode node) => deadline.AskAsync<ProvenRestore>(
-            node.Name, "Reading the last restore drill", stop => ProvenRestore.ReadAsync(deployment, node, stop)!);
+        var (startedAt, _) = await ProvenRestore
+            .NewestAsync(deployment, node => state.Node(node.Name).State == NodeState.Reachable, deadline)
+            .ConfigureAwait(false);
+        return startedAt;
     }
 }

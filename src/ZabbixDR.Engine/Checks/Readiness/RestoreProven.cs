@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
@@ -16,26 +15,8 @@ internal sealed class RestoreProven : ICheck
 
     public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
     {
-        var nodes = context.Deployment.Nodes.With(NodeRole.Postgres)
-            .Union(context.Deployment.Nodes.With(NodeRole.Scratch));
-        var outcomes = nodes.ForEachAsync(
-            async (node, stop) => new[] { await ProvenRestore.ReadAsync(context.Deployment, node, stop)
-                .ConfigureAwait(false) },
-            NodeFanOut.DefaultThrottleLimit,
-            cancellation);
-        var (proven, failures) = (new List<(string Node, ProvenRestore Drill)>(), new List<DrException>());
-        await foreach (var outcome in outcomes.ConfigureAwait(false))
-        {
-            if (outcome.Failure is { } failure)
-            {
-                failures.Add(failure);
-            }
-            else if (outcome.Value![0] is { } drill)
-            {
-                proven.Add((outcome.Node.Name, drill));
-            }
-        }
-
+        var (proven, failures) = await ProvenRestore.ReadAllAsync(context.Deployment, cancellation)
+            .ConfigureAwait(false);
         var limit = context.Thresholds.DrillAge;
         return proven.Count == 0 && failures.Count > 0
             ? [Verdict.Unknown(failures[0], Ages.Limit(limit))]

@@ -2,6 +2,7 @@ using System.Text.Json;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 
@@ -58,10 +59,8 @@ internal sealed record ProvenRestore(string Set, string Target, DateTimeOffset S
         DeploymentSession deployment, CancellationToken cancellation)
     {
         var (found, failures) = (new List<(string, ProvenRestore)>(), new List<DrException>());
-        var drills = deployment.Nodes.With(NodeRole.Postgres).Union(deployment.Nodes.With(NodeRole.Scratch))
-            .Where(_ => deployment.Topology.PgBackRest is not null)
-            .ForEachAsync(
-                (node, stop) => ReadAsync(deployment, node, stop), NodeFanOut.DefaultThrottleLimit, cancellation);
+        var drills = NodesOf(deployment).ForEachAsync(
+            (node, stop) => ReadAsync(deployment, node, stop), NodeFanOut.DefaultThrottleLimit, cancellation);
         await foreach (var outcome in drills.ConfigureAwait(false))
         {
             if (outcome.Failure is { } failure)
@@ -76,6 +75,22 @@ internal sealed record ProvenRestore(string Set, string Target, DateTimeOffset S
 
         return (found, failures);
     }
+
+    /// <summary>The start of the newest one on some nodes, and the first failure. A late node hides no other.</summary>
+    public static async Task<(DateTimeOffset? StartedAt, DrException? Failure)> NewestAsync(
+        DeploymentSession deployment, Func<INode, bool> isAsked, Deadline deadline)
+    {
+        var drills = await Task.WhenAll(NodesOf(deployment).Where(isAsked).Select(AskAsync)).ConfigureAwait(false);
+        var failures = drills.Select(drill => drill.Unknown).OfType<DrException>();
+        return (drills.Max(drill => drill.Value?.StartedAt), failures.FirstOrDefault());
+
+        Task<Fact<ProvenRestore>> AskAsync(INode node) => deadline.AskAsync<ProvenRestore>(
+            node.Name, "Reading the last restore drill", stop => ReadAsync(deployment, node, stop)!);
+    }
+
+    private static IEnumerable<INode> NodesOf(DeploymentSession deployment) => deployment.Topology.PgBackRest is null
+        ? []
+        : deployment.Nodes.With(NodeRole.Postgres).Union(deployment.Nodes.With(NodeRole.Scratch));
 
     // A node for drills may serve several deployments.
     private static string PathOf(DeploymentSession deployment) =>
