@@ -27,10 +27,12 @@ internal sealed class NodeFileKept : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        // A directory such as zabbix_server.conf.d belongs to the package.
+        const string PutBack =
+            """for copy in "$1".*; do [ -d "$copy" ] || rm -f -- "$copy"; done; mv -f -- "$2" "$1";""";
         foreach (var host in _hosts)
         {
-            await _lab.ExecCheckedAsync(
-                host, "sh", "-c", "rm -f -- \"$1\".* && mv -f -- \"$2\" \"$1\"", "sh", _path, Kept);
+            await _lab.ExecCheckedAsync(host, "sh", "-ec", PutBack, "sh", _path, Kept);
         }
     }
 }
