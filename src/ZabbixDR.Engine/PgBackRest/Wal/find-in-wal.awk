@@ -82,6 +82,7 @@ NR == page_start + 2 {
 NR == page_start + 3 {
     if (page_start == 0) {
         left = flags % 2 ? words(number(substr($1, 9))) : 0
+        word = 3
     } else if (left > 0 && flags % 2 == 0) {
         # The record before is not whole. PostgreSQL goes on only where the page says so.
         left = 0
@@ -94,7 +95,8 @@ NR == 5 {
     else exit
 }
 NR <= page_start + header {
-    if (NR == page_start + header && left > 0 && kind == "") pass_over()
+    # A record's own header can go on here too. Its third word tells its kind.
+    if (NR == page_start + header && left > 0 && kind == "" && word >= 3) pass_over()
     next
 }
 

@@ -42,6 +42,33 @@ public sealed partial class WalAnswerTests : IDisposable
         Assert.Empty(Ask(s_segment, WalQuestion.RestorePoints)!.RestorePoints);
     }
 
+    [Theory]
+    [InlineData(8)]
+    [InlineData(16)]
+    [InlineData(24)]
+    [InlineData(32)]
+    public void A_commit_is_found_wherever_the_end_of_a_page_divides_it(int before)
+    {
+        const int Page = 8192, FirstHeader = 40, Header = 24, Flags = 2;
+        var commit = Ask(s_segment, WalQuestion.Commits)!.Commits[0];
+        var start = (int)(commit.Lsn.Position % Written);
+        var record = s_segment.AsSpan(start, BitConverter.ToInt32(s_segment, start));
+
+        // One record fills the first page up to the commit. Flag 1 says that a record goes on in the second.
+        var moved = new byte[2 * Page];
+        s_segment.AsSpan(0, FirstHeader).CopyTo(moved);
+        moved[Flags] = 2;
+        BitConverter.GetBytes(Page - FirstHeader - before).CopyTo(moved, FirstHeader);
+        record[..before].CopyTo(moved.AsSpan(Page - before));
+        s_segment.AsSpan(Page, Header).CopyTo(moved.AsSpan(Page));
+        moved[Page + Flags] = 1;
+        record[before..].CopyTo(moved.AsSpan(Page + Header));
+
+        Assert.Equal(
+            [commit with { Lsn = new PgLsn(commit.Lsn.Position - start + Page - before) }],
+            Ask(moved, WalQuestion.CommitOf(commit.Transaction))!.Commits);
+    }
+
     [Fact]
     public void A_transaction_that_drops_a_database_tells_where_it_begins()
     {
