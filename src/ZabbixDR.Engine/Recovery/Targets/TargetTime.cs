@@ -1,4 +1,5 @@
 using System.Globalization;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Targets;
 
@@ -32,6 +33,17 @@ public static class TargetTime
         {
             throw TargetTimeUnreadable(text, "in UTC, it is not within the years 1 to 9999");
         }
+    }
+
+    /// <summary>Parses a time, or an age with a unit: <c>90m</c>, or <c>now-90m</c> as in Zabbix.</summary>
+    /// <exception cref="DrException">Those of <see cref="Parse"/>.</exception>
+    public static DateTimeOffset ParseOrAge(string text, string? timeZone, DateTimeOffset now)
+    {
+        // A number alone is a Unix time, and 02:40 a time of day.
+        var age = text.StartsWith("now-", StringComparison.OrdinalIgnoreCase) ? text[4..] : text;
+        return age.Any(char.IsAsciiLetter) && DurationText.Parse(age) is { } duration
+            ? now - duration
+            : Parse(text, timeZone);
     }
 
     /// <summary>A time in UTC, with microseconds.</summary>

@@ -56,8 +56,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Restores a table beside the one in use, as it was before the first deletion that was not routine.</para>
 /// </example>
 /// <example>
-/// <code>(Find-PgRecoveryTarget -After (Get-Date).AddHours(-2) -User anna -All).Audit</code>
-/// <para>Lists all that this Zabbix user added, updated and deleted.</para>
+/// <code>(Find-PgRecoveryTarget 2h -User anna -All).Audit</code>
+/// <para>Lists all that this Zabbix user added, updated and deleted in the last two hours.</para>
 /// </example>
 /// <seealso cref="TestPgRecoveryTargetCommand"/>
 /// <seealso cref="RestorePgPointInTimeCommand"/>
@@ -67,13 +67,13 @@ namespace ZabbixDR.Commands.Recovery;
 [OutputType(typeof(PgWalTransaction))]
 public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
 {
-    /// <summary>Time of the earliest commit, with its offset: 2026-03-14 02:40:00+00.</summary>
+    /// <summary>Time of the earliest commit, with its offset: 2026-03-14 02:40:00+00. Or its age: 90m, 2d.</summary>
     [Parameter(Mandatory = true, Position = 0)]
     [Moment]
     [ValidateNotNullOrEmpty]
     public string After { get; set; } = "";
 
-    /// <summary>Time of the latest commit. Default: now.</summary>
+    /// <summary>Time or age of the latest commit. Default: now.</summary>
     [Parameter(Position = 1)]
     [Moment]
     [ValidateNotNullOrEmpty]
@@ -160,8 +160,9 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var before = Before is null ? DateTimeOffset.UtcNow : TargetTime.Parse(Before, TimeZone);
-        var search = new TransactionSearch(TargetTime.Parse(After, TimeZone), before)
+        var now = DateTimeOffset.UtcNow;
+        var before = Before is null ? now : TargetTime.ParseOrAge(Before, TimeZone, now);
+        var search = new TransactionSearch(TargetTime.ParseOrAge(After, TimeZone, now), before)
         {
             All = All,
             Table = NameFilter.Matcher(Table),

@@ -14,6 +14,25 @@ public sealed class TargetTimeTests
         Assert.Equal(new DateTimeOffset(2026, 3, 14, 2, 45, 12, TimeSpan.Zero), TargetTime.Parse(text, null));
 
     [Theory]
+    [InlineData("90m")]
+    [InlineData("1h 30min")]
+    [InlineData("now-1.5h")]
+    [InlineData("1798167120")]
+    [InlineData("2026-12-25T02:52Z")]
+    public void An_age_counts_back_from_now(string text)
+    {
+        var time = new DateTimeOffset(2026, 12, 25, 2, 52, 0, TimeSpan.Zero);
+
+        Assert.Equal(time, TargetTime.ParseOrAge(text, null, time.AddMinutes(90)));
+    }
+
+    [Theory]
+    [InlineData("02:40")]
+    [InlineData("now-1M")]
+    public void What_may_be_no_age_is_refused(string text) =>
+        Assert.Throws<DrException>(() => TargetTime.ParseOrAge(text, null, DateTimeOffset.UnixEpoch));
+
+    [Theory]
     [InlineData("2026-03-14 02:45:12", null, "TargetTimeWithoutOffset")]
     [InlineData("2026-03-14 02:45:12", "Nowhere/None", "TimeZoneUnknown")]
     [InlineData("2026-03-29 02:30:00", "Europe/Berlin", "TargetTimeAmbiguous")]
