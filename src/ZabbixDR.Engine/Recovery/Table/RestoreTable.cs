@@ -52,14 +52,15 @@ public sealed class RestoreTable
 
     /// <summary>
     /// Finds the primary and the backup set, and verifies that the name is free and that a node can make the copy. If
-    /// production still has the table, it verifies that such a table can be restored. Changes nothing.
+    /// production still has the table, it checks whether such a table can be restored. Changes nothing.
     /// </summary>
     /// <exception cref="DrException">
     /// <c>TableNameTooLong</c>, <c>TableSchemaMissing</c>, <c>TableExists</c>, <c>TableUnfit</c>,
     /// <c>TableRunsFunctions</c>, those of <see cref="FindPrimary"/> and <see cref="RunDrill.PrepareAsync"/>.
     /// </exception>
     public static async Task<RestoreTable> PrepareAsync(
-        DeploymentSession deployment, TableRequest request, CancellationToken cancellation)
+        DeploymentSession deployment, TableRequest request, IProgress<OperationMessage>? messages,
+        CancellationToken cancellation)
     {
         if (request.TooLong is { } tooLong)
         {
@@ -76,8 +77,7 @@ public sealed class RestoreTable
         request = await production.RequirePlaceAsync(request).ConfigureAwait(false);
         if (request.IsRenamed)
         {
-            await production.FindAsync(await production.LocateAsync(request).ConfigureAwait(false))
-                .ConfigureAwait(false);
+            await CheckTodayAsync(production, request, messages).ConfigureAwait(false);
         }
 
         var copy = request.Copy with { Keep = true, Skipped = [PgDrillSubject.Amcheck, PgDrillSubject.Checksums] };
@@ -179,6 +179,24 @@ public sealed class RestoreTable
                 var convert = s_convert.Replace("@conversion@", conversion, StringComparison.Ordinal);
                 await transaction.SendAsync(Variable("table", name) + convert, stop).ConfigureAwait(false);
             }
+        }
+    }
+
+    // What makes the table unfit may be the very mistake. Only the copy tells how it was at an earlier target.
+    private static async Task CheckTodayAsync(
+        TableCatalog production, TableRequest request, IProgress<OperationMessage>? messages)
+    {
+        try
+        {
+            await production.FindAsync(await production.LocateAsync(request).ConfigureAwait(false))
+                .ConfigureAwait(false);
+        }
+        catch (DrException unfit) when (request.Copy.Target?.Kind != RecoveryTargetKind.Latest
+            && unfit.Id is nameof(TableErrors.TableUnfit) or nameof(TableErrors.TableRunsFunctions))
+        {
+            var warning = "The restore will fail after the copy is made, unless the table was different at the target. "
+                + unfit.Message;
+            messages?.Report(new OperationMessage(IsWarning: true, warning));
         }
     }
 

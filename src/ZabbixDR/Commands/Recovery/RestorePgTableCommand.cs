@@ -29,7 +29,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>It refuses tables that it cannot restore completely, such as unlogged tables (TableUnfit). It also refuses
 /// tables whose constraints, generated columns or indexes use functions that no superuser owns, or that are not
 /// immutable: the restore would run them as a superuser (TableRunsFunctions). If the database still has the table, it
-/// is checked before the copy is made, also with -WhatIf. A dropped table can be checked only in the copy.</para>
+/// is checked before the copy is made, also with -WhatIf. With -Latest, it is refused then. With an earlier target you
+/// get a warning, because it may have been different then. A dropped table can be checked only in the copy.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-PgTable history_text '2026-03-14 02:40:00+00'</code>
@@ -113,7 +114,7 @@ public sealed class RestorePgTableCommand : RecoveryTargetCmdlet
     /// <inheritdoc/>
     protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
-        var restore = await RestoreTable.PrepareAsync(Deployment, Request(), cancellation);
+        var restore = await RestoreTable.PrepareAsync(Deployment, Request(), Messages(), cancellation);
         if (AskToChange(restore.Description, "Restore the table?", $"Restore table {Table}") is not { } permit)
         {
             return;

@@ -87,6 +87,22 @@ public sealed class TableKindsTests(LabFixture fixture) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
+    public async Task A_table_that_became_unfit_after_the_target_comes_back_with_a_warning()
+    {
+        await QueryAsync("CREATE TABLE kinds AS SELECT generate_series(1, 3) n");
+        var target = await TargetAsync();
+        await QueryAsync("ALTER TABLE kinds SET UNLOGGED");
+        await _pgBackRest.ArchiveWalAsync(_leader);
+
+        var run = fixture.Session
+            .Run("param($t) Restore-PgTable kinds $t -NewName kinds_parent -Confirm:$false", target).Require();
+
+        Assert.Equal(3, Assert.Single(run.As<PgTableRestore>()).Rows);
+        Assert.Contains("it is unlogged", Assert.Single(run.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
     [Trait(TestRun.GenerationTrait, "reference")]
     public async Task Zabbix_s_audit_log_comes_back_under_another_name_and_DumpCommand_has_all_its_rows()
     {
