@@ -1,9 +1,7 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Zabbix;
 
@@ -19,7 +17,6 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
 {
     private const string Deletions = "resourcetype IN (4, 30) AND action = 2";
     private static readonly string s_script = EmbeddedText.Read("read-audit-log.sql");
-    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
 
     // An entry has the time of another host's clock, and its transaction may commit much later.
     private static readonly TimeSpan s_margin = TimeSpan.FromHours(1);
@@ -43,7 +40,8 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
     public async Task<IReadOnlyList<ZabbixAuditEntry>> OfDeletionsAsync(
         IEnumerable<string> prefixes, CancellationToken cancellation)
     {
-        var names = prefixes.Select(prefix => $"starts_with(lower(resourcename), lower({Literal(prefix)}))");
+        var names = prefixes.Select(OwnerQuery.Literal)
+            .Select(text => $"starts_with(lower(resourcename), lower({text}))");
         var condition = $"{Deletions} AND ({string.Join(" OR ", names)})";
         return (await ReadAsync(condition, "NULL", cancellation).ConfigureAwait(false)).Entries;
     }
@@ -56,21 +54,12 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
         return [.. read.Entries.Where(entry => entry.Xid == transaction)];
     }
 
-    private static string Literal(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
-
     private async Task<AuditEntries> ReadAsync(string condition, string transactions, CancellationToken cancellation)
     {
-        // Through standard input: the list of transactions can be too long for an argument.
-        var variables = $"SELECT {Literal(condition)} AS condition, {Literal(transactions)} AS transactions \\gset\n";
-        using var script = new MemoryStream(Encoding.UTF8.GetBytes(schema.SetVariable + variables + s_script));
-        var psql = new ObservingCommand("psql", Psql.Arguments(server, server.Database))
-        {
-            User = server.User,
-            Input = script,
-            TimeLimit = s_limit,
-            Title = "the search in Zabbix's audit log",
-        };
-        var lines = (await primary.RunAsync(psql, cancellation).ConfigureAwait(false)).Lines;
+        var variables = $"SELECT {OwnerQuery.Literal(condition)} AS condition, "
+            + $"{OwnerQuery.Literal(transactions)} AS transactions \\gset\n";
+        var lines = await new OwnerQuery(primary, server, schema)
+            .RunAsync("the search in Zabbix's audit log", variables + s_script, cancellation).ConfigureAwait(false);
         var entries = lines.Where(line => line.StartsWith('{'))
             .Select(line => JsonSerializer.Deserialize<ZabbixAuditEntry>(SafeText.OfJson(line))!);
         return new AuditEntries([.. entries], IsOff: lines.Contains("false"));

@@ -1,4 +1,5 @@
--- Prints entries of Zabbix's audit log as JSON, a line for each, after a line that says whether the log is on.
+-- Makes the query for query-as-owner.sql that prints entries of Zabbix's audit log as JSON, a line for each, after a
+-- line that says whether the log is on.
 -- Variables of psql: schema, Zabbix's schema; condition, on the columns of auditlog; transactions, an array or NULL.
 SELECT oid AS log, oid::regclass AS relation, relowner::regrole AS owner
 FROM pg_class WHERE oid = format('%I.auditlog', :'schema')::regclass \gset
@@ -31,16 +32,3 @@ SELECT format($$
         FROM %s LEFT JOIN (%s) numbers (auditid, xid) USING (auditid)
         WHERE %s AND coalesce(xid = ANY (%s::bigint[]), true) ORDER BY clock, auditid)
     $$, :'switch', :'relation', :'numbers', :'condition', :'transactions') AS query \gset
-
--- Planning the query can run functions of the owner. After SET ROLE alone, they could take the superuser's role back;
--- within a SECURITY DEFINER function they cannot. The rollback removes the function, and whatever they have set.
-BEGIN;
-SET LOCAL lock_timeout = '1min';
-SET LOCAL jit = off;
-CREATE FUNCTION pg_temp.as_owner(query text) RETURNS SETOF text LANGUAGE plpgsql SECURITY DEFINER
-    AS 'BEGIN RETURN QUERY EXECUTE query; END';
-ALTER FUNCTION pg_temp.as_owner OWNER TO :owner;
-SET LOCAL ROLE :owner;
-SET TRANSACTION READ ONLY;
-SELECT * FROM pg_temp.as_owner(:'query');
-ROLLBACK;

@@ -12,8 +12,11 @@ internal static class OwnerFunctions
     public static readonly string Refusal = EmbeddedText.Read("refuse-functions.sql")
         .Replace("@functions@", Script, StringComparison.Ordinal);
 
+    /// <summary>Ends a script if a hypertable names one. Its variable: tables, their names as JSON.</summary>
+    public static readonly string ChunkRefusal = EmbeddedText.Read("refuse-chunk-functions.sql");
+
     /// <summary>Reads a script that refuses them.</summary>
     public static string ReadWith(string name) => EmbeddedText.Read(name)
         .Replace("@refuse-functions@", Refusal, StringComparison.Ordinal)
-        .Replace("@refuse-chunk-functions@", EmbeddedText.Read("refuse-chunk-functions.sql"), StringComparison.Ordinal);
+        .Replace("@refuse-chunk-functions@", ChunkRefusal, StringComparison.Ordinal);
 }

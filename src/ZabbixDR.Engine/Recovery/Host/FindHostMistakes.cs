@@ -13,19 +13,22 @@ namespace ZabbixDR.Engine.Recovery.Host;
 /// <param name="server">The connection settings.</param>
 /// <param name="schema">Zabbix's schema.</param>
 /// <param name="wal">Finds what the audit log does not tell.</param>
-internal sealed class FindHostMistakes(INode primary, PostgresSettings server, ZabbixSchema schema, HostsInWal wal)
+/// <param name="messages">Receives a warning for what may make the restore fail after the copy is made.</param>
+internal sealed class FindHostMistakes(
+    INode primary, PostgresSettings server, ZabbixSchema schema, HostsInWal wal, IProgress<OperationMessage>? messages)
 {
     private readonly AuditLog _log = new(primary, server, schema);
+    private readonly HostClues _clues = new(primary, server, schema);
 
     /// <summary>Finds the last deletion or unlinking of each name. The newest transaction comes first.</summary>
-    /// <exception cref="DrException"><c>DeletionUnknown</c>, <c>HostExists</c>.</exception>
+    /// <exception cref="DrException"><c>DeletionUnknown</c>, <c>HostExists</c>, <c>VisibleNameTaken</c>.</exception>
     public async Task<IReadOnlyList<HostMistake>> ByNamesAsync(
         IReadOnlyList<HostName> names, CancellationToken cancellation)
     {
         var hosts = await ReadHostsAsync(cancellation).ConfigureAwait(false);
         var deletions = await _log.OfDeletionsAsync(names.Select(name => name.Prefix), cancellation)
             .ConfigureAwait(false);
-        var found = new List<(uint Transaction, DateTimeOffset Time, HostName Name, string[] Hosts)>();
+        var found = new List<(uint Transaction, DateTimeOffset Time, HostName Name, ZabbixAuditEntry[] Hosts)>();
         foreach (var name in names)
         {
             var matches = deletions.Where(entry => name.Matches(entry.Name)).ToList();
@@ -33,7 +36,7 @@ internal sealed class FindHostMistakes(INode primary, PostgresSettings server, Z
             if (hosts.Templates.Contains(name.Text))
             {
                 // An earlier template with this name may have been deleted. Then only a later unlinking counts.
-                var unlinking = await wal.FindUnlinkingAsync(last?.Time, cancellation).ConfigureAwait(false)
+                var unlinking = await FindUnlinkingAsync(name.Text, last?.Time, cancellation).ConfigureAwait(false)
                     ?? throw HostErrors.HostExists(primary, name.Text, name.Text);
                 found.Add((unlinking.Xid, unlinking.Time, name, []));
                 continue;
@@ -54,23 +57,24 @@ internal sealed class FindHostMistakes(INode primary, PostgresSettings server, Z
             found.Add((transaction, last.Time, name, missing));
         }
 
+        await RequirePossibleAsync([.. found.SelectMany(one => one.Hosts)], cancellation).ConfigureAwait(false);
         return
         [
             .. found.GroupBy(one => one.Transaction).OrderByDescending(same => same.First().Time).Select(same =>
             {
                 HostName[] asked = [.. same.Select(one => one.Name)];
-                string[] deleted = [.. same.SelectMany(one => one.Hosts)];
+                ZabbixAuditEntry[] deleted = [.. same.SelectMany(one => one.Hosts)];
                 var action = deleted.Length > 0
                     ? BringBack(deleted)
                     : $"Link Zabbix template {HostMistake.List(asked.Select(name => name.Text))} again, "
-                        + "if the last transaction that unlinked a template was about it";
+                        + "if this transaction unlinked it";
                 return new HostMistake(same.Key, same.First().Time, asked, action);
             }),
         ];
     }
 
     /// <summary>Describes a known transaction. The audit log need not have it.</summary>
-    /// <exception cref="DrException"><c>HostExists</c>, <c>NothingToRestore</c>.</exception>
+    /// <exception cref="DrException"><c>HostExists</c>, <c>VisibleNameTaken</c>, <c>NothingToRestore</c>.</exception>
     public async Task<HostMistake> ByTransactionAsync(
         uint transaction, IReadOnlyList<HostName> names, CancellationToken cancellation)
     {
@@ -83,25 +87,68 @@ internal sealed class FindHostMistakes(INode primary, PostgresSettings server, Z
             throw HostErrors.NothingToRestore(transaction);
         }
 
+        await RequirePossibleAsync(missing, cancellation).ConfigureAwait(false);
         var what = names.Count == 0 ? "" : $" of {HostMistake.List(names.Select(name => name.Text))}";
         var action = missing.Length > 0 ? BringBack(missing) : $"Undo the deletion or unlinking{what} in Zabbix";
         return new HostMistake(transaction, deletions is [var first, ..] ? first.Time : null, names, action);
     }
 
-    private static string BringBack(IEnumerable<string> hosts) =>
-        $"Bring back Zabbix host {HostMistake.List(hosts)}, with items, triggers and values";
+    private static string BringBack(IEnumerable<ZabbixAuditEntry> hosts) =>
+        $"Bring back Zabbix host {HostMistake.List(hosts.Select(host => host.Name))}, with items, triggers and values";
 
     // A compressed entry has no transaction.
     private static bool IsSameRequest(ZabbixAuditEntry one, ZabbixAuditEntry other) =>
         one.Xid is not null || one.RecordSet == other.RecordSet;
 
-    // Returns the names of those that are not back yet.
-    private string[] RequireFree(Hosts hosts, IEnumerable<ZabbixAuditEntry> deletions)
+    private Task<PgWalTransaction?> FindUnlinkingAsync(
+        string template, DateTimeOffset? since, CancellationToken cancellation)
     {
-        string[] missing = [.. deletions.Where(entry => !hosts.Has(entry)).Select(entry => entry.Name)];
-        return missing.FirstOrDefault(hosts.Names.Contains) is { } taken
+        return wal.FindUnlinkingAsync(since, ChooseAsync, cancellation);
+
+        async Task<PgWalTransaction?> ChooseAsync(List<PgWalTransaction> unlinkings)
+        {
+            var items = await _clues.ItemsAsync(template, cancellation).ConfigureAwait(false);
+            var log = await _log.OfTransactionsAsync(
+                unlinkings.Select(one => one.Xid), unlinkings[0].Time, unlinkings[^1].Time, cancellation)
+                .ConfigureAwait(false);
+            var entries = log.Entries.ToLookup(entry => entry.Xid);
+            return unlinkings.FindLast(one => HostClues.MayHaveUnlinked(items, entries[one.Xid]));
+        }
+    }
+
+    // Returns those that are not back yet.
+    private ZabbixAuditEntry[] RequireFree(Hosts hosts, IEnumerable<ZabbixAuditEntry> deletions)
+    {
+        ZabbixAuditEntry[] missing = [.. deletions.Where(entry => !hosts.Has(entry))];
+        return Array.Find(missing, entry => hosts.Names.Contains(entry.Name)) is { Name: var taken }
             ? throw HostErrors.HostExists(primary, taken, taken)
             : missing;
+    }
+
+    private async Task RequirePossibleAsync(ZabbixAuditEntry[] deletions, CancellationToken cancellation)
+    {
+        var hosts = Array.FindAll(deletions, entry => entry.Resource == ZabbixAuditResource.Host);
+        if (hosts.Length == 0)
+        {
+            return;
+        }
+
+        var taken = await _clues.TakenNamesAsync(hosts.Select(host => host.ResourceId ?? 0), cancellation)
+            .ConfigureAwait(false);
+        if (taken.Count > 0)
+        {
+            throw HostErrors.VisibleNameTaken(primary, HostMistake.List(taken));
+        }
+
+        // The log does not tell which proxy a host had.
+        var proxies = await _clues.DeletedProxiesAsync(hosts.Min(host => host.Time), cancellation)
+            .ConfigureAwait(false);
+        if (proxies.Count > 0)
+        {
+            var warning = $"Proxies or proxy groups that were deleted since: {HostMistake.List(proxies)}. If one "
+                + "monitored these hosts, create it again first, with the same name. Otherwise the restore fails.";
+            messages?.Report(new OperationMessage(IsWarning: true, warning));
+        }
     }
 
     // A superuser who copies a table plans no query, and runs no function of its owner.
@@ -111,8 +158,9 @@ internal sealed class FindHostMistakes(INode primary, PostgresSettings server, Z
         var text = await new PsqlScript("the list of Zabbix's hosts", copy).ReadAsync(primary, server, cancellation)
             .ConfigureAwait(false);
 
-        // Flag 2 marks a host prototype, and status 3 a template.
-        var rows = text.Split('\n').Select(line => line.Split('\t')).Where(row => row is [_, not "2", _, _]).ToList();
+        // Flag 2 marks a host prototype, and status 3 a template. 5 and 6 are the proxies of Zabbix 6.0.
+        var rows = text.Split('\n').Select(line => line.Split('\t'))
+            .Where(row => row is [_, not "2", not ("5" or "6"), _]).ToList();
         return new Hosts(
             rows.ToDictionary(row => long.Parse(row[0], CultureInfo.InvariantCulture), row => row[3]),
             [.. rows.Select(row => row[3])],

@@ -39,6 +39,14 @@ internal static class HostErrors
         "If it is a new one, rename it first. To undo an unlinking of the past 24 hours, name the template, once the "
             + $"WAL is archived. For an earlier one, give -TargetXid: {FindUnlinking} shows it. Nothing was changed.");
 
+    /// <error>Another host has the visible name of a deleted host.</error>
+    public static DrException VisibleNameTaken(INode primary, string names) => DrException.Of(
+        DrErrorKind.Precondition,
+        primary.Name,
+        "Checking the names of the deleted hosts",
+        $"there is a new host with the visible name {names}",
+        "Rename it, and try again. Nothing was changed.");
+
     /// <error>The transaction did not delete or unlink the named host or template.</error>
     public static DrException HostNotInTransaction(
         uint transaction, string host, IReadOnlyList<HostMistake.Loss> losses) => DrException.Of(

@@ -30,6 +30,17 @@ internal sealed record HostMistake(uint Transaction, DateTimeOffset? Time, IRead
         return ([.. wanted.Select(loss => loss.Id)], [.. others.Select(loss => loss.Id)], isEverything);
     }
 
+    /// <summary>The warning for deleted hosts that stay away; null if there are none.</summary>
+    public string? StillDeleted(IEnumerable<Loss> losses, int[] others)
+    {
+        var names = losses.Where(loss => loss.Template is null).IntersectBy(others, loss => loss.Id)
+            .Select(loss => loss.Name).ToList();
+        return names.Count == 0
+            ? null
+            : $"Deleted at the same time, and still missing: {List(names)}. To bring them back: "
+                + $"Restore-ZabbixHost -TargetXid {Transaction}";
+    }
+
     /// <summary>The first names of a list, for a message.</summary>
     public static string List(IEnumerable<string> names)
     {

@@ -40,13 +40,13 @@ internal sealed class HostTransaction(
     public async Task<Result> FillAsync(
         IReadOnlyList<ValueTable> valueTables, IProgress<OperationProgress>? progress, CancellationToken cancellation)
     {
-        var items = await ChooseAsync(cancellation).ConfigureAwait(false);
+        var (items, stillDeleted) = await ChooseAsync(cancellation).ConfigureAwait(false);
         var rows = transaction.RowsRead;
 
         // The values first: the configuration needs locks that Zabbix must not wait for long.
         var answer = await transaction.AskAsync(ValueTables.Script(now), cancellation).ConfigureAwait(false);
         var tables = ValueTables.Parse(answer[^1]).ToDictionary(table => table.Name);
-        var warnings = new List<string>();
+        List<string> warnings = stillDeleted is null ? [] : [stillDeleted];
         foreach (var old in items.Count > 0 ? valueTables : [])
         {
             if (tables.TryGetValue(old.Name, out var table))
@@ -65,8 +65,8 @@ internal sealed class HostTransaction(
         return result with { Values = transaction.RowsRead - rows, Warnings = [.. result.Warnings, .. warnings] };
     }
 
-    // Returns the ids of the items that come back.
-    private async Task<IReadOnlyList<string>> ChooseAsync(CancellationToken cancellation)
+    // Returns the ids of the items that come back, and the warning for the hosts that do not.
+    private async Task<(IReadOnlyList<string> Items, string? Warning)> ChooseAsync(CancellationToken cancellation)
     {
         // The rows have passwords and keys. A server may log each statement, but not what COPY reads.
         var xid = string.Create(CultureInfo.InvariantCulture, $"\\set xid {mistake.Transaction}\n");
@@ -77,12 +77,14 @@ internal sealed class HostTransaction(
             "deleted (id, number, relname, state, needs, content)",
             cancellation).ConfigureAwait(false);
 
-        var losses = await transaction.AskAsync(s_examineDeleted, cancellation).ConfigureAwait(false);
-        var (wanted, others, isEverything) =
-            mistake.Choose([.. losses.Select(line => JsonSerializer.Deserialize<HostMistake.Loss>(line)!)]);
+        var lines = await transaction.AskAsync(s_examineDeleted, cancellation).ConfigureAwait(false);
+        var losses = lines.Select(line => JsonSerializer.Deserialize<HostMistake.Loss>(SafeText.OfJson(line))!)
+            .ToList();
+        var (wanted, others, isEverything) = mistake.Choose(losses);
         var choice = $"SELECT '{{{string.Join(',', wanted)}}}' AS wanted, '{{{string.Join(',', others)}}}' AS others, "
             + $"{isEverything} AS everything \\gset\n";
-        return await transaction.AskAsync(choice + s_chooseRows, cancellation).ConfigureAwait(false);
+        var items = await transaction.AskAsync(choice + s_chooseRows, cancellation).ConfigureAwait(false);
+        return (items, mistake.StillDeleted(losses, others));
     }
 
     private async Task MergeValuesAsync(ValueTable table, IReadOnlyList<string> items, CancellationToken cancellation)

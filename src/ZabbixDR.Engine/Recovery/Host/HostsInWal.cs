@@ -17,12 +17,15 @@ internal sealed class HostsInWal(
         [TimeSpan.FromMinutes(10), TimeSpan.FromHours(2), TimeSpan.FromHours(24)];
 
     /// <summary>
-    /// Finds the last transaction that unlinked a template; null if there is none. Zabbix 6.0 and 7.0 do not log which
+    /// Finds a transaction that unlinked a template; null if there is none. Zabbix 6.0 and 7.0 do not log which
     /// templates a host loses, and the WAL does not have the deleted rows.
     /// </summary>
     /// <param name="since">The earliest time; null for a day ago.</param>
+    /// <param name="choose">Chooses among the unlinkings of a period; null to go on with the period before it.</param>
     /// <param name="cancellation">Ends the search.</param>
-    public async Task<PgWalTransaction?> FindUnlinkingAsync(DateTimeOffset? since, CancellationToken cancellation)
+    public async Task<PgWalTransaction?> FindUnlinkingAsync(
+        DateTimeOffset? since, Func<List<PgWalTransaction>, Task<PgWalTransaction?>> choose,
+        CancellationToken cancellation)
     {
         var now = Clock.Now;
         var before = now;
@@ -30,9 +33,10 @@ internal sealed class HostsInWal(
         {
             var search = new TransactionSearch(since > start ? since.Value : start, before);
             var found = await ReadAsync(search, before == now ? messages : null, cancellation).ConfigureAwait(false);
-            if (found.FindLast(IsUnlinking) is { } last)
+            var unlinkings = found.FindAll(IsUnlinking);
+            if (unlinkings.Count > 0 && await choose(unlinkings).ConfigureAwait(false) is { } chosen)
             {
-                return last;
+                return chosen;
             }
 
             before = search.After;

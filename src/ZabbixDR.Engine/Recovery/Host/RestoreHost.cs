@@ -74,7 +74,7 @@ public sealed class RestoreHost
         var server = deployment.Topology.Postgres!;
         var schema = await FindSchemaAsync(primary, server, cancellation).ConfigureAwait(false);
         var find = new FindHostMistakes(
-            primary, server, schema, new HostsInWal(deployment, schema.Name, progress, messages));
+            primary, server, schema, new HostsInWal(deployment, schema.Name, progress, messages), messages);
         var mistakes = request.Transaction is { } known
             ? [await find.ByTransactionAsync(known, request.Names, cancellation).ConfigureAwait(false)]
             : await find.ByNamesAsync(request.Names, cancellation).ConfigureAwait(false);
@@ -165,7 +165,8 @@ public sealed class RestoreHost
             .ConfigureAwait(false);
         var tables = s_usualTables.Concat(ValueTables.Parse(values).Select(table => table.Name))
             .Select(table => $"{schema.Quoted}.{table}");
-        var functions = await new PsqlScript(Title, OwnerFunctions.Script, ("tables", JsonSerializer.Serialize(tables)))
+        var script = OwnerFunctions.ChunkRefusal + OwnerFunctions.Script;
+        var functions = await new PsqlScript(Title, script, ("tables", JsonSerializer.Serialize(tables)))
             .ReadAsync(primary, server, cancellation).ConfigureAwait(false);
         if (functions.Length > 0)
         {

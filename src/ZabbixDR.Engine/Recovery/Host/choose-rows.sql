@@ -72,6 +72,10 @@ INSERT INTO warnings
 SELECT format('Host group %s was created anew since. The hosts are in the new one.', content->>'name')
 FROM deleted JOIN chosen USING (id) WHERE relname = 'hstgrp' AND id IN (SELECT id FROM twins);
 INSERT INTO warnings
+SELECT DISTINCT format('Proxy or proxy group %s was created anew since. The new one monitors the hosts.',
+    content->>'proxy name')
+FROM missing WHERE content ? 'proxy is new';
+INSERT INTO warnings
 SELECT format('Rows of %s that were not restored: %s. What they belonged to in %s was deleted since.',
     child, count(DISTINCT id), parent)
 FROM orphans JOIN concerned USING (id) JOIN keys USING (key) GROUP BY child, parent ORDER BY child, parent;

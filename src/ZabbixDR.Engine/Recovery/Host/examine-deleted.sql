@@ -101,6 +101,15 @@ UPDATE deleted SET content = content || patch FROM (
     GROUP BY deleted.id
 ) patches WHERE patches.id = deleted.id;
 
+-- So does a proxy or a proxy group. In Zabbix 6.0, a proxy is a host with status 5 or 6.
+SELECT format(
+    'UPDATE deleted SET content = content || jsonb_build_object(%1$L, now.%2$I, ''proxy is new'', TRUE) FROM %3$s now '
+        || 'WHERE relname = ''hosts'' AND %4$s = content->>''proxy name'' '
+        || 'AND content->>%1$L IS NOT NULL AND content->>%1$L NOT IN (SELECT %2$I::text FROM %3$s)',
+    columns[1], targets[1], target::regclass,
+    CASE parent WHEN 'hosts' THEN 'now.status IN (5, 6) AND now.host' ELSE 'now.name' END)
+FROM keys WHERE child = 'hosts' AND columns <@ '{proxyid, proxy_groupid, proxy_hostid}' \gexec
+
 -- Each reference of each row: whether its target is in the database, and which of the rows it is.
 CREATE TEMP TABLE refs ON COMMIT DROP AS
 SELECT id, key, kind, target, value, NULL::int AS referred, FALSE AS is_there

@@ -57,6 +57,16 @@ SELECT 'hstgrp', one.ctid, 'group', to_jsonb(one.*) FROM :"schema".hstgrp one
 WHERE groupid IN (SELECT (content->>'groupid')::bigint FROM found WHERE relname IN ('hosts_groups', 'group_prototype'))
     AND one.ctid NOT IN (SELECT place FROM found WHERE relname = 'hstgrp');
 
+-- So may their proxies. Zabbix 6.0 keeps these in hosts.
+SELECT format(
+    'UPDATE found SET content = content || jsonb_build_object(''proxy name'', proxy.%I) FROM %s proxy '
+        || 'WHERE relname = ''hosts'' AND content->%L = to_jsonb(proxy.%I)', name, relation, own, key)
+FROM (VALUES
+    ('proxyid', 'proxy', 'proxyid', 'name'), ('proxy_groupid', 'proxy_group', 'proxy_groupid', 'name'),
+    ('proxy_hostid', 'hosts', 'hostid', 'host')
+) known (own, parent, key, name), to_regclass(format('%I.%I', :'schema', parent)) relation
+WHERE relation IS NOT NULL \gexec
+
 -- What no foreign key tells: an inherited object needs the link between its host and the host of its original.
 SELECT attname AS rule FROM pg_constraint JOIN pg_attribute ON attrelid = conrelid AND attnum = conkey[1]
 WHERE conrelid = format('%I.host_discovery', :'schema')::regclass

@@ -10,27 +10,35 @@ SELECT format('LOCK TABLE %s IN SHARE ROW EXCLUSIVE MODE', relation) FROM tables
 SELECT DISTINCT format('LOCK TABLE %s IN SHARE ROW EXCLUSIVE MODE', target::regclass) FROM keys \gexec
 
 -- Zabbix keeps names and keys unique, except those of host prototypes (flag 2). Its database does not see to that.
+-- The proxies of Zabbix 6.0 (status 5 and 6) have names of their own.
 CREATE TEMP TABLE back ON COMMIT DROP AS
-SELECT content->>'host' AS host, content->>'name' AS name FROM missing
-WHERE relname = 'hosts' AND (content->>'flags')::int & 2 = 0;
+SELECT content->>'host' AS host, content->>'name' AS name, content->>'status' IN ('5', '6') AS is_proxy
+FROM missing WHERE relname = 'hosts' AND (content->>'flags')::int & 2 = 0;
 SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''%%'', %L; END', problem)) FROM (
     SELECT format('There is a new host with the name %s. Rename it, and try again.', host)
-    FROM back JOIN :"schema".hosts now USING (host) WHERE now.flags & 2 = 0
+    FROM back JOIN :"schema".hosts now USING (host) WHERE now.flags & 2 = 0 AND (now.status IN (5, 6)) = is_proxy
     UNION ALL SELECT format('There is a new host with the visible name %s. Rename it, and try again.', name)
-    FROM back JOIN :"schema".hosts now USING (name) WHERE now.flags & 2 = 0
+    FROM back JOIN :"schema".hosts now USING (name) WHERE now.flags & 2 = 0 AND NOT is_proxy
+    UNION ALL SELECT format(
+        'Host %s needs the %s %s, which was deleted since. Create one with this name, and try again.',
+        content->>'host', CASE parent WHEN 'proxy_group' THEN 'proxy group' ELSE 'proxy' END, content->>'proxy name')
+    FROM missing JOIN refs USING (id) JOIN keys USING (key)
+    WHERE child = 'hosts' AND columns[1] ~ '^proxy' AND NOT refs.is_there AND referred IS NULL
     UNION ALL SELECT format(
         'Host %s has another item with the key %s now. Delete it, or unlink and clear its template, and try again.',
         hosts.host, now.key_)
     FROM (SELECT (content->>'hostid')::bigint, content->>'key_' FROM missing WHERE relname = 'items') old (hostid, key_)
         JOIN :"schema".items now USING (hostid, key_) JOIN :"schema".hosts USING (hostid)
-    UNION ALL SELECT format(
-        'Item %s of host %s comes from another template now. Unlink that template, and try again.',
-        now.key_, hosts.host)
+
+    -- Zabbix gives an id out again if its table "ids" was emptied.
+    UNION ALL SELECT format(CASE WHEN now.hostid = old.owner
+        THEN 'Item %s of host %s comes from another template now. Unlink that template, and try again.'
+        ELSE 'Item %s of host %s has got the id of a deleted item. Delete it, and try again.' END, now.key_, hosts.host)
     FROM (
-        SELECT (content->>'itemid')::bigint, (content->>'templateid')::bigint FROM deleted JOIN chosen USING (id)
-        WHERE relname = 'items' AND is_there
-    ) old (itemid, templateid) JOIN :"schema".items now USING (itemid) JOIN :"schema".hosts USING (hostid)
-    WHERE now.templateid <> old.templateid
+        SELECT (content->>'itemid')::bigint, (content->>'templateid')::bigint, (content->>'hostid')::bigint
+        FROM deleted JOIN chosen USING (id) WHERE relname = 'items' AND is_there
+    ) old (itemid, templateid, owner) JOIN :"schema".items now USING (itemid) JOIN :"schema".hosts USING (hostid)
+    WHERE now.templateid <> old.templateid OR now.hostid <> old.owner
 ) refused (problem) LIMIT 1 \gexec
 
 -- The operation is that of Zabbix's change log: 1 for a new row, 2 for a changed one. Parents come first.

@@ -21,7 +21,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// them back with their old ids in one transaction, and adds the values and trends that Zabbix has deleted since.
 /// Values whose partition or chunk was dropped since are left out. At the end, the copy is removed.</para>
 /// <para>The audit log does not say when a template was unlinked. If you name a template that exists, the command
-/// takes the last transaction of the past 24 hours that unlinked any template. For an earlier one, pipe it in.</para>
+/// takes the last unlinking of the past 24 hours that changed or deleted items with the names of the template's items.
+/// Zabbix 6.0 does not log these, so there it is the last unlinking of any template. For another, pipe it in.</para>
 /// <para>The host fits into the Zabbix of today. Users may see it by the permissions that they have now. Its groups
 /// come back if they were deleted too, without permissions. What belonged to something that was deleted since, such as
 /// a dashboard or a maintenance, is left out. Items that their template no longer has belong to the host itself. A
@@ -31,7 +32,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// removes the open problems of a deleted host. Those that still exist are reported again. While Zabbix's housekeeper
 /// deletes values, the command waits.</para>
 /// <para>Nothing is changed if the host cannot be restored correctly: if its name or the key of an item is taken, or if
-/// something that it needs, such as its proxy, was deleted too. The error names it.</para>
+/// something that it needs, such as its proxy, was deleted too. The error names it. A new proxy with the same name
+/// takes the place of the old one. Only the copy shows a taken key and the host's proxy.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-ZabbixHost db01</code>

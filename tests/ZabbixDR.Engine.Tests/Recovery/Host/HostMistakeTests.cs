@@ -42,6 +42,40 @@ public sealed class HostMistakeTests
     public void A_name_with_nothing_to_restore_is_refused(string name, string id) =>
         Assert.Equal(id, Assert.Throws<DrException>(() => Choose(name, s_unlinking)).Id);
 
+    [Fact]
+    public void Deleted_hosts_that_stay_away_are_named_and_links_are_not()
+    {
+        var mistake = new HostMistake(7, null, [], "");
+
+        Assert.Equal(
+            "Deleted at the same time, and still missing: web01. To bring them back: Restore-ZabbixHost -TargetXid 7",
+            mistake.StillDeleted(s_deletion, [1]));
+        Assert.Null(mistake.StillDeleted(s_unlinking, [2]));
+    }
+
+    [Theory]
+    [InlineData(ZabbixAuditAction.Update, "ping queue", true)]
+    [InlineData(ZabbixAuditAction.Delete, "ping queue size other", true)]
+    [InlineData(ZabbixAuditAction.Delete, "ping other", false)]
+    [InlineData(ZabbixAuditAction.Add, "other", true)]
+    [InlineData(ZabbixAuditAction.Delete, "", true)]
+    public void An_unlinking_that_logged_other_items_was_of_another_template(
+        ZabbixAuditAction action, string logged, bool mayBe)
+    {
+        var entries = logged.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(name => new ZabbixAuditEntry
+        {
+            Time = default,
+            User = "Admin",
+            Address = "",
+            Action = action,
+            Resource = ZabbixAuditResource.Item,
+            Name = name,
+            RecordSet = "",
+        });
+
+        Assert.Equal(mayBe, HostClues.MayHaveUnlinked(["ping", "queue", "size"], entries));
+    }
+
     private static string Choose(string names, HostMistake.Loss[] losses)
     {
         var asked = names.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(name => new HostName(name));

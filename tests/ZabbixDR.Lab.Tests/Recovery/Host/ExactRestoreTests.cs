@@ -66,6 +66,8 @@ public sealed class ExactRestoreTests(LabFixture fixture) : IAsyncLifetime
                 "Triggers that also need a host that is still deleted: 1. They come back with it.",
                 .. tables.Select(table => $"Values of {table} that were left out: 1, from 1970-01-01 00:00:01+00 to "
                     + "1970-01-01 00:00:01+00. Their partition or chunk was dropped since."),
+                "Deleted at the same time, and still missing: mail-1, mail-3. To bring them back: "
+                    + $"Restore-ZabbixHost -TargetXid {one.As<ZabbixHostRestore>()[0].Transaction}",
             ],
             one.Warnings);
 
@@ -101,6 +103,10 @@ public sealed class ExactRestoreTests(LabFixture fixture) : IAsyncLifetime
     public async Task An_unlinked_template_is_linked_again_by_its_name(string parameter)
     {
         await UnlinkAsync(parameter);
+        if (!await _frontend.IsZabbix6Async())
+        {
+            await UnlinkAnotherAsync();
+        }
 
         await RequireUndoneAsync(parameter == "templateids" ? [] : ["mail-box-a"]);
     }
@@ -112,7 +118,7 @@ public sealed class ExactRestoreTests(LabFixture fixture) : IAsyncLifetime
         const string Piped =
             """
             param($h)
-            @(Find-PgRecoveryTarget -After ([DateTimeOffset]::Now.AddMinutes(-5)) -Table hosts_templates)[-1] |
+            @(Find-PgRecoveryTarget -After 5m -Table hosts_templates)[-1] |
                 Restore-ZabbixHost $h -Confirm:$false
             """;
         await UnlinkAsync("templateids_clear");
@@ -147,6 +153,17 @@ public sealed class ExactRestoreTests(LabFixture fixture) : IAsyncLifetime
         "host.massremove",
         $$"""{"hostids":[{{string.Join(',', _mail.Hosts)}}],"{{parameter}}":[{{_mail.Template}}]}""");
 
+    private async Task UnlinkAnotherAsync()
+    {
+        var template = await _frontend.CreateAsync("template", """{"host":"Other","groups":[{"groupid":"1"}]}""");
+        await _frontend.CreateTrapperItemAsync(template, "other");
+        var host = await _frontend.CreateAsync(
+            "host", $$"""{"host":"other-1","groups":[{"groupid":"2"}],"templates":[{"templateid":"{{template}}"}]}""");
+        await _frontend.AskAsync("host.update", $$"""{"hostid":"{{host}}","templates":[]}""");
+        await _frontend.DeleteAsync("host", host);
+        await _frontend.DeleteAsync("template", template);
+    }
+
     private async Task RequireUndoneAsync(string[] back)
     {
         await _pgBackRest.ArchiveWalAsync(_leader);
@@ -156,7 +173,7 @@ public sealed class ExactRestoreTests(LabFixture fixture) : IAsyncLifetime
         var restored = Assert.Single(run.As<ZabbixHostRestore>());
         Assert.Equal(back, restored.Hosts);
         Assert.Equal(["mail-1", "mail-2", "mail-3"], restored.Relinked);
-        Assert.DoesNotContain(run.Warnings, warning => !warning.Contains("archive", StringComparison.Ordinal));
+        Assert.DoesNotContain(run.Warnings, warning => !warning.Contains("WAL", StringComparison.Ordinal));
         Assert.Equal(_before, await _mail.DescribeAsync());
         await _mail.RequireInheritanceAsync();
     }

@@ -342,6 +342,80 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         Assert.StartsWith("HostTablesRunFunctions,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
     }
 
+    [Fact]
+    [Trait("Category", "Campaign")]
+    [Trait(TestRun.GenerationTrait, "reference")]
+    public async Task So_is_a_function_that_sizes_the_chunks_of_a_hypertable()
+    {
+        await _frontend.DeleteAsync("host", await _frontend.CreateHostsAsync("db01"));
+        await QueryAsync(
+            """
+            SET ROLE zabbix;
+            CREATE FUNCTION own_size(int, bigint, bigint) RETURNS bigint LANGUAGE sql AS 'SELECT 86400::bigint';
+            CREATE TABLE history_own (itemid bigint, clock int NOT NULL);
+            SELECT create_hypertable(
+                'history_own', 'clock', chunk_time_interval => 86400, chunk_sizing_func => 'own_size')
+            """);
+
+        var run = fixture.Session.Run("Restore-ZabbixHost db01 -WhatIf");
+
+        await QueryAsync("DROP TABLE history_own; DROP FUNCTION own_size");
+        Assert.Contains(
+            "own_size of hypertable history_own", run.SingleError.Exception.Message, StringComparison.Ordinal);
+    }
+
+    // The host that monitors a proxy usually has the proxy's name. Zabbix 6.0 keeps both in one table.
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task A_host_waits_for_its_visible_name_and_for_a_new_proxy_with_the_name_of_its_old_one()
+    {
+        var (newProxy, column) = _isZabbix6
+            ? ("""{"host":"edge","status":5}""", "proxy_hostid")
+            : ("""{"name":"edge","operating_mode":0}""", "proxyid");
+        var proxy = await _frontend.CreateAsync("proxy", newProxy);
+        var monitored = (_isZabbix6 ? "" : "\"monitored_by\":1,") + $"\"{column}\":\"{proxy}\"";
+        var host = await _frontend.CreateAsync(
+            "host", $$"""{"host":"edge","groups":[{"groupid":"2"}],{{monitored}} }""");
+        await _frontend.AskAsync("host.update", $$"""{"hostid":"{{host}}","name":"Vienna's edge"}""");
+        await _frontend.DeleteAsync("host", host);
+        await _frontend.DeleteAsync("proxy", proxy);
+        var other = await _frontend.CreateAsync(
+            "host", """{"host":"other-edge","name":"Vienna's edge","groups":[{"groupid":"2"}]}""");
+        await _pgBackRest.ArchiveWalAsync(_leader);
+
+        var taken = fixture.Session.Run("Restore-ZabbixHost edge -WhatIf");
+        await _frontend.DeleteAsync("host", other);
+        var alone = fixture.Session.Run(Restore, "edge");
+        proxy = await _frontend.CreateAsync("proxy", newProxy);
+        var restored = fixture.Session.Run(Restore, "edge").Require();
+
+        Assert.Equal(proxy, await QueryAsync($"SELECT {column} FROM hosts WHERE hostid = {host}"));
+        await _frontend.DeleteAsync("host", host);
+        await _frontend.DeleteAsync("proxy", proxy);
+        Assert.StartsWith("VisibleNameTaken,", taken.SingleError.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.Contains("deleted since: edge.", Assert.Single(alone.Warnings), StringComparison.Ordinal);
+        Assert.Contains("needs the proxy edge,", alone.SingleError.Exception.Message, StringComparison.Ordinal);
+        Assert.Contains("edge was created anew", Assert.Single(restored.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task A_host_is_refused_while_another_has_the_id_of_its_item()
+    {
+        var hosts = await _frontend.CreateHostsAsync("ids-old", "ids-new");
+        var item = await _frontend.CreateTrapperItemAsync(hosts[0], "old");
+        await _frontend.DeleteAsync("host", hosts[0]);
+        await QueryAsync($"UPDATE ids SET nextid = {item} - 1 WHERE table_name = 'items'");
+        await _frontend.CreateTrapperItemAsync(hosts[1], "new");
+        await _pgBackRest.ArchiveWalAsync(_leader);
+
+        var run = fixture.Session.Run(Restore, "ids-old");
+
+        await _frontend.DeleteAsync("host", hosts[1]);
+        Assert.Contains(
+            "Item new of host ids-new has got the id", run.SingleError.Exception.Message, StringComparison.Ordinal);
+    }
+
     private Task<string> CreateUserAsync(string name, string group) => _frontend.CreateAsync(
         "user",
         $$"""

@@ -1,0 +1,40 @@
+using System.Text;
+using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+
+namespace ZabbixDR.Engine.Zabbix;
+
+/// <summary>
+/// Queries Zabbix's tables with the privileges of their owner, in a transaction that is rolled back. Every member
+/// throws the errors of <see cref="INode"/>.
+/// </summary>
+/// <param name="primary">The node of the primary. A standby cannot create the function that drops privileges.</param>
+/// <param name="server">The connection settings.</param>
+/// <param name="schema">Zabbix's schema.</param>
+internal sealed class OwnerQuery(INode primary, PostgresSettings server, ZabbixSchema schema)
+{
+    private static readonly string s_script = EmbeddedText.Read("query-as-owner.sql");
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
+
+    /// <summary>A text, quoted for SQL.</summary>
+    public static string Literal(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
+
+    /// <summary>Runs a query, and returns its lines.</summary>
+    /// <param name="title">Its purpose, for messages.</param>
+    /// <param name="preparation">A script that sets psql's variables <c>query</c> and <c>owner</c>.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    public async Task<IReadOnlyList<string>> RunAsync(string title, string preparation, CancellationToken cancellation)
+    {
+        // Through standard input: a list of ids can be too long for an argument.
+        using var script = new MemoryStream(Encoding.UTF8.GetBytes(schema.SetVariable + preparation + s_script));
+        var psql = new ObservingCommand("psql", Psql.Arguments(server, server.Database))
+        {
+            User = server.User,
+            Input = script,
+            TimeLimit = s_limit,
+            Title = title,
+        };
+        return [.. (await primary.RunAsync(psql, cancellation).ConfigureAwait(false)).Lines];
+    }
+}
