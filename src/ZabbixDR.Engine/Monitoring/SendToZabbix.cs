@@ -56,7 +56,7 @@ internal sealed class SendToZabbix
         TimeSpan timeLimit, IProgress<OperationProgress>? progress, CancellationToken cancellation)
     {
         List<SenderValue> all = [.. _discovery, .. _values];
-        var refused = await _sender.SendAsync(_host, all, cancellation).ConfigureAwait(false);
+        var refused = await SendFirstAsync(all, timeLimit, progress, cancellation).ConfigureAwait(false);
         if (refused == all.Count && await LacksHostAsync(cancellation).ConfigureAwait(false))
         {
             throw MonitoringNotInstalled();
@@ -82,6 +82,33 @@ internal sealed class SendToZabbix
     /// <exception cref="DrException"><c>ZabbixServersSilent</c>.</exception>
     public Task SendAsync(SenderValue value, CancellationToken cancellation) =>
         _sender.SendAsync(_host, [value], cancellation);
+
+    // A pre-shared key is in the cache too. Until then, the handshake fails.
+    private async Task<int> SendFirstAsync(
+        List<SenderValue> all,
+        TimeSpan timeLimit,
+        IProgress<OperationProgress>? progress,
+        CancellationToken cancellation)
+    {
+        var clock = ElapsedTimer.StartNew();
+        for (var isFirst = true; ; isFirst = false)
+        {
+            try
+            {
+                return await _sender.SendAsync(_host, all, cancellation).ConfigureAwait(false);
+            }
+            catch (DrException) when (_sender.WasKeyRefused && clock.Elapsed < timeLimit)
+            {
+                if (isFirst && await LacksHostAsync(cancellation).ConfigureAwait(false))
+                {
+                    throw MonitoringNotInstalled();
+                }
+            }
+
+            progress?.Report(new OperationProgress("Waiting until Zabbix has loaded the key of Install-DrMonitoring"));
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
+        }
+    }
 
     // The server answers alike for a host that does not exist, and for one that it has not loaded yet.
     private async Task<bool> LacksHostAsync(CancellationToken cancellation)

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Org.BouncyCastle.Tls;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Streams;
 
@@ -17,11 +18,15 @@ internal sealed class ZabbixSender(IReadOnlyList<INode> servers, ZabbixReceiverS
     /// <summary>The server that answered last; null before the first answer.</summary>
     public INode? Active { get; private set; }
 
+    /// <summary>Whether a server refused the pre-shared key at the last attempt.</summary>
+    public bool WasKeyRefused { get; private set; }
+
     /// <summary>Sends values of a host, and returns how many the server refused.</summary>
     /// <exception cref="DrException"><c>ZabbixServersSilent</c>.</exception>
     public async Task<int> SendAsync(string host, IReadOnlyList<SenderValue> values, CancellationToken cancellation)
     {
         var reasons = new List<string>();
+        WasKeyRefused = false;
         foreach (var server in servers.OrderBy(server => server != Active))
         {
             using var limit = Clock.Limit(s_timeLimit, cancellation);
@@ -35,6 +40,7 @@ internal sealed class ZabbixSender(IReadOnlyList<INode> servers, ZabbixReceiverS
                 or DrException or OperationCanceledException or ObjectDisposedException)
             {
                 cancellation.ThrowIfCancellationRequested();
+                WasKeyRefused |= error is TlsException && !limit.IsCancellationRequested;
                 var reason = limit.IsCancellationRequested
                     ? $"no answer within {Ages.Text(s_timeLimit)}"
                     : ReasonOf(error);

@@ -52,9 +52,10 @@ public sealed class MonitoringTests(LabFixture fixture) : IAsyncLifetime
         var withKey = _host.Topology("zabbix: { pskIdentity: zabbixdr, psk: file:monitoring/psk, via: direct }");
         Assert.False(_host.Install(withKey).IsNew);
         Assert.Single(await _host.ProblemsAsync("backup.age"));
-        await UntilAsync(topology, "MetricsRefused");
 
+        // It waits until the server has loaded the key.
         Assert.Null((await SendAsync(withKey, NewBackup)).Verdict);
+        await UntilAsync(topology, "MetricsRefused");
         await _host.ClosesAsync("backup.age");
         Assert.Equal("NotReady", (await _host.ValuesAsync())["zabbixdr.verdict"]);
         Assert.NotEmpty(await _host.ProblemsAsync("schedule.verify"));
