@@ -229,7 +229,8 @@ zabbix_export:
                       value: { host: ZabbixDR, key: zabbixdr.verdict }
                     - { type: INTEGER, name: show, value: '2' }
                     - { type: INTEGER, name: show, value: '3' }
-                    - { type: INTEGER, name: value_size, value: '25' }
+                    - { type: INTEGER, name: value_size, value: '40' }
+                    - { type: INTEGER, name: time_size, value: '18' }
                 - type: ITEM
                   name: Backup age
                   x: '0'
@@ -243,6 +244,8 @@ zabbix_export:
                     - { type: INTEGER, name: show, value: '2' }
                     - { type: INTEGER, name: show, value: '3' }
                     - { type: INTEGER, name: value_size, value: '25' }
+                    - { type: INTEGER, name: time_size, value: '8' }
+                    - { type: INTEGER, name: time_v_pos, value: '2' }
                 - type: ITEM
                   name: Recovery window
                   x: '8'
@@ -256,8 +259,10 @@ zabbix_export:
                     - { type: INTEGER, name: show, value: '2' }
                     - { type: INTEGER, name: show, value: '3' }
                     - { type: INTEGER, name: value_size, value: '25' }
+                    - { type: INTEGER, name: time_size, value: '8' }
+                    - { type: INTEGER, name: time_v_pos, value: '2' }
                 - type: ITEM
-                  name: Last verified restore
+                  name: Time since the last verified restore
                   x: '16'
                   'y': '2'
                   width: '8'
@@ -269,6 +274,8 @@ zabbix_export:
                     - { type: INTEGER, name: show, value: '2' }
                     - { type: INTEGER, name: show, value: '3' }
                     - { type: INTEGER, name: value_size, value: '25' }
+                    - { type: INTEGER, name: time_size, value: '8' }
+                    - { type: INTEGER, name: time_v_pos, value: '2' }
                 - type: GRAPH_CLASSIC
                   name: Backup age
                   x: '0'
@@ -292,7 +299,7 @@ zabbix_export:
                       value: { host: ZabbixDR, key: zabbixdr.window }
                     - { type: INTEGER, name: source_type, value: '1' }
                 - type: GRAPH_CLASSIC
-                  name: Last verified restore
+                  name: Time since the last verified restore
                   x: '16'
                   'y': '5'
                   width: '8'
