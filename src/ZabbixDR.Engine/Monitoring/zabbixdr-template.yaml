@@ -244,6 +244,7 @@ zabbix_export:
                     - { type: INTEGER, name: show, value: '2' }
                     - { type: INTEGER, name: show, value: '3' }
                     - { type: INTEGER, name: value_size, value: '25' }
+                    - { type: INTEGER, name: decimal_places, value: '0' }
                     - { type: INTEGER, name: time_size, value: '8' }
                     - { type: INTEGER, name: time_v_pos, value: '2' }
                 - type: ITEM
@@ -259,6 +260,7 @@ zabbix_export:
                     - { type: INTEGER, name: show, value: '2' }
                     - { type: INTEGER, name: show, value: '3' }
                     - { type: INTEGER, name: value_size, value: '25' }
+                    - { type: INTEGER, name: decimal_places, value: '0' }
                     - { type: INTEGER, name: time_size, value: '8' }
                     - { type: INTEGER, name: time_v_pos, value: '2' }
                 - type: ITEM
@@ -274,6 +276,7 @@ zabbix_export:
                     - { type: INTEGER, name: show, value: '2' }
                     - { type: INTEGER, name: show, value: '3' }
                     - { type: INTEGER, name: value_size, value: '25' }
+                    - { type: INTEGER, name: decimal_places, value: '0' }
                     - { type: INTEGER, name: time_size, value: '8' }
                     - { type: INTEGER, name: time_v_pos, value: '2' }
                 - type: GRAPH_CLASSIC
