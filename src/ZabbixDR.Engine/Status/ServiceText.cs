@@ -9,7 +9,7 @@ internal static class ServiceText
     public static string Of(DeploymentState state, EtcdReading member) => member.Endpoint switch
     {
         { State: EtcdEndpointState.Unreachable } => "etcd does not answer",
-        { State: EtcdEndpointState.Refused } => "etcd refuses our login",
+        { State: EtcdEndpointState.Refused } => "access to etcd is denied",
         _ when state.Etcd.Rivals.Contains(member) => "member of a second cluster",
         _ when state.Etcd.LeftOut.Contains(member) => "not a member any more",
         { Alarms: [var alarm, ..] } => $"etcd has raised the alarm {alarm}",

@@ -141,9 +141,7 @@ internal sealed class TopologyBuilder
                 : section?.Text("sshConfigFile"),
             BecomeMethod = section?.Choice<BecomeMethod>("becomeMethod") ?? BecomeMethod.Sudo,
             BecomePassword = section is null ? null : Secret(section, "becomePassword"),
-            ConnectTimeout = section?.Integer("connectTimeout", 1, 600) is { } seconds
-                ? TimeSpan.FromSeconds(seconds)
-                : null,
+            ConnectTimeout = section?.Seconds("connectTimeout", 600),
         };
         section?.RejectOthers();
         return access;
@@ -263,7 +261,7 @@ internal sealed class TopologyBuilder
             ServerConfigFile = section.NodePath("serverConfigFile"),
             ApiToken = Secret(section, "apiToken"),
             Domain = section.Text("domain"),
-            DnsTtl = section.Integer("dnsTtl", 1, int.MaxValue) is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
+            DnsTtl = section.Seconds("dnsTtl", int.MaxValue),
             TlsCertificate = Absolute(tls?.Text("certificate")),
             TlsKey = Absolute(tls?.Text("key")),
             TlsCa = Absolute(tls?.Text("ca")),

@@ -164,6 +164,15 @@ internal sealed partial class YamlSection
             Child(key)!, key, $"a duration, such as {DurationText.Examples}, or a number of seconds ({why})");
     }
 
+    /// <summary>Reads a duration of whole seconds, from one to <paramref name="most"/>.</summary>
+    public TimeSpan? Seconds(string key, int most) => Duration(key) switch
+    {
+        null => null,
+        { TotalSeconds: var seconds } duration when seconds >= 1 && seconds <= most && double.IsInteger(seconds) =>
+            duration,
+        _ => Wrong<TimeSpan?>(Child(key)!, key, $"a duration of 1 to {most} whole seconds"),
+    };
+
     /// <summary>
     /// Reads a time of systemd.time(7), or <see cref="Never"/>. The host that gets the time checks the rest of it.
     /// </summary>

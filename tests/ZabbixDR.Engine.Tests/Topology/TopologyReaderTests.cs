@@ -671,6 +671,14 @@ public sealed class TopologyReaderTests
         Assert.Equal(value, topology.PgBackRest!.Repository.Bundle);
     }
 
+    [Theory]
+    [InlineData("0")]
+    [InlineData("1500ms")]
+    [InlineData("11m")]
+    public void A_connect_timeout_has_whole_seconds_and_limits(string text) => Assert.Contains(
+        Read($"version: 1\naccess: {{ connectTimeout: {text} }}").Diagnostics,
+        found => found.Message.Contains("1 to 600 whole seconds", StringComparison.Ordinal));
+
     // The text is a megabyte at most. Work that grew with its square or worse would allocate far more than this.
     private static TopologyReadResult ReadCheaply(string text)
     {

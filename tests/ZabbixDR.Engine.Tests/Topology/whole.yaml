@@ -1,7 +1,7 @@
 # A topology with every key.
 version: 1
 name: zabbix-prod
-access:    { user: zabbixdr, identityFile: ~/.ssh/id_ed25519, identityPassphrase: env:SSH_PASSPHRASE, knownHostsFile: hosts, sshConfigFile: ssh_config, becomeMethod: sudo, becomePassword: env:SUDO_PASSWORD, connectTimeout: 7 }
+access:    { user: zabbixdr, identityFile: ~/.ssh/id_ed25519, identityPassphrase: env:SSH_PASSPHRASE, knownHostsFile: hosts, sshConfigFile: ssh_config, becomeMethod: sudo, becomePassword: env:SUDO_PASSWORD, connectTimeout: 7s }
 sites:     { A: { frontend: https://10.1.0.100, database: { address: 10.1.0.200, port: 6433 } }, B: { frontend: https://10.2.0.100 }, C: {} }
 nodes:
   pg-siteA:         { site: A, address: 10.1.0.11, roles: [postgres] }
@@ -37,7 +37,7 @@ pgbackrest:
   spoolPath: /var/spool/pgbackrest
   logLevelConsole: info
   logLevelFile: detail
-zabbix:    { serverUnit: zabbix-server.service, serverConfigFile: /etc/zabbix/zabbix_server.conf, apiToken: vault:zabbix-api, domain: example.org, dnsTtl: 60, tls: { certificate: /etc/ssl/zabbix.pem, key: /etc/ssl/zabbix.key, ca: /etc/ssl/ca.pem } }
+zabbix:    { serverUnit: zabbix-server.service, serverConfigFile: /etc/zabbix/zabbix_server.conf, apiToken: vault:zabbix-api, domain: example.org, dnsTtl: 1m, tls: { certificate: /etc/ssl/zabbix.pem, key: /etc/ssl/zabbix.key, ca: /etc/ssl/ca.pem } }
 configuration: { directory: /var/backups/zabbix-config, keepDays: 31, key: file:configuration.key, copies: [etcd-1, backup-1], nodeDirectory: /srv/zabbix-config, include: [/etc/keepalived, "zabbix-node-siteA:/etc/haproxy", "frontend:/etc/ssl/zabbix*", "localhost:/etc/zabbixdr"], exclude: [/etc/zabbix/web] }
 schedule:  { full-backup: "Sun *-*-1..7 22:00", diff-backup: "Mon..Sat 22:00", verify: "Sun 08:00", etcd-snapshot: "02:15", configuration: "03:15", restore-drill: never, readiness: "*:0/15" }
 hooks:     { fence: /usr/local/sbin/fence, dnsUpdate: /usr/local/sbin/dns, notify: /usr/local/sbin/tell }

@@ -1,3 +1,5 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace ZabbixDR.Engine.Patroni.Config;
@@ -9,6 +11,9 @@ namespace ZabbixDR.Engine.Patroni.Config;
 internal sealed class PatroniPatch
 {
     private const string Nothing = "(not set)";
+    private static readonly JsonSerializerOptions s_readable =
+        new(JsonSerializerOptions.Default) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
     private readonly List<PgSettingChange> _changes = [];
 
     private PatroniPatch(JsonObject current, JsonObject desired)
@@ -94,6 +99,6 @@ internal sealed class PatroniPatch
     {
         null => null,
         JsonValue single => ShownValue.Of(key, single.ToString()),
-        _ => ShownValue.Of(key, value.ToJsonString()),
+        _ => ShownValue.Of(key, value.ToJsonString(s_readable)),
     };
 }

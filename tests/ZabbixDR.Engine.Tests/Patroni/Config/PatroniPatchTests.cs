@@ -57,5 +57,14 @@ public sealed class PatroniPatchTests
         PatroniRules.Require(
             Read("""{"ttl":20,"loop_wait":15,"failsafe_mode":true}"""), Read("""{"failsafe_mode":true}"""));
 
+    [Fact]
+    public void A_new_mapping_is_shown_with_its_quotes_and_without_its_secret()
+    {
+        var patch = PatroniPatch.Between(Read("{}"), Read("""{"new":{"command":"get '%p' password='a b'"}}"""));
+
+        Assert.EndsWith(
+            """{"command":"get '%p' password=***"}""", Assert.Single(patch.Lines), StringComparison.Ordinal);
+    }
+
     private static JsonObject Read(string text) => (JsonObject)JsonNode.Parse(text)!;
 }
