@@ -172,11 +172,10 @@ internal static partial class PgBackRestErrors
     /// <error>The backup is complete, but the database has pages with wrong checksums.</error>
     public static DrException BackupHasPageErrors(string node, string label, IReadOnlyList<string> files)
     {
-        var named = files.Count > 0 ? string.Join(", ", files.Take(10)) : "the database's files";
-        var more = files.Count > 10 ? $" and {files.Count - 10} more" : "";
+        var named = files.Count > 0 ? NameList.Of(files, most: 10) : "the database's files";
         return DrException.Of(
             DrErrorKind.InvalidData, node, $"Taking the backup {label}",
-            $"the backup is complete, but page checksums are wrong in {named}{more}",
+            $"the backup is complete, but page checksums are wrong in {named}",
             "The database itself is damaged there, and so is the backup. Nothing was expired: "
                 + "older sets without page errors are still there, and recoveries start from them. "
                 + "Check the storage, and repair those relations.");

@@ -17,7 +17,7 @@ internal static class MonitorRole
             DO $$ BEGIN CREATE ROLE "{role}" LOGIN; EXCEPTION WHEN duplicate_object THEN NULL; END $$;
             ALTER ROLE "{role}" CONNECTION LIMIT 10; -- so that Zabbix always has one left
             GRANT pg_monitor TO "{role}";
-            \connect "{database.Replace("\"", "\"\"", StringComparison.Ordinal)}"
+            \connect {SqlText.Identifier(database)}
             -- Of Zabbix's settings one alone: the session key is among the others. Since Zabbix 7.4 they are rows of
             -- one table, and none is given. Before 7.0, the proxies are in the table of all hosts, and none is given.
             SET search_path = pg_catalog;

@@ -239,12 +239,7 @@ internal sealed partial class YamlSection
     }
 
     /// <summary>Joins names. If there are too many, only their number is given for the rest.</summary>
-    public static string Listed(IEnumerable<string> names)
-    {
-        var all = names.ToList();
-        var rest = all.Count > ShownNames ? $" and {all.Count - ShownNames} more" : "";
-        return string.Join(", ", all.Take(ShownNames).Select(Shortened)) + rest;
-    }
+    public static string Listed(IEnumerable<string> names) => NameList.Of(names.Select(Shortened), ShownNames);
 
     private static string Choices<T>()
         where T : struct, Enum => string.Join(", ", Enum.GetNames<T>().Select(Dashed));

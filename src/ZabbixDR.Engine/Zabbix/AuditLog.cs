@@ -40,7 +40,7 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
     public async Task<IReadOnlyList<ZabbixAuditEntry>> OfDeletionsAsync(
         IEnumerable<string> prefixes, CancellationToken cancellation)
     {
-        var names = prefixes.Select(OwnerQuery.Literal)
+        var names = prefixes.Select(SqlText.Literal)
             .Select(text => $"starts_with(lower(resourcename), lower({text}))");
         var condition = $"{Deletions} AND ({string.Join(" OR ", names)})";
         return (await ReadAsync(condition, "NULL", cancellation).ConfigureAwait(false)).Entries;
@@ -56,8 +56,8 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
 
     private async Task<AuditEntries> ReadAsync(string condition, string transactions, CancellationToken cancellation)
     {
-        var variables = $"SELECT {OwnerQuery.Literal(condition)} AS condition, "
-            + $"{OwnerQuery.Literal(transactions)} AS transactions \\gset\n";
+        var variables = $"SELECT {SqlText.Literal(condition)} AS condition, "
+            + $"{SqlText.Literal(transactions)} AS transactions \\gset\n";
         var lines = await new OwnerQuery(primary, server, schema)
             .RunAsync("the search in Zabbix's audit log", variables + s_script, cancellation).ConfigureAwait(false);
         var entries = lines.Where(line => line.StartsWith('{'))

@@ -17,9 +17,6 @@ internal sealed class OwnerQuery(INode primary, PostgresSettings server, ZabbixS
     private static readonly string s_script = EmbeddedText.Read("query-as-owner.sql");
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
 
-    /// <summary>A text, quoted for SQL.</summary>
-    public static string Literal(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
-
     /// <summary>Runs a query, and returns its lines.</summary>
     /// <param name="title">Its purpose, for messages.</param>
     /// <param name="preparation">A script that sets psql's variables <c>query</c> and <c>owner</c>.</param>

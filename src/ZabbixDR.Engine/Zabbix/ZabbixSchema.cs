@@ -23,7 +23,7 @@ internal sealed record ZabbixSchema(uint Oid, string Name, bool HasReports, stri
     public static string Query { get; } = EmbeddedText.ReadAsLine("find-schemas.sql");
 
     /// <summary>The name, quoted for SQL.</summary>
-    public string Quoted => $"\"{Name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+    public string Quoted => SqlText.Identifier(Name);
 
     /// <summary>The line of a script that sets psql's variable <c>schema</c> to the name.</summary>
     public string SetVariable => $"SELECT nspname AS schema FROM pg_namespace WHERE oid = {Oid} \\gset\n";

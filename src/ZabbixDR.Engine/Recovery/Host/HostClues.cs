@@ -33,7 +33,7 @@ internal sealed class HostClues(INode primary, PostgresSettings server, ZabbixSc
     public Task<IReadOnlyList<string>> ItemsAsync(string template, CancellationToken cancellation) => ReadAsync(
         $"""
         SELECT items.name FROM {schema.Quoted}.items JOIN {schema.Quoted}.hosts USING (hostid)
-        WHERE host = {OwnerQuery.Literal(template)} AND hosts.status = 3 AND items.flags = 0 AND items.type <> 9
+        WHERE host = {SqlText.Literal(template)} AND hosts.status = 3 AND items.flags = 0 AND items.type <> 9
         """,
         cancellation);
 
@@ -73,7 +73,7 @@ internal sealed class HostClues(INode primary, PostgresSettings server, ZabbixSc
     {
         var preparation =
             $"""
-            SELECT {OwnerQuery.Literal($"SELECT to_json(name)::text FROM ({query}) found")} AS query,
+            SELECT {SqlText.Literal($"SELECT to_json(name)::text FROM ({query}) found")} AS query,
                 relowner::regrole AS owner
             FROM pg_class WHERE oid = format('%I.hosts', :'schema')::regclass \gset
 

@@ -42,12 +42,8 @@ internal sealed record HostMistake(uint Transaction, DateTimeOffset? Time, IRead
     }
 
     /// <summary>The first names of a list, for a message.</summary>
-    public static string List(IEnumerable<string> names)
-    {
-        const int Most = 10;
-        var all = names.Distinct().Order(StringComparer.Ordinal).ToList();
-        return string.Join(", ", all.Take(Most)) + (all.Count > Most ? $" and {all.Count - Most} more" : "");
-    }
+    public static string List(IEnumerable<string> names) =>
+        NameList.Of(names.Distinct().Order(StringComparer.Ordinal), most: 10);
 
     /// <summary>A host or template that the transaction deleted, or a link that it removed.</summary>
     /// <param name="Id">The number of its row in examine-deleted.sql.</param>

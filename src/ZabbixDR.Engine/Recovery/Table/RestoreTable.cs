@@ -215,7 +215,7 @@ public sealed class RestoreTable
             .ReadAsync(primary, deployment.Topology.Postgres!, stop));
 
     private static string Variable(string name, string value) =>
-        $"SELECT '{value.Replace("'", "''", StringComparison.Ordinal)}' AS \"{name}\" \\gset\n";
+        $"SELECT {SqlText.Literal(value)} AS \"{name}\" \\gset\n";
 
     private async Task RequireRoomAsync(long needed, CancellationToken cancellation)
     {

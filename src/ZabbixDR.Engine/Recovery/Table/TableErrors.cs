@@ -25,7 +25,7 @@ internal static class TableErrors
         DrErrorKind.NotFound,
         primary.Name,
         $"Restoring {request.FullName}",
-        $"there is no schema {TableRequest.Identifier(request.Schema)}",
+        $"there is no schema {SqlText.Identifier(request.Schema)}",
         "Create the schema first. If a dot is a part of the table's name, put the name in double quotes: "
             + $"'{request.WithoutSchema.Table.Replace("'", "''", StringComparison.Ordinal)}'. {NothingChanged}");
 

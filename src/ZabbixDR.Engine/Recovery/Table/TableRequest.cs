@@ -26,7 +26,7 @@ public sealed partial record TableRequest(string Table, string? NewName, DrillRe
         NamedSchema is null && DefaultSchema != Public ? this with { DefaultSchema = Public } : null;
 
     /// <summary>The request if all of <see cref="Table"/> is the table's name, with its dots.</summary>
-    internal TableRequest WithoutSchema => this with { Table = Identifier(Table) };
+    internal TableRequest WithoutSchema => this with { Table = SqlText.Identifier(Table) };
 
     /// <summary>The schema of the table.</summary>
     public string Schema => NamedSchema ?? DefaultSchema;
@@ -50,11 +50,8 @@ public sealed partial record TableRequest(string Table, string? NewName, DrillRe
     private string? NamedSchema =>
         Parts().Match(Table).Groups["schema"] is { Success: true } schema ? Unquoted(schema.Value) : null;
 
-    /// <summary>A name, quoted for SQL.</summary>
-    internal static string Identifier(string name) => $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
-
     /// <summary>A name of the schema, quoted for SQL.</summary>
-    internal string Quote(string name) => $"{Identifier(Schema)}.{Identifier(name)}";
+    internal string Quote(string name) => $"{SqlText.Identifier(Schema)}.{SqlText.Identifier(name)}";
 
     private static string Unquoted(string name) =>
         InQuotes().IsMatch(name) ? name[1..^1].Replace("\"\"", "\"", StringComparison.Ordinal) : name;

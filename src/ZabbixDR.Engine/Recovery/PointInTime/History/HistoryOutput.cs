@@ -62,9 +62,8 @@ internal sealed class HistoryOutput(IProgress<OperationMessage>? messages, Actio
         Result = counts;
         if (_unpaired.FindAll(item => item.Reason != ZabbixUnpairedReason.Excluded) is [_, ..] left)
         {
-            var names = string.Join(", ", left.Take(Named).Select(item => $"/{item.Host}/{item.Key} ({item.Reason})"));
-            var more = left.Count > Named ? $" and {left.Count - Named} more" : "";
-            Warn($"The values of these items were not carried: {names}{more}. Unpaired in the result lists them. "
+            var names = NameList.Of(left.Select(item => $"/{item.Host}/{item.Key} ({item.Reason})"), Named);
+            Warn($"The values of these items were not carried: {names}. Unpaired in the result lists them. "
                 + "If you create or rename such an item, run Restore-ZabbixHistory again.");
         }
 

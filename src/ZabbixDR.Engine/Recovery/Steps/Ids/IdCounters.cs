@@ -86,7 +86,7 @@ internal sealed record IdCounters(
     private static string SetSequences(Dictionary<string, decimal> values) =>
         $"""
         {s_sequences}SELECT json_agg(setval(seqrelid, (sign * goal)::bigint))
-        FROM sequences JOIN json_each_text({QueriedServer.Literal(JsonSerializer.Serialize(values))}) ON key = name,
+        FROM sequences JOIN json_each_text({SqlText.Literal(JsonSerializer.Serialize(values))}) ON key = name,
             LATERAL (SELECT least(last, value::numeric
                 + CASE WHEN (last - value::numeric) / step > 100 * {Margin} THEN step * {Margin} ELSE 0 END)) _ (goal)
         WHERE coalesce(goal > sign * pg_sequence_last_value(seqrelid), true)

@@ -19,10 +19,9 @@ internal static class Findings
     public static IEnumerable<PgRecoveryFinding> Listing(string id, string label, IEnumerable<string> names)
     {
         var all = names.Select(OneLine).Order(StringComparer.Ordinal).ToList();
-        var more = all.Count > MostShown ? $" and {all.Count - MostShown} more" : "";
         return all.Count == 0
             ? []
-            : [new(id, $"{OneLine(label)} {string.Join(", ", all.Take(MostShown))}{more}", [.. all.Take(MostKept)])];
+            : [new(id, $"{OneLine(label)} {NameList.Of(all, MostShown)}", [.. all.Take(MostKept)])];
     }
 
     /// <summary>The subjects of findings, for the line of a step.</summary>

@@ -25,9 +25,6 @@ internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settin
 
     private static readonly string s_body = EmbeddedText.Read("run-parts.sql");
 
-    /// <summary>Text as a literal of SQL.</summary>
-    public static string Literal(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
-
     /// <summary>
     /// Does work whose failure must not prevent a recovery. Only a lost node or a lost lock is still an error.
     /// </summary>
@@ -70,10 +67,10 @@ internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settin
     {
         var settings = $"""
             SET zabbixdr.schema = {owner.Schema};
-            SET zabbixdr.parts = {Literal(parts)};
-            SET zabbixdr.given = {Literal(JsonSerializer.Serialize(given))};
+            SET zabbixdr.parts = {SqlText.Literal(parts)};
+            SET zabbixdr.given = {SqlText.Literal(JsonSerializer.Serialize(given))};
             """;
-        var script = IsCopy ? $"DO {Literal(s_body)};\nSHOW zabbixdr.answer;" : WithoutLogin(owner.Role);
+        var script = IsCopy ? $"DO {SqlText.Literal(s_body)};\nSHOW zabbixdr.answer;" : WithoutLogin(owner.Role);
         var answer = await RunAsync(owner.Database, IsCopy ? owner.Role : null, $"{settings}\n{script}", cancellation)
             .ConfigureAwait(false);
         return Parse<PartResults<T>>(answer) ?? throw QueryAnswerUnreadable();
@@ -83,10 +80,10 @@ internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settin
     // Within a SECURITY DEFINER function, PostgreSQL refuses that. Nothing is committed.
     private static string WithoutLogin(string role)
     {
-        var name = $"\"{role.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+        var name = SqlText.Identifier(role);
         return $"""
             BEGIN;
-            CREATE FUNCTION pg_temp.parts() RETURNS void LANGUAGE plpgsql SECURITY DEFINER AS {Literal(s_body)};
+            CREATE FUNCTION pg_temp.parts() RETURNS void LANGUAGE plpgsql SECURITY DEFINER AS {SqlText.Literal(s_body)};
             ALTER FUNCTION pg_temp.parts() OWNER TO {name};
             SET LOCAL ROLE {name};
             SET TRANSACTION READ ONLY;
