@@ -10,10 +10,13 @@ internal sealed record Duel(Candidate Base, Candidate Ours)
     /// <summary>Runs before each run, outside the clock.</summary>
     public Func<Task> Prepare { get; init; } = () => Task.CompletedTask;
 
+    /// <summary>Whether a first pair is run and discarded. Runs that take minutes need none.</summary>
+    public bool WarmsUp { get; init; } = true;
+
     public async Task<IReadOnlyList<(Sample Base, Sample Ours)>> FightAsync(int rounds)
     {
         var pairs = new List<(Sample, Sample)>();
-        for (var round = 0; round <= rounds; round++)
+        for (var round = WarmsUp ? 0 : 1; round <= rounds; round++)
         {
             var oursFirst = round % 2 == 1;
             var first = await RunAsync(oursFirst ? Ours : Base);

@@ -110,6 +110,7 @@ internal sealed class HistoryBenchmark(TwoSiteLab lab, string leader, string sta
                     + $"if ($carried.Values -lt {rows}) {{ throw \"only $($carried.Values) values\" }}"))
         {
             Prepare = EmptyAsync,
+            WarmsUp = false,
         };
         var pairs = await duel.FightAsync(rounds);
         Duel.Row("COPY, s", pairs.Select(pair => pair.Base.Elapsed.TotalSeconds));
