@@ -25,7 +25,9 @@ public static class CheckReader
         [
             .. Titled("Test-DrReadiness", engine, "ReadinessChecks"),
             .. Titled("Test-DrNode", engine, "NodeReadiness"),
-            .. documented,
+
+            // The compiler repeats the comment of a class for its primary constructor.
+            .. documented.Distinct(),
         ];
     }
 

@@ -42,6 +42,11 @@ public sealed partial class IdPageTests
         Assert.Empty(released.Except(Ids("checks.md")));
     }
 
+    [Fact]
+    public void No_command_lists_a_check_twice() => Assert.All(
+        Generated("checks.md").Split("\n## ").Select(part => part.Split('\n', StringSplitOptions.RemoveEmptyEntries)),
+        Assert.Distinct);
+
     // These checks need nodes to run. The code has the whole id, or its end.
     [Fact]
     public void Every_check_id_in_the_source_is_on_the_page()
