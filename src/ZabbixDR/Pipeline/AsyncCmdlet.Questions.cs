@@ -2,7 +2,6 @@ using System.Management.Automation;
 using System.Management.Automation.Host;
 using ZabbixDR.Engine;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Runs;
 using ZabbixDR.Pipeline.Output;
 
 namespace ZabbixDR.Pipeline;
