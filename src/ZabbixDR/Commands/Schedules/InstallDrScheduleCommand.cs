@@ -115,6 +115,11 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
                 WriteWarning($"The cron jobs of {outcome.Node.Name} are unknown. {failure.Message}");
             }
         }
+
+        if (Deployment.Topology.Monitoring is null && _installed.Exists(job => job.Job == DrScheduledJob.Readiness))
+        {
+            Say("Nobody is told of a failed job until Install-DrMonitoring has run, or monitoring names a receiver.");
+        }
     }
 
     private void Report(IReadOnlyList<DrSchedule> jobs)
