@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Recovery.Targets.Transactions;
 
 namespace ZabbixDR.Engine.Recovery.Host;
@@ -51,6 +52,29 @@ internal sealed class HostsInWal(
         var search = new TransactionSearch(time.AddSeconds(-5), time.AddMinutes(10));
         var found = await ReadAsync(search, null, cancellation).ConfigureAwait(false);
         return found.FindAll(one => Deleted(one, "hosts") > 0) is [var only] ? only.Xid : null;
+    }
+
+    /// <summary>
+    /// Whether the WAL proves that a transaction deleted no host and unlinked no template. False if it cannot tell.
+    /// </summary>
+    public async Task<bool> LostNothingAsync(uint transaction, RecoveryPath path, CancellationToken cancellation)
+    {
+        if (path.CommittedAt is not { } time)
+        {
+            return false;
+        }
+
+        var search = new TransactionSearch(time.AddSeconds(-1), time.AddSeconds(1))
+        {
+            All = true,
+            Timeline = path.Timeline,
+        };
+        var (found, _) = await DrException.TryAsync(() => ReadAsync(search, null, cancellation)).ConfigureAwait(false);
+
+        // A file without a name may have been one of the two tables.
+        return found?.Find(one => one.Xid == transaction) is { IsPartial: false } own
+            && Deleted(own, "hosts") + Deleted(own, "hosts_templates") == 0
+            && !own.Changes.Any(change => change.Deleted > 0 && change.Relation == change.File);
     }
 
     // "Unlink and clear" also deletes hosts, but only host prototypes and what they have discovered.

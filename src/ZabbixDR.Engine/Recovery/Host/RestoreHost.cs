@@ -61,8 +61,8 @@ public sealed class RestoreHost
     /// <summary>Finds the transactions, and verifies that a node can make their copies. Changes nothing.</summary>
     /// <returns>A restore for each transaction, the newest first.</returns>
     /// <exception cref="DrException">
-    /// <c>HostTablesRunFunctions</c>, those of <see cref="FindHostMistakes"/>, <see cref="FindPrimary"/> and
-    /// <see cref="RunDrill.PrepareAsync"/>.
+    /// <c>HostTablesRunFunctions</c>, <c>NothingToRestore</c>, those of <see cref="FindHostMistakes"/>,
+    /// <see cref="FindPrimary"/> and <see cref="RunDrill.PrepareAsync"/>.
     /// </exception>
     public static async Task<IReadOnlyList<RestoreHost>> PrepareAsync(
         DeploymentSession deployment, HostRequest request, IProgress<OperationProgress>? progress,
@@ -73,8 +73,8 @@ public sealed class RestoreHost
         var (primary, timeline, _, _) = await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
         var server = deployment.Topology.Postgres!;
         var schema = await FindSchemaAsync(primary, server, cancellation).ConfigureAwait(false);
-        var find = new FindHostMistakes(
-            primary, server, schema, new HostsInWal(deployment, schema.Name, progress, messages), messages);
+        var wal = new HostsInWal(deployment, schema.Name, progress, messages);
+        var find = new FindHostMistakes(primary, server, schema, wal, messages);
         var mistakes = request.Transaction is { } known
             ? [await find.ByTransactionAsync(known, request.Names, cancellation).ConfigureAwait(false)]
             : await find.ByNamesAsync(request.Names, cancellation).ConfigureAwait(false);
@@ -95,6 +95,15 @@ public sealed class RestoreHost
                 Skipped = [PgDrillSubject.Amcheck, PgDrillSubject.Checksums],
             };
             var drill = await RunDrill.PrepareAsync(deployment, copy, cancellation).ConfigureAwait(false);
+
+            // Without a time, neither the audit log nor a search has shown that it is the right kind of transaction.
+            if (mistake.Time is null
+                && await wal.LostNothingAsync(mistake.Transaction, drill.Script.Path, cancellation)
+                    .ConfigureAwait(false))
+            {
+                throw HostErrors.NothingToRestore(mistake.Transaction);
+            }
+
             restores.Add(new RestoreHost(deployment, primary, schema, mistake, drill, clock.Elapsed));
             clock.Restart();
         }

@@ -114,6 +114,7 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
                 return new RecoveryPath(last, span.Way.Timeline, why, NeedsMoreWal: false)
                 {
                     At = lsn,
+                    CommittedAt = answer.Commits.FirstOrDefault(commit => commit.Lsn == lsn)?.Time,
                     StopsBefore = begins,
                 };
             }

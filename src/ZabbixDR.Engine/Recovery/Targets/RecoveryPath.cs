@@ -13,6 +13,9 @@ internal sealed record RecoveryPath(PgBackRestBackup Set, int Timeline, string W
     /// </summary>
     public PgLsn? At { get; init; }
 
+    /// <summary>The time of that commit; null for other targets.</summary>
+    public DateTimeOffset? CommittedAt { get; init; }
+
     /// <summary>
     /// Where a recovery to just before the target must stop, if that drops a database; otherwise null. PostgreSQL
     /// deletes the files before the commit, also when it replays the WAL.

@@ -53,6 +53,9 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
             "host.update", $$"""{"hostid":"{{hosts[1]}}","templates_clear":[{"templateid":"{{template}}"}]}""");
         await _api.DeleteAsync("template", template);
         await _api.DeleteAsync("host", hosts);
+        var other = await QueryAsync(
+            $"BEGIN; UPDATE {Lab.Plan.Generation.ZabbixSchema}.hosts SET status = status WHERE hostid = 10084; "
+                + "SELECT txid_current() & 4294967295; COMMIT");
         await using var planted = await PlantedFunctions.OnAsync(Lab, "config");
         await _pgBackRest.ArchiveWalAsync(_leader);
         await planted.ForgetAsync();
@@ -84,6 +87,8 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
         var before = $"transaction {named.Xid}, itself left out";
         Assert.True(fixture.Session.Shown.Count(text => text.Contains(before, StringComparison.Ordinal)) >= 2);
         Assert.Contains(fixture.Session.Shown, text => text.Contains("Bring back", StringComparison.Ordinal));
+        var refused = fixture.Session.Run($"Restore-ZabbixHost -TargetXid {other} -WhatIf").SingleError;
+        Assert.StartsWith("NothingToRestore,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
     }
 
     [Fact]
