@@ -153,6 +153,7 @@ public sealed class PatroniChangeTests(LabFixture fixture)
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_replica_is_made_anew_and_the_leader_never()
     {
         var (leader, replica) = (await fixture.Lab.LeaderAsync(), await ReplicaAsync());

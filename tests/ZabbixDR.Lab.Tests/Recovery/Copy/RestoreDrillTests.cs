@@ -207,6 +207,7 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task An_index_out_of_order_and_a_page_that_rotted_before_the_backup_are_found()
     {
         // Its order is turned round once the index is built: no byte of it is wrong, and no search

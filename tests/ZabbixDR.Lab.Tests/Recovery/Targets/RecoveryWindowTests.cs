@@ -21,6 +21,7 @@ public sealed partial class RecoveryWindowTests(LabFixture fixture, RepositoryCo
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_hole_ends_the_window_and_a_moment_behind_it_is_refused()
     {
         var stop = copy.Sets[^1].WalStop!;
