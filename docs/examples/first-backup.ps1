@@ -26,7 +26,7 @@ Backup-DrConfiguration
 Get-ZabbixHaNode | Format-Table
 
 # Could it be recovered now? The verdict, and what to fix first.
-# Before the schedule is installed and failsafe mode is on, -FailOnWarning @() lets these two count as warnings.
+# This lab has no scheduled jobs and no failsafe mode yet. Without -FailOnWarning @(), the verdict is NotReady.
 ($readiness = Test-DrReadiness -Summary -FailOnWarning @())
 
 # The same as a page to hand over, with the sites, the recovery windows and the objectives.

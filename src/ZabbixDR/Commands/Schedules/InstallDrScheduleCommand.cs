@@ -118,7 +118,7 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
 
         if (Deployment.Topology.Monitoring is null && _installed.Exists(job => job.Job == DrScheduledJob.Readiness))
         {
-            Say("Nobody is told of a failed job until Install-DrMonitoring has run, or monitoring names a receiver.");
+            Say("To be told of a failed job, run Install-DrMonitoring once, or set monitoring.hook in the topology.");
         }
     }
 
