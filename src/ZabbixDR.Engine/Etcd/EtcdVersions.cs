@@ -16,7 +16,7 @@ internal static class EtcdVersions
     public static string? LeavesMembers(IEnumerable<string?> etcd) =>
         etcd.FirstOrDefault(one => Parse(one) is (3, < 5, _) or (3, 5, < 25) or (3, 6, < 6)) is { } version
             ? $"force-new-cluster of etcd {version} can leave a member or a learner in the list, which stops a repair "
-                + "of the quorum. Before 3.5.22 and 3.6.1, the members that join afterwards can also lack a write"
+                + "of the quorum"
             : null;
 
     /// <summary>

@@ -13,7 +13,8 @@ namespace ZabbixDR.Engine.Evidence.Runbook;
 internal sealed record RunbookValues(RunbookFacts Facts)
 {
     private static readonly string[] s_onPath = ["/bin", "/usr/bin", "/usr/sbin", "/usr/local/bin", "/usr/local/sbin"];
-    private static readonly string[] s_onceOnly = ["initial-cluster", "initial-cluster-state", "force-new-cluster"];
+    private static readonly string[] s_onceOnly =
+        ["initial-cluster", "initial-cluster-state", "force-new-cluster", "snapshot-count"];
 
     /// <summary>The site that is lost; null if the page is not about one site, and any host may be lost.</summary>
     public string? Site { get; init; }

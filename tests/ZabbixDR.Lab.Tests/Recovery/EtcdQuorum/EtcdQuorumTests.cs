@@ -126,10 +126,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
         Assert.Contains(
             first.Warnings, warning => warning.StartsWith("etcd-2 stays out of etcd", StringComparison.Ordinal));
         Assert.Equal(["etcd-1", "etcd-3"], await MembersAsync("etcd-3"));
-        Assert.Equal(
-            _mark,
-            (await Lab.ExecCheckedAsync("etcd-3", "etcdctl", "get", "--print-value-only", "/zabbixdr-test")).Output
-                .Trim());
+        Assert.Equal(_mark, await MarkAsync("etcd-3"));
 
         await Lab.StartAsync("etcd-2");
         var second = Assert.Single(Repair("").Require().As<DrRun>());
@@ -244,6 +241,27 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
         await Lab.ExecCheckedAsync(other, "test", "-f", $"{Data}/member.before-{run.Id}/snap/db");
     }
 
+    // A follower keeps the commit index of the last write in a buffer, until the next write comes.
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task The_last_write_of_a_survivor_that_was_killed_reaches_the_members_that_join()
+    {
+        using var status = JsonDocument.Parse(await AskAsync("etcd-3", "endpoint", "status", "-w", "json"));
+        var own = status.RootElement[0].GetProperty("Status");
+        var leads = own.GetProperty("leader").GetUInt64()
+            == own.GetProperty("header").GetProperty("member_id").GetUInt64();
+        var survivor = leads ? "etcd-2" : "etcd-3";
+        _mark = "the last write";
+        await Lab.ExecCheckedAsync(
+            survivor, "sh", "-c",
+            $"etcdctl put /zabbixdr-test '{_mark}' && sleep 0.3; systemctl kill -s KILL etcd; systemctl stop etcd");
+        await LoseAsync([.. s_members.Except([survivor])]);
+
+        var run = Assert.Single(Repair($"-Survivor {survivor}").Require().As<DrRun>());
+
+        await IsBackAsync(survivor, run);
+    }
+
     // The lines: 1 the plan, 2 the lock, then two for each of 18 steps, or one where it was done already. 11 is the
     // intent of the flagged start, 12 its outcome.
     [Fact]
@@ -294,10 +312,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
     private async Task IsBackAsync(string survivor, DrRun run)
     {
         Assert.Equal(s_members, await MembersAsync(survivor));
-        Assert.Equal(
-            _mark,
-            (await Lab.ExecCheckedAsync(survivor, "etcdctl", "get", "--print-value-only", "/zabbixdr-test")).Output
-                .Trim());
+        Assert.Equal([_mark, _mark, _mark], await Task.WhenAll(s_members.Select(MarkAsync)));
         foreach (var member in s_members)
         {
             Assert.False(
@@ -344,14 +359,19 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
     private static string Id(System.Management.Automation.ErrorRecord error) =>
         error.FullyQualifiedErrorId.Split(',')[0];
 
+    private async Task<string> MarkAsync(string host) =>
+        (await AskAsync(host, "get", "--print-value-only", "/zabbixdr-test")).Trim();
+
+    private async Task<string> AskAsync(string host, params string[] arguments) =>
+        (await Lab.ExecCheckedAsync(host, ["env", "ETCDCTL_ENDPOINTS=https://127.0.0.1:2379", "etcdctl", .. arguments]))
+        .Output;
+
     private async Task<string> PidAsync(string host) =>
         (await Lab.ExecCheckedAsync(host, "systemctl", "show", "--property=MainPID", "--value", "etcd")).Output.Trim();
 
     private async Task<IReadOnlyList<string>> MembersAsync(string host)
     {
-        var outcome = await Lab.ExecCheckedAsync(
-            host, "env", "ETCDCTL_ENDPOINTS=https://127.0.0.1:2379", "etcdctl", "member", "list", "-w", "json");
-        using var list = JsonDocument.Parse(outcome.Output);
+        using var list = JsonDocument.Parse(await AskAsync(host, "member", "list", "-w", "json"));
         return
         [
             .. list.RootElement.GetProperty("members").EnumerateArray()

@@ -11,6 +11,11 @@ namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 internal sealed record ForceNewCluster : NodeStep
 {
     private const string Flag = "force-new-cluster=true";
+
+    // A killed etcd may not have saved its last commit index. Before 3.5.22 and 3.6.1, the flag then drops writes from
+    // the log that the database has. After a snapshot, a member that joins gets the database, and not the log.
+    private const string Snapshot = "snapshot-count=1";
+
     private static readonly string s_script = NodeScript.Read("force-new-cluster.sh");
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(300);
 
@@ -26,7 +31,7 @@ internal sealed record ForceNewCluster : NodeStep
         var (unit, file, fence) = (member.Unit, member.DropIn, UnitFence.PathFor(member.Unit));
         var (data, copy) = (member.MemberPath, member.AsidePath);
         var wal = member.Wal is { } own ? $" && rm -r {own.Path} && cp -a {own.Aside} {own.Path}" : "";
-        var settings = TemporarySettings.For(member, Flag);
+        var settings = TemporarySettings.For(member, Flag, Snapshot);
         return new ForceNewCluster
         {
             Id = $"force-new-cluster-{member.Node.Name}",
