@@ -9,6 +9,9 @@ namespace ZabbixDR.Engine.Postgres;
 /// </summary>
 internal sealed class ServerState
 {
+    private const int MostLooks = 10;
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+
     private readonly PostgresStatus? _status;
     private readonly bool _isStopped;
     private readonly string _evidence;
@@ -63,7 +66,7 @@ internal sealed class ServerState
 
     /// <summary>
     /// Queries the server on the node. It counts as stopped only if no process works on its data either, because the
-    /// socket may be elsewhere.
+    /// socket may be elsewhere. A server that starts or ends has processes without a socket for a moment.
     /// </summary>
     /// <param name="postgres">The PostgreSQL client.</param>
     /// <param name="node">The node.</param>
@@ -73,16 +76,27 @@ internal sealed class ServerState
     public static async Task<ServerState> ReadAsync(
         PostgresClient postgres, INode node, string dataDirectory, CancellationToken cancellation)
     {
-        var state = await ReadAsync(postgres, node, cancellation).ConfigureAwait(false);
-        if (state is not { Unknown: null, IsStopped: true })
+        for (var look = 1; ; look++)
         {
-            return state;
-        }
+            var state = await ReadAsync(postgres, node, cancellation).ConfigureAwait(false);
+            if (state is not { Unknown: null, IsStopped: true })
+            {
+                return state;
+            }
 
-        var processes = await ServerProcesses.ListAsync(node, dataDirectory, cancellation).ConfigureAwait(false);
-        return processes.Count > 0
-            ? new(null, isStopped: false, "", ServerHidden(node, dataDirectory, processes), isUnknown: true)
-            : state;
+            var processes = await ServerProcesses.ListAsync(node, dataDirectory, cancellation).ConfigureAwait(false);
+            if (processes.Count == 0)
+            {
+                return state;
+            }
+
+            if (look == MostLooks)
+            {
+                return new(null, isStopped: false, "", ServerHidden(node, dataDirectory, processes), isUnknown: true);
+            }
+
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
+        }
     }
 
     /// <error>PostgreSQL runs on the data directory, but not at the socket in the topology.</error>

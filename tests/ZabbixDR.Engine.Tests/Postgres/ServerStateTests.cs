@@ -42,6 +42,28 @@ public sealed class ServerStateTests
         Assert.Equal(("ServerHidden", Node.Name), (hidden?.Id, hidden?.Node));
     }
 
+    [Fact]
+    public async Task One_that_starts_between_the_two_questions_is_asked_again()
+    {
+        var starting = new Starting(_world.Session.Postgres);
+
+        var state = await ServerState.ReadAsync(starting, Node, SimulatedPostgres.Directory, CancellationToken.None);
+
+        Assert.Null(state.Unknown);
+        Assert.NotNull(state.Status);
+    }
+
+    private sealed class Starting(PostgresClient started) : PostgresClient(new PostgresSettings { Version = 17 })
+    {
+        private int _questions;
+
+        public override Task<PostgresStatus> GetStatusAsync(INode node, CancellationToken cancellation) =>
+            _questions++ == 0
+                ? Task.FromException<PostgresStatus>(
+                    PostgresErrors.PostgresNotRunning(node, "/run/postgresql", new IOException()))
+                : started.GetStatusAsync(node, cancellation);
+    }
+
     private sealed class Silent(DrException failure) : PostgresClient(new PostgresSettings { Version = 17 })
     {
         public override Task<PostgresStatus> GetStatusAsync(INode node, CancellationToken cancellation) =>
