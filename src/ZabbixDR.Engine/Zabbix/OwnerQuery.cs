@@ -1,5 +1,4 @@
 using System.Text;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 
@@ -14,7 +13,9 @@ namespace ZabbixDR.Engine.Zabbix;
 /// <param name="schema">Zabbix's schema.</param>
 internal sealed class OwnerQuery(INode primary, PostgresSettings server, ZabbixSchema schema)
 {
-    private static readonly string s_script = EmbeddedText.Read("query-as-owner.sql");
+    private static readonly string s_script = "SET lock_timeout = '1min'; SET jit = off;\n"
+        + OwnerCall.Script(":owner", "BEGIN RETURN QUERY EXECUTE $1; END", ":'query'");
+
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
 
     /// <summary>Runs a query, and returns its lines.</summary>

@@ -1,4 +1,4 @@
--- Makes the query for query-as-owner.sql that prints entries of Zabbix's audit log as JSON, a line for each, after a
+-- Makes the query for OwnerQuery that prints entries of Zabbix's audit log as JSON, a line for each, after a
 -- line that says whether the log is on.
 -- Variables of psql: schema, Zabbix's schema; condition, on the columns of auditlog; transactions, an array or NULL.
 SELECT oid AS log, oid::regclass AS relation, relowner::regrole AS owner

@@ -70,27 +70,13 @@ internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settin
             SET zabbixdr.parts = {SqlText.Literal(parts)};
             SET zabbixdr.given = {SqlText.Literal(JsonSerializer.Serialize(given))};
             """;
-        var script = IsCopy ? $"DO {SqlText.Literal(s_body)};\nSHOW zabbixdr.answer;" : WithoutLogin(owner.Role);
+        var script = IsCopy
+            ? $"DO {SqlText.Literal(s_body)};\nSHOW zabbixdr.answer;"
+            : OwnerCall.Script(
+                SqlText.Identifier(owner.Role), $"BEGIN {s_body}; RETURN NEXT current_setting('zabbixdr.answer'); END");
         var answer = await RunAsync(owner.Database, IsCopy ? owner.Role : null, $"{settings}\n{script}", cancellation)
             .ConfigureAwait(false);
         return Parse<PartResults<T>>(answer) ?? throw QueryAnswerUnreadable();
-    }
-
-    // The pg_hba.conf in use wants the owner's password. SET ROLE alone is not enough: a function could reset it.
-    // Within a SECURITY DEFINER function, PostgreSQL refuses that. Nothing is committed.
-    private static string WithoutLogin(string role)
-    {
-        var name = SqlText.Identifier(role);
-        return $"""
-            BEGIN;
-            CREATE FUNCTION pg_temp.parts() RETURNS void LANGUAGE plpgsql SECURITY DEFINER AS {SqlText.Literal(s_body)};
-            ALTER FUNCTION pg_temp.parts() OWNER TO {name};
-            SET LOCAL ROLE {name};
-            SET TRANSACTION READ ONLY;
-            SELECT pg_temp.parts();
-            SHOW zabbixdr.answer;
-            ROLLBACK;
-            """;
     }
 
     private async Task<string> RunAsync(string database, string? role, string sql, CancellationToken cancellation)
