@@ -126,7 +126,7 @@ internal static class ReportExample
         ],
     };
 
-    private static PgBackRestBackup Backup(int day)
+    public static PgBackRestBackup Backup(int day)
     {
         var (stop, share) = (Now.AddDays(day - 20.3), day % 7 == 0 ? 10 : day % 7);
         return new PgBackRestBackup

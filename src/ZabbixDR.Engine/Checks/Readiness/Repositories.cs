@@ -32,7 +32,7 @@ internal static class Repositories
 
     /// <summary>
     /// Checks the age of the newest of some backup sets. It counts from the end of the backup: later changes are only
-    /// in WAL.
+    /// in WAL. A repository whose own newest set is too old is a warning: after a loss it may be the only one.
     /// </summary>
     public static DrCheck JudgeNewest(
         StanzaContent content,
@@ -42,14 +42,25 @@ internal static class Repositories
         TimeSpan limit,
         string type)
     {
-        var newest = content.Backups.Where(chosen).MaxBy(backup => backup.StoppedAt);
-        if (newest is null)
+        var ofEach = content.Backups.Where(chosen).OrderByDescending(backup => backup.StoppedAt)
+            .DistinctBy(backup => backup.Repository).ToList();
+        if (ofEach is not [var newest, ..])
         {
             return IfUnknown(content, Ages.Limit(limit)) ?? NoBackup(Ages.Limit(limit));
         }
 
-        var subject = $"the newest {kind}, {newest.Label},";
-        var remedy = $"Run Invoke-PgBackRestBackup -Type {type}, and find out why the schedule did not run.";
-        return Verdict.OfAge(null, subject, now - newest.StoppedAt, limit, remedy);
+        var ofAll = Judge(newest, "", "");
+        var behind = ofEach[^1];
+        var ofOne = Judge(behind, $" in repository {behind.Repository}", $" -Repository {behind.Repository}");
+        return (ofAll.Status, ofOne.Status) is (CheckStatus.Pass, CheckStatus.Fail)
+            ? ofOne with { Status = CheckStatus.Warn }
+            : ofAll;
+
+        DrCheck Judge(PgBackRestBackup set, string place, string parameter) => Verdict.OfAge(
+            null,
+            $"the newest {kind}{place}, {set.Label},",
+            now - set.StoppedAt,
+            limit,
+            $"Run Invoke-PgBackRestBackup -Type {type}{parameter}, and find out why the schedule did not run.");
     }
 }
