@@ -41,9 +41,16 @@ public static class TargetTime
     {
         // A number alone is a Unix time, and 02:40 a time of day.
         var age = text.StartsWith("now-", StringComparison.OrdinalIgnoreCase) ? text[4..] : text;
-        return age.Any(char.IsAsciiLetter) && DurationText.Parse(age) is { } duration
-            ? now - duration
-            : Parse(text, timeZone);
+        try
+        {
+            return age.Any(char.IsAsciiLetter) && DurationText.Parse(age) is { } duration
+                ? now - duration
+                : Parse(text, timeZone);
+        }
+        catch (DrException error) when (error.Id == nameof(TargetTimeUnreadable))
+        {
+            throw error.With("Or write an age: 90m, 2h or 1d.");
+        }
     }
 
     /// <summary>A time in UTC, with microseconds.</summary>

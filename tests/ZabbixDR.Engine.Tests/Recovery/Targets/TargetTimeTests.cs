@@ -29,8 +29,11 @@ public sealed class TargetTimeTests
     [Theory]
     [InlineData("02:40")]
     [InlineData("now-1M")]
-    public void What_may_be_no_age_is_refused(string text) =>
-        Assert.Throws<DrException>(() => TargetTime.ParseOrAge(text, null, DateTimeOffset.UnixEpoch));
+    [InlineData("1x")]
+    public void What_may_be_no_age_is_refused(string text) => Assert.Contains(
+        "an age: 90m",
+        Assert.Throws<DrException>(() => TargetTime.ParseOrAge(text, null, DateTimeOffset.UnixEpoch)).Remedy,
+        StringComparison.Ordinal);
 
     [Theory]
     [InlineData("2026-03-14 02:45:12", null, "TargetTimeWithoutOffset")]
