@@ -185,23 +185,16 @@ internal sealed class TestRun
             from suite in suites
             from method in suite.Methods
             where method.IsExtended && labs.Any(lab => Takes(lab, method.Generation))
-            group method by (Suite: suite, method.FullClass, method.Class, method.Generation) into methods
-            where !TryKeep(_kept.Find(methods.Key.Suite.Name, methods))
-            orderby methods.Key.Generation is null, methods.Count() descending
-            select methods.Key).ToList();
+            where !TryKeep(_kept.Find(suite.Name, [method]))
+            group method.Name by (Suite: suite, method.FullClass, method.Class, method.Generation) into names
+            orderby names.Key.Generation is null, names.Count() descending
+            select (names.Key.Suite, names.Key.Class, names.Key.Generation, Names: names.ToList())).ToList();
         var (all, done) = (pile.Count, 0);
         await Task.WhenAll(labs.Select(async lab =>
         {
-            while (Take(pile, one => Takes(lab, one.Generation)) is var (suite, fullClass, name, generation))
+            while (Take(pile, one => Takes(lab, one.Generation)) is var (suite, name, generation, methods))
             {
-                string[] conditions =
-                [
-                    $"FullyQualifiedName~{fullClass}.",
-                    $"Category={TestMethod.ExtendedCategory}",
-                    generation is null
-                        ? $"{GenerationTrait}!=plain&{GenerationTrait}!=reference"
-                        : $"{GenerationTrait}={generation}",
-                ];
+                string[] conditions = [string.Join('|', methods.Select(method => $"FullyQualifiedName={method}"))];
                 var title = Title(generation is null ? $"extended {name}" : $"extended {name} ({generation})", lab);
                 var result = await _phases.RunAsync(title, () => suite.RunAsync(title, lab, conditions));
                 Add(result);

@@ -28,7 +28,7 @@ public sealed class KeptResultsTests : IDisposable
     }
 
     [Fact]
-    public void A_method_without_a_result_makes_its_class_run_again()
+    public void Nothing_is_kept_of_several_methods_if_one_has_no_result()
     {
         Assert.Null(Open().Find(Suite, [s_one]));
         Open().Add(Part(Passed("One")));
@@ -38,7 +38,17 @@ public sealed class KeptResultsTests : IDisposable
     }
 
     [Fact]
-    public void Nothing_is_kept_of_a_process_that_crashed()
+    public void A_fact_that_passed_beside_a_failure_is_kept()
+    {
+        Open().Add(Part(Passed("One"), Result("Two", TestOutcome.Failed)));
+
+        Assert.Equal(1, Open().Find(Suite, [s_one])?.Passed);
+        Assert.Null(Open().Find(Suite, [s_two]));
+        Assert.Null(Open().Find(Suite, [s_one, s_two]));
+    }
+
+    [Fact]
+    public void No_theory_is_kept_of_a_process_that_crashed()
     {
         Open().Add(SuiteResult.Of(Suite, [Part(Passed("One(x: 1)")), SuiteResult.Broken(Suite, default, "crashed")]));
 
