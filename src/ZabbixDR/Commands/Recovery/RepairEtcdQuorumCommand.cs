@@ -15,21 +15,17 @@ namespace ZabbixDR.Commands.Recovery;
 /// On each node that answers, it stops etcd and adds a setting to its unit that keeps it off. A node that does not
 /// answer must be kept off by you, by its power or by a firewall. Confirm this with -Fenced; otherwise the command
 /// refuses (EtcdMemberNotFenced). It also refuses if any node of the topology reaches a host that should be off
-/// (EtcdMemberAnswers), and checks this again right before the point of no return. It does not touch Patroni.</para>
-/// <para>Then it copies the survivor's data and starts etcd there once with force-new-cluster. This keeps keys, users
-/// and revision, and drops the other members. Then it restarts etcd without this option. The other nodes return one at
-/// a time: their old data is moved aside, and they start empty, as learners, and are promoted. What was moved or copied
-/// stays in the data directory as member.before-RUN. The settings for the first start are in /run; etcd's own
-/// configuration is not edited.</para>
+/// (EtcdMemberAnswers), and checks this again right before the point of no return.</para>
+/// <para>The survivor keeps its keys, users and revision. The old data of each member stays in the data directory as
+/// member.before-RUN. how-it-works.md explains the steps (see about_ZabbixDR_Recovery).</para>
 /// <para>At the end it waits for Patroni's leader and commits a transaction there, if /sync names a server that
 /// answers. Otherwise it promotes nothing, and a warning says so.</para>
 /// <para>Start the nodes that were left out as "The site comes back" in site-lost.md says (see
 /// about_ZabbixDR_Recovery). Then run the command again. It adds these nodes and touches no other.</para>
 /// <para>If the run is interrupted or fails, resume it with Resume-DrRun. This is not possible if a node was lost
 /// during the run: then abandon the run with Remove-DrLock, and run the command again.</para>
-/// <para>etcd may have its settings in variables, flags or a YAML file, and a WAL directory of its own. The settings
-/// for one start are files under /run; etcd's own configuration is not changed. A Patroni that has not logged in to
-/// etcd again after 45 seconds is restarted.</para>
+/// <para>etcd may have its settings in variables, flags or a YAML file, and a WAL directory of its own. Its
+/// configuration is not changed.</para>
 /// </remarks>
 /// <example>
 /// <code>Repair-EtcdQuorum -WhatIf</code>

@@ -13,19 +13,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Use it when all nodes are lost. You need the backup repository, one archive of Backup-DrConfiguration, the
 /// topology file and its secrets. Give the new hosts the names and addresses of the old ones, install the same
 /// packages, mount the repository, and let the management host log in: known_hosts needs the new host keys.</para>
-/// <para>It works in two runs, and asks before each one. The first one restores the configuration files, and stops what
-/// the packages have started. Only then can pgBackRest read the repository, so only then is the second one planned.
-/// -WhatIf shows the next one of them, and changes nothing. These are the steps of the second run:</para>
-/// <list type="bullet">
-/// <item>etcd becomes a new cluster, with the topology's user and Patroni's. The newest snapshot in
-/// etcd.snapshots.directory gives the roles of Patroni's user, and Patroni's dynamic configuration if it is newer than
-/// the backup set.</item>
-/// <item>PostgreSQL is restored on one node, and recovers without Patroni to the end of the archived WAL. Patroni would
-/// take the restored data for that of a crashed server, and could lose everything that was archived after the
-/// backup.</item>
-/// <item>Patroni starts there. The pooler and Zabbix follow. A full backup is taken. Patroni builds the other servers
-/// from it.</item>
-/// </list>
+/// <para>It works in two runs, and asks before each one: pgBackRest can read the repository only when the first has
+/// restored the configuration files. -WhatIf shows the next one of them, and changes nothing. how-it-works.md explains
+/// the steps (see about_ZabbixDR_Recovery).</para>
 /// <para>What was committed after the last archived WAL segment is lost. The last line of the plan says so. The command
 /// refuses if a part of the deployment still works (DeploymentNotLost), if packages are missing (HostsNotPrepared), or
 /// if the WAL archive has several timelines that could be the right one (RecoveryPathAmbiguous).</para>

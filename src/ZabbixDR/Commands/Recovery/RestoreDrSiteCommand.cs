@@ -20,16 +20,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// not serve yet, bring it into service first.</item>
 /// <item>Each host is the machine that the topology names (OtherMachine).</item>
 /// </list>
-/// <para>A service that works is left alone, so you can run the command again. These are the steps of the run:</para>
-/// <list type="bullet">
-/// <item>The configuration comes from the newest archive of Backup-DrConfiguration. Services that the packages have
-/// started are stopped. Mounts, schedules, firewall, pooler, agents and web servers of the old hosts
-/// start again.</item>
-/// <item>Patroni builds the replica from a backup or from the primary.</item>
-/// <item>The lost members of etcd are removed. The new ones join one at a time, as learners, and are promoted.</item>
-/// <item>Zabbix starts. At the end, PostgreSQL has a synchronous standby again if it had one, and all services start
-/// with their hosts.</item>
-/// </list>
+/// <para>A service that works is left alone, so you can run the command again. At the end, PostgreSQL has a synchronous
+/// standby again if it had one, and all services start with their hosts. how-it-works.md explains the steps (see
+/// about_ZabbixDR_Recovery).</para>
 /// <para>Data and files that are found on the hosts are kept beside the new ones. /etc/fstab is left to you: if it
 /// mounts the backup repository, mount it first. At the end, a warning names each check of Test-DrReadiness that
 /// fails.</para>

@@ -22,10 +22,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// (EtcdRoomMissing).</item>
 /// <item>It is clear which PostgreSQL server accepts writes (SeveralServersWrite, PostgresUnknown).</item>
 /// </list>
-/// <para>Then it creates the new data of each member beside the old, freezes Patroni (PostgreSQL continues to run), and
-/// stops etcd. It swaps the data by renaming, starts etcd, verifies it, and deletes the old leader key. It replaces
-/// Patroni with a new process, first on the server that accepts writes. At the end it commits a transaction through
-/// PostgreSQL. The old data stays in the data directory as member.before-RUN.</para>
+/// <para>PostgreSQL continues to run. The old data of etcd stays in the data directory as member.before-RUN.
+/// how-it-works.md explains the steps (see about_ZabbixDR_Recovery).</para>
 /// <para>The run has a journal on the management host, on the nodes that it works on and on one node of each site, and
 /// it holds the deployment's lock. If it is interrupted or fails, resume it with Resume-DrRun or roll it back with
 /// Undo-DrRun. Get-DrRun shows its state.</para>

@@ -29,25 +29,13 @@ namespace ZabbixDR.Commands.Recovery;
 /// as that of a test restore that archived into the same stanza, only if -TargetTimeline names it. If an earlier
 /// recovery has undone the data of the target time, there are two possible results, and -TargetTimeline must say which
 /// one you want (RecoveryPathAmbiguous). Sets with page errors are skipped, unless -BackupSet names one.</para>
-/// <para>These are the steps of the run:</para>
-/// <list type="bullet">
-/// <item>The primary archives all WAL up to now, and the target is checked again.</item>
-/// <item>The set is restored side by side with the data in use, and PostgreSQL starts on it without Patroni and without
-/// a network. Under Patroni it would lose its target and replay to the end of the archive. PostgreSQL's own log must
-/// say that it stopped at the target. Production keeps running.</item>
-/// <item>You see Zabbix's version, hosts, items and newest value, what the backup found about the page checksums, which
-/// hosts, templates and tables come back and which get lost, the alerts and retention jobs that will act, and a command
-/// to inspect the data. You are asked whether to continue. After a no, the copy is removed.</item>
-/// <item>Zabbix's ids and the sequences are advanced past those that were given out since the target.</item>
-/// <item>The cutover: the Zabbix servers are stopped, then Patroni and PostgreSQL on every node, the primary last. The
-/// data is swapped by renaming, and Patroni starts. Its keys in etcd stay, so that its configuration is kept and the
-/// old standby cannot become the leader. Only the cutover is an outage: some seconds, however large the database
-/// is.</item>
-/// <item>Zabbix starts. The standbys are rewound, or else rebuilt. A full backup is taken, after which nothing
-/// expires.</item>
-/// <item>What was to come back is looked up in the running service. If it is gone again, the command returns its result
-/// and the error RecoveredDataMissing.</item>
-/// </list>
+/// <para>The backup is recovered beside the data in use, while production keeps running. Only the cutover is an outage:
+/// some seconds, however large the database is. how-it-works.md explains the steps (see
+/// about_ZabbixDR_Recovery).</para>
+/// <para>Before the cutover you are asked whether to continue. You see Zabbix's version, hosts, items and newest value,
+/// what the backup found about the page checksums, which hosts, templates and tables come back and which get lost, the
+/// alerts and retention jobs that will act, and a command to inspect the data. After a no, the copy is removed. If what
+/// was to come back is gone again at the end, the command returns its result and the error RecoveredDataMissing.</para>
 /// <para>With -Confirm:$false, the facts of the question are warnings. The result always has them, as Findings. If the
 /// recovered schema is of another Zabbix version than the installed servers, such a run rolls itself back
 /// (ZabbixSchemaDiffers), unless you give -LeaveZabbixStopped.</para>

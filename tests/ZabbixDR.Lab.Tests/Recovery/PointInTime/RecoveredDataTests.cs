@@ -193,7 +193,7 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
     public async Task The_page_about_an_upgrade_leads_back_to_the_old_schema()
     {
         var page = await File.ReadAllTextAsync(Repository.In("docs/recovery/zabbix-upgrade.md"));
-        var halves = page.Split("\n## The way back\n");
+        var halves = page.Split("\n## Roll back\n");
         var version = await ZabbixAsync("SELECT mandatory FROM dbversion");
 
         var before = await TypeAsync(halves[0]);
