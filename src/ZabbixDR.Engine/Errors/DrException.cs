@@ -32,6 +32,11 @@ public sealed class DrException : Exception
     /// <summary>The message without the remedy and the last full stop, for an error that lists several.</summary>
     public string Finding => Message[..^Remedy.Length].TrimEnd().TrimEnd('.');
 
+    /// <summary>
+    /// Whether the other end is away. A host without power is refused by a router, or lets the connection time out.
+    /// </summary>
+    internal bool IsAway => Kind == DrErrorKind.Unreachable || Id == "NodeTimedOut";
+
     /// <summary>Creates the exception. The name of the calling method becomes the error's id.</summary>
     /// <param name="kind">The category of the failure.</param>
     /// <param name="node">The affected node; null if there is none.</param>

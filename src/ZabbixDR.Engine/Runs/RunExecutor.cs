@@ -154,8 +154,7 @@ internal sealed class RunExecutor
         {
             await RunAsync(step, messages, cancellation).ConfigureAwait(false);
         }
-        catch (DrException failure) when (
-            step.MayWait && failure.Kind == DrErrorKind.Unreachable && failure.Node == step.Node)
+        catch (DrException failure) when (step.MayWait && failure.IsAway && failure.Node == step.Node)
         {
             // A step asks other nodes too, such as the primary. Without those, the run cannot go on.
             missing[step.Node!] = failure;

@@ -90,8 +90,10 @@ public sealed class RunExecutorTests
 
     // A standby that lost its power kept the service down on the lab: neither going on nor going
     // back worked without it.
-    [Fact]
-    public async Task A_node_that_may_come_later_keeps_the_run_from_nothing_else()
+    [Theory]
+    [InlineData(DrErrorKind.Unreachable, "NodeUnreachable")]
+    [InlineData(DrErrorKind.Timeout, "NodeTimedOut")]
+    public async Task A_node_that_may_come_later_keeps_the_run_from_nothing_else(DrErrorKind kind, string id)
     {
         var world = new SimulatedWorld(1);
         var steps = Plan("one", 3).Steps.Cast<SimulatedStep>().ToList();
@@ -99,7 +101,7 @@ public sealed class RunExecutorTests
         {
             Steps = [steps[0], steps[1] with { MayWait = true }, steps[2] with { After = null }],
         };
-        var runbook = new FailingRunbook(world, "step-2", DrErrorKind.Unreachable);
+        var runbook = new FailingRunbook(world, "step-2", kind, id);
 
         var executor = new RunExecutor(runbook.Work, RunHistory.Begin(plan), world, world, _ => { });
         var error = await Assert.ThrowsAsync<DrException>(() => executor.RunAsync(null, CancellationToken.None));
@@ -342,7 +344,8 @@ public sealed class RunExecutorTests
             work.DoAsync(messages, cancellation);
     }
 
-    private sealed class FailingRunbook(SimulatedWorld world, string failing, DrErrorKind kind = DrErrorKind.DiskFull)
+    private sealed class FailingRunbook(
+        SimulatedWorld world, string failing, DrErrorKind kind = DrErrorKind.DiskFull, string id = "DoAsync")
         : IStepWork
     {
         public IStepWork Work(DrPlanStep step) => step.Id == failing ? this : world.Work(step);
@@ -351,6 +354,6 @@ public sealed class RunExecutorTests
             Task.FromResult(StepState.NotDone("it is not done"));
 
         public Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
-            throw DrException.Of(kind, "node-2", "Doing it", "it cannot be", "Run Mount-PgBackRestRepository.");
+            throw DrException.Of(kind, "node-2", "Doing it", "it cannot be", "Run Mount-PgBackRestRepository.", id: id);
     }
 }

@@ -311,6 +311,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
 
             Assert.StartsWith("StepFailed,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
             Assert.Contains(Standby, error.Exception.Message, StringComparison.Ordinal);
+            output.WriteLine(error.Exception.Message);
             Assert.Equal("f", await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_is_in_recovery()"));
             await IsBackAsync();
         }

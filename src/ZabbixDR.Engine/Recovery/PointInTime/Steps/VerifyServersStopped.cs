@@ -108,7 +108,7 @@ internal sealed record VerifyServersStopped : RunStep
     {
         var answer = node.RunAsync(new ObservingCommand("true"), cancellation);
         var (_, failure) = await DrException.TryAsync(() => answer).ConfigureAwait(false);
-        return failure?.Kind == DrErrorKind.Unreachable;
+        return failure is { IsAway: true };
     }
 
     /// <error>A server that the run had stopped was started on the old data.</error>

@@ -32,7 +32,7 @@ internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settin
         where T : class?
     {
         var (value, failure) = await DrException.TryAsync(work).ConfigureAwait(false);
-        return failure is { Kind: DrErrorKind.Unreachable or DrErrorKind.Busy }
+        return failure is { IsAway: true } or { Kind: DrErrorKind.Busy }
             ? throw failure
             : (value, failure?.Finding);
     }
