@@ -65,7 +65,7 @@ public sealed class SharedTestFramework(IMessageSink diagnostics) : XunitTestFra
                 testCollection,
                 LargestFirst(testCases),
                 DiagnosticMessageSink,
-                messageBus,
+                ResettingMessageBus.Around(messageBus),
                 TestCaseOrderer,
                 new ExceptionAggregator(Aggregator),
                 cancellationTokenSource).RunAsync();

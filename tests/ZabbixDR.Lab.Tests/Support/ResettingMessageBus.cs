@@ -1,0 +1,49 @@
+using Xunit.Abstractions;
+using Xunit.Sdk;
+
+namespace ZabbixDR.Lab.Tests;
+
+/// <summary>
+/// In the extended suite, resets a lab that a failed test has left broken, before the next test begins. Else each of
+/// the others would wait minutes for it, and fail too.
+/// </summary>
+internal sealed class ResettingMessageBus(IMessageBus inner, string labName) : IMessageBus
+{
+    private bool _hasFailed;
+
+    public static IMessageBus Around(IMessageBus bus) =>
+        Environment.GetEnvironmentVariable("ZABBIXDR_TEST_SIZE") is "Extended" or "Exhaustive"
+        && Environment.GetEnvironmentVariable("ZABBIXDR_LAB") is { Length: > 0 } name
+            ? new ResettingMessageBus(bus, name)
+            : bus;
+
+    public bool QueueMessage(IMessageSinkMessage message)
+    {
+        if (message is ITestStarting && _hasFailed)
+        {
+            _hasFailed = false;
+            Task.Run(MendAsync).GetAwaiter().GetResult();
+        }
+
+        _hasFailed |= message is ITestFailed;
+        return inner.QueueMessage(message);
+    }
+
+    // The inner bus belongs to xunit.
+    public void Dispose()
+    {
+    }
+
+    private async Task MendAsync()
+    {
+        var lab = TwoSiteLab.Open(labName);
+        try
+        {
+            await lab.WaitHealthyAsync(TimeSpan.FromSeconds(20));
+        }
+        catch (LabException)
+        {
+            await lab.ResetAsync();
+        }
+    }
+}
