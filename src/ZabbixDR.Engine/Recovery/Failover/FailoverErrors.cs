@@ -25,6 +25,15 @@ internal static class FailoverErrors
         $"site {other.Site} is not lost: PostgreSQL there takes writes",
         $"To move the service while both sites are well, use Invoke-PatroniSwitchover. {NothingChanged}");
 
+    /// <error>During a failover, a server of another site came back or was promoted, and is the primary.</error>
+    public static DrException OtherServerLeads(string node, string candidate) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Waiting for the promotion of {candidate}",
+        $"{node} is running, and is the primary",
+        "To leave the service there, abandon the run with Remove-DrLock, and follow Get-DrScenario. "
+            + $"To move it, run patronictl switchover --candidate {candidate}, and resume the run.");
+
     /// <error>etcd has no quorum, and a server at another site still answers.</error>
     public static DrException SiteStillAnswers(string site, DrTopologyNode other) => DrException.Of(
         DrErrorKind.Precondition,

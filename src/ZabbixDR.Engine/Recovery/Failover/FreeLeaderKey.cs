@@ -5,10 +5,12 @@ namespace ZabbixDR.Engine.Recovery.Failover;
 
 /// <summary>
 /// Deletes Patroni's leader key if it still names a lost server. Patroni would otherwise wait until the key expires,
-/// 30 s by default.
+/// 30 s by default. If that server is back, Patroni promotes no other while it answers, and it writes the key again.
 /// </summary>
 internal sealed record FreeLeaderKey : RunStep
 {
+    private bool _isDeleted;
+
     public required string Voter { get; init; }
     public required string Key { get; init; }
     public required IReadOnlyList<string> Survivors { get; init; }
@@ -20,7 +22,7 @@ internal sealed record FreeLeaderKey : RunStep
         Why = "All other servers are fenced. Patroni would wait until the key expires (ttl).",
         Commands = [$"(etcd) delete {key}, if its value is unchanged"],
         Idempotent = true,
-        Proof = "The key does not exist, or names a server that is left.",
+        Proof = "The key was deleted, does not exist, or names a server that is left.",
         Undo = "Nothing to undo: Patroni writes the key again.",
         TimeLimit = TimeSpan.FromMinutes(1),
         Voter = voter,
@@ -32,7 +34,7 @@ internal sealed record FreeLeaderKey : RunStep
         await ReadAsync(cancellation).ConfigureAwait(false) switch
         {
             null => StepState.Done("it does not exist"),
-            var leader => new StepState(Survivors.Contains(leader), $"it names {leader}"),
+            var leader => new StepState(_isDeleted || Survivors.Contains(leader), $"it names {leader}"),
         };
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
@@ -42,6 +44,7 @@ internal sealed record FreeLeaderKey : RunStep
             await Deployment.Etcd
                 .WithAsync(Voter, etcd => EtcdKeys.DeleteIfAsync(etcd, Key, leader, cancellation), cancellation)
                 .ConfigureAwait(false);
+            _isDeleted = true;
         }
     }
 

@@ -157,6 +157,11 @@ internal sealed record PromoteSurvivor : RunStep
                 throw FailoverErrors.SurvivorNotPromoted(string.Join(", ", Servers), leaderless.Elapsed);
             }
 
+            if (waited.Elapsed > s_longestWait)
+            {
+                await RequireNoOtherPrimaryAsync(cancellation).ConfigureAwait(false);
+            }
+
             if (!isTold && waited.Elapsed > s_usual)
             {
                 isTold = true;
@@ -173,17 +178,38 @@ internal sealed record PromoteSurvivor : RunStep
         }
     }
 
-    private async Task<bool> HasLeaderAsync(CancellationToken cancellation)
+    // While etcd does not answer, Patroni cannot promote a server either.
+    private async Task<bool> HasLeaderAsync(CancellationToken cancellation) =>
+        await ReadLeaderAsync(cancellation).ConfigureAwait(false) is not { Value: null };
+
+    private async Task<Key?> ReadLeaderAsync(CancellationToken cancellation)
     {
         var reading = () => Deployment.Etcd.WithAsync(
             Voter,
             async etcd => new Key(
                 await EtcdKeys.ReadAsync(etcd, LeaderKey, linearizable: true, cancellation).ConfigureAwait(false)),
             cancellation);
-        var (key, failure) = await DrException.TryAsync(reading).ConfigureAwait(false);
+        return (await DrException.TryAsync(reading).ConfigureAwait(false)).Value;
+    }
 
-        // While etcd does not answer, Patroni cannot promote a server either.
-        return failure is not null || key!.Value is not null;
+    // A lost primary that starts before its key is gone keeps the lead, and the wait would never end.
+    private async Task RequireNoOtherPrimaryAsync(CancellationToken cancellation)
+    {
+        if (await ReadLeaderAsync(cancellation).ConfigureAwait(false) is not { Value: { } leader }
+            || Members.Contains(leader))
+        {
+            return;
+        }
+
+        foreach (var node in Deployment.Nodes.With(NodeRole.Postgres).Where(node => !Servers.Contains(node.Name)))
+        {
+            var (status, _) = await DrException.TryAsync(() => Deployment.Patroni.GetStatusAsync(node, cancellation))
+                .ConfigureAwait(false);
+            if (status is { IsRunningPrimary: true } && (status.Name ?? node.Name) == leader)
+            {
+                throw FailoverErrors.OtherServerLeads(node.Name, Members.ElementAtOrDefault(0) ?? Servers[0]);
+            }
+        }
     }
 
     private async Task<bool> CommitAsync(string name, CancellationToken cancellation)

@@ -12,6 +12,7 @@ namespace ZabbixDR.Lab.Tests;
 public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
 {
     private const string Table = "site_loss";
+    private const string Leads = "pg-siteB is running, and is the primary";
     private const string Stop = "/run/lock/site-loss-stop";
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
     private readonly string _folder = Directory.CreateTempSubdirectory("zabbixdr-site-").FullName;
@@ -274,16 +275,66 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
             Console.WriteLine(error);
         }
 
-        fixture.Session.Run(
-            "Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false; "
-                + "while (-not ($found = Get-DrScenario).IsHealthy) { "
-                + "if ($found.Next -eq 'Repair-EtcdQuorum') { Repair-EtcdQuorum -Confirm:$false } "
-                + "if ($found.Next -like 'Reset-PatroniMember *') { "
-            + "Reset-PatroniMember $found.Next.Split(' ')[1] -Force -Wait -Confirm:$false } "
-            + "[Threading.Thread]::Sleep(2000) }")
-            .Require();
-        await Lab.WaitHealthyAsync();
+        var resumed = fixture.Session.Run(
+            "Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false");
+        if (resumed is not { Terminated: null, Errors: [] })
+        {
+            Assert.Contains(Leads, resumed.SingleError.Exception.Message, StringComparison.Ordinal);
+            fixture.Session.Run("Get-DrLock | Remove-DrLock -Reason 'site B is back' -Confirm:$false").Require();
+        }
+
+        await FollowAdviceAsync();
         await AllThereAsync(await Lab.LeaderAsync(), await EndAsync("pg-siteA", writing));
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task A_lost_primary_that_is_back_and_leads_stops_the_run_until_a_switchover()
+    {
+        const string Resume = "Get-DrRun -ErrorAction Ignore | Resume-DrRun -Confirm:$false";
+        await LeadAsync("pg-siteB");
+        await InsertAsync("pg-siteB", 1, 100);
+        await Lab.KillAsync("B");
+        await KilledOperator.RunPastAsync(
+            Lab, _folder, "Invoke-DrFailover -To A -Fenced B -Confirm:$false", "remove-drop-in-etcd-1");
+
+        // The standby must not win the race, however long the other host takes to start.
+        await Lab.ExecCheckedAsync("pg-siteA", "systemctl", "stop", "patroni");
+        await Lab.StartAsync("pg-siteB");
+        await UntilAsync("the old primary to lead", () => TryAsync("pg-siteB", "CREATE TEMPORARY TABLE t ()"));
+        await Lab.ExecCheckedAsync("pg-siteA", "systemctl", "start", "patroni");
+
+        Assert.Contains(Leads, fixture.Session.Run(Resume).SingleError.Exception.Message, StringComparison.Ordinal);
+        await Lab.ExecCheckedAsync("pg-siteA", "patronictl", "switchover", "--candidate", "pg-siteA", "--force");
+
+        var run = Assert.Single(fixture.Session.Run(Resume).Require().As<DrRun>());
+        Assert.Equal(DrRunStatus.Succeeded, run.Status);
+        Assert.Equal("100", await Lab.QueryAsync("pg-siteA", "zabbix", $"SELECT count(*) FROM {Table}"));
+    }
+
+    private async Task FollowAdviceAsync()
+    {
+        const string Script =
+            """
+            $found = Get-DrScenario
+            if ($found.Next -eq 'Repair-EtcdQuorum') { $null = Repair-EtcdQuorum -Confirm:$false }
+            if ($found.Next -like 'Reset-PatroniMember *') {
+                $null = Reset-PatroniMember $found.Next.Split(' ')[1] -Force -Wait -Confirm:$false
+            }
+            $found
+            """;
+        for (var clock = Stopwatch.StartNew(); ; await Task.Delay(2000))
+        {
+            var found = Assert.Single(fixture.Session.Run(Script).Require().As<DrScenario>());
+            if (found.IsHealthy)
+            {
+                break;
+            }
+
+            Assert.True(clock.Elapsed < s_limit, $"the advice is still {found.Next}");
+        }
+
+        await Lab.WaitHealthyAsync();
     }
 
     private async Task<string> FrontendInDnsAsync() =>
