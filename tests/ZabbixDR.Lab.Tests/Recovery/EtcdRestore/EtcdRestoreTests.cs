@@ -179,7 +179,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
 
         Assert.Equal(("LockHeld", "zbx-siteB"), (error.FullyQualifiedErrorId.Split(',')[0], error.TargetObject));
         Assert.Contains(
-            "run 20260101T000000Z-beef holds it, taken by alice@elsewhere at 2026-01-01 00:00:00 UTC",
+            "run 20260101T000000Z-beef holds it, taken by alice@elsewhere at 2026-01-01 00:00:00Z",
             error.ToString(),
             StringComparison.Ordinal);
         Assert.Equal(
