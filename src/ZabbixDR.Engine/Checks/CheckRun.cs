@@ -33,7 +33,7 @@ public static class CheckRun
             var check = Acceptances.Apply(result, deployment.Topology.Readiness, Clock.Now);
             yield return check is { Status: CheckStatus.Warn, IsAccepted: false }
                 && thresholds.FailOnWarning.Contains(check.Id)
-                ? check with { CountsAsFail = true, Finding = $"{check.Finding} (readiness.failOnWarning counts this warning as a failure)" }
+                ? check with { CountsAsFail = true, Finding = $"{check.Finding} (failOnWarning makes this a failure)" }
                 : check;
         }
     }

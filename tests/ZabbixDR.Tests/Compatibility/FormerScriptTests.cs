@@ -25,7 +25,7 @@ public sealed class FormerScriptTests
     [InlineData("[pscustomobject]@{ Repository = 2 } | Get-PgBackRestBackup", "SectionMissing")]
     [InlineData("[pscustomobject]@{ Id = 'none' } | Resume-DrRun -WhatIf", "RunNotFound")]
     [InlineData("Get-EtcdSnapshot 'etcd-02:00.db'", "SectionMissing")]
-    [InlineData("New-DrPlan -EtcdQuorum -Survivor here-1 -Fenced here-1 -SurvivorOnly", "SectionMissing")]
+    [InlineData("New-DrPlan -EtcdQuorum -Survivor here-1 -Fenced here-1 -SurvivorOnly", "EtcdSurvivorUnknown")]
     [InlineData("New-DrPlan -UndoRun none", "RunNotFound")]
     [InlineData("New-DrPlan -EtcdFresh -ForceRestore", "FreshNeedsPatroni")]
     [InlineData("[IO.FileInfo](Get-DrTopology).Path | New-DrPlan", "SnapshotNotRestorable")]
