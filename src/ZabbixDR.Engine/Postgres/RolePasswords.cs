@@ -16,10 +16,11 @@ internal static partial class RolePasswords
         "SELECT quote_ident(rolname) || ' PASSWORD ' || coalesce(quote_literal(rolpassword), 'NULL') "
         + "FROM pg_authid WHERE rolcanlogin AND rolname !~ '[[:cntrl:]]' ORDER BY rolname";
 
-    // The statements contain hashes, which must not reach the server's log, whatever its settings are.
+    // The statements contain hashes, which must not reach the server's log or pg_stat_statements.
     private const string Unlogged =
         "SET log_statement = 'none'; SET log_min_duration_statement = -1; "
-        + "SET log_min_duration_sample = -1; SET log_min_error_statement = 'panic';";
+        + "SET log_min_duration_sample = -1; SET log_min_error_statement = 'panic'; "
+        + "SET pg_stat_statements.track_utility = off;";
 
     /// <summary>Compares the roles before a recovery with those of the recovered database.</summary>
     /// <param name="before">The result of the query before the recovery.</param>

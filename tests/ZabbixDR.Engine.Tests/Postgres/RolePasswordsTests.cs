@@ -35,6 +35,7 @@ public sealed class RolePasswordsTests
             difference.Statements,
             StringComparison.Ordinal);
         Assert.StartsWith("SET log_statement = 'none';", difference.Statements, StringComparison.Ordinal);
+        Assert.Contains("track_utility = off;\nALTER ROLE", difference.Statements, StringComparison.Ordinal);
         Assert.DoesNotContain("SCRAM", difference.ToString(), StringComparison.Ordinal);
     }
 

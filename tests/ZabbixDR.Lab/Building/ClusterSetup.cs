@@ -4,7 +4,7 @@ namespace ZabbixDR.Lab;
 internal sealed class ClusterSetup(TwoSiteLab lab, LabSecrets secrets, Phases phases, CancellationToken cancellation)
 {
     /// <summary>Changes with this file's steps, so that a saved state made by older ones is not taken.</summary>
-    public const string Revision = "2";
+    public const string Revision = "3";
 
     private const string ZabbixSql = "/usr/share/zabbix-server-pgsql/";
 
@@ -92,10 +92,12 @@ internal sealed class ClusterSetup(TwoSiteLab lab, LabSecrets secrets, Phases ph
 
     private async Task LoadZabbixAsync()
     {
+        // pg_stat_statements would keep the statement, with the password, in a file that the tests search for secrets.
         await lab.QueryAsync(
             "pg-siteA",
             "postgres",
-            $"create role zabbix login password '{secrets.Shared["zabbixPassword"]}'",
+            "set pg_stat_statements.track_utility = off; "
+                + $"create role zabbix login password '{secrets.Shared["zabbixPassword"]}'",
             cancellation);
         await lab.QueryAsync("pg-siteA", "postgres", "create database zabbix owner zabbix", cancellation);
         var schema = lab.Plan.Generation.ZabbixSchema;
