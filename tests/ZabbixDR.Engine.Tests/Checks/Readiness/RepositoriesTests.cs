@@ -8,9 +8,9 @@ public sealed class RepositoriesTests
 {
     [Theory]
     [InlineData(1, 2, CheckStatus.Pass, "1 h", null)]
-    [InlineData(1, 72, CheckStatus.Warn, "3 d", "-Type Diff -Repository 2,")]
-    [InlineData(72, 1, CheckStatus.Warn, "3 d", "-Type Diff -Repository 1,")]
-    [InlineData(48, 72, CheckStatus.Fail, "2 d", "-Type Diff,")]
+    [InlineData(1, 72, CheckStatus.Warn, "3 d", "Run Invoke-PgBackRestBackup -Type Diff -Repository 2")]
+    [InlineData(72, 1, CheckStatus.Warn, "3 d", "Run Invoke-PgBackRestBackup -Type Diff -Repository 1")]
+    [InlineData(48, 72, CheckStatus.Fail, "2 d", "Run Invoke-PgBackRestBackup -Type Diff")]
     public void A_recent_backup_does_not_hide_a_repository_that_has_only_old_ones(
         int first, int second, CheckStatus status, string age, string? advice)
     {
@@ -22,7 +22,6 @@ public sealed class RepositoriesTests
 
         var check = Repositories.JudgeNewest(content, _ => true, "backup", now, TimeSpan.FromHours(30), "Diff");
 
-        Assert.Equal((status, age), (check.Status, check.Actual));
-        Assert.Contains(advice ?? "", check.Remediation ?? "", StringComparison.Ordinal);
+        Assert.Equal((status, age, advice), (check.Status, check.Actual, check.Remediation?.Split(',')[0]));
     }
 }

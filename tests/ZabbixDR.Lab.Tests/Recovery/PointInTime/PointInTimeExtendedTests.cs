@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>The rarer ways of a point-in-time recovery, and what the well-known runbook does instead.</summary>
@@ -150,20 +152,22 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
     [Fact]
     public async Task More_connections_than_at_the_time_of_the_backup_do_not_stop_the_recovery()
     {
+        var before = await Lab.QueryAsync(Leader, "zabbix", "SHOW max_connections");
+        var more = $"{int.Parse(before, CultureInfo.InvariantCulture) + 150}";
         Fixture.Session.Run(
-            "Set-PatroniConfiguration -Parameter @{ max_connections = '250' } -Confirm:$false; "
+            $"Set-PatroniConfiguration -Parameter @{{ max_connections = '{more}' }} -Confirm:$false; "
                 + "while ((Get-PatroniConfiguration).Pending.Count -lt 2) { [Threading.Thread]::Sleep(1000) }; "
                 + "(Get-PatroniCluster).Members | Restart-PatroniMember -Pending -IncludeLeader -Confirm:$false")
             .Require();
         await Lab.WaitHealthyAsync();
-        Assert.Equal("250", await Lab.QueryAsync(Leader, "zabbix", "SHOW max_connections"));
+        Assert.Equal(more, await Lab.QueryAsync(Leader, "zabbix", "SHOW max_connections"));
         var target = await LoseAsync();
 
         Fixture.Session.Run("param($t) Restore-PgPointInTime -TargetTime $t -Confirm:$false", target).Require();
 
         await Lab.WaitHealthyAsync();
         await IsBackAsync();
-        Assert.Equal("250", await Lab.QueryAsync(Leader, "zabbix", "SHOW max_connections"));
+        Assert.Equal(more, await Lab.QueryAsync(Leader, "zabbix", "SHOW max_connections"));
     }
 
     [Fact]
