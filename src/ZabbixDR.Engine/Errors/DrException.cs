@@ -33,7 +33,7 @@ public sealed class DrException : Exception
     public string Finding => Message[..^Remedy.Length].TrimEnd().TrimEnd('.');
 
     /// <summary>
-    /// Whether the other end is away. A host without power is refused by a router, or lets the connection time out.
+    /// Whether the other end cannot be reached. A connection to a host without power fails at once, or times out.
     /// </summary>
     internal bool IsAway => Kind == DrErrorKind.Unreachable || Id == "NodeTimedOut";
 

@@ -34,7 +34,8 @@ internal sealed record FreeLeaderKey : RunStep
         await ReadAsync(cancellation).ConfigureAwait(false) switch
         {
             null => StepState.Done("it does not exist"),
-            var leader => new StepState(_isDeleted || Survivors.Contains(leader), $"it names {leader}"),
+            var leader when _isDeleted => StepState.Done($"it was deleted, and {leader} has written it since"),
+            var leader => new StepState(Survivors.Contains(leader), $"it names {leader}"),
         };
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
