@@ -372,11 +372,10 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
 
     private async Task ArchiveTimelineAsync(string server)
     {
-        await Lab.QueryAsync(server, "zabbix", "SELECT pg_switch_wal()");
-        const string Archived =
-            "SELECT left(last_archived_wal, 8) = left(pg_walfile_name(pg_current_wal_lsn()), 8) FROM pg_stat_archiver";
+        var segment = await Lab.QueryAsync(server, "zabbix", "SELECT pg_walfile_name(pg_switch_wal())");
+        var archived = $"SELECT last_archived_wal >= '{segment}' COLLATE \"C\" FROM pg_stat_archiver";
         await UntilAsync(
-            "its timeline to be archived", async () => await Lab.QueryAsync(server, "zabbix", Archived) == "t");
+            "its timeline to be archived", async () => await Lab.QueryAsync(server, "zabbix", archived) == "t");
     }
 
     private async Task<bool> TryAsync(string server, string sql)
