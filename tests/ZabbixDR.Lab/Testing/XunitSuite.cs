@@ -38,11 +38,12 @@ internal sealed class XunitSuite(string name, SuiteProcess process)
         try
         {
             var outcome = await process.RunAsync(title, lab, test, isShared);
-            var tests = File.Exists(trx) ? TrxFile.Read(XDocument.Load(trx), isSerial: lab is not null) : [];
+            var file = File.Exists(trx) ? XDocument.Load(trx) : null;
+            var tests = file is null ? [] : TrxFile.Read(file, isSerial: lab is not null);
             var result = new SuiteResult(name, tests, clock.Elapsed);
 
             // A test host that crashes leaves the results so far, and they may all be good.
-            return outcome.Succeeded || result.Failed > 0
+            return outcome.Succeeded || (result.Failed > 0 && file is not null && TrxFile.IsFinished(file))
                 ? result
                 : SuiteResult.Of(
                     name, [result, SuiteResult.Broken(name, TimeSpan.Zero, SuiteProcess.Ended(title, outcome))]);

@@ -48,6 +48,16 @@ public sealed class KeptResultsTests : IDisposable
     }
 
     [Fact]
+    public void A_theory_beside_a_failure_is_kept_if_all_its_cases_passed()
+    {
+        Open().Add(Part(
+            Passed("One(x: 1)"), Passed("One(x: 2)"), Passed("Two(x: 1)"), Result("Two(x: 2)", TestOutcome.Failed)));
+
+        Assert.Equal(2, Open().Find(Suite, [s_one])?.Passed);
+        Assert.Null(Open().Find(Suite, [s_two]));
+    }
+
+    [Fact]
     public void No_theory_is_kept_of_a_process_that_crashed()
     {
         Open().Add(SuiteResult.Of(Suite, [Part(Passed("One(x: 1)")), SuiteResult.Broken(Suite, default, "crashed")]));

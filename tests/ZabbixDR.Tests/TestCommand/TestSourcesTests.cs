@@ -44,6 +44,18 @@ public sealed class TestSourcesTests
             [first, second, 0],
             TrxFile.Read(XDocument.Parse(Trx), isSerial).Select(test => test.Duration.TotalSeconds));
 
+    [Theory]
+    [InlineData("[xUnit.net 00:00:02.42]   Starting:    Suite", false)]
+    [InlineData("[xUnit.net 00:00:02.42]   Starting:    Suite\n[xUnit.net 00:01:00.01]   Finished:    Suite", true)]
+    public void A_result_file_tells_whether_the_tests_came_to_their_end(string output, bool isFinished)
+    {
+        var summary = $"</Results><ResultSummary><Output><StdOut>{output}</StdOut></Output></ResultSummary>";
+
+        Assert.Equal(
+            isFinished,
+            TrxFile.IsFinished(XDocument.Parse(Trx.Replace("</Results>", summary, StringComparison.Ordinal))));
+    }
+
     [Fact]
     public void Facts_and_theories_are_found_with_the_traits_of_their_class()
     {

@@ -37,8 +37,8 @@ internal sealed class KeptResults
             : null;
 
     /// <summary>
-    /// What earlier runs have of some methods; null if they must run. No theory counts of a process with a failure:
-    /// if it crashed, the theory may lack some of its cases.
+    /// What earlier runs have of some methods; null if they must run. No theory counts of a process that crashed:
+    /// it may lack some of its cases.
     /// </summary>
     public SuiteResult? Find(string suite, IEnumerable<TestMethod> methods)
     {
@@ -51,8 +51,8 @@ internal sealed class KeptResults
         foreach (var name in methods.Select(method => method.Name).Distinct())
         {
             if (!last.TryGetValue(name, out var found)) return null;
-            var isPassedFact = found.Tests.All(test => test.Name == name && test.Outcome == TestOutcome.Passed);
-            if (found.Part.Failed > 0 && !isPassedFact) return null;
+            if (found.Tests.Any(test => test.Outcome == TestOutcome.Failed)) return null;
+            if (found.Part.IsBroken && found.Tests.Any(test => test.Name != name)) return null;
             tests.AddRange(found.Tests);
         }
 

@@ -27,6 +27,9 @@ internal sealed record SuiteResult(string Name, IReadOnlyList<TestResult> Tests,
 
     public int Skipped => Count(TestOutcome.Skipped);
 
+    /// <summary>Whether its process did not come to the end of its tests.</summary>
+    public bool IsBroken => Tests.Any(test => test.Name == Name);
+
     /// <summary>A suite that could not be run counts as one failure.</summary>
     public static SuiteResult Broken(string name, TimeSpan duration, string reason) =>
         new(name, [new TestResult(name, name, TestOutcome.Failed, TimeSpan.Zero, reason)], duration);

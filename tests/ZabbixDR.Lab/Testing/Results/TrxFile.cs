@@ -36,6 +36,11 @@ internal static class TrxFile
         return tests;
     }
 
+    /// <summary>Whether xunit came to the end of its tests. It does not if its process crashes.</summary>
+    public static bool IsFinished(XDocument file) =>
+        file.Descendants(s_trx + "ResultSummary").Descendants(s_trx + "StdOut")
+            .Any(output => output.Value.Contains("]   Finished: ", StringComparison.Ordinal));
+
     private static DateTimeOffset End(XElement result) => (DateTimeOffset)result.Attribute("endTime")!;
 
     // The innermost line of the tests themselves comes first: "   at Tests.Method() in /path/File.cs:line 12".
