@@ -1,11 +1,12 @@
 using System.IO.Compression;
+using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using ZabbixDR.Tests.Hosting;
 
 namespace ZabbixDR.Tests.Loading;
 
 /// <summary>What users install, unpacked into a folder of PSModulePath.</summary>
-public sealed class PackageTests : IDisposable
+public sealed partial class PackageTests : IDisposable
 {
     private static readonly string s_version = typeof(PackageTests).Assembly.GetName().Version!.ToString(fieldCount: 3);
     private static readonly string s_packages = Path.Combine(ModuleSession.RepositoryRoot, "out", "package");
@@ -42,6 +43,22 @@ public sealed class PackageTests : IDisposable
 
         Assert.StartsWith("PSModule PSEdition_Core ", tags, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void The_package_has_each_page_that_a_recovery_page_links_to()
+    {
+        ZipFile.ExtractToDirectory(Path.Combine(s_packages, $"ZabbixDR.{s_version}.nupkg"), Installed);
+        var folder = Path.Combine(Installed, "manual", "recovery");
+
+        var linked = Directory.GetFiles(folder).SelectMany(page => LinkedFile().Matches(File.ReadAllText(page)))
+            .Select(link => link.Value).ToList();
+
+        Assert.Contains("../storage.md", linked);
+        Assert.All(linked, file => Assert.True(File.Exists(Path.Combine(folder, file)), file));
+    }
+
+    [GeneratedRegex(@"(?<=\]\()[^#):]+(?=[#)])")]
+    private static partial Regex LinkedFile();
 
     // Reading the topology and a node takes the engine and its libraries.
     private void AssertRuns()
