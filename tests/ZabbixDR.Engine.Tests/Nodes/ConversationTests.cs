@@ -26,6 +26,19 @@ public sealed class ConversationTests
         Assert.Contains("exit code 7: not today", error.Message, StringComparison.Ordinal);
     }
 
+    // HttpClient ends a request that takes too long in this way.
+    [Fact]
+    public async Task A_stream_that_is_closed_under_a_read_reports_no_failure_of_the_node()
+    {
+        await using var conversation = await LocalNode.Over(new OneProcess("sleep", "60"))
+            .ConverseAsync(new ObservingCommand("cat"), CancellationToken.None);
+        var reading = conversation.ReadAsync(new byte[1]).AsTask();
+
+        conversation.Close();
+
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => reading);
+    }
+
     [Fact]
     public async Task A_program_that_is_given_up_meanwhile_is_ended()
     {

@@ -15,6 +15,7 @@ internal sealed class ProcessStream : Stream
     private readonly Func<ProcessEnd, string, CommandResult> _judge;
     private readonly MemoryStream _errorTail = new();
     private readonly Task _errors;
+    private volatile bool _isClosed;
 
     /// <summary>Takes ownership of the program.</summary>
     /// <param name="process">The program.</param>
@@ -94,6 +95,7 @@ internal sealed class ProcessStream : Stream
     {
         if (disposing)
         {
+            _isClosed = true;
             _process.Abort();
         }
 
@@ -105,6 +107,9 @@ internal sealed class ProcessStream : Stream
         await ((Task)Task.WhenAll(_process.Ended, _errors)).WaitAsync(EndLimit, Clock.Provider, cancellation)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellation.ThrowIfCancellationRequested();
+
+        // A client that gives up closes the stream under its own read. That is no failure of the node.
+        ObjectDisposedException.ThrowIf(_isClosed, this);
         var end = _process.Ended.IsCompletedSuccessfully
             ? await _process.Ended.ConfigureAwait(false)
             : new ProcessEnd(null, null);
