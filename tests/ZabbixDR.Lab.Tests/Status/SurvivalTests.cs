@@ -25,32 +25,18 @@ public sealed class SurvivalTests(LabFixture fixture) : IDisposable
     public async Task A_lost_site_is_seen_within_seconds_and_becomes_what_was_predicted() =>
         await LoseAsync(fixture.Lab, new("site A", "pg-siteA"));
 
-    [Theory]
-    [InlineData("A")]
-    [InlineData("B")]
-    [InlineData("C")]
+    // No theory: each takes long, and --resume keeps results by method.
+    [Fact]
     [Trait("Category", "Campaign")]
-    public async Task Every_loss_comes_as_predicted_wherever_the_third_etcd_member_is(string third)
-    {
-        var name = $"lose{third}".ToLowerInvariant();
-        var isHere = fixture.Lab.Plan.Etcd3Site == third;
-        var lab = isHere ? fixture.Lab : await Lifecycle.UpAsync(
-            new LabPlan(name, fixture.Lab.Plan.Generation, third), Phases.Silent(), CancellationToken.None);
-        try
-        {
-            string[] losses = ["site A", "site B", "link A-B", "pg-siteA", "pg-siteB", "etcd-3", "zbx-siteA"];
-            await LoseEachAsync(
-                lab,
-                [
-                    .. (third == "C" ? [.. losses, "site C"] : losses).Select(lost => new Loss(lost, "pg-siteA")),
-                    new("link A-B", "pg-siteB"),
-                ]);
-        }
-        finally
-        {
-            await (isHere ? fixture.Lab.ResetAsync() : Lifecycle.DownAsync(name, CancellationToken.None));
-        }
-    }
+    public Task Every_loss_comes_as_predicted_with_the_third_etcd_member_at_site_A() => LoseEverythingOnceAsync("A");
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public Task Every_loss_comes_as_predicted_with_the_third_etcd_member_at_site_B() => LoseEverythingOnceAsync("B");
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public Task Every_loss_comes_as_predicted_with_the_third_etcd_member_at_site_C() => LoseEverythingOnceAsync("C");
 
     // In failsafe mode the primary goes on without etcd while it reaches each other server, and only then. Lost sites
     // without this mode are above.
@@ -71,6 +57,28 @@ public sealed class SurvivalTests(LabFixture fixture) : IDisposable
         finally
         {
             await lab.ResetAsync();
+        }
+    }
+
+    private async Task LoseEverythingOnceAsync(string third)
+    {
+        var name = $"lose{third}".ToLowerInvariant();
+        var isHere = fixture.Lab.Plan.Etcd3Site == third;
+        var lab = isHere ? fixture.Lab : await Lifecycle.UpAsync(
+            new LabPlan(name, fixture.Lab.Plan.Generation, third), Phases.Silent(), CancellationToken.None);
+        try
+        {
+            string[] losses = ["site A", "site B", "link A-B", "pg-siteA", "pg-siteB", "etcd-3", "zbx-siteA"];
+            await LoseEachAsync(
+                lab,
+                [
+                    .. (third == "C" ? [.. losses, "site C"] : losses).Select(lost => new Loss(lost, "pg-siteA")),
+                    new("link A-B", "pg-siteB"),
+                ]);
+        }
+        finally
+        {
+            await (isHere ? fixture.Lab.ResetAsync() : Lifecycle.DownAsync(name, CancellationToken.None));
         }
     }
 
@@ -106,7 +114,7 @@ public sealed class SurvivalTests(LabFixture fixture) : IDisposable
             }
             @{ }
             """);
-        await using var rows = await ConfirmedRows.BeginAsync(lab);
+        await using var rows = await ConfirmedRows.BeginAsync(lab, TimeSpan.FromSeconds(0.2));
         try
         {
             await (loss.Before is null ? Task.CompletedTask : lab.KillAsync(loss.Before));
@@ -127,8 +135,13 @@ public sealed class SurvivalTests(LabFixture fixture) : IDisposable
     {
         var predicted = await RunAsync(lab, $$"""
             $loss = Test-DrSurvival | Where-Object Lost -eq '{{loss.Lost}}'
-            @{ Primary = "$($loss.Primary)"; Outage = "$($loss.Outage.TotalSeconds)"; Next = "$($loss.Remediation)" }
+            @{
+                Status = "$($loss.Status)"; Finding = $loss.Finding; Primary = "$($loss.Primary)"
+                Outage = "$($loss.Outage.TotalSeconds)"; Next = "$($loss.Remediation)"
+            }
             """);
+        var finding = predicted["Finding"].Single();
+        Assert.False(predicted["Status"].Single() == nameof(CheckStatus.Error), $"no prediction: {finding}");
         var isBack = predicted["Primary"].Single().Length > 0;
         var outage = isBack ? TimeSpan.FromSeconds(Number(predicted["Outage"].Single())) : s_stop;
         Assert.True(await rows.GrowsAsync(s_margin));
@@ -137,7 +150,7 @@ public sealed class SurvivalTests(LabFixture fixture) : IDisposable
         var seen = await SeeAsync(lab);
         Assert.InRange(Number(seen["Seconds"].Single()), 0, LongestLook);
         await Task.Delay(outage);
-        Assert.Equal(isBack, await rows.GrowsAsync(s_margin));
+        Assert.True(isBack == await rows.GrowsAsync(s_margin), $"not as predicted: {finding}");
         Assert.True(!isBack || rows.Outage < outage + s_margin, $"no row for {rows.Outage}");
         var came = isBack
             ? $"no commit for {outage.TotalSeconds:0} s as predicted, {rows.Outage.TotalSeconds:0.0} s in fact"
