@@ -457,8 +457,10 @@ public sealed class BackupFailureTests(LabFixture fixture)
         fixture.Session.Run("Invoke-PgBackRestBackup Incr -Confirm:$false").Require();
     }
 
+    // The reference deployment has no data checksums.
     [Fact]
     [Trait("Category", "Campaign")]
+    [Trait(TestRun.GenerationTrait, "plain")]
     public async Task A_database_with_a_damaged_page_gives_an_error_that_names_the_file_and_the_last_sound_set_stays()
     {
         var leader = await fixture.Lab.LeaderAsync();

@@ -57,11 +57,14 @@ public sealed class PgBackRestStanzaTests(LabFixture fixture)
         var leader = await fixture.Lab.LeaderAsync();
         await fixture.Lab.ExecCheckedAsync(
             leader, "sh", "-c", "rm -rf /srv/empty && install -d -o postgres -g postgres /srv/empty");
+
+        // An archiver with work would hold the stanza's lock, and then push into the new stanza.
+        await _pgBackRest.ArchiveWalAsync(leader);
         await using var amended = await _pgBackRest.AmendAsync(leader, amendment);
         if (id == "WalElsewhere")
         {
             // A stanza that is right, and the archive of which ends with what was archived elsewhere.
-            await _pgBackRest.RunAsync(leader, "--stanza=zabbix-cluster", "stanza-create");
+            await _pgBackRest.RunAsync(leader, "--stanza=zabbix-cluster", "--lock-path=/srv/empty", "stanza-create");
         }
 
         AssertError(fixture.Session.Run("Test-PgBackRestStanza").SingleError, id, category, leader);

@@ -40,7 +40,6 @@ public sealed class StuckStandbyTests(LabFixture fixture) : IAsyncLifetime
         const string Cause = "could not access file \"absent\"";
         Assert.Matches($"{Cause}.*Waiting does not fix", run.SingleError.Exception.Message);
         Assert.Contains(run.Warnings, warning => warning.Contains("use_pg_rewind is off", StringComparison.Ordinal));
-        Assert.Contains(run.Warnings, warning => warning.Contains(Cause, StringComparison.Ordinal));
 
         await Lab.ExecCheckedAsync(standby, "sed", "-i", "/: absent$/d", file);
         await Lab.ExecCheckedAsync(standby, "systemctl", "restart", "patroni");

@@ -47,7 +47,10 @@ public sealed class PipedInputTests : IAsyncLifetime, IDisposable
     [
         ("Restore-PgPointInTime", "set"), ("Invoke-PgRestoreDrill", "set"), ("Remove-PgBackRestBackup", "set"),
         ("Restore-PgTable", "set"),
-        ("Restore-EtcdSnapshot", "snapshot"),
+        ("Restore-EtcdSnapshot", "snapshot"), ("New-DrPlan", "snapshot"),
+
+        // PowerShell makes a check of a hash table.
+        ("Export-DrReport", "check"), ("Export-DrReport", "table"),
         ("Invoke-PatroniSwitchover", "name"), ("Invoke-PatroniSwitchover", "node"),
         ("Invoke-PatroniSwitchover", "selected"), ("Invoke-PatroniSwitchover", "replica"),
         ("Suspend-PatroniCluster", "cluster"), ("Resume-PatroniCluster", "cluster"),

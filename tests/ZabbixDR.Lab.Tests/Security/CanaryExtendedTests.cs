@@ -49,8 +49,9 @@ public sealed class CanaryExtendedTests(LabFixture fixture) : IAsyncLifetime, ID
 
             Get-PatroniCluster -Topology $rest; Get-PatroniConfiguration -Topology $rest
             Set-PatroniConfiguration -MaximumLagOnFailover 2097152 -Topology $rest
-            Set-PatroniConfiguration -MaximumLagOnFailover 1048576 -Topology $restThroughNode
-            Suspend-PatroniCluster -Topology $rest; Resume-PatroniCluster -Topology $restThroughNode
+            Set-PatroniConfiguration -MaximumLagOnFailover 1048576 -Topology $rest
+            Suspend-PatroniCluster -Topology $unprotected
+            Suspend-PatroniCluster -Topology $rest; Resume-PatroniCluster -Topology $rest
             Restart-PatroniMember $standby -Topology $rest
             Reset-PatroniMember $standby -Wait -Force -Topology $rest
             while ((Get-PatroniCluster).Members.Role -notcontains 'SyncStandby') { Start-Sleep 1 }
@@ -104,7 +105,9 @@ public sealed class CanaryExtendedTests(LabFixture fixture) : IAsyncLifetime, ID
         await RequireKeptAsync(watch, []);
     }
 
+    // Its Patroni takes any password.
     [Fact]
+    [Trait(TestRun.GenerationTrait, "plain")]
     public async Task No_secret_is_seen_while_everything_is_done_that_can_be()
     {
         await fixture.Lab.StartS3Async();
@@ -125,7 +128,7 @@ public sealed class CanaryExtendedTests(LabFixture fixture) : IAsyncLifetime, ID
 
         var text = said.Output + said.Error + await File.ReadAllTextAsync(Path.Combine(Out(), "transcript"));
         Assert.Equal(
-            ["EtcdHasQuorum", "EtcdPasswordWrong", "RepositoryNotOpened"],
+            ["EtcdHasQuorum", "EtcdPasswordWrong", "PatroniPasswordUnprotected", "RepositoryNotOpened"],
             Regex.Matches(said.Output, @"(?m)^ERROR ([^,\r\n]+)")
                 .Select(match => match.Groups[1].Value).Distinct().Order(StringComparer.Ordinal));
         Assert.Empty(_canaries.In(text));
@@ -167,9 +170,7 @@ public sealed class CanaryExtendedTests(LabFixture fixture) : IAsyncLifetime, ID
     private async Task<string> PathsAsync(string password)
     {
         var passphrase = _canaries.Add("a key's passphrase");
-        var rest = fixture.Lab.Plan.Generation.IsReference
-            ? "8008\n    via: ssh\n    user: patroni_api\n    password: file:patroni-rest-password"
-            : "8008\n    via: direct";
+        const string Direct = "8008\n    via: direct";
         var login = "\n    user: patroni\n    password: "
             + $"file:{_files.Private("rest", _canaries.Add("the REST interface's password"))}";
         var leader = await fixture.Lab.LeaderAsync();
@@ -182,8 +183,8 @@ public sealed class CanaryExtendedTests(LabFixture fixture) : IAsyncLifetime, ID
             ["topology"] = await _files.TopologyWithLockedKeyAsync(passphrase),
             ["wrong"] = fixture.TopologyWith("file:etcd-root-password", $"file:{_files.Private("wrong", passphrase)}"),
             ["grown"] = fixture.TopologyWith("full: 2", "full: 5"),
-            ["rest"] = fixture.TopologyWith(rest, "8008\n    via: direct" + login),
-            ["restThroughNode"] = fixture.TopologyWith(rest, "8008\n    via: ssh" + login),
+            ["unprotected"] = fixture.TopologyWith(Direct, Direct + login),
+            ["rest"] = fixture.TopologyWith(Direct, "8008\n    via: ssh" + login),
             ["passworded"] = fixture.Lab.TopologyFile,
             ["user"] = PasswordAccount.User,
             ["password"] = _files.Private("password", password),
@@ -196,7 +197,7 @@ public sealed class CanaryExtendedTests(LabFixture fixture) : IAsyncLifetime, ID
     // An archive-push that a silent store holds up, for nine times the io-timeout, would hold up the switchover:
     // PostgreSQL does not stop before.
     private string InObjectStore(int port) =>
-        fixture.TopologyWith("    type: posix\n    path: /mnt/backup/pgbackrest\n", $"""
+        fixture.TopologyWith("    type: posix\n    path: /mnt/backup/pgbackrest\n    site: external\n", $"""
                 type: s3
                 endpoint: {LabS3.Host}
                 bucket: {LabS3.Bucket}
