@@ -30,7 +30,7 @@ public sealed class ConversationTests
     [Fact]
     public async Task A_stream_that_is_closed_under_a_read_reports_no_failure_of_the_node()
     {
-        await using var conversation = await LocalNode.Over(new OneProcess("sleep", "60"))
+        await using var conversation = await LocalNode.Over(new OneProcess("cat"))
             .ConverseAsync(new ObservingCommand("cat"), CancellationToken.None);
         var reading = conversation.ReadAsync(new byte[1]).AsTask();
 

@@ -61,7 +61,7 @@ public sealed class TestSourcesTests
     {
         var own = TestMethod.In(GetType().Assembly).Where(method => method.Class == nameof(TestSourcesTests)).ToList();
 
-        Assert.Equal(3, own.Count);
+        Assert.Equal(4, own.Count);
         var theory = $"{GetType()}.{nameof(On_a_lab_the_time_between_two_tests_counts_too)}";
         Assert.Contains(new TestMethod(theory, IsExtended: false, "plain"), own);
     }
