@@ -13,7 +13,7 @@ internal static class WitnessedRecovery
     /// <param name="recover">Recovers the cluster to the time.</param>
     public static async Task RunAsync(TwoSiteLab lab, Func<DateTimeOffset, Task> recover)
     {
-        await using var rows = await ConfirmedRows.BeginAsync(lab);
+        await using var rows = await ConfirmedRows.BeginAsync(lab, TimeSpan.FromSeconds(0.2));
 
         // pgBackRest tells in which second a backup ended.
         await Task.Delay(TimeSpan.FromSeconds(1));
