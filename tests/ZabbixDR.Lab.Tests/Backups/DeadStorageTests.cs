@@ -145,6 +145,31 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
         Assert.Contains("The recovered data has no backup", said, StringComparison.Ordinal);
     }
 
+    [PowerShellFact]
+    [Trait("Category", "Campaign")]
+    public async Task A_recovery_whose_repository_was_unmounted_meanwhile_says_so_and_resumes_once_it_is_mounted()
+    {
+        const string UnmountAtStart =
+            """
+            mkdir /srv/share
+            mount --bind --make-private /mnt/backup /srv/share
+            systemd-run sh -c 'while systemctl -q is-active patroni; do sleep 0.1; done
+                until systemctl -q is-active patroni; do sleep 0.1; done
+                umount -l /mnt/backup'
+            """;
+        await ConnectAsync(Fixture.TopologyWith("site: external", "site: external\n    mount: /mnt/backup"));
+        await Lab.ExecCheckedAsync("pg-siteA", "sh", "-ec", UnmountAtStart);
+
+        await WitnessedRecovery.RunAsync(Lab, async time =>
+        {
+            var stopped = await TryAsync($"Restore-PgPointInTime '{time:O}'");
+
+            Assert.Contains("Mount it: mount /mnt/backup", stopped.Error, StringComparison.Ordinal);
+            await Lab.ExecCheckedAsync("pg-siteA", "mount", "--bind", "/srv/share", "/mnt/backup");
+            await TypeAsync("Get-DrRun | Where-Object Status -eq Failed | Resume-DrRun");
+        });
+    }
+
     private static string Next(string advice) => advice.Split(": ")[^1];
 
     private Task UntilAsync(string command, string expected) => Wait.UntilAsync(

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Output;
+using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Prerequisites;
 
@@ -95,6 +96,9 @@ internal sealed record TakeFullBackup : UnitStep
 
         if (!end.Succeeded)
         {
+            // An earlier step unmounts a repository that does not answer. pgBackRest then only misses its stanza.
+            var repository = Deployment.Topology.PgBackRest!.Repositories.Single(one => one.Number == Repository);
+            await RepositoryGuard.DemandAsync(Seen, repository, cancellation).ConfigureAwait(false);
             throw BackupFailed(end, console.Error ?? "");
         }
 
