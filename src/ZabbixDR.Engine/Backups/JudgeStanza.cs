@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Backups;
@@ -32,7 +33,8 @@ public static class JudgeStanza
         }
 
         // After the archiver: the repositories then also have what was archived in between.
-        var archived = await deployment.PgBackRest.AtMost(timeLimit).LastArchivedAsync(stanza.Leader, cancellation)
+        var archived = await SharedReads
+            .Anew(() => deployment.PgBackRest.AtMost(timeLimit).LastArchivedAsync(stanza.Leader, cancellation))
             .ConfigureAwait(false);
         var (good, failures) = (new List<PgBackRestStanza>(), new List<DrException>());
         foreach (var number in deployment.Topology.PgBackRest!.Repositories.Select(repository => repository.Number))

@@ -19,7 +19,14 @@ internal static class ReadRepositories
     /// <param name="timeLimit">The longest time for one list.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException"><c>SectionMissing</c>, and those of <see cref="ReadBackups"/>.</exception>
-    public static async Task<RepositoriesRead> RunAsync(
+    public static Task<RepositoriesRead> RunAsync(
+        DeploymentSession deployment, int? repository, TimeSpan timeLimit, CancellationToken cancellation) =>
+        SharedReads.ReadAsync(
+            (typeof(ReadRepositories), deployment, repository),
+            stop => ReadAsync(deployment, repository, timeLimit, stop),
+            cancellation);
+
+    private static async Task<RepositoriesRead> ReadAsync(
         DeploymentSession deployment, int? repository, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var limit = PgBackRestClient.Shorter(timeLimit);
@@ -42,7 +49,8 @@ internal static class ReadRepositories
         foreach (var key in content.Repositories)
         {
             var (read, failure) = await DrException.TryAsync(
-                () => deployment.PgBackRest.ListAsync(node, key, content, timeLimit, cancellation))
+                () => SharedReads.Anew(
+                    () => deployment.PgBackRest.ListAsync(node, key, content, timeLimit, cancellation)))
                 .ConfigureAwait(false);
             if (read is not null)
             {

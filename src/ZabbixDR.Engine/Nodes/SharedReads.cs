@@ -21,11 +21,16 @@ internal sealed class SharedReads : IAsyncDisposable
         object key, Func<CancellationToken, Task<T>> read, CancellationToken cancellation)
         where T : notnull => Current?.OnceAsync(key, read, cancellation) ?? read(cancellation);
 
+    /// <summary>Starts work outside of any look, for an answer that must be newer than what was just read.</summary>
+    public static T Anew<T>(Func<T> start) => StartIn(null, start);
+
     /// <summary>Starts work as a part of this look.</summary>
-    public T Start<T>(Func<T> start)
+    public T Start<T>(Func<T> start) => StartIn(this, start);
+
+    private static T StartIn<T>(SharedReads? look, Func<T> start)
     {
         var before = s_current.Value;
-        s_current.Value = this;
+        s_current.Value = look;
         try
         {
             return start();

@@ -20,6 +20,20 @@ public sealed class SharedReadsTests
     }
 
     [Fact]
+    public async Task A_part_can_read_anew_and_leaves_the_shared_answer_as_it_is()
+    {
+        await using var shared = new SharedReads();
+        var reads = 0;
+
+        int[] answers = await shared.Start<Task<int[]>>(
+            async () => [await ReadAsync(), await SharedReads.Anew(ReadAsync), await ReadAsync()]);
+
+        Assert.Equal([1, 2, 1], answers);
+
+        Task<int> ReadAsync() => SharedReads.ReadAsync("list", _ => Task.FromResult(++reads), default);
+    }
+
+    [Fact]
     public async Task Who_gives_up_does_not_take_the_answer_from_the_others()
     {
         await using var shared = new SharedReads();

@@ -137,6 +137,23 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task WAL_that_is_archived_during_the_checks_is_not_taken_for_missing()
+    {
+        var leader = await fixture.Lab.LeaderAsync();
+        var checking = Task.Run(() => fixture.Session.Run("1..3 | ForEach-Object { Test-DrReadiness }"));
+        while (await Task.WhenAny(checking, Task.Delay(TimeSpan.FromSeconds(2))) != checking)
+        {
+            await fixture.Lab.QueryAsync(leader, "postgres", "SELECT pg_create_restore_point('next'), pg_switch_wal()");
+        }
+
+        var checks = (await checking).As<DrCheck>()
+            .Where(check => check.Id is "stanza.wal" or "recovery.point-in-time" or "recovery.window").ToList();
+        Assert.Equal(9, checks.Count);
+        Assert.All(checks, check => Assert.True(check.Status == CheckStatus.Pass, $"{check.Id}: {check.Finding}"));
+    }
+
+    [Fact]
     public async Task A_backup_that_is_too_old_fails_with_the_label_that_pgbackrest_lists_last()
     {
         var newest = (await new LabPgBackRest(fixture.Lab).LabelsAsync("pg-siteA"))[^1];
