@@ -13,10 +13,13 @@ internal sealed record ArchiveBypass(IEnumerable<string> Servers)
     public const string Command =
         "(if PostgreSQL waits for a dead repository) umount -f -l its mount; end the calls of pgBackRest";
 
+    /// <summary>The patience where later steps need the repository, or the service is not down meanwhile.</summary>
+    public static readonly TimeSpan LongPatience = TimeSpan.FromSeconds(30);
+
     /// <summary>What the user must know if a server goes on without its archive.</summary>
     public string? Consequence { get; init; }
 
-    /// <summary>The time after which a repository counts as dead.</summary>
+    /// <summary>The time after which a repository counts as dead. A slow node gets more.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(6);
 
     /// <summary>Whether a late step is reason enough to ask: systemd's reload looks at each mount of fstab.</summary>

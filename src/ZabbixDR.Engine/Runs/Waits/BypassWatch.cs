@@ -13,6 +13,7 @@ namespace ZabbixDR.Engine.Runs.Waits;
 /// <summary>An <see cref="ArchiveBypass"/> at work, until it is disposed.</summary>
 internal sealed class BypassWatch : IAsyncDisposable
 {
+    private const int MostForSlowNode = 30;
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
 
     // Other file systems may hold more than backups.
@@ -72,10 +73,13 @@ internal sealed class BypassWatch : IAsyncDisposable
             await Clock.DelayAsync(s_pause, end).ConfigureAwait(false);
             try
             {
-                if ((_bypass.ReloadsSystemd && round > 0)
-                    || await ArchiveCalls.FindLateAsync(node, Client.Stanza, end).ConfigureAwait(false) is [_, ..])
+                var asked = ElapsedTimer.StartNew();
+                if (await ArchiveCalls.FindLateAsync(node, Client.Stanza, end).ConfigureAwait(false) is [_, ..]
+                    || (_bypass.ReloadsSystemd && round > 0))
                 {
-                    await BypassAsync(node, end).ConfigureAwait(false);
+                    // On an overloaded node every answer is late, also that of a sound repository.
+                    var slowness = TimeSpan.FromSeconds(Math.Min(asked.Elapsed.TotalSeconds * 10, MostForSlowNode));
+                    await BypassAsync(node, _bypass.Patience + slowness, end).ConfigureAwait(false);
                 }
             }
             catch (DrException failure)
@@ -93,17 +97,17 @@ internal sealed class BypassWatch : IAsyncDisposable
         }
     }
 
-    private async Task<List<RepositorySettings>> FindDeadAsync(INode node, CancellationToken end)
+    private async Task<List<RepositorySettings>> FindDeadAsync(INode node, TimeSpan limit, CancellationToken end)
     {
         var all = _deployment.Topology.PgBackRest!.Repositories.ToList();
-        var asking = all.Select(one => Client.AnswersAsync(node, one.Number, _bypass.Patience, end));
+        var asking = all.Select(one => Client.AnswersAsync(node, one.Number, limit, end));
         var answers = await Task.WhenAll(asking).ConfigureAwait(false);
         return [.. all.Where((_, index) => !answers[index])];
     }
 
-    private async Task BypassAsync(INode node, CancellationToken end)
+    private async Task BypassAsync(INode node, TimeSpan limit, CancellationToken end)
     {
-        var dead = await FindDeadAsync(node, end).ConfigureAwait(false);
+        var dead = await FindDeadAsync(node, limit, end).ConfigureAwait(false);
         var isDetached = false;
         foreach (var repository in dead)
         {
@@ -118,7 +122,7 @@ internal sealed class BypassWatch : IAsyncDisposable
         var command = ArchiveCalls.End(Client.Stanza, Client.UserOn(node.Definition), calls);
         while (dead.Count > 0)
         {
-            var again = FindDeadAsync(node, end);
+            var again = FindDeadAsync(node, _bypass.Patience, end);
             await Task.WhenAll(again, _nodes.Change(node.Name).RunAsync(command, end)).ConfigureAwait(false);
             dead = await again.ConfigureAwait(false);
         }

@@ -70,7 +70,8 @@ internal sealed record ArchiveCurrentWal : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await using var bypass = Begin(new([Node!]) { NeedsPush = true }, messages);
+        await using var bypass = Begin(
+            new([Node!]) { NeedsPush = true, Patience = ArchiveBypass.LongPatience }, messages);
         var written = await Changed.RunAsync(Psql.Command(User, Write), cancellation).ConfigureAwait(false);
         var (time, segment) = (written.Lines[^2], written.Lines[^1]);
         var (stalled, first, nextLook) = (ElapsedTimer.StartNew(), "", s_usual);

@@ -58,8 +58,7 @@ internal sealed record WaitForPrimary : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        // The steps that follow need the repository, so one that is only slow must stay mounted.
-        await using var bypass = Begin(new([Node!]) { Patience = TimeSpan.FromSeconds(30) }, messages);
+        await using var bypass = Begin(new([Node!]) { Patience = ArchiveBypass.LongPatience }, messages);
         var runsWithoutLead = new ElapsedTimer();
         while (await ReadAsync(cancellation).ConfigureAwait(false) is ({ IsDone: false }, var status))
         {

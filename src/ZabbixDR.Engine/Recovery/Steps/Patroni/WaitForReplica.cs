@@ -71,7 +71,7 @@ internal sealed record WaitForReplica : NodeStep
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         // A standby that catches up may fill the link to a repository that is well.
-        await using var bypass = Begin(new([Node!]) { Patience = TimeSpan.FromSeconds(30) }, messages);
+        await using var bypass = Begin(new([Node!]) { Patience = ArchiveBypass.LongPatience }, messages);
         var (waited, diverged, nextCheck) = (ElapsedTimer.StartNew(), new ElapsedTimer(), TimeSpan.Zero);
         while (!(await LookAsync(cancellation).ConfigureAwait(false)).IsDone)
         {
