@@ -1,5 +1,6 @@
 # Takes the first backups of a deployment, and tests if it could be recovered from them.
-# Run it in the folder of zabbixdr.yaml. In a script, PowerShell shows several objects as a table only after Format-Table.
+# Run it in the folder of zabbixdr.yaml. In a script, only the first type of output gets its own layout,
+# unless Format-Table or Out-Host follows.
 $ErrorActionPreference = 'Stop'
 
 # Choose the deployment. No node is contacted yet.
@@ -7,27 +8,28 @@ Connect-DrDeployment ./zabbixdr.yaml
 
 # Which nodes answer? How is the cluster?
 Get-DrNode | Format-Table
-Get-PatroniCluster
+Get-PatroniCluster | Out-Host
 
 # Take a full backup of the database, on whatever node is the primary. Then list all backups.
-Invoke-PgBackRestBackup -Type Full
+Invoke-PgBackRestBackup -Type Full | Out-Host
 Get-PgBackRestBackup | Format-Table
 
 # Can the newest one be recovered? A drill beside the service proves it, and leaves nothing behind.
-Invoke-PgRestoreDrill -Immediate
+Invoke-PgRestoreDrill -Immediate | Out-Host
 
 # Save a snapshot of etcd from a healthy member, and check the file.
-Save-EtcdSnapshot | Test-EtcdSnapshot
+Save-EtcdSnapshot | Test-EtcdSnapshot | Out-Host
 
 # Back up the configuration files of all nodes into one archive. It contains private keys: keep it safe.
-Backup-DrConfiguration
+Backup-DrConfiguration | Out-Host
 
 # Which Zabbix server is active?
 Get-ZabbixHaNode | Format-Table
 
 # Could it be recovered now? The verdict, and what to fix first.
 # This lab has no scheduled jobs and no failsafe mode yet. Without -FailOnWarning @(), the verdict is NotReady.
-($readiness = Test-DrReadiness -Summary -FailOnWarning @())
+$readiness = Test-DrReadiness -Summary -FailOnWarning @()
+$readiness | Out-Host
 
 # The same as a page to hand over, with the sites, the recovery windows and the objectives.
 ($readiness | Export-DrReport ./report.html -Force).FullName

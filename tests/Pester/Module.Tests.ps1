@@ -69,6 +69,20 @@ Describe '<_>' -ForEach $commands {
     }
 }
 
+Describe 'A result' {
+    It 'shows in <_> the property that is named, not its view' -ForEach 'Format-List', 'Format-Table' {
+        $format = $_
+        $types = Select-Xml -Path (Join-Path (Split-Path $manifest) 'ZabbixDR.Format.ps1xml') -XPath '//TypeName' |
+            ForEach-Object { $_.Node.InnerText } | Sort-Object -Unique
+
+        $ignoring = $types | Where-Object {
+            ([pscustomobject]@{ PSTypeName = "$_"; Mine = 1 } | & $format Mine | Out-String) -notmatch 'Mine'
+        }
+
+        $ignoring | Should -Be 'ZabbixDR.DrDeployment'
+    }
+}
+
 Describe 'Without a connection' {
     It '<_> says how to get one, and ends the pipeline' -ForEach ($commands | Where-Object { (Get-Command $_).Parameters.ContainsKey('Topology') -and $_ -notlike 'Disconnect-*' -and (Get-Command $_).ParameterSets.Parameters.IsMandatory -notcontains $true }) {
         Disconnect-DrDeployment
