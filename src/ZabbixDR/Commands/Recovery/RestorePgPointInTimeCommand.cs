@@ -39,10 +39,11 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>With -Confirm:$false, the facts of the question are warnings. The result always has them, as Findings. If the
 /// recovered schema is of another Zabbix version than the installed servers, such a run rolls itself back
 /// (ZabbixSchemaDiffers), unless you give -LeaveZabbixStopped.</para>
-/// <para>With -Latest, -StopFirst or -InPlace, or if no server accepts writes, the service is stopped before the
-/// restore, and you are not asked a second time. The outage then lasts for the whole recovery. Zabbix proxies keep
-/// their values during an outage, for one hour by default (ProxyOfflineBuffer). The database roles keep their current
-/// passwords, because Zabbix and Patroni log in with them.</para>
+/// <para>With -StopFirst or -InPlace, with -Latest on the current timeline, or if no server accepts writes, the service
+/// is stopped before the restore, and you are not asked a second time. The outage then lasts for the whole recovery.
+/// The plan tells what stops when. Zabbix proxies keep their values during an outage, for one hour by default
+/// (ProxyOfflineBuffer). The database roles keep their current passwords, because Zabbix and Patroni log in with
+/// them.</para>
 /// <para>The old data stays on the recovered node as DATADIRECTORY.before-RUN. Get-PgKeptData lists it, and
 /// Remove-PgKeptData removes it. Until Patroni has started on the recovered data, you can roll back with Undo-DrRun.
 /// The run has a journal on the management host and on the nodes, and holds the deployment's lock. Scheduled backups do
