@@ -105,7 +105,7 @@ public sealed class CanaryExtendedTests(LabFixture fixture) : IAsyncLifetime, ID
         await RequireKeptAsync(watch, []);
     }
 
-    // Its Patroni takes any password.
+    // Only the Patroni of a plain lab accepts any password.
     [Fact]
     [Trait(TestRun.GenerationTrait, "plain")]
     public async Task No_secret_is_seen_while_everything_is_done_that_can_be()

@@ -25,7 +25,7 @@ public sealed class SurvivalTests(LabFixture fixture) : IDisposable
     public async Task A_lost_site_is_seen_within_seconds_and_becomes_what_was_predicted() =>
         await LoseAsync(fixture.Lab, new("site A", "pg-siteA"));
 
-    // No theory: each takes long, and --resume keeps results by method.
+    // Three facts instead of a theory: each takes long, and --resume keeps results by method.
     [Fact]
     [Trait("Category", "Campaign")]
     public Task Every_loss_comes_as_predicted_with_the_third_etcd_member_at_site_A() => LoseEverythingOnceAsync("A");

@@ -96,7 +96,7 @@ internal sealed record TakeFullBackup : UnitStep
 
         if (!end.Succeeded)
         {
-            // An earlier step unmounts a repository that does not answer. pgBackRest then only misses its stanza.
+            // An earlier step may have unmounted the repository. pgBackRest then reports only a missing stanza.
             var repository = Deployment.Topology.PgBackRest!.Repositories.Single(one => one.Number == Repository);
             await RepositoryGuard.DemandAsync(Seen, repository, cancellation).ConfigureAwait(false);
             throw BackupFailed(end, console.Error ?? "");
