@@ -21,7 +21,7 @@ public interface INode
     string LoginOutput => "";
 
     /// <summary>Where this machine connects to the node's SSH server; null behind a jump host.</summary>
-    (string Address, int Port)? Door => (Definition.Address, Definition.SshPort ?? 22);
+    (string Address, int Port)? SshEndpoint => (Definition.Address, Definition.SshPort ?? 22);
 
     /// <summary>Runs a command and returns its output, at most 64 MiB.</summary>
     Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation);

@@ -39,7 +39,8 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
 
     public string LoginOutput => _transport.LoginOutput;
 
-    public (string Address, int Port)? Door => _transport is Ssh.SshTransport ssh ? ssh.Door : (Definition.Address, 22);
+    public (string Address, int Port)? SshEndpoint =>
+        _transport is Ssh.SshTransport ssh ? ssh.SshEndpoint : (Definition.Address, 22);
 
     private string Name => Definition.Name;
 

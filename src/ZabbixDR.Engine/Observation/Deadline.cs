@@ -88,7 +88,7 @@ internal sealed class Deadline : IDisposable
             return true;
         }
 
-        if (node.Door is not var (address, port))
+        if (node.SshEndpoint is not var (address, port))
         {
             return await login.ConfigureAwait(false);
         }

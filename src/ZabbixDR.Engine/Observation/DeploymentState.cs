@@ -21,7 +21,7 @@ public sealed class DeploymentState
             Zabbix = [.. readings.Zabbix.OrderBy(one => one.Name, StringComparer.Ordinal)],
         };
         Etcd = new EtcdClusters(readings.Etcd, IsEtcdDown);
-        var keys = Etcd.Speakers.Select(member => member.Keys.Value).FirstOrDefault(found => found is not null);
+        var keys = Etcd.Authoritative.Select(member => member.Keys.Value).FirstOrDefault(found => found is not null);
         Patroni = ReadPatroni(keys?.Leader);
         Keys = keys ?? (Etcd.HasQuorum is false ? null : DcsKeys.ShownBy(Patroni));
         Writers = [.. Servers.Where(server => AcceptsWrites(server) is true)];

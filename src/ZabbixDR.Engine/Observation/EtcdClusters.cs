@@ -24,11 +24,11 @@ internal sealed class EtcdClusters
         var newest = serving.FindAll(member => !serving.Exists(other => HasReplaced(other, member)));
         _own = newest.FindAll(member => AreTogether(member, newest[0]));
         IsDisputed = _own.Count < newest.Count;
-        Rivals = [.. serving.Where(member => _own.TrueForAll(one => !AreTogether(one, member)))];
+        SecondCluster = [.. serving.Where(member => _own.TrueForAll(one => !AreTogether(one, member)))];
 
         var mayServe = members.Where(member => member.Endpoint.HasLeader is not false && !isDown(member.Name)).ToList();
         var mayHaveQuorum = members.Count == 0 || mayServe.Count * 2 > members.Count;
-        Unheard = [.. mayServe.Except(serving)];
+        Unconfirmed = [.. mayServe.Except(serving)];
         HasQuorum = _own.Count == 0 && mayHaveQuorum ? null : _own.Count > 0;
     }
 
@@ -36,20 +36,20 @@ internal sealed class EtcdClusters
     public bool? HasQuorum { get; }
 
     /// <summary>The members that may be healthy: they are not known to be down, and did not prove a quorum.</summary>
-    public IReadOnlyList<EtcdReading> Unheard { get; }
+    public IReadOnlyList<EtcdReading> Unconfirmed { get; }
 
     /// <summary>The members of a second cluster that has a quorum too.</summary>
-    public IReadOnlyList<EtcdReading> Rivals { get; }
+    public IReadOnlyList<EtcdReading> SecondCluster { get; }
 
     /// <summary>Whether the members' lists do not tell which of two clusters is the deployment's.</summary>
     public bool IsDisputed { get; }
 
     /// <summary>The members of the deployment's cluster, as it lists them; null if no member shows its list.</summary>
     public IReadOnlyList<EtcdMember>? Members =>
-        Speakers.Select(member => member.Members.Value).FirstOrDefault(list => list is not null);
+        Authoritative.Select(member => member.Members.Value).FirstOrDefault(list => list is not null);
 
     /// <summary>The members whose word counts: those with the quorum, or else those with the newest log.</summary>
-    public IEnumerable<EtcdReading> Speakers =>
+    public IEnumerable<EtcdReading> Authoritative =>
         (_own.Count > 0 ? _own : _all).OrderByDescending(member => member.Endpoint.RaftIndex);
 
     /// <summary>The nodes of the voters that have the quorum.</summary>
@@ -60,7 +60,8 @@ internal sealed class EtcdClusters
     public int? Voters => Members?.Count(member => !member.IsLearner);
 
     /// <summary>The names of the members that are not in the topology. A repair needs them fenced.</summary>
-    public IEnumerable<string> Strangers => (Members ?? []).Where(one => one.Node is null).Select(QuorumRules.Show);
+    public IEnumerable<string> UnknownMembers =>
+        (Members ?? []).Where(one => one.Node is null).Select(QuorumRules.Show);
 
     /// <summary>The topology's members that the cluster does not list.</summary>
     public IReadOnlyList<EtcdReading> LeftOut => _own.Count > 0 && Members is { } listed

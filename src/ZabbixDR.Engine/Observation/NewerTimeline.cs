@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Repository;
 
@@ -15,13 +14,6 @@ namespace ZabbixDR.Engine.Observation;
 internal sealed record NewerTimeline(int Timeline, string File, int Repository)
 {
     public override string ToString() => $"{File} in repository {Repository}";
-
-    /// <summary>Finds the newer timelines.</summary>
-    /// <param name="read">The repositories.</param>
-    /// <param name="stanza">The stanza.</param>
-    /// <param name="timeline">The timeline of the cluster, or of the data that a server starts on.</param>
-    public static IReadOnlyList<NewerTimeline> Above(RepositoriesRead read, string stanza, int timeline) =>
-        Above(read.Repositories, stanza, read.Cluster.SystemIdentifier, timeline);
 
     /// <summary>Finds those that are newer than the primary's; none if the archive was not listed.</summary>
     public static IReadOnlyList<NewerTimeline> In(DeploymentState state) =>

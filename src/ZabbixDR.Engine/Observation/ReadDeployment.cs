@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Info;
@@ -31,7 +30,7 @@ public static class ReadDeployment
 
         // Behind a jump host, a slow host cannot be told from one that is off.
         if (timeLimit < LongerTimeLimit
-            && deadline.LateNodes.Any(name => state.Node(name).IsOn || deployment.Nodes.Get(name).Door is null))
+            && deadline.LateNodes.Any(name => state.Node(name).IsOn || deployment.Nodes.Get(name).SshEndpoint is null))
         {
             return await RunAsync(deployment, LongerTimeLimit, cancellation).ConfigureAwait(false);
         }

@@ -24,7 +24,7 @@ internal static class DescribeStatus
             Nodes = order.Select(name => Describe(state, state.Node(name))).ToArray(),
             HasQuorum = state.Etcd.HasQuorum,
             EtcdVoters = state.Etcd.Voters,
-            SecondEtcdCluster = state.Etcd.Rivals.Select(member => member.Name).ToArray(),
+            SecondEtcdCluster = state.Etcd.SecondCluster.Select(member => member.Name).ToArray(),
             Etcd = state.Readings.Etcd.Select(one => one.Endpoint).OrderBy(one => order.IndexOf(one.Name)).ToArray(),
             Patroni = state.Patroni,
             Primary = state.Primary?.Name,

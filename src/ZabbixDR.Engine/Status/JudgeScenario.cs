@@ -113,7 +113,7 @@ public static class JudgeScenario
         if (state is not { Primary.Facts.Value: { SynchronousStandbyNames.Length: > 0 } facts, Etcd.HasQuorum: true }
             || CountConfirming(now, facts) >= StandbyNames.Parse(facts.SynchronousStandbyNames).Needed
             || CommitLoss.OfSettings(state, state.Primary).IsPossible is true
-            || Remainder.WhyCommitsStayBlocked(state) is not { } remedy)
+            || Partition.WhyCommitsStayBlocked(state) is not { } remedy)
         {
             return null;
         }

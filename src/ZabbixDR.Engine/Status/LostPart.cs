@@ -103,7 +103,7 @@ internal static class LostPart
         var (state, member) = (now.State, now.State.MemberOf(server)!);
         if (state.IsFollowing(server) && member.Host is not null)
         {
-            return Succession.Of(state, server, [server]).Unfit is not { } unfit
+            return FailoverCandidate.Of(state, server, [server]).Unfit is not { } unfit
                 ? null
                 : Of(now, $"Zabbix could not work on the standby {server}") with
                 {

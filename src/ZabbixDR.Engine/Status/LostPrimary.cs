@@ -26,26 +26,26 @@ internal static class LostPrimary
     /// <summary>Completes a scenario without a primary.</summary>
     public static DrScenario Judge(Situation now, DrScenario scenario)
     {
-        if (now.Succession is not { } succession)
+        if (now.Candidate is not { } candidate)
         {
             return scenario with
             {
-                Loses = Succession.Among(now.State, now.Servers)?.Loss.Text ?? "not known",
+                Loses = FailoverCandidate.Among(now.State, now.Servers)?.Loss.Text ?? "not known",
                 Decision = $"Repair the network link to site {now.CutOffSite}: only that site has a server.",
                 Next = NextCommand.Watch,
             };
         }
 
-        scenario = scenario with { Loses = succession.Loss.Text };
+        scenario = scenario with { Loses = candidate.Loss.Text };
         return Forgotten(now, scenario) ?? LostQuorum.Alarm(now, scenario)
-            ?? WaitsForArchive(now, succession, scenario) ?? NotStarting(now, succession, scenario)
-            ?? FirstOfAll(now, succession, scenario) ?? Promotion(now, succession, scenario);
+            ?? WaitsForArchive(now, candidate, scenario) ?? NotStarting(now, candidate, scenario)
+            ?? FirstOfAll(now, candidate, scenario) ?? Promotion(now, candidate, scenario);
     }
 
     /// <summary>What must happen before any command can promote the successor; null if nothing must.</summary>
-    public static DrScenario? FirstOfAll(Situation now, Succession succession, DrScenario scenario)
+    public static DrScenario? FirstOfAll(Situation now, FailoverCandidate candidate, DrScenario scenario)
     {
-        var next = succession.Next;
+        var next = candidate.Next;
 
         // A Patroni that starts without a quorum waits for it before it answers.
         var waits = now.State.Etcd.HasQuorum is false
@@ -55,7 +55,7 @@ internal static class LostPrimary
             return LostService.Of(now, next.Name, NodeRole.Postgres, scenario);
         }
 
-        return succession.Obstacle is { Kind: ObstacleKind.Faulty } fault
+        return candidate.Obstacle is { Kind: ObstacleKind.Faulty } fault
             ? scenario with
             {
                 Alone = $"nothing: Patroni cannot promote {next}, since {fault.Reason}",
@@ -66,31 +66,31 @@ internal static class LostPrimary
     }
 
     /// <summary>What to know before a failover; null if there is nothing.</summary>
-    public static string? NoteOn(Succession succession)
+    public static string? NoteOn(FailoverCandidate candidate)
     {
-        if (succession.Unfit is { } unfit)
+        if (candidate.Unfit is { } unfit)
         {
-            return $"Zabbix cannot work on {succession.Next} as it is: {unfit}. Install the primary's packages there.";
+            return $"Zabbix cannot work on {candidate.Next} as it is: {unfit}. Install the primary's packages there.";
         }
 
-        return succession.Forced is { } why ? $"-Force promotes {succession.Next} although {why.Reason}." : null;
+        return candidate.Forced is { } why ? $"-Force promotes {candidate.Next} although {why.Reason}." : null;
     }
 
-    private static DrScenario Promotion(Situation now, Succession succession, DrScenario scenario)
+    private static DrScenario Promotion(Situation now, FailoverCandidate candidate, DrScenario scenario)
     {
-        var (next, obstacle) = (succession.Next, succession.Obstacle);
+        var (next, obstacle) = (candidate.Next, candidate.Obstacle);
         if (now.State.Patroni is { Paused: true } && now.SilentServers is [var silent, ..])
         {
             return scenario with
             {
                 Alone = $"nothing: Patroni is paused. If {silent} is only cut off, it still accepts writes",
                 Decision = $"Switch {silent} on again, or make sure that it stays off: cut its power or its network.",
-                Next = NextCommand.Failover(succession, now.Fenced),
-                Note = NoteOn(succession),
+                Next = NextCommand.Failover(candidate, now.Fenced),
+                Note = NoteOn(candidate),
             };
         }
 
-        if (succession.Has(ObstacleKind.Paused))
+        if (candidate.Has(ObstacleKind.Paused))
         {
             return scenario with
             {
@@ -106,7 +106,7 @@ internal static class LostPrimary
                 ? "when the leader lock expires"
                 : string.Create(CultureInfo.InvariantCulture, $"by {now.FailoverDue:HH:mm:ss} UTC");
             var alone = $"Patroni promotes {next} {when}";
-            return scenario with { Alone = alone, Next = NextCommand.Watch, Note = NoteOn(succession) };
+            return scenario with { Alone = alone, Next = NextCommand.Watch, Note = NoteOn(candidate) };
         }
 
         if (obstacle is { Kind: ObstacleKind.NotRunning })
@@ -124,17 +124,17 @@ internal static class LostPrimary
             Alone = obstacle is null
                 ? $"nothing more: Patroni should have promoted {next} by now"
                 : $"nothing: Patroni does not promote {next}, since {obstacle.Reason}",
-            Decision = succession.NeedsForce ? $"Bring the last primary back, or continue with {next}." : null,
-            Next = NextCommand.Failover(succession, []),
-            Note = NoteOn(succession),
+            Decision = candidate.NeedsForce ? $"Bring the last primary back, or continue with {next}." : null,
+            Next = NextCommand.Failover(candidate, []),
+            Note = NoteOn(candidate),
         };
     }
 
-    private static DrScenario? WaitsForArchive(Situation now, Succession succession, DrScenario scenario)
+    private static DrScenario? WaitsForArchive(Situation now, FailoverCandidate candidate, DrScenario scenario)
     {
-        var (state, next) = (now.State, succession.Next);
+        var (state, next) = (now.State, candidate.Next);
         if (!state.Readings.WaitForArchive.Contains(next.Name) || state.Patroni is { Paused: true }
-            || succession.Obstacle is { Kind: ObstacleKind.Faulty })
+            || candidate.Obstacle is { Kind: ObstacleKind.Faulty })
         {
             return null;
         }
@@ -146,9 +146,9 @@ internal static class LostPrimary
             Alone = next.Facts.Value is { } facts && !RestoreCommand.CanHang(facts.RestoreCommand)
                 ? $"its restore_command times out after {Ages.Text(RestoreCommand.TimeLimit)}"
                 : "nothing: its restore_command waits for the storage, and PostgreSQL is not promoted before it ends",
-            Decision = succession.NeedsForce ? $"Bring the storage back, or continue with {next}." : null,
-            Next = NextCommand.Failover(succession, []),
-            Note = NoteOn(succession),
+            Decision = candidate.NeedsForce ? $"Bring the storage back, or continue with {next}." : null,
+            Next = NextCommand.Failover(candidate, []),
+            Note = NoteOn(candidate),
         };
     }
 
@@ -165,9 +165,9 @@ internal static class LostPrimary
             : null;
 
     // After a power cut, PostgreSQL recovers first.
-    private static DrScenario? NotStarting(Situation now, Succession succession, DrScenario scenario)
+    private static DrScenario? NotStarting(Situation now, FailoverCandidate candidate, DrScenario scenario)
     {
-        var (state, next) = (now.State, succession.Next);
+        var (state, next) = (now.State, candidate.Next);
         if (now.Servers.Any(one => !state.DoesNotStart(one) || LostService.IsNew(state, one.Name, NodeRole.Postgres)))
         {
             return null;

@@ -41,7 +41,9 @@ internal static class LostQuorum
         return scenario with
         {
             Decision = off.Length == 0 ? null : $"Switch {off} on again, or make sure that they stay off.",
-            Next = kept.Count > 0 ? NextCommand.RepairQuorum([.. silent, .. state.Etcd.Strangers]) : Found(members),
+            Next = kept.Count > 0
+                ? NextCommand.RepairQuorum([.. silent, .. state.Etcd.UnknownMembers])
+                : Found(members),
         };
     }
 

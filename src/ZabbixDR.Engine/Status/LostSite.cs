@@ -40,7 +40,7 @@ internal static class LostSite
             return null;
         }
 
-        var succession = state.Primary is { } primary ? Succession.Of(state, primary, [primary]) : now.Succession!;
+        var candidate = state.Primary is { } primary ? FailoverCandidate.Of(state, primary, [primary]) : now.Candidate!;
         var lost = string.Join(", ", now.LostSites);
         var fenced = now.Silent.Where(node => !now.LostSites.Contains(node.Site))
             .Where(node => node.Node.Roles.Contains(NodeRole.Etcd)).Select(node => node.Name);
@@ -51,13 +51,13 @@ internal static class LostSite
             Alone = state is { Primary: not null, Patroni.Paused: false }
                 ? $"Patroni stops {state.Primary} within seconds, and nothing starts again"
                 : "nothing: without a quorum, Patroni promotes no server",
-            Loses = succession.Loss.Text,
+            Loses = candidate.Loss.Text,
         };
-        return LostPrimary.FirstOfAll(now, succession, scenario) ?? scenario with
+        return LostPrimary.FirstOfAll(now, candidate, scenario) ?? scenario with
         {
             Decision = $"Switch site {lost} on again, or make sure that it stays off: cut its power or its network.",
-            Next = NextCommand.Failover(succession, [.. now.LostSites, .. fenced, .. state.Etcd.Strangers]),
-            Note = LostPrimary.NoteOn(succession),
+            Next = NextCommand.Failover(candidate, [.. now.LostSites, .. fenced, .. state.Etcd.UnknownMembers]),
+            Note = LostPrimary.NoteOn(candidate),
         };
     }
 

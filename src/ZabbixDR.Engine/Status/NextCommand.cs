@@ -20,7 +20,7 @@ internal static class NextCommand
     /// <summary>Moves the service to the site of a successor.</summary>
     /// <param name="to">The successor.</param>
     /// <param name="fenced">The sites that must stay off; none where etcd has a quorum.</param>
-    public static string Failover(Succession to, IEnumerable<string> fenced) =>
+    public static string Failover(FailoverCandidate to, IEnumerable<string> fenced) =>
         $"Invoke-DrFailover -To {Names(to.Next.Node.Site)}{Fenced(fenced)}{(to.NeedsForce ? " -Force" : "")}";
 
     /// <summary>Recovers a server from the archive, up to its end.</summary>

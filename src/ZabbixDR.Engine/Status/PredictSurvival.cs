@@ -32,7 +32,7 @@ public static class PredictSurvival
         state = await ReadDeployment.WithLateBackupsAsync(deployment, state, cancellation).ConfigureAwait(false);
         return await Task.WhenAll(Predict(state).Select(TryAsync)).ConfigureAwait(false);
 
-        async Task<DrSurvival> TryAsync((DrSurvival Survival, Remainder Left) loss)
+        async Task<DrSurvival> TryAsync((DrSurvival Survival, Partition Left) loss)
         {
             var (survival, left) = loss;
             if (state.Topology.Postgres?.MonitorUser is not null)
@@ -51,7 +51,7 @@ public static class PredictSurvival
             };
         }
 
-        async Task<object> PlanAsync(DrSurvival survival, Remainder left) => survival.Remediation?.Split(' ')[0] switch
+        async Task<object> PlanAsync(DrSurvival survival, Partition left) => survival.Remediation?.Split(' ')[0] switch
         {
             "Invoke-DrFailover" => await AssumedFailover
                 .MakeAsync(deployment, state, left.LostSite ?? survival.Lost, cancellation).ConfigureAwait(false),
@@ -86,33 +86,33 @@ public static class PredictSurvival
         return plan;
     }
 
-    private static IEnumerable<(DrSurvival Survival, Remainder Left)> Predict(DeploymentState state)
+    private static IEnumerable<(DrSurvival Survival, Partition Left)> Predict(DeploymentState state)
     {
         var nodes = state.Topology.Nodes;
         var sites = nodes.Select(node => node.Site).Distinct(StringComparer.Ordinal).ToList();
         var links = from site in sites from other in sites.Skip(sites.IndexOf(site) + 1) select (site, other);
-        IEnumerable<(string Id, string Lost, Remainder Left)> losses =
+        IEnumerable<(string Id, string Lost, Partition Left)> losses =
         [
             .. sites.Select(site => ($"site.{site}", $"site {site}", WithoutSite(state, site))),
             .. links.Select(link => (
                 $"link.{link.site}-{link.other}",
                 $"link {link.site}-{link.other}",
                 WithoutLink(state, link.site, link.other))),
-            .. nodes.Select(node => ($"node.{node}", node.Name, new Remainder(state, name => name != node.Name))),
+            .. nodes.Select(node => ($"node.{node}", node.Name, new Partition(state, name => name != node.Name))),
         ];
         return losses.Select(loss => (Judge(state, loss.Id, loss.Lost, loss.Left), loss.Left));
     }
 
-    private static Remainder WithoutSite(DeploymentState state, string site, bool reachesEtcd = false) =>
+    private static Partition WithoutSite(DeploymentState state, string site, bool reachesEtcd = false) =>
         new(state, name => state.Node(name).Site != site) { LostSite = site, LostReachEtcd = reachesEtcd };
 
     // The primary's side goes on if it keeps the quorum. A third site still reaches both.
-    private static Remainder WithoutLink(DeploymentState state, string site, string other)
+    private static Partition WithoutLink(DeploymentState state, string site, string other)
     {
         var home = state.Primary?.Node.Site;
         if (home != site && home != other)
         {
-            return new Remainder(state, _ => true);
+            return new Partition(state, _ => true);
         }
 
         // A standby that still reaches etcd over a third site stays a synchronous one, until PostgreSQL gives it up.
@@ -122,12 +122,12 @@ public static class PredictSurvival
         return near.HasQuorum || !far.HasQuorum ? near : far;
     }
 
-    private static DrSurvival Judge(DeploymentState state, string id, string lost, Remainder left)
+    private static DrSurvival Judge(DeploymentState state, string id, string lost, Partition left)
     {
-        var (database, zabbix) = (Fate.Untouched, Fate.Untouched);
+        var (database, zabbix) = (Outcome.Untouched, Outcome.Untouched);
         if (WhyUnpredictable(state) is { } why)
         {
-            database = Fate.Unknown($"{why}, so nothing can be predicted", AskScenario);
+            database = Outcome.Unknown($"{why}, so nothing can be predicted", AskScenario);
         }
         else
         {
@@ -158,7 +158,7 @@ public static class PredictSurvival
     private static string? WhyUnpredictable(DeploymentState state) => state switch
     {
         { Primary: null } or { Etcd.HasQuorum: false } => "the service does not run completely",
-        { Etcd.Rivals: [_, ..] } => "there are two etcd clusters",
+        { Etcd.SecondCluster: [_, ..] } => "there are two etcd clusters",
         { Etcd.Alarmed: { } member } => $"etcd on {member.Name} has raised an alarm",
         { Etcd.HasQuorum: null } or { Etcd.Voters: null } => "etcd's members cannot be read",
         { Primary.Facts.Value: null } => $"PostgreSQL on {state.Primary} cannot be asked",

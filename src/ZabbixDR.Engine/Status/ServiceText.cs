@@ -10,7 +10,7 @@ internal static class ServiceText
     {
         { State: EtcdEndpointState.Unreachable } => "etcd does not answer",
         { State: EtcdEndpointState.Refused } => "access to etcd is denied",
-        _ when state.Etcd.Rivals.Contains(member) => "member of a second cluster",
+        _ when state.Etcd.SecondCluster.Contains(member) => "member of a second cluster",
         _ when state.Etcd.LeftOut.Contains(member) => "not a member any more",
         { Alarms: [var alarm, ..] } => $"etcd has raised the alarm {alarm}",
         { IsLearner: true } => "learner",

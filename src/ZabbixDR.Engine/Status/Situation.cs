@@ -21,13 +21,13 @@ internal sealed class Situation
             .Except(state.Etcd.Healthy.Select(node => state.Node(node).Site));
         CutOffSite = state.Etcd.HasQuorum is true && apart.ToList() is [var site] ? site : null;
         List<ServerReading> left = [.. Servers.Where(one => one != state.Primary && one.Node.Site != CutOffSite)];
-        Succession = Succession.Among(state, left);
+        Candidate = FailoverCandidate.Among(state, left);
 
         // A server that has every commit is started before a loss is accepted.
-        if (Succession is { Loss.IsPossible: not false })
+        if (Candidate is { Loss.IsPossible: not false })
         {
-            Succession = left.Select(server => Succession.Of(state, server, left)).FirstOrDefault(
-                one => one is { Loss.IsPossible: false, Obstacle.Kind: ObstacleKind.NotRunning }) ?? Succession;
+            Candidate = left.Select(server => FailoverCandidate.Of(state, server, left)).FirstOrDefault(
+                one => one is { Loss.IsPossible: false, Obstacle.Kind: ObstacleKind.NotRunning }) ?? Candidate;
         }
     }
 
@@ -46,7 +46,7 @@ internal sealed class Situation
     public IReadOnlyList<ServerReading> Servers { get; }
 
     /// <summary>The server that would follow the primary; null if there is none.</summary>
-    public Succession? Succession { get; }
+    public FailoverCandidate? Candidate { get; }
 
     /// <summary>The hosts that lack their data or their configuration.</summary>
     public IReadOnlyList<NodeReading> Bare =>
@@ -79,7 +79,7 @@ internal sealed class Situation
         Silent.Select(node => LostSites.Contains(node.Site) ? node.Site : node.Name).Distinct();
 
     /// <summary>What a repair of etcd loses: Patroni then chooses among the servers that answer.</summary>
-    public string LossOfRepair => State.Primary is null && Succession is { } next
+    public string LossOfRepair => State.Primary is null && Candidate is { } next
         && State.Servers.Any(server => State.MemberOf(server) is not { } member || !PromotionRules.IsInRace(member))
             ? next.Loss.Text
             : "nothing: the data is in PostgreSQL";
@@ -91,7 +91,7 @@ internal sealed class Situation
     /// <summary>What the loss of the primary would cost now.</summary>
     public string LossNow()
     {
-        if (Succession is { Loss: var loss } && State.IsFollowing(Succession.Next))
+        if (Candidate is { Loss: var loss } && State.IsFollowing(Candidate.Next))
         {
             return loss.IsPossible is false ? loss.Text : $"if {State.Primary} is lost, {loss.Text}";
         }
@@ -134,8 +134,8 @@ internal sealed class Situation
             : [.. all.Where(one => one.Endpoint.State != EtcdEndpointState.Unreachable).Select(one => one.Name)];
         var quorum = etcd.HasQuorum switch { true => "quorum", false => "no quorum", null => "quorum not known" };
         var names = members.Count == 0 || members.Count == all.Count ? "" : $" ({string.Join(", ", members)})";
-        var rivals = etcd.Rivals.Count == 0 ? "" : $"; a second cluster: {string.Join(", ", etcd.Rivals)}";
-        return $"etcd: {quorum}, {members.Count} of {etcd.Voters ?? all.Count} members{names}{rivals}";
+        var second = etcd.SecondCluster is [_, ..] others ? $"; a second cluster: {string.Join(", ", others)}" : "";
+        return $"etcd: {quorum}, {members.Count} of {etcd.Voters ?? all.Count} members{names}{second}";
     }
 
     private bool IsSilent(ZabbixHaNode server) => Silent.Any(node => node.Name == State.Zabbix.NodeOf(server));

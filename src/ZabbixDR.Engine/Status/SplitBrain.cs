@@ -7,7 +7,7 @@ internal static class SplitBrain
 {
     public static DrScenario? Judge(Situation now)
     {
-        var (state, rivals) = (now.State, now.State.Etcd.Rivals);
+        var (state, rivals) = (now.State, now.State.Etcd.SecondCluster);
         if (state.Writers.Count < 2 && rivals.Count == 0)
         {
             return null;
@@ -73,7 +73,7 @@ internal static class SplitBrain
     // A Patroni that talks to the second cluster leads there, or can win its next race.
     private static bool IsWrong(DeploymentState state, ServerReading server, ServerReading? leader)
     {
-        var rivals = state.Etcd.Rivals;
+        var rivals = state.Etcd.SecondCluster;
         var name = state.MemberName(server);
         var isTheirs = rivals.Any(rival => rival.Keys.Value?.Leader == name)
             || (rivals.Any(rival => rival.Endpoint.Site == server.Node.Site)

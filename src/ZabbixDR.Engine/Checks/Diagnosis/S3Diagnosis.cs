@@ -1,5 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;

@@ -1,6 +1,6 @@
 using System.Globalization;
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Mounting;
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Repository;
 

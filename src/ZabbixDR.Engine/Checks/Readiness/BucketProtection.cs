@@ -1,5 +1,5 @@
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Buckets;
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness;

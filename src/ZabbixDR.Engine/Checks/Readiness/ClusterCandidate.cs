@@ -20,15 +20,15 @@ internal sealed class ClusterCandidate : StateCheck
             return WithoutPrimary(state, Expected);
         }
 
-        if (Succession.Among(state, Standbys(state)) is not { Next.Name: var next } succession)
+        if (FailoverCandidate.Among(state, Standbys(state)) is not { Next.Name: var next } candidate)
         {
             return Verdict.Fail(null, Expected, "none", "there is no standby that answers", Remedy);
         }
 
-        return succession switch
+        return candidate switch
         {
             { Obstacle: { } obstacle } => Fail($"Patroni would not promote {next}: {obstacle.Reason}", obstacle.Remedy),
-            _ when !state.IsFollowing(succession.Next) => Fail($"{next} does not stream", Remedy),
+            _ when !state.IsFollowing(candidate.Next) => Fail($"{next} does not stream", Remedy),
             { Unfit: { } unfit } => Fail(
                 $"Zabbix could not work on {next}: {unfit}",
                 $"Install the primary's packages on {next}, in the same version and edition, and restart PostgreSQL."),

@@ -23,12 +23,12 @@ internal sealed class EtcdMajority : StateCheck
         var (expected, actual) = ($"at least {(voters / 2) + 2} healthy", $"{healthy} of {voters}");
         var strangers = etcd.Members?.Where(member => member is { Node: null, IsLearner: false }).ToList() ?? [];
         var unread = state.Readings.Etcd.Select(one => one.Members.Unknown).FirstOrDefault(why => why is not null);
-        var unheard = etcd.Unheard.Except(etcd.LeftOut).Where(one => one.Endpoint.Version is null).ToList();
+        var unconfirmed = etcd.Unconfirmed.Except(etcd.LeftOut).Where(one => one.Endpoint.Version is null).ToList();
         const string OneMore = "if one more member fails, etcd loses its quorum, and Patroni the primary";
         return etcd switch
         {
             { HasQuorum: false } => Fail("etcd has no quorum, so Patroni cannot keep a primary", NotHealthy),
-            { Rivals: [_, ..] rivals } =>
+            { SecondCluster: [_, ..] rivals } =>
                 Fail($"{string.Join(", ", rivals)} are a second cluster", "Run Get-DrScenario."),
             { Alarmed: { } member } => Fail("etcd has an alarm, and refuses writes", member.Reason!),
             { HasQuorum: null } or { Voters: null } => unread is not null
@@ -39,7 +39,7 @@ internal sealed class EtcdMajority : StateCheck
             _ when strangers.Count > 0 => Fail(
                 $"{OneMore}: it also counts {string.Join(", ", strangers.Select(QuorumRules.Show))}",
                 "Add a member that runs to the topology file, or remove it with Remove-EtcdMember."),
-            _ when unheard is [var late, ..] && healthy + unheard.Count >= (voters / 2) + 2 =>
+            _ when unconfirmed is [var late, ..] && healthy + unconfirmed.Count >= (voters / 2) + 2 =>
                 Verdict.Unknown(null, $"{late}: {late.Endpoint.Reason}", NotHealthy) with { Expected = expected },
             _ => Fail(OneMore, voters < 3 && etcd.LeftOut.Count == 0 ? TooFew : NotHealthy),
         };

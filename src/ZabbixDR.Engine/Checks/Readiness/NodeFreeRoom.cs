@@ -1,4 +1,4 @@
-using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Topology;

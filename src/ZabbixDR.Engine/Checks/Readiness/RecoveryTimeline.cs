@@ -50,7 +50,8 @@ internal sealed class RecoveryTimeline : ICheck
         }
 
         var stanza = context.Deployment.Topology.PgBackRest!.Stanza;
-        var newer = NewerTimeline.Above(windows.Read, stanza, primary.Timeline);
+        var database = windows.Read.Cluster.SystemIdentifier;
+        var newer = NewerTimeline.Above(windows.Read.Repositories, stanza, database, primary.Timeline);
         var result = Judge(primary.Timeline, newer, windows.WhyUnknown);
         if (result.Status != CheckStatus.Pass)
         {

@@ -1,5 +1,5 @@
 using System.Globalization;
-using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;

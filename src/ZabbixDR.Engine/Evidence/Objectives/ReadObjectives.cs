@@ -103,8 +103,10 @@ public static class ReadObjectives
             var loss => Estimate.Unknown($"Commits can be lost: {loss.Why}.") with { IsSome = loss.IsPossible is true },
         };
 
-    private static Succession? Successor(DeploymentState state, Func<ServerReading, bool> isLeft) => Succession.Among(
-        state, [.. state.Servers.Except(state.Writers).Where(server => state.Answers(server.Name) && isLeft(server))]);
+    private static FailoverCandidate? Successor(DeploymentState state, Func<ServerReading, bool> isLeft) =>
+        FailoverCandidate.Among(
+            state,
+            [.. state.Servers.Except(state.Writers).Where(server => state.Answers(server.Name) && isLeft(server))]);
 
     private static Estimate AsyncLoss(ObjectiveFacts facts)
     {
@@ -129,9 +131,9 @@ public static class ReadObjectives
             return Estimate.Unknown("No member returned Patroni's timeouts.");
         }
 
-        if (Successor(facts.State, _ => true) is { Obstacle: { } obstacle } succession)
+        if (Successor(facts.State, _ => true) is { Obstacle: { } obstacle } candidate)
         {
-            return Estimate.Unknown($"Patroni would not promote {succession.Next} now: {obstacle.Reason}.");
+            return Estimate.Unknown($"Patroni would not promote {candidate.Next} now: {obstacle.Reason}.");
         }
 
         var wait = $"Patroni may wait for ttl + loop_wait, {Ages.Text(ttl + loop)}.";

@@ -34,7 +34,7 @@ internal sealed class SshTransport : INodeTransport
     public string LoginOutput => LoginText.FirstLines(_last?.Preamble ?? "");
 
     /// <summary>The address and port that ssh_config leads to; null behind a jump host, or if it is invalid.</summary>
-    public (string Address, int Port)? Door
+    public (string Address, int Port)? SshEndpoint
     {
         get
         {

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Buckets;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.Targets;

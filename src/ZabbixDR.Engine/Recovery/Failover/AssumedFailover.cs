@@ -26,29 +26,29 @@ public static class AssumedFailover
     {
         var run = RunIdentity.NewId(Clock.Now);
         var left = state.Servers.Where(server => IsLeft(server.Name) && state.Answers(server.Name)).ToList();
-        if (Succession.Among(state, left) is not { } succession)
+        if (FailoverCandidate.Among(state, left) is not { } candidate)
         {
             var sites = string.Join(", ", state.Topology.Sites.Select(site => site.Name).Where(site => site != lost));
             var others = state.Servers.Where(server => IsLeft(server.Name)).Select(server => state.Node(server.Name));
             throw FailoverErrors.SiteHasNoServer(sites, others.Select(node => node.Reason ?? node.Name));
         }
 
-        var to = succession.Next.Node.Site;
-        FailoverPlan.RequirePromotable(to, succession, force: true);
+        var to = candidate.Next.Node.Site;
+        FailoverPlan.RequirePromotable(to, candidate, force: true);
         var repair = state.Etcd.KeepsQuorum(IsLeft) is true
             ? null
             : await QuorumToRepair.AssumeAsync(deployment, lost, run, cancellation).ConfigureAwait(false);
         var voter = repair?.Name ?? state.Etcd.Healthy.First(IsLeft);
         var off = deployment.Nodes.All.Where(node => !IsLeft(node.Name)).ToList();
-        var servers = SurvivingServer.Of(deployment, state, left, succession.Next);
+        var servers = SurvivingServer.Of(deployment, state, left, candidate.Next);
         var found = new FailoverFound(to, servers, voter, repair is null ? [] : [lost], off, AreOthersOff: true, repair)
-            .With(state, succession, left);
-        var steps = FailoverPlan.Steps(deployment, run, found with { IsForced = succession.NeedsForce });
-        var request = new FailoverRequest(to, [lost], succession.NeedsForce);
+            .With(state, candidate, left);
+        var steps = FailoverPlan.Steps(deployment, run, found with { IsForced = candidate.NeedsForce });
+        var request = new FailoverRequest(to, [lost], candidate.NeedsForce);
         var assumed = $"{AssumedLoss.Describe(state.Topology, lost)} is lost, and you keep its hosts off";
         var plan = NewPlan.Of(deployment, run, request, $"Fail over to site {to}", [.. steps]) with
         {
-            Loses = succession.Loss.Text,
+            Loses = candidate.Loss.Text,
             Observed = [new("assumed", assumed)],
         };
         await PlanPrerequisites.TryAsync(deployment, plan, null, cancellation).ConfigureAwait(false);

@@ -54,7 +54,8 @@ internal static class FailoverErrors
             + $"If not, accept the loss with -Force. {NothingChanged}");
 
     /// <error>A tag keeps Patroni from promoting the standby. Its promotion needs -Force.</error>
-    public static DrException SurvivorBarred(string site, Succession to, PromotionObstacle bar) => DrException.Of(
+    public static DrException SurvivorBarred(
+        string site, FailoverCandidate to, PromotionObstacle bar) => DrException.Of(
         DrErrorKind.Precondition,
         to.Next.Name,
         Tried(site),

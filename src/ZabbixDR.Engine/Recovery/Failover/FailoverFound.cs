@@ -42,7 +42,7 @@ internal sealed record FailoverFound(
     public bool NamesLostStandbys { get; init; }
 
     /// <summary>Adds what the rules say of the successor.</summary>
-    public FailoverFound With(DeploymentState state, Succession next, IEnumerable<ServerReading> left)
+    public FailoverFound With(DeploymentState state, FailoverCandidate next, IEnumerable<ServerReading> left)
     {
         // Without a quorum, no member has an entry in etcd.
         var standbys = left.Where(one => one != next.Next).Select(state.MemberOf).OfType<PatroniMember>()

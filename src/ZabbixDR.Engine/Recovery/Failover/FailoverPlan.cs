@@ -58,7 +58,7 @@ public static class FailoverPlan
         // A repair also takes the names of members that are not in the topology.
         FencedNodes.RequireKnown(deployment.Topology, healthy is null ? [] : request.Fenced);
         var left = RequireLeft(site, state, hasQuorum: healthy is not null);
-        var succession = RequirePromotable(site, Succession.Among(state, left)!, request.Force);
+        var candidate = RequirePromotable(site, FailoverCandidate.Among(state, left)!, request.Force);
         string[] lost = healthy is null ? [.. LostSites(site, state, found.Nodes)] : [];
         if (deployment.Topology.Hooks?.Fence is not null)
         {
@@ -77,13 +77,13 @@ public static class FailoverPlan
             : null;
         var voter = healthy?.Name ?? repair!.Name;
         var areOthersOff = state.Servers.Except(left).All(server => off.Any(node => node.Name == server.Name));
-        var servers = SurvivingServer.Of(deployment, state, left, succession.Next);
+        var servers = SurvivingServer.Of(deployment, state, left, candidate.Next);
         var facts = new FailoverFound(site, servers, voter, lost, off, areOthersOff, repair)
-            .With(state, succession, state.Servers.Where(server => state.Answers(server.Name)));
+            .With(state, candidate, state.Servers.Where(server => state.Answers(server.Name)));
         var steps = Steps(deployment, run, facts with { IsForced = request.Force });
         var plan = NewPlan.Of(deployment, run, request, $"Fail over to site {site}", [.. steps]) with
         {
-            Loses = succession.Loss.Text,
+            Loses = candidate.Loss.Text,
             Observed =
             [
                 new("etcd", healthy is null ? "no quorum" : "has a quorum"),
@@ -91,7 +91,7 @@ public static class FailoverPlan
                 .. off.Select(node => new DrObservation(node.Name, "fenced; no node may reach it")),
             ],
         };
-        return (plan, [.. Warnings(state, succession, facts)]);
+        return (plan, [.. Warnings(state, candidate, facts)]);
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
@@ -151,9 +151,9 @@ public static class FailoverPlan
 
     private static List<ServerReading> RequireLeft(string site, DeploymentState state, bool hasQuorum)
     {
-        if (state.Etcd.Rivals.Count > 0)
+        if (state.Etcd.SecondCluster.Count > 0)
         {
-            throw FailoverErrors.EtcdSplit(site, state.Etcd.Rivals);
+            throw FailoverErrors.EtcdSplit(site, state.Etcd.SecondCluster);
         }
 
         if (state.Writers.FirstOrDefault(server => server.Node.Site != site) is { } primary)
@@ -174,25 +174,25 @@ public static class FailoverPlan
     }
 
     /// <summary>Refuses a successor that Patroni cannot promote, or only with -Force.</summary>
-    internal static Succession RequirePromotable(string site, Succession succession, bool force)
+    internal static FailoverCandidate RequirePromotable(string site, FailoverCandidate candidate, bool force)
     {
-        if (succession.Obstacle is { Kind: ObstacleKind.Faulty } fault)
+        if (candidate.Obstacle is { Kind: ObstacleKind.Faulty } fault)
         {
-            throw FailoverErrors.SurvivorUnfit(site, succession.Next.Name, fault);
+            throw FailoverErrors.SurvivorUnfit(site, candidate.Next.Name, fault);
         }
 
-        return succession.Forced switch
+        return candidate.Forced switch
         {
-            _ when force => succession,
-            null => succession,
-            { Kind: ObstacleKind.Barred } bar => throw FailoverErrors.SurvivorBarred(site, succession, bar),
-            var other => throw FailoverErrors.SurvivorMayLackCommits(site, other.Reason, succession.Loss.Text),
+            _ when force => candidate,
+            null => candidate,
+            { Kind: ObstacleKind.Barred } bar => throw FailoverErrors.SurvivorBarred(site, candidate, bar),
+            var other => throw FailoverErrors.SurvivorMayLackCommits(site, other.Reason, candidate.Loss.Text),
         };
     }
 
-    private static IEnumerable<string> Warnings(DeploymentState state, Succession succession, FailoverFound found)
+    private static IEnumerable<string> Warnings(DeploymentState state, FailoverCandidate candidate, FailoverFound found)
     {
-        var next = succession.Next;
+        var next = candidate.Next;
         string?[] warnings =
         [
             .. found.Repair?.Warnings ?? [],
@@ -201,13 +201,13 @@ public static class FailoverPlan
                 ? "synchronous_mode_strict is on, and no standby is left. The run turns it off."
                 : null,
             found.IsPaused ? "Patroni is paused. The run resumes it." : null,
-            succession.Forced is { Kind: ObstacleKind.Barred } bar
+            candidate.Forced is { Kind: ObstacleKind.Barred } bar
                 ? $"{next} is promoted although {bar.Reason}. The next failover skips it again. {bar.Remedy}"
                 : null,
-            succession.Obstacle is { Kind: ObstacleKind.NotRunning } down
+            candidate.Obstacle is { Kind: ObstacleKind.NotRunning } down
                 ? $"{next} cannot be promoted yet: {down.Reason}. The run waits for it. {down.Remedy}"
                 : null,
-            succession.Unfit is { } unfit ? $"Zabbix cannot work on {next} as it is: {unfit}." : null,
+            candidate.Unfit is { } unfit ? $"Zabbix cannot work on {next} as it is: {unfit}." : null,
         ];
         return warnings.OfType<string>();
     }

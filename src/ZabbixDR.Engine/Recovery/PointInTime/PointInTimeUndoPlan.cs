@@ -140,8 +140,10 @@ internal static class PointInTimeUndoPlan
         var limit = ReadRepositories.DefaultTimeLimit;
         var reading = () => ReadRepositories.RunAsync(deployment, null, limit, cancellation);
         var (read, _) = await DrException.TryAsync(reading).ConfigureAwait(false);
+        var stanza = deployment.Topology.PgBackRest!.Stanza;
         if (read is not null && control is { End: var (timeline, _) }
-            && NewerTimeline.Above(read, deployment.Topology.PgBackRest!.Stanza, timeline) is { Count: > 0 } newer)
+            && NewerTimeline.Above(read.Repositories, stanza, read.Cluster.SystemIdentifier, timeline)
+                is { Count: > 0 } newer)
         {
             throw WayBackClosed(undone, target, timeline, newer);
         }

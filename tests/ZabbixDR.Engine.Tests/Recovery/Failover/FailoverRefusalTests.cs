@@ -42,8 +42,8 @@ public sealed class FailoverRefusalTests
         Assert.Equal(isForgotten, found.NamesLostStandbys);
     }
 
-    private static Succession Successor(DeploymentState state) =>
-        Succession.Among(state, [state.Servers.Single(server => server.Name == B)])!;
+    private static FailoverCandidate Successor(DeploymentState state) =>
+        FailoverCandidate.Among(state, [state.Servers.Single(server => server.Name == B)])!;
 
     private static string? Refusal(DeploymentState state, bool force) =>
         Record.Exception(() => FailoverPlan.RequirePromotable("B", Successor(state), force)) is { } refusal

@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>The nodes that are left after a loss and reach each other, and what they do by themselves.</summary>
 /// <param name="state">The state before the loss. It has a primary that has answered, and a quorum.</param>
 /// <param name="isLeft">Whether a node is left.</param>
-internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft)
+internal sealed class Partition(DeploymentState state, Func<string, bool> isLeft)
 {
     // A standby server of Zabbix looks every 5 s.
     private static readonly TimeSpan s_report = TimeSpan.FromSeconds(5);
@@ -28,7 +28,7 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
     public int Voters => state.Etcd.Healthy.Count(isLeft);
 
     /// <summary>What becomes of the repositories.</summary>
-    public StorageFate Storage => new(state, isLeft, LostSite);
+    public StorageOutcome Storage => new(state, isLeft, LostSite);
 
     private ServerReading Primary => state.Primary!;
 
@@ -59,11 +59,11 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
     public bool Has(string node) => isLeft(node);
 
     /// <summary>What becomes of the database.</summary>
-    public Fate Database() => isLeft(Primary.Name) ? PrimaryLeft() : PrimaryLost();
+    public Outcome Database() => isLeft(Primary.Name) ? PrimaryLeft() : PrimaryLost();
 
     /// <summary>What becomes of the Zabbix servers.</summary>
     /// <param name="database">What becomes of the database.</param>
-    public Fate Zabbix(Fate database)
+    public Outcome Zabbix(Outcome database)
     {
         var (zabbix, servers) = (state.Zabbix, state.Readings.Zabbix);
         var left = servers.Where(one => isLeft(one.Name)).ToList();
@@ -71,7 +71,7 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
         var isUntouched = left.Count == servers.Count && primary == Primary && LostSite is null;
         if (servers.Count == 0 || (isUntouched && zabbix.Active is not null))
         {
-            return Fate.Untouched;
+            return Outcome.Untouched;
         }
 
         var active = zabbix.Active is { } report ? zabbix.NodeOf(report) : null;
@@ -83,40 +83,41 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
         if (left.Count > 0 && (Primary.HaNodes.Value is null || isUnmatched))
         {
             var why = isUnmatched ? "One of them matches no node of the topology." : "Their table cannot be read.";
-            return Fate.Unknown($"The state of the Zabbix servers is not known. {why}", "See Get-ZabbixHaNode.");
+            return Outcome.Unknown($"The state of the Zabbix servers is not known. {why}", "See Get-ZabbixHaNode.");
         }
 
         const string Correct = "Correct the route to the database: see Test-DrReadiness zabbix.database-path.";
-        var winners = string.Join(" or ", database.Rivals.Prepend(primary));
+        var winners = string.Join(" or ", database.OtherCandidates.Prepend(primary));
         return ways switch
         {
-            [] => Fate.Down("No Zabbix server is left.", StartOrRebuild(left)),
-            [(_, (null, var why)), ..] => Fate.Unknown($"It is not known whether Zabbix can continue: {why}.", Correct),
-            [(_, (false, var why)), ..] => Fate.Down($"Zabbix does not reach {winners}: {why}.", Correct),
-            [var (name, _), ..] when name == active || database.Outage is null => Fate.Untouched,
+            [] => Outcome.Down("No Zabbix server is left.", StartOrRebuild(left)),
+            [(_, (null, var why)), ..] =>
+                Outcome.Unknown($"It is not known whether Zabbix can continue: {why}.", Correct),
+            [(_, (false, var why)), ..] => Outcome.Down($"Zabbix does not reach {winners}: {why}.", Correct),
+            [var (name, _), ..] when name == active || database.Outage is null => Outcome.Untouched,
             [var (name, _), ..] => TakenOver(name, database.Outage.Value),
         };
     }
 
     // The standby sees in the database that the active server is silent.
-    private Fate TakenOver(string node, TimeSpan databaseOutage)
+    private Outcome TakenOver(string node, TimeSpan databaseOutage)
     {
         var total = new[] { state.Zabbix.FailoverDelay, databaseOutage }.Max() + s_report;
-        return new Fate(CheckStatus.Pass, $"Zabbix continues at {node} after about {Ages.Text(total)}.", total);
+        return new Outcome(CheckStatus.Pass, $"Zabbix continues at {node} after about {Ages.Text(total)}.", total);
     }
 
     // A server that reports has a way to this primary.
-    private (bool? Leads, string Why) PathOf(ZabbixReading server, Fate database) =>
+    private (bool? Leads, string Why) PathOf(ZabbixReading server, Outcome database) =>
         database.Primary is not { } primary || (primary == Primary && LostSite is null)
             ? (true, "")
-            : database.Rivals.Prepend(primary).Select(one => state.Zabbix.PathOf(server, one, isLeft))
+            : database.OtherCandidates.Prepend(primary).Select(one => state.Zabbix.PathOf(server, one, isLeft))
                 .MaxBy(path => path.Leads switch { true => 0, null => 1, false => 2 });
 
     private string StartOrRebuild(List<ZabbixReading> left) => left is [var stopped, ..]
         ? NextCommand.Systemctl(state, stopped.Name, "start", NodeRole.ZabbixServer)
         : NextCommand.Rebuild(state, [.. state.Nodes.Where(node => !isLeft(node.Name))]);
 
-    private Fate PrimaryLeft()
+    private Outcome PrimaryLeft()
     {
         // _handle_dcs_error, check_failsafe_topology: the primary must reach each member of the key /failsafe.
         var known = state.Keys?.Failsafe ?? [];
@@ -127,8 +128,8 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
         if (!HasQuorum && !isFailsafe && (!Patroni.Paused || waits))
         {
             var what = Patroni.Paused ? $"Commits on {Primary} wait for the lost standby" : $"Patroni stops {Primary}";
-            var failover = Failover(Succession.Of(state, Primary, [Primary]));
-            return Fate.Down($"{what}, and nothing comes back by itself.", failover) with { LossBytes = 0 };
+            var failover = Failover(FailoverCandidate.Of(state, Primary, [Primary]));
+            return Outcome.Down($"{what}, and nothing comes back by itself.", failover) with { LossBytes = 0 };
         }
 
         if (!isFailsafe && !Patroni.Paused && WithoutEtcd(Primary) is { } demoted)
@@ -139,7 +140,7 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
         var closed = Standbys.Find(one => one.Settings.Value?.Admits(state.Node(Primary.Name)) is false);
         if (isFailsafe && !HasQuorum && closed is not null)
         {
-            return Fate.Unknown(
+            return Outcome.Unknown(
                 $"Failsafe mode keeps {Primary} only if the Patroni of {closed} lets it in.",
                 $"Add {Primary.Node.Address} to restapi.allowlist on {closed}.");
         }
@@ -147,24 +148,24 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
         var stays = isFailsafe && !HasQuorum
             ? $"Failsafe mode keeps {Primary} the primary."
             : $"{Primary} stays the primary.";
-        var fate = new Fate(CheckStatus.Pass, stays, TimeSpan.Zero) { Primary = Primary, LossBytes = 0 };
+        var outcome = new Outcome(CheckStatus.Pass, stays, TimeSpan.Zero) { Primary = Primary, LossBytes = 0 };
         var text = $"{stays} Commits wait about {Ages.Text(CommitWait())} for the lost standby.";
-        return waits ? Blocked(fate) ?? fate with { Text = text, Outage = CommitWait() } : fate;
+        return waits ? Blocked(outcome) ?? outcome with { Text = text, Outage = CommitWait() } : outcome;
     }
 
     // With use_proxies, Patroni never learns the other members (dcs/etcd.py, _refresh_machines_cache).
-    private Fate? WithoutEtcd(ServerReading server) => server.Settings.Value?.EtcdHosts is [_, ..] hosts
+    private Outcome? WithoutEtcd(ServerReading server) => server.Settings.Value?.EtcdHosts is [_, ..] hosts
         && hosts.All(host => state.Nodes.Any(node => node.IsCalled(host) && !isLeft(node.Name)))
-            ? Fate.Down(
+            ? Outcome.Down(
                 $"Patroni on {server} reaches etcd only through {string.Join(", ", hosts)}.",
                 $"Name every member of etcd in patroni.yml on {server}, or turn use_proxies off.")
             : null;
 
     // Any standby that only another one precedes may be ahead by then. In a quorum, each one votes for the newest.
-    private List<Succession> RivalsOf(ServerReading next) =>
+    private List<FailoverCandidate> OtherCandidatesOf(ServerReading next) =>
     [
         .. Standbys.Where(one => one != next && state.MemberOf(one) is { } its && PromotionRules.IsInRace(its))
-            .Select(one => Succession.Of(state, one, Standbys))
+            .Select(one => FailoverCandidate.Of(state, one, Standbys))
             .Where(one => Patroni.SynchronousMode == PatroniSynchronousMode.Quorum
                 || one.Obstacles.All(obstacle => obstacle.Kind == ObstacleKind.Rival)),
     ];
@@ -185,32 +186,32 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
         (_, var timeout) => timeout + LoopWait,
     };
 
-    private Fate PrimaryLost()
+    private Outcome PrimaryLost()
     {
-        if (Succession.Among(state, Standbys) is not { Next: var next, Loss: var loss } succession)
+        if (FailoverCandidate.Among(state, Standbys) is not { Next: var next, Loss: var loss } candidate)
         {
-            return Fate.Down("No PostgreSQL server is left.", "Restore-DrCluster");
+            return Outcome.Down("No PostgreSQL server is left.", "Restore-DrCluster");
         }
 
-        var rivals = RivalsOf(next);
-        if (rivals.Prepend(succession).FirstOrDefault(one => one.Unfit is not null) is { Next: var bad } unfit)
+        var rivals = OtherCandidatesOf(next);
+        if (rivals.Prepend(candidate).FirstOrDefault(one => one.Unfit is not null) is { Next: var bad } unfit)
         {
             var remedy = $"Install the primary's packages on {bad}.";
-            return Fate.Down($"Zabbix cannot work on {bad}: {unfit.Unfit}.", remedy);
+            return Outcome.Down($"Zabbix cannot work on {bad}: {unfit.Unfit}.", remedy);
         }
 
-        if (succession.Obstacle is { Kind: ObstacleKind.NotRunning or ObstacleKind.Faulty } fault)
+        if (candidate.Obstacle is { Kind: ObstacleKind.NotRunning or ObstacleKind.Faulty } fault)
         {
-            return Fate.Down($"Patroni cannot promote {next}: {fault.Reason}.", fault.Remedy);
+            return Outcome.Down($"Patroni cannot promote {next}: {fault.Reason}.", fault.Remedy);
         }
 
         var lost = loss.IsPossible is false ? "No data is lost." : $"The last commits can be lost: {loss.Why}.";
-        if (!HasQuorum || succession.Obstacle is not null)
+        if (!HasQuorum || candidate.Obstacle is not null)
         {
-            var why = succession.Obstacle is { Reason: var reason }
+            var why = candidate.Obstacle is { Reason: var reason }
                 ? $"Patroni does not promote {next}: {reason}."
                 : "Nobody is promoted.";
-            return Fate.Down($"{why} {lost}", Failover(succession)) with { LossBytes = loss.Bytes };
+            return Outcome.Down($"{why} {lost}", Failover(candidate)) with { LossBytes = loss.Bytes };
         }
 
         if (WithoutEtcd(next) is { } stuck)
@@ -221,28 +222,28 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
         var proviso = next.Settings.Value is { HasPrePromote: true } ? ", if its pre_promote script agrees" : "";
         var status = loss.IsPossible is false && proviso.Length == 0 ? CheckStatus.Pass : CheckStatus.Warn;
         var text = $"{next} becomes the primary after about {Ages.Text(FailoverTime)}{proviso}. {lost}";
-        var fate = new Fate(status, text, FailoverTime)
+        var outcome = new Outcome(status, text, FailoverTime)
         {
             Primary = next,
-            Rivals = [.. rivals.Select(one => one.Next)],
+            OtherCandidates = [.. rivals.Select(one => one.Next)],
             LossBytes = loss.Bytes,
         };
         var waits = Patroni.SynchronousMode != PatroniSynchronousMode.Off
             || next.Facts.Value?.SynchronousStandbyNames is [_, ..];
-        var unknown = succession.Obstacles.Select(one => one.Reason).FirstOrDefault()
-            ?? rivals.Prepend(succession).Select(one => one.Unproven?.Finding).OfType<string>().FirstOrDefault()
+        var unknown = candidate.Obstacles.Select(one => one.Reason).FirstOrDefault()
+            ?? rivals.Prepend(candidate).Select(one => one.Unproven?.Finding).OfType<string>().FirstOrDefault()
             ?? next.Settings.Unknown?.Finding ?? (loss.IsPossible is null ? loss.Why : null);
-        return (waits ? Blocked(fate) : null) ?? (unknown is null
-            ? Storage.OfPromotion(fate, Failover(succession))
-            : Fate.Unknown($"It is not known whether {next} can take over: {unknown}.", "See Get-DrStatus."));
+        return (waits ? Blocked(outcome) : null) ?? (unknown is null
+            ? Storage.OfPromotion(outcome, Failover(candidate))
+            : Outcome.Unknown($"It is not known whether {next} can take over: {unknown}.", "See Get-DrStatus."));
     }
 
-    private Fate? Blocked(Fate fate)
+    private Outcome? Blocked(Outcome outcome)
     {
         // Patroni does not change a synchronous_standby_names that was set by hand.
-        var others = Standbys.FindAll(one => one != fate.Primary && state.IsFollowing(one));
+        var others = Standbys.FindAll(one => one != outcome.Primary && state.IsFollowing(one));
         var hasStandby = Patroni.SynchronousMode == PatroniSynchronousMode.Off
-            ? StandbyNames.Parse((fate.Primary!.Facts.Value ?? Facts).SynchronousStandbyNames)
+            ? StandbyNames.Parse((outcome.Primary!.Facts.Value ?? Facts).SynchronousStandbyNames)
                 .AreMetBy(others.Select(state.MemberName))
             : others.Exists(one => state.MemberOf(one) is { } member && PromotionRules.CanBeSynchronous(member));
         if (hasStandby || WhyCommitsStayBlocked(state) is not { } command)
@@ -252,21 +253,21 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
 
         if (CommitLoss.OfSettings(state, Primary).IsPossible is true)
         {
-            var text = $"{fate.Text} Only commits that wait for no standby succeed, as Zabbix's do.";
-            return fate with { Status = CheckStatus.Warn, Text = text, Command = command };
+            var text = $"{outcome.Text} Only commits that wait for no standby succeed, as Zabbix's do.";
+            return outcome with { Status = CheckStatus.Warn, Text = text, Command = command };
         }
 
-        return fate with
+        return outcome with
         {
             Status = CheckStatus.Fail,
-            Text = $"{fate.Primary} is the primary, but it accepts no commit without a synchronous standby."
-                + (fate.Status == CheckStatus.Warn ? " The last commits can be lost." : ""),
+            Text = $"{outcome.Primary} is the primary, but it accepts no commit without a synchronous standby."
+                + (outcome.Status == CheckStatus.Warn ? " The last commits can be lost." : ""),
             Outage = null,
             Command = command,
         };
     }
 
-    private string Failover(Succession to)
+    private string Failover(FailoverCandidate to)
     {
         var sites = state.Servers.Where(server => isLeft(server.Name)).Select(server => server.Node.Site).Distinct();
         if (HasQuorum)
@@ -276,11 +277,11 @@ internal sealed class Remainder(DeploymentState state, Func<string, bool> isLeft
 
         if (sites.Count() == 1 && LostSite is not null)
         {
-            return NextCommand.Failover(to, [LostSite, .. state.Etcd.Strangers]);
+            return NextCommand.Failover(to, [LostSite, .. state.Etcd.UnknownMembers]);
         }
 
         // Only etcd is lost: after its repair, Patroni chooses the right server.
         var gone = state.Readings.Etcd.Select(one => one.Name).Where(name => !isLeft(name) || !state.Answers(name));
-        return NextCommand.RepairQuorum(gone.Concat(state.Etcd.Strangers));
+        return NextCommand.RepairQuorum(gone.Concat(state.Etcd.UnknownMembers));
     }
 }

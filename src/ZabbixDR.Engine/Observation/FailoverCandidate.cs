@@ -7,7 +7,8 @@ namespace ZabbixDR.Engine.Observation;
 /// <param name="Next">The server.</param>
 /// <param name="Obstacles">Why Patroni would not promote it by itself, the hardest reason first.</param>
 /// <param name="Loss">The commits that it lacks.</param>
-internal sealed record Succession(ServerReading Next, IReadOnlyList<PromotionObstacle> Obstacles, CommitLoss Loss)
+internal sealed record FailoverCandidate(
+    ServerReading Next, IReadOnlyList<PromotionObstacle> Obstacles, CommitLoss Loss)
 {
     /// <summary>Why Zabbix could not work with its copy of the database; null if nothing is known against it.</summary>
     public string? Unfit { get; private init; }
@@ -28,7 +29,7 @@ internal sealed record Succession(ServerReading Next, IReadOnlyList<PromotionObs
     /// Finds the successor among the servers that are left; null if none is. Of two that Patroni may choose, the one
     /// that cannot serve counts.
     /// </summary>
-    public static Succession? Among(DeploymentState state, IReadOnlyCollection<ServerReading> left) => left
+    public static FailoverCandidate? Among(DeploymentState state, IReadOnlyCollection<ServerReading> left) => left
         .Select(server => Of(state, server, left))
         .OrderBy(one => one.Obstacles.Count > 0 ? one.Obstacles[0].Kind : (ObstacleKind?)null)
         .ThenBy(one => one.Loss.IsPossible switch { false => 0, null => 1, true => 2 })
@@ -36,14 +37,15 @@ internal sealed record Succession(ServerReading Next, IReadOnlyList<PromotionObs
         .FirstOrDefault();
 
     /// <summary>Judges one of the servers that are left.</summary>
-    public static Succession Of(DeploymentState state, ServerReading server, IReadOnlyCollection<ServerReading> left)
+    public static FailoverCandidate Of(
+        DeploymentState state, ServerReading server, IReadOnlyCollection<ServerReading> left)
     {
         var members = left.Select(state.MemberOf).OfType<PatroniMember>().ToList();
         var obstacles = state.MemberOf(server) is { } member
             ? new PromotionRules(state.Patroni!, state.Keys, members).Against(member)
             : [new(ObstacleKind.NotRunning, "its Patroni does not answer", $"Start Patroni on {server}.")];
         var primary = state.Primary?.Software;
-        return new Succession(server, obstacles, CommitLoss.Of(state, server, left))
+        return new FailoverCandidate(server, obstacles, CommitLoss.Of(state, server, left))
         {
             Unfit = DatabaseSoftware.Against(server.Software, primary?.Value),
             Unproven = server.Software.Unknown ?? primary?.Unknown,

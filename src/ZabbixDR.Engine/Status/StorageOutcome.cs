@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Status;
 /// <param name="state">The state before the loss.</param>
 /// <param name="isLeft">Whether a node is left.</param>
 /// <param name="lostSite">The site that is lost or cut off; null if only one node is lost.</param>
-internal sealed class StorageFate(DeploymentState state, Func<string, bool> isLeft, string? lostSite)
+internal sealed class StorageOutcome(DeploymentState state, Func<string, bool> isLeft, string? lostSite)
 {
     private readonly ILookup<bool?, RepositorySettings> _outlive = RepositoryRules.In(state.Topology)
         .ToLookup(one => RepositoryRules.Outlives(state.Topology, one, isLeft, lostSite));
@@ -21,9 +21,9 @@ internal sealed class StorageFate(DeploymentState state, Func<string, bool> isLe
     };
 
     /// <summary>Counts the wait for the archive into the promotion of a standby.</summary>
-    /// <param name="promoted">The fate if the archive answers.</param>
+    /// <param name="promoted">The outcome if the archive answers.</param>
     /// <param name="failover">The command that gets past a dead repository.</param>
-    public Fate OfPromotion(Fate promoted, string failover)
+    public Outcome OfPromotion(Outcome promoted, string failover)
     {
         var next = promoted.Primary!;
         var isSilent = DescribeStatus.BackupFailure(state)?.Kind is DrErrorKind.Timeout or DrErrorKind.Unreachable;
@@ -44,7 +44,7 @@ internal sealed class StorageFate(DeploymentState state, Func<string, bool> isLe
         if (_outlive[false].Any())
         {
             var lost = RepositoryRules.Names(_outlive[false]);
-            return Fate.Down($"{next} is not promoted: its restore_command waits for {lost}.", failover) with
+            return Outcome.Down($"{next} is not promoted: its restore_command waits for {lost}.", failover) with
             {
                 LossBytes = promoted.LossBytes,
             };

@@ -1,7 +1,6 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 
-namespace ZabbixDR.Engine.Backups;
+namespace ZabbixDR.Engine.Deployment;
 
 /// <summary>
 /// Where pgBackRest works on a repository. If the topology names a host for it, backups and expiry run there:
