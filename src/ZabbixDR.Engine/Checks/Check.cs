@@ -1,0 +1,33 @@
+using ZabbixDR.Engine.Observation;
+
+namespace ZabbixDR.Engine.Checks;
+
+/// <summary>
+/// A check in two parts. <see cref="ReadAsync"/> tries the real operation, and returns what happened.
+/// <see cref="Evaluate"/> is a pure function of that and of the deployment's state, so unit tests can cover it.
+/// </summary>
+/// <typeparam name="TFacts">What the check needs besides the state.</typeparam>
+internal abstract class Check<TFacts> : ICheck
+{
+    public abstract string Id { get; }
+
+    public abstract string Title { get; }
+
+    /// <summary>For the manual: the operation that a Pass vouches for, and on which hosts.</summary>
+    public abstract string Tries { get; }
+
+    public virtual string? NotApplicable(DrTopology topology) => null;
+
+    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    {
+        var state = await context.StateAsync(cancellation).ConfigureAwait(false);
+        var facts = await ReadAsync(context, state, cancellation).ConfigureAwait(false);
+        return [.. Evaluate(state, facts, context.Thresholds)];
+    }
+
+    /// <summary>One result for each subject. A subject that could not be examined is an Error.</summary>
+    public abstract IEnumerable<DrCheck> Evaluate(DeploymentState state, TFacts facts, CheckThresholds limits);
+
+    protected abstract Task<TFacts> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation);
+}
