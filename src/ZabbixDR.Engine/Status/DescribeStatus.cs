@@ -10,7 +10,7 @@ internal static class DescribeStatus
     {
         var losses = Losses(state);
         var archiver = state.Primary?.Facts.Value?.Archiver;
-        var backup = state.Backups.Value?.BackupsOf(state.Primary?.Facts.Value?.Status.SystemIdentifier)
+        var backup = state.Backups.Value?.UsableBackupsOf(state.Primary?.Facts.Value?.Status.SystemIdentifier)
             .MaxBy(set => set.StoppedAt);
         var order = state.Topology.Nodes.Select(node => node.Name).ToList();
         var isKnown = state.Primary is not null || state.Keys is not null;

@@ -69,7 +69,7 @@ public sealed record DrStatus
     /// </summary>
     public TimeSpan? ArchiveAge { get; init; }
 
-    /// <summary>The newest backup set.</summary>
+    /// <summary>The newest usable backup set. Sets with page errors do not count.</summary>
     public PgBackRestBackup? Backup { get; init; }
 
     /// <summary>True if no backup was found, and a repository could not be read.</summary>

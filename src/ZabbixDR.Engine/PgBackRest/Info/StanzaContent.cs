@@ -23,7 +23,21 @@ public sealed record StanzaContent(IReadOnlyList<PgBackRestBackup> Backups, IRea
         Databases = [.. parts.SelectMany(part => part.Databases)],
     };
 
-    /// <summary>The sets from which a database can be recovered.</summary>
+    /// <summary>
+    /// Whether a restore of a set would bring back damaged pages. A set that references a damaged file of an earlier
+    /// set inherits its error (manifestBuildIncr in pgBackRest), and one that copied the file anew does not need the
+    /// damaged copy. So the sets that it depends on decide only if the set itself does not tell.
+    /// </summary>
+    internal static bool IsDamaged(PgBackRestBackup set, IEnumerable<PgBackRestBackup> all) =>
+        set.HasPageErrors ?? all.Any(other => other.HasPageErrors is true && other.Repository == set.Repository
+            && (other.Label == set.Prior || set.References.Contains(other.Label)));
+
+    /// <summary>The sets from which a recovery would start: those of the database that have no page errors.</summary>
+    /// <param name="systemIdentifier">The database; null for the newest one of each repository.</param>
+    internal IEnumerable<PgBackRestBackup> UsableBackupsOf(string? systemIdentifier) =>
+        BackupsOf(systemIdentifier).Where(set => !IsDamaged(set, Backups));
+
+    /// <summary>The sets of a database, including damaged ones.</summary>
     /// <param name="systemIdentifier">The database; null for the newest one of each repository.</param>
     internal IEnumerable<PgBackRestBackup> BackupsOf(string? systemIdentifier) => Backups.Where(
         set => set.SystemIdentifier == (systemIdentifier ?? set.SystemIdentifier)

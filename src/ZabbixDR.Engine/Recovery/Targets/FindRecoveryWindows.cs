@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;
 
@@ -49,7 +50,8 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, int? retentionF
     private (IReadOnlyList<RecoverySpan> Spans, int? Current, string? WhyUnknown) SpansOf(
         RepositoryContent content, WalArchive archive)
     {
-        var usable = content.Backups.Where(backup => backup.HasPageErrors != true || backup.Label == set).ToList();
+        var usable = content.Backups
+            .Where(backup => !StanzaContent.IsDamaged(backup, content.Backups) || backup.Label == set).ToList();
         var finder = new RecoverySpans(archive, usable);
         var spans = finder.Find();
         if (!IsNewest(content, archive))
