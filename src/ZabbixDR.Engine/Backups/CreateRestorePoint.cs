@@ -70,5 +70,6 @@ public static class CreateRestorePoint
         primary.Name,
         $"Archiving the restore point {name}",
         why,
-        "Do not rely on it. Debug-DrDeployment finds the cause, and Enable-PgWalArchiving turns archiving on.");
+        "Do not rely on it. Debug-DrDeployment finds the cause, and Enable-PgWalArchiving turns archiving on.")
+        .Advising(RepairCmdlets.EnableArchiving);
 }

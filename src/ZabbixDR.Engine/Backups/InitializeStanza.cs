@@ -185,7 +185,8 @@ public sealed class InitializeStanza
             $"Comparing pg1-path of stanza {stanza} in {file} with the running server",
             $"pg1-path is {configured}, and the server's data_directory is {actual}",
             "Correct postgres.dataDirectory in the topology file if it is wrong. "
-            + "Then run Install-PgBackRestConfiguration.");
+            + "Then run Install-PgBackRestConfiguration.")
+            .Advising(RepairCmdlets.InstallConfiguration);
 
     /// <error>The stanza belongs to a database with another system identifier.</error>
     private DrException StanzaOfOtherDatabase(PgBackRestStanza stanza) => DrException.Of(
@@ -204,7 +205,8 @@ public sealed class InitializeStanza
         $"Comparing the stanza {stanza.Name} in repository {stanza.Repository} with the running server",
         $"the stanza is of PostgreSQL {stanza.PostgresVersion}, and the server's version is {_place.Version}",
         "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade on the upgraded cluster, "
-        + "then take a full backup. If there was no upgrade, the stanza belongs to another cluster.");
+        + "then take a full backup. If there was no upgrade, the stanza belongs to another cluster.")
+        .Advising(RepairCmdlets.InitializeStanza);
 
     /// <error>After its creation, the stanza is not listed in every repository of the topology.</error>
     private DrException StanzaUnproven(IReadOnlyList<PgBackRestStanza> made)

@@ -73,7 +73,8 @@ public static class JudgeStanza
         stanza.Leader.Name,
         $"Comparing pg1-port of stanza {stanza.Name} in {stanza.Configuration.Path} with the running server",
         $"pg1-port is {configured}, and the server listens on {actual}",
-        "Run Install-PgBackRestConfiguration.");
+        "Run Install-PgBackRestConfiguration.")
+        .Advising(RepairCmdlets.InstallConfiguration);
 
     /// <error>archive_mode is off, or the last attempt to archive WAL failed.</error>
     private static DrException ArchivingStopped(PgArchiver archiver)
@@ -86,7 +87,8 @@ public static class JudgeStanza
             isOff
                 ? "archive_mode is off"
                 : $"the last attempt failed, for {archiver.LastFailedWal} at {archiver.LastFailedTime:u}",
-            isOff ? "Turn it on: Enable-PgWalArchiving." : "Find the cause: Debug-DrDeployment -Subject Archiving.");
+            isOff ? "Turn it on: Enable-PgWalArchiving." : "Find the cause: Debug-DrDeployment -Subject Archiving.")
+            .Advising(isOff ? [RepairCmdlets.EnableArchiving] : []);
     }
 
     /// <error>A repository does not have the stanza.</error>
@@ -96,7 +98,8 @@ public static class JudgeStanza
         $"Looking for the stanza {stanza.Name}",
         $"repository {repository} does not have it",
         "If the stanza was created before, the wrong storage is mounted: check the mount. "
-        + "Otherwise create it: Initialize-PgBackRestStanza.");
+        + "Otherwise create it: Initialize-PgBackRestStanza.")
+        .Advising(RepairCmdlets.InitializeStanza);
 
     /// <error>The repository lacks the last WAL segment that PostgreSQL reports as archived.</error>
     private static DrException WalElsewhere(InitializeStanza stanza, int repository, string expected, string? last) =>

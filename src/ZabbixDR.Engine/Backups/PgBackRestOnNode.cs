@@ -35,5 +35,6 @@ internal sealed record PgBackRestOnNode(string Path, ConfigurationText Text, PgB
         node.Name,
         $"Reading {string.Join(" or ", paths)}",
         "the file does not exist",
-        "Run Install-PgBackRestConfiguration.");
+        "Run Install-PgBackRestConfiguration.")
+        .Advising(RepairCmdlets.InstallConfiguration);
 }

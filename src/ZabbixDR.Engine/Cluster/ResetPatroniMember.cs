@@ -145,7 +145,8 @@ public sealed class ResetPatroniMember
         target.Node.Name,
         "Reinitializing the replica",
         $"{target.Member.Name} is the leader, and the replicas are copied from its data; nothing was changed",
-        "Name a replica, or switch over to another member first (Invoke-PatroniSwitchover).");
+        "Name a replica, or switch over to another member first (Invoke-PatroniSwitchover).")
+        .Advising(RepairCmdlets.Switchover);
 
     /// <error>The cluster has no leader from which to reinitialize the replica.</error>
     private static DrException NoLeaderToCopy(PatroniTarget target) => DrException.Of(

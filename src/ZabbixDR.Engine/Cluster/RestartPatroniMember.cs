@@ -146,7 +146,8 @@ public sealed class RestartPatroniMember
         target.Node.Name,
         "Restarting PostgreSQL",
         "this member is the leader, and no server would accept writes meanwhile; it was not restarted",
-        "Switch over to another member first (Invoke-PatroniSwitchover), or add -IncludeLeader.");
+        "Switch over to another member first (Invoke-PatroniSwitchover), or add -IncludeLeader.")
+        .Advising(RepairCmdlets.Switchover);
 
     /// <summary>The error for a leader that is not restarted because a replica before it did not come back.</summary>
     /// <error>The leader was not restarted, because another member did not come back.</error>

@@ -311,5 +311,6 @@ public sealed class SwitchPatroniOver
         $"Waiting for {Leader} as a replica",
         $"{Candidate} is the primary, but {Leader} did not stream from it within {limit.TotalSeconds:0} s",
         "No data is lost, but there is no standby until it streams. Check PostgreSQL's and Patroni's log on that node. "
-        + "Reset-PatroniMember copies its data again.");
+        + "Reset-PatroniMember copies its data again.")
+        .Advising(RepairCmdlets.ResetMember);
 }

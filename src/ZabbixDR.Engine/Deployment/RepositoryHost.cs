@@ -75,6 +75,7 @@ internal static class RepositoryHost
             null,
             $"Looking for repository {number}",
             $"{topology.Path} has only repository {string.Join(" and ", numbers)}",
-            "Name one of these, or add it to pgbackrest.repositories and run Install-PgBackRestConfiguration.");
+            "Name one of these, or add it to pgbackrest.repositories and run Install-PgBackRestConfiguration.")
+            .Advising(RepairCmdlets.InstallConfiguration);
     }
 }

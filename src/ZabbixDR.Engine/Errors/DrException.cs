@@ -32,6 +32,12 @@ public sealed class DrException : Exception
     /// <summary>The message without the remedy and the last full stop, for an error that lists several.</summary>
     public string Finding => Message[..^Remedy.Length].TrimEnd().TrimEnd('.');
 
+    /// <summary>The <see cref="RepairCmdlets"/> that the remedy advises.</summary>
+    internal IReadOnlyList<string> AdvisedCmdlets { get; private set; } = [];
+
+    /// <summary>The standard error of the program that failed, uncut; empty if no program failed.</summary>
+    internal string ProgramError { get; private set; } = "";
+
     /// <summary>
     /// Whether the other end cannot be reached. A connection to a host without power fails at once, or times out.
     /// </summary>
@@ -61,11 +67,24 @@ public sealed class DrException : Exception
     }
 
     /// <summary>The same failure, with the name of the node that it makes unreachable.</summary>
-    internal DrException At(string node) => new(Id, Kind, node, $"{node}: {Message}", Remedy, InnerException);
+    internal DrException At(string node) => Copy(node, $"{node}: {Message}", Remedy);
 
     /// <summary>The same failure with another sentence about what to do.</summary>
-    internal DrException With(string remedy) =>
-        new(Id, Kind, Node, $"{Message} {remedy}", $"{Remedy} {remedy}", InnerException);
+    internal DrException With(string remedy) => Copy(Node, $"{Message} {remedy}", $"{Remedy} {remedy}");
+
+    /// <summary>Sets <see cref="AdvisedCmdlets"/> of a new error.</summary>
+    internal DrException Advising(params string[] cmdlets)
+    {
+        AdvisedCmdlets = cmdlets;
+        return this;
+    }
+
+    /// <summary>Sets <see cref="ProgramError"/> of a new error.</summary>
+    internal DrException OfProgram(string error)
+    {
+        ProgramError = error;
+        return this;
+    }
 
     /// <summary>Runs work whose failure is a valid answer. Returns the value or the failure.</summary>
     internal static async Task<(T? Value, DrException? Failure)> TryAsync<T>(Func<Task<T>> work)
@@ -80,4 +99,11 @@ public sealed class DrException : Exception
             return (null, failure);
         }
     }
+
+    private DrException Copy(string? node, string message, string remedy) =>
+        new(Id, Kind, node, message, remedy, InnerException)
+        {
+            AdvisedCmdlets = AdvisedCmdlets,
+            ProgramError = ProgramError,
+        };
 }

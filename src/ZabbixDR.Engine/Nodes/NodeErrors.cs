@@ -146,7 +146,7 @@ internal static class NodeErrors
             node,
             Running(command),
             tail.Length > 0 ? $"{reason}: {LastLines(tail)}" : reason,
-            "This message comes from the program itself.");
+            "This message comes from the program itself.").OfProgram(tail);
     }
 
     // After a wrong password, sudo's own message is the last line. "unable to resolve host" is only a warning: sudo

@@ -61,7 +61,8 @@ internal static partial class PgBackRestErrors
     public static DrException ConfigurationUnreadable(string node, string path, string text) => DrException.Of(
         DrErrorKind.Permission, node, $"Reading {path}", text,
         "pgBackRest cannot read it either. Run Install-PgBackRestConfiguration, "
-            + "or make the database's user the owner of the file, with mode 0640.");
+            + "or make the database's user the owner of the file, with mode 0640.")
+        .Advising(RepairCmdlets.InstallConfiguration);
 
     /// <error>Another pgBackRest process works on the stanza.</error>
     public static DrException LockHeld(string node, NodeCommand command, string text, string holder) => DrException.Of(
@@ -126,7 +127,8 @@ internal static partial class PgBackRestErrors
             _ => (DrErrorKind.Remote, "The message is from pgBackRest."),
         };
         return DrException.Of(
-            kind, node, $"Reading the stanza {stanza} in {Named(repository)}", Printable(message), remedy);
+            kind, node, $"Reading the stanza {stanza} in {Named(repository)}", Printable(message), remedy)
+            .Advising(remedy == MountAgain ? [RepairCmdlets.Dismount, RepairCmdlets.Mount] : []);
     }
 
     /// <error>A repository did not answer in time, while another one did.</error>

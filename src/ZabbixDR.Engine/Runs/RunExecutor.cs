@@ -257,7 +257,7 @@ internal sealed class RunExecutor
         using var limit = Clock.Limit(s_release, CancellationToken.None);
         if (!isUntouched)
         {
-            if (LockAdvice.In(failure.Remedy) is [_, ..] advised)
+            if (failure.AdvisedCmdlets is [_, ..] advised)
             {
                 await TryAsync(() => _lock.AdmitAsync(advised, limit.Token)).ConfigureAwait(false);
             }

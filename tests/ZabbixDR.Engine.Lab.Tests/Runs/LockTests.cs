@@ -143,7 +143,7 @@ public sealed class LockTests(EngineLabFixture fixture) : IAsyncLifetime
         await run.TakeAsync(First, null, CancellationToken.None);
         Assert.Equal("RunHoldsNode", await RefusalAsync(Mount));
 
-        await run.AdmitAsync(LockAdvice.In($"See Get-PgStandby. Mount it with {Mount}."), CancellationToken.None);
+        await run.AdmitAsync([Mount], CancellationToken.None);
 
         Assert.Null(await RefusalAsync(Mount));
         Assert.Equal("RunHoldsNode", await RefusalAsync("Dismount-PgBackRestRepository"));

@@ -34,6 +34,20 @@ public sealed class RunExecutorTests
         Assert.Contains(violations, violation => violation.Contains(seen, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("Mount the repository.")]
+    [InlineData("Run Mount-PgBackRestRepository. Do not run Reset-PatroniMember.")]
+    public async Task The_wording_of_a_remedy_does_not_change_what_the_lock_admits(string remedy)
+    {
+        var world = new SimulatedWorld(1);
+        var runbook = new FailingRunbook(world, "step-2") { Remedy = remedy };
+        var executor = new RunExecutor(runbook.Work, RunHistory.Begin(Plan("one", 3)), world, world, _ => { });
+
+        await Assert.ThrowsAsync<DrException>(() => executor.RunAsync(null, CancellationToken.None));
+
+        Assert.Equal([RepairCmdlets.Mount], world.Admitted);
+    }
+
     [Fact]
     public async Task A_step_that_fails_stops_the_run_keeps_the_lock_and_tells_how_every_step_stands()
     {
@@ -348,12 +362,15 @@ public sealed class RunExecutorTests
         SimulatedWorld world, string failing, DrErrorKind kind = DrErrorKind.DiskFull, string id = "DoAsync")
         : IStepWork
     {
+        public string Remedy { get; init; } = "Run Mount-PgBackRestRepository.";
+
         public IStepWork Work(DrPlanStep step) => step.Id == failing ? this : world.Work(step);
 
         public Task<StepState> LookAsync(CancellationToken cancellation) =>
             Task.FromResult(StepState.NotDone("it is not done"));
 
         public Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
-            throw DrException.Of(kind, "node-2", "Doing it", "it cannot be", "Run Mount-PgBackRestRepository.", id: id);
+            throw DrException.Of(kind, "node-2", "Doing it", "it cannot be", Remedy, id: id)
+                .Advising(RepairCmdlets.Mount);
     }
 }

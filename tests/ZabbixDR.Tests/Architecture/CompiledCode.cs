@@ -43,6 +43,14 @@ internal sealed class CompiledCode
         let space = new CodeReference(type, type, null).ToNamespace
         select ((string)instruction.Operand, space, instruction.Next.Operand as MethodReference);
 
+    /// <summary>Its methods that have a body.</summary>
+    public IEnumerable<MethodDefinition> Methods =>
+        _module.GetTypes().SelectMany(type => type.Methods).Where(method => method.HasBody);
+
+    /// <summary>The values of the constants of one of its types.</summary>
+    public IEnumerable<object> ConstantsOf(string type) => _module.GetTypes().Single(one => one.Name == type).Fields
+        .Where(one => one.HasConstant).Select(one => one.Constant);
+
     public static CompiledCode Read(string file) => new(ModuleDefinition.ReadModule(file));
 
     /// <summary>The types that a type's public members are made of.</summary>

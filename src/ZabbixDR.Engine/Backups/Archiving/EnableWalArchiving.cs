@@ -342,7 +342,8 @@ public sealed class EnableWalArchiving
         $"{failure.Message} Nothing was changed",
         "Create the repository and its stanza first (Initialize-PgBackRestStanza). "
         + "With archiving on and no stanza, WAL accumulates on the primary.",
-        failure);
+        failure)
+        .Advising(RepairCmdlets.InitializeStanza);
 
     /// <error>A node does not answer or overrides the settings, so archiving was not turned on.</error>
     private static DrException ArchivingUnprepared(List<DrException> failures) => DrException.Of(

@@ -88,7 +88,8 @@ internal sealed class RepositoryAccess(DeploymentSession deployment, INode node,
         $"Checking the access to repository {repository.Number}",
         "the file handle of the mount is stale: the server has removed or replaced the exported directory",
         $"Run Dismount-PgBackRestRepository {node.Name} -Repository {repository.Number} -Force, "
-            + "then Mount-PgBackRestRepository.");
+            + "then Mount-PgBackRestRepository.")
+        .Advising(RepairCmdlets.Dismount, RepairCmdlets.Mount);
 
     /// <summary>What keeps the user out.</summary>
     /// <param name="IsNew">Whether the repository's directory is missing, or is empty and open to all.</param>

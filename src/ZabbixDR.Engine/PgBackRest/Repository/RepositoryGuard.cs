@@ -125,7 +125,8 @@ public static class RepositoryGuard
                 ? "Mount it with Mount-PgBackRestRepository. "
                     + $"If that fails, check the connection to {repository.Server} (TCP 2049)."
                 : $"Mount it: mount {directory}. "
-                    + "If nothing should be mounted there, remove pgbackrest.repository.mount from the topology file.");
+                    + "If nothing should be mounted there, remove pgbackrest.repository.mount from the topology file.")
+            .Advising(repository.Type == RepositoryType.Nfs ? [RepairCmdlets.Mount] : []);
 
     /// <error>Another file system is mounted than the topology expects.</error>
     private static DrException RepositoryMountDiffers(

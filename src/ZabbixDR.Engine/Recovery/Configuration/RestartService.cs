@@ -139,5 +139,6 @@ internal sealed record RestartService : NodeStep
         Node,
         $"Restarting {Unit}",
         isLeader ? "it is the leader, and no other server would accept writes" : "no other server is the primary",
-        "It was not restarted. Check Get-PatroniCluster. Invoke-PatroniSwitchover makes another server the primary.");
+        "It was not restarted. Check Get-PatroniCluster. Invoke-PatroniSwitchover makes another server the primary.")
+        .Advising(RepairCmdlets.Switchover);
 }

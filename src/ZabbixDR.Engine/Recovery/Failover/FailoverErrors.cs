@@ -23,7 +23,8 @@ internal static class FailoverErrors
         other.Name,
         Tried(site),
         $"site {other.Site} is not lost: PostgreSQL there takes writes",
-        $"To move the service while both sites are well, use Invoke-PatroniSwitchover. {NothingChanged}");
+        $"To move the service while both sites are well, use Invoke-PatroniSwitchover. {NothingChanged}")
+        .Advising(RepairCmdlets.Switchover);
 
     /// <error>During a failover, a server of another site came back or was promoted, and is the primary.</error>
     public static DrException OtherServerLeads(string node, string candidate) => DrException.Of(

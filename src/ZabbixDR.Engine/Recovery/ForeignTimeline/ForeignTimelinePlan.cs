@@ -167,7 +167,8 @@ public static class ForeignTimelinePlan
         null,
         Tried,
         $"repository {repository} has the archive of another database, whose timelines are not the cluster's",
-        "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade and take a full backup. Nothing was changed.");
+        "After a major upgrade, run Initialize-PgBackRestStanza -Upgrade and take a full backup. Nothing was changed.")
+        .Advising(RepairCmdlets.InitializeStanza);
 
     /// <error>The cluster's timeline is unknown, so -Timeline must name the divergent one.</error>
     private static DrException TimelineUnknown(string why) => DrException.Of(

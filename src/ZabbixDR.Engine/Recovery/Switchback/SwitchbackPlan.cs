@@ -110,7 +110,8 @@ public static class SwitchbackPlan
             $"Looking for a synchronous standby at site {site}",
             standbys.Count == 0 ? "the site has no PostgreSQL server" : string.Join("; ", states),
             "Nothing was changed. Wait until Get-PgReplicationStatus shows it as Sync. Without synchronous mode, use "
-                + "Invoke-PatroniSwitchover.");
+                + "Invoke-PatroniSwitchover.")
+            .Advising(RepairCmdlets.Switchover);
     }
 
     /// <error>The standby has too much WAL to replay for the failback.</error>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Sudo;
 
@@ -9,14 +8,10 @@ namespace ZabbixDR.Engine.Runs.Locks;
 /// The cmdlets that the error of a stopped run advises. Its lock lets them in. The file <c>advice</c> on a node has a
 /// line for each, with the fencing number: whoever takes the lock next, also to resume the run, makes it void.
 /// </summary>
-internal static partial class LockAdvice
+internal static class LockAdvice
 {
     /// <summary>A condition for sh: the cmdlet in <c>$argument</c> is advised. <c>$0</c> is the folder.</summary>
     public const string IsAdvised = "grep -qsxF \"$(cat \"$0/fence\") $argument\" \"$0/advice\"";
-
-    /// <summary>The cmdlets in a remedy that change something.</summary>
-    public static IReadOnlyList<string> In(string remedy) =>
-        [.. Changing().Matches(remedy).Select(match => match.Value).Distinct()];
 
     /// <summary>The command that stores the advice on a node.</summary>
     public static ChangingCommand Write(long fence, IEnumerable<string> cmdlets) => new(
@@ -29,7 +24,4 @@ internal static partial class LockAdvice
         User = RunAs.Root,
         Title = "the note of the advised commands",
     };
-
-    [GeneratedRegex(@"\b(?!Get-|Test-|Debug-|Find-|Compare-)[A-Z][a-z]+-(?:Pg|Patroni)[A-Za-z]+")]
-    private static partial Regex Changing();
 }

@@ -90,7 +90,8 @@ public static class HistoryErrors
         source.Node,
         $"Carrying history from {source.Path}",
         $"the primary is {primary}, and the values do not leave their node",
-        $"Make {source.Node} the primary with Invoke-PatroniSwitchover, and try again.");
+        $"Make {source.Node} the primary with Invoke-PatroniSwitchover, and try again.")
+        .Advising(RepairCmdlets.Switchover);
 
     /// <error>A pattern of -ExcludeItem matches no item of the kept data, so nothing was written.</error>
     internal static DrException ExcludedItemUnknown(HistorySource source, string pattern) => DrException.Of(

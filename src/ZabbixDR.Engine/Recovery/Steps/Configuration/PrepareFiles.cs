@@ -131,7 +131,7 @@ internal sealed record PrepareFiles : NodeStep
             await Changed.RunAsync(command, cancellation).ConfigureAwait(false);
         }
         catch (DrException failure) when (
-            failure.Message.Contains("Cannot change ownership", StringComparison.Ordinal))
+            failure.ProgramError.Contains("Cannot change ownership", StringComparison.Ordinal))
         {
             if (!MayChangeOwner)
             {

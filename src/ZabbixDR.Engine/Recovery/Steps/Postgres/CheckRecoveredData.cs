@@ -59,7 +59,7 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
 
         // src/backend/utils/init/postinit.c, InitPostgres.
         string[] lost = [$"database \"{database}\" does not exist", "cannot connect to invalid database"];
-        if (failure is not null && lost.Any(words => failure.Finding.Contains(words, StringComparison.Ordinal)))
+        if (failure is not null && lost.Any(words => failure.ProgramError.Contains(words, StringComparison.Ordinal)))
         {
             throw PointInTimeErrors.DatabaseMissing(Node, What, database, failure);
         }
@@ -67,7 +67,7 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
         // The data may be right even so. The copy cannot be changed, so nobody could mend the cause.
         if (content is null)
         {
-            var why = failure!.Finding.Contains(ZabbixContent.IsLocked, StringComparison.Ordinal)
+            var why = failure!.ProgramError.Contains(ZabbixContent.IsLocked, StringComparison.Ordinal)
                 ? "the transaction that is left out still locks one of Zabbix's tables, until the cutover"
                 : failure.Finding;
             Warn($"The content of database {database} was not checked: {why}");

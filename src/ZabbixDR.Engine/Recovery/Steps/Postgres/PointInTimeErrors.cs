@@ -98,7 +98,8 @@ internal static class PointInTimeErrors
         null,
         "Checking Patroni",
         "Patroni is paused, and would neither promote a server nor build a replica",
-        $"Run Resume-PatroniCluster first. {NothingChanged}");
+        $"Run Resume-PatroniCluster first. {NothingChanged}")
+        .Advising(RepairCmdlets.ResumeCluster);
 
     /// <error>The target time is in the future.</error>
     public static DrException TargetInFuture(RecoveryTarget target) => DrException.Of(
