@@ -236,6 +236,7 @@ public sealed class HostSchedule
                 Unit = timers.Unit(time.Job),
                 LastRun = run?.Started,
                 LastResult = run?.Result,
+                ExitCode = run?.ExitCode,
                 Message = run?.Message,
                 NextRun = state?.NextRun,
             };

@@ -30,6 +30,9 @@ internal sealed record JobRun(DateTimeOffset? Started, DrScheduleResult Result, 
         done
         """;
 
+    /// <summary>The exit code; null if the run has not ended by itself.</summary>
+    public int? ExitCode { get; init; }
+
     /// <summary>The file of a job's last run.</summary>
     public static string LogOf(string unit) => $"/var/lib/zabbixdr/schedule/{unit["zabbixdr-".Length..]}";
 
@@ -59,7 +62,8 @@ internal sealed record JobRun(DateTimeOffset? Started, DrScheduleResult Result, 
         var started = DateTimeOffset.FromUnixTimeSeconds(long.Parse(first.Split(' ')[1], CultureInfo.InvariantCulture));
         var hasEnded = rest is [.., var last] && last.StartsWith("ended ", StringComparison.Ordinal);
         var said = hasEnded ? rest[..^1] : rest;
-        var result = (hasEnded ? rest[^1].Split(' ')[^1] : null, state) switch
+        var code = hasEnded ? rest[^1].Split(' ')[^1] : null;
+        var result = (code, state) switch
         {
             (null, "running" or "retrying") => DrScheduleResult.Running,
             ("0", _) => DrScheduleResult.Succeeded,
@@ -73,6 +77,9 @@ internal sealed record JobRun(DateTimeOffset? Started, DrScheduleResult Result, 
             DrScheduleResult.Failed => said.FirstOrDefault(),
             _ => said.LastOrDefault(),
         };
-        return new JobRun(started, result, message ?? "");
+        return new JobRun(started, result, message ?? "")
+        {
+            ExitCode = int.TryParse(code, CultureInfo.InvariantCulture, out var number) ? number : null,
+        };
     }
 }

@@ -21,11 +21,14 @@ try {
             "$($summary.Verdict). Told: $(if ($receivers) { $receivers.Receiver -join ', ' } else { 'nobody' })."
             try { Publish-DrReadiness -ErrorAction Continue } catch { $faults += $_ }
 
-            # Last: the check schedule.readiness tells by the first word whether the job itself has worked.
+            $verdict = "$($summary.Verdict): $(($bad.Id | Select-Object -Unique) -join ', ')."
+            if ($faults) { throw $summary.IsReady ? "$faults" : "$faults $verdict" }
+
+            # The check schedule.readiness tells by this exit code that the job itself has worked.
             if (-not $summary.IsReady) {
-                $faults += "$($summary.Verdict): $(($bad.Id | Select-Object -Unique) -join ', ')."
+                "ERROR: $verdict"
+                exit 10
             }
-            if ($faults) { throw "$faults" }
         }
         default { throw "there is no job $Job" }
     }

@@ -26,6 +26,12 @@ public sealed record DrSchedule
     /// <summary>How the last run ended; null if there was none.</summary>
     public DrScheduleResult? LastResult { get; init; }
 
+    /// <summary>
+    /// The exit code of the last run; null if it has none. The job Readiness exits with 10 if it has worked, and its
+    /// verdict is not Ready.
+    /// </summary>
+    public int? ExitCode { get; init; }
+
     /// <summary>The last line of its output: after a failure, the reason.</summary>
     public string? Message { get; init; }
 

@@ -97,9 +97,9 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : ICheck
         return isUntold ? failed with { Status = CheckStatus.Warn } : failed;
     }
 
-    // The readiness job also fails because of the other checks: its error then begins with the verdict. That is no
-    // fault of its own. Nor is a retry, or the job would find a fault in itself and never succeed again.
+    // The readiness job also fails because of the other checks: that is no fault of its own. Nor is a retry, or the
+    // job would find a fault in itself and never succeed again.
     private static bool MayHaveToldNobody(DrSchedule job) =>
         job is { Job: DrScheduledJob.Readiness, LastResult: DrScheduleResult.Failed }
-        && job.Message?.Split(": ") is not ["ERROR", "NotReady" or "Unknown", ..];
+        && !ReadinessJob.HasOnlyBadVerdict(job);
 }

@@ -147,9 +147,9 @@ internal sealed class TaskTimers(string deployment, TaskService service) : JobTi
         return task switch
         {
             { IsRunning: true } => new JobRun(started, DrScheduleResult.Running, lines.LastOrDefault("")),
-            { LastResult: 0 } => new JobRun(started, DrScheduleResult.Succeeded, lines.LastOrDefault("")),
+            { LastResult: 0 } => new(started, DrScheduleResult.Succeeded, lines.LastOrDefault("")) { ExitCode = 0 },
             { LastResult: Terminated } => new JobRun(started, DrScheduleResult.Failed, "it was interrupted"),
-            _ => new JobRun(started, DrScheduleResult.Failed, error),
+            _ => new JobRun(started, DrScheduleResult.Failed, error) { ExitCode = unchecked((int)task.LastResult) },
         };
     }
 

@@ -11,4 +11,4 @@ $PSStyle.OutputRendering = 'PlainText'
 
 # The job's last native command may have set $LASTEXITCODE, so only $? tells whether the job failed.
 & { & $Script $Job; $script:succeeded = $? } *>&1 | Out-File -LiteralPath $Log -Width 1000
-exit [int](-not $succeeded)
+exit ($succeeded ? 0 : [Math]::Max(1, [int]$LASTEXITCODE))

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Schedules;
 
 namespace ZabbixDR.Engine.Tests.Checks.Readiness;
 
@@ -80,6 +81,23 @@ public sealed class ScheduleChecksTests
         DrScheduleResult result, string message, CheckStatus status)
     {
         var job = s_done with { Job = DrScheduledJob.Readiness, LastResult = result, Message = message };
+
+        Assert.Equal(status, Assert.Single(ScheduledJobRuns.Judge([job], unread: null, s_now)).Status);
+    }
+
+    [Theory]
+    [InlineData(10, CheckStatus.Pass)]
+    [InlineData(1, CheckStatus.Warn)]
+    public void The_exit_code_tells_a_bad_verdict_from_a_broken_readiness_job(int code, CheckStatus status)
+    {
+        var run = JobRun.Parse($"begun 1798203024 1571\nover\nERROR: any wording\nended 1798203030 {code}")!;
+        var job = s_done with
+        {
+            Job = DrScheduledJob.Readiness,
+            LastResult = run.Result,
+            ExitCode = run.ExitCode,
+            Message = run.Message,
+        };
 
         Assert.Equal(status, Assert.Single(ScheduledJobRuns.Judge([job], unread: null, s_now)).Status);
     }
