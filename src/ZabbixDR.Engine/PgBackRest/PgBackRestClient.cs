@@ -296,19 +296,25 @@ public sealed class PgBackRestClient
     /// </summary>
     internal IReadOnlyList<string> RepositoryCommand(INode node, int repository) => On(node).OnFiles(repository);
 
-    /// <summary>Searches a WAL segment of an archive.</summary>
+    /// <summary>Searches the records that begin in a WAL segment of an archive.</summary>
     /// <exception cref="DrException"><c>SegmentUnreadable</c>, and those of <see cref="INode"/>.</exception>
     internal async Task<WalAnswer> FindInSegmentAsync(
         INode node,
         int repository,
-        string segment,
+        SegmentToSearch segment,
         WalQuestion wanted,
         TimeSpan timeLimit,
         CancellationToken cancellation)
     {
-        var command = On(node).FindInSegment(repository, segment, wanted, timeLimit);
-        var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
-        return WalAnswer.Parse(result.Lines)
-            ?? throw PgBackRestErrors.SegmentUnreadable(node.Name, command, BackupConsole.ErrorIn(result.Error));
+        var answer = await AskAsync(null).ConfigureAwait(false);
+        return answer.IsCutOff && segment.Next is { } next ? await AskAsync(next).ConfigureAwait(false) : answer;
+
+        async Task<WalAnswer> AskAsync(string? following)
+        {
+            var command = On(node).FindInSegment(repository, segment.Name, wanted, timeLimit, following);
+            var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+            return WalAnswer.Parse(result.Lines)
+                ?? throw PgBackRestErrors.SegmentUnreadable(node.Name, command, BackupConsole.ErrorIn(result.Error));
+        }
     }
 }

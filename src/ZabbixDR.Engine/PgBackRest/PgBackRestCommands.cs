@@ -231,21 +231,26 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
 
     /// <summary>
     /// Searches a WAL segment of the archive. WAL contains all data of the database, so the node reads the segment and
-    /// prints only the answer. pgBackRest writes to the pipe that the shell opened, so no file is written.
+    /// prints only the answer. pgBackRest writes to the pipe that the shell opened, so no file is written. With
+    /// <paramref name="next"/>, it also reads the end of the last record from that segment.
     /// </summary>
-    public ObservingCommand FindInSegment(int repository, string segment, WalQuestion wanted, TimeSpan timeLimit)
+    public ObservingCommand FindInSegment(
+        int repository, string segment, WalQuestion wanted, TimeSpan timeLimit, string? next = null)
     {
+        string[] segments = next is null ? [segment] : [segment, next];
         var fetch = CommandLine([.. Config, $"--stanza={Stanza}", .. Quiet, "--no-archive-async"]);
 
         // awk ends where the records end. cat takes the rest, so that pgBackRest can write all of it.
-        var script = $"{fetch} --repo=\"$1\" archive-get \"$2\" /dev/stdout"
-            + " | { od -An -v -tx8 -w8 | awk -v wanted=\"$3\" \"$4\"; found=$?; cat >/dev/null; exit $found; }";
-        return new ObservingCommand("sh", "-c", script, "sh", $"{repository}", segment, wanted.Text, s_findInWal)
+        var script = "repository=$1 wanted=$2 program=$3; shift 3; "
+            + $"for segment; do {fetch} --repo=\"$repository\" archive-get \"$segment\" /dev/stdout || break; done"
+            + " | { od -An -v -tx8 -w8 | awk -v wanted=\"$wanted\" \"$program\"; "
+            + "found=$?; cat >/dev/null; exit $found; }";
+        return new ObservingCommand("sh", ["-c", script, "sh", $"{repository}", wanted.Text, s_findInWal, .. segments])
         {
             User = User,
             TimeLimit = timeLimit,
             Title = $"pgbackrest --stanza={Stanza} --repo={repository} archive-get {segment}",
-            Question = Question("wal", Stanza, repository, segment, wanted.Text),
+            Question = Question("wal", Stanza, repository, string.Join('/', segments), wanted.Text),
             IsSteady = true,
         };
     }

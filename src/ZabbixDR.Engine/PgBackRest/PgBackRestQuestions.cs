@@ -12,6 +12,7 @@ internal static class PgBackRestQuestions
     private const string Full = "any-full-backup";
     private const string Dependent = "any-dependent-backup";
     private const string Segment = "any-segment";
+    private const string NextSegment = "any-next-segment";
     private const string Transaction = "any-transaction";
     private const string Last = "any-last";
     private const string Ends = "any-ends";
@@ -38,6 +39,7 @@ internal static class PgBackRestQuestions
         [Full] = $"{s_time}F",
         [Dependent] = $"{s_time}F_{s_time}[DI]",
         [Segment] = Hexadecimal(24),
+        [NextSegment] = Hexadecimal(24),
         [Last] = WalQuestion.LastCommit.Text,
         [Ends] = WalQuestion.Commits.Text,
         [Points] = WalQuestion.RestorePoints.Text,
@@ -64,8 +66,9 @@ internal static class PgBackRestQuestions
         commands.ListManifests(Repository, TimeSpan.Zero),
         commands.Verify(Repository, TimeSpan.Zero),
         .. s_archives.Keys.Select(archive => commands.ReadHistory(Repository, archive, Timeline)),
-        .. new[] { Last, Ends, Points, Transaction }
-            .Select(wanted => commands.FindInSegment(Repository, Segment, new WalQuestion(wanted), TimeSpan.Zero)),
+        .. from next in new[] { null, NextSegment }
+           from wanted in new[] { Last, Ends, Points, Transaction }
+           select commands.FindInSegment(Repository, Segment, new WalQuestion(wanted), TimeSpan.Zero, next),
         .. configFiles
             .SelectMany(file => new[] { commands.ReadConfiguration(file), commands.DescribeConfiguration(file) }),
         commands.ListIncluded(),

@@ -20,6 +20,9 @@ internal sealed record WalAnswer(IReadOnlyList<WalCommit> Commits, IReadOnlyList
     /// <summary>The next transactions that the server named in the segment (RUNNING_XACTS).</summary>
     public IReadOnlyList<uint> Next { get; init; } = [];
 
+    /// <summary>Whether the last record may be one of those asked for, and ends in the next segment.</summary>
+    public bool IsCutOff { get; init; }
+
     // The origin of PostgreSQL's timestamps, which are in microseconds.
     private static readonly DateTimeOffset s_epoch = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
@@ -36,6 +39,7 @@ internal sealed record WalAnswer(IReadOnlyList<WalCommit> Commits, IReadOnlyList
         return new WalAnswer([.. found["end"].Select(Commit)], [.. found["point"].Select(RestorePoint)])
         {
             Begins = found["begin"].Select(fields => (PgLsn?)Lsn(fields)).FirstOrDefault(),
+            IsCutOff = lines.Contains("cut"),
             ChangesDatabase = found["database"].Any(),
             Next = [.. found["next"].Select(Transaction)],
         };

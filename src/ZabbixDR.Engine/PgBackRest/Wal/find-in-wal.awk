@@ -1,9 +1,10 @@
 # Finds ends of transactions, or the restore points, in one WAL segment.
-# Input: the segment as od -An -v -tx8 -w8 prints it, 8 bytes a line.
+# Input: the segment as od -An -v -tx8 -w8 prints it, 8 bytes a line. The next segment may follow: only the end of the last record is read from it.
 # wanted: "last" for the end with the latest time, "ends" for all of them, "points" for the restore points, or a transaction as 8 hexadecimal digits.
 # Output: a line for each: kind, page address, offset in the page, transaction, and the time or name.
 #   For one transaction also: its first record in the segment ("begin"), its change of a database ("database"), and each
 #   record that names the next transaction ("next").
+#   "cut" says that the input ends within a record that may be wanted.
 #   The last line is "read". Without it the input was no WAL.
 # The layout is that of xlog_internal.h, xlogrecord.h and xact.h, unchanged from PostgreSQL 9.5 to 18.
 # Large numbers stay hexadecimal text: awk computes with 53 bits.
@@ -71,6 +72,7 @@ NR > page_start + page || NR == 1 {
     flags = number(substr($1, 12, 1))
     header = int(flags / 2) % 2 ? 5 : 3
     if (NR == 1 && header == 3) exit
+    if (NR > 1 && header == 5) in_next = 1
     next
 }
 NR == page_start + 2 {
@@ -102,7 +104,7 @@ NR <= page_start + header {
 
 left == 0 {
     size = number(substr($1, 9))
-    if (size < 24) exit
+    if (size < 24 || in_next) exit
     left = words(size)
     place = address " " (NR - 1 - page_start) * 8
     transaction = substr($1, 1, 8)
@@ -122,5 +124,6 @@ left == 0 {
 END {
     if (answer) print answer
     if (begun) print "begin", begun, wanted, 0
+    if (is_wal && NR % page == 0 && left > 0 && (kind != "" || word < 3)) print "cut"
     if (is_wal) print "read"
 }

@@ -128,7 +128,7 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
             archive.Segments.GetValueOrDefault(span.Way.At(number, archive.SegmentSize))?.Time;
 
         Task<WalAnswer> ReadAsync(long number) => ReadRecoveryWindows.FindAsync(
-            deployment, windows.Read, window.Repository, Name(number), _question, cancellation);
+            deployment, windows.Read, window.Repository, SpanOf(window).Segment(number), _question, cancellation);
 
         // DROP DATABASE waits for a checkpoint. Others may write for several segments meanwhile.
         async Task<PgLsn?> FindBeginAsync(WalAnswer answer, long number)

@@ -7,11 +7,8 @@ namespace ZabbixDR.Engine.Recovery.Targets;
 /// end of such a timeline can stop at that commit, and the user can look at the data before the service stops.
 /// </summary>
 /// <param name="windows">The recovery windows.</param>
-/// <param name="commits">
-/// Reads the commits and aborts in a segment, by the repository's number and the segment's name.
-/// </param>
-internal sealed class FindLastCommit(
-    RecoveryWindows windows, Func<int, string, Task<IReadOnlyList<WalCommit>>> commits)
+/// <param name="commits">Reads the commits and aborts in a segment.</param>
+internal sealed class FindLastCommit(RecoveryWindows windows, ReadCommits commits)
 {
     /// <summary>Runs the search.</summary>
     /// <param name="path">The path along the timeline.</param>
@@ -33,7 +30,7 @@ internal sealed class FindLastCommit(
         var (size, start) = (span.Archive.SegmentSize, PgLsn.Parse(path.Set.LsnStop!));
         for (var number = span.Span.Last.Number; number >= start.Position / size; number--)
         {
-            var ends = await commits(repository, span.Span.Way.At(number, size).Name(size)).ConfigureAwait(false);
+            var ends = await commits(repository, span.Segment(number)).ConfigureAwait(false);
             if (ends.LastOrDefault(commit => commit.Lsn > start) is { } last)
             {
                 return last.Lsn;

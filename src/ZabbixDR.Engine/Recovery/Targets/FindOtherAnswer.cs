@@ -13,7 +13,7 @@ namespace ZabbixDR.Engine.Recovery.Targets;
 /// Reads the commits and aborts in a segment, by the repository's number and the segment's name.
 /// </param>
 internal sealed class FindOtherAnswer(
-    RecoveryWindows windows, ChooseRecoveryPath path, Func<int, string, Task<IReadOnlyList<WalCommit>>> commits)
+    RecoveryWindows windows, ChooseRecoveryPath path, ReadCommits commits)
 {
     /// <summary>Runs the check.</summary>
     /// <param name="target">The recovery target.</param>

@@ -13,7 +13,7 @@ namespace ZabbixDR.Engine.Recovery.Targets;
 /// <param name="next">The next transaction ID of the primary; null if it is unknown.</param>
 /// <param name="now">The current time.</param>
 internal sealed class FindRecoveryLoss(
-    RecoveryWindows windows, Func<int, string, Task<IReadOnlyList<WalCommit>>> commits, uint? next, DateTimeOffset now)
+    RecoveryWindows windows, ReadCommits commits, uint? next, DateTimeOffset now)
 {
     public const string Unknown = "an unknown amount of data that was committed after the target";
 
@@ -124,8 +124,7 @@ internal sealed class FindRecoveryLoss(
                 continue;
             }
 
-            var name = segment.Name(span.Archive.SegmentSize);
-            var ends = await commits(span.Window.Repository, name).ConfigureAwait(false);
+            var ends = await commits(span.Window.Repository, span.Segment(number)).ConfigureAwait(false);
             if (ends.FirstOrDefault(commit => isLost(commit)) is { } found)
             {
                 return found;

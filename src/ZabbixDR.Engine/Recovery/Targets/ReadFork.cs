@@ -6,8 +6,8 @@ namespace ZabbixDR.Engine.Recovery.Targets;
 /// Reads when a timeline was left and when its child began, from the commits on both sides of the fork. For the time in
 /// between, the child has only the state at the fork: what the parent committed then was undone, or lost in a failover.
 /// </summary>
-/// <param name="commits">Reads the commits and aborts in a segment, by the segment's name.</param>
-internal sealed class ReadFork(Func<string, Task<IReadOnlyList<WalCommit>>> commits)
+/// <param name="commits">Reads the commits and aborts in a segment.</param>
+internal sealed class ReadFork(Func<SegmentToSearch, Task<IReadOnlyList<WalCommit>>> commits)
 {
     // The same limit as for the upper edge of a window.
     private const int MostSegmentsRead = 16;
@@ -32,7 +32,7 @@ internal sealed class ReadFork(Func<string, Task<IReadOnlyList<WalCommit>>> comm
                 break;
             }
 
-            var ends = await commits(segment.Name(size)).ConfigureAwait(false);
+            var ends = await commits(span.Segment(number)).ConfigureAwait(false);
             var before = ends.Where(commit => commit.Lsn < fork.At).ToList();
             if (before.Count > 0)
             {
@@ -49,8 +49,8 @@ internal sealed class ReadFork(Func<string, Task<IReadOnlyList<WalCommit>>> comm
     {
         for (var number = from; number <= span.Span.Last.Number; number++)
         {
-            var name = span.Span.Way.At(number, span.Archive.SegmentSize).Name(span.Archive.SegmentSize);
-            if ((await commits(name).ConfigureAwait(false)).FirstOrDefault(commit => commit.Lsn >= at) is { } first)
+            var ends = await commits(span.Segment(number)).ConfigureAwait(false);
+            if (ends.FirstOrDefault(commit => commit.Lsn >= at) is { } first)
             {
                 return first.Time;
             }

@@ -42,8 +42,8 @@ public static class ReadRecoveryWindows
     /// <summary>Searches an archived segment.</summary>
     /// <exception cref="DrException"><c>SegmentUnreadable</c>, and those of <see cref="Nodes.INode"/>.</exception>
     internal static Task<WalAnswer> FindAsync(
-        DeploymentSession deployment, RepositoriesRead read, int repository, string segment, WalQuestion question,
-        CancellationToken cancellation) => deployment.PgBackRest.FindInSegmentAsync(
+        DeploymentSession deployment, RepositoriesRead read, int repository, SegmentToSearch segment,
+        WalQuestion question, CancellationToken cancellation) => deployment.PgBackRest.FindInSegmentAsync(
             read.Node!, repository, segment, question, SegmentTimeLimit, cancellation);
 
     // Searches backwards from the end, at most to the first backup set: that set contains everything that was committed
@@ -60,11 +60,11 @@ public static class ReadRecoveryWindows
         for (var number = span.Last.Number; number >= least; number--)
         {
             var segment = span.Way.At(number, archive.SegmentSize);
-            var name = segment.Name(archive.SegmentSize);
+            var searched = SegmentToSearch.On(archive, span, number);
             try
             {
                 var answer = await FindAsync(
-                    deployment, read, content.Repository, name, WalQuestion.LastCommit, cancellation)
+                    deployment, read, content.Repository, searched, WalQuestion.LastCommit, cancellation)
                     .ConfigureAwait(false);
                 if (answer.Commits is [var last])
                 {
@@ -73,7 +73,7 @@ public static class ReadRecoveryWindows
             }
             catch (DrException failure)
             {
-                return new WindowEdge(TimeOf(segment), null, $"{name} could not be read: {failure.Message}");
+                return new WindowEdge(TimeOf(segment), null, $"{searched.Name} could not be read: {failure.Message}");
             }
         }
 

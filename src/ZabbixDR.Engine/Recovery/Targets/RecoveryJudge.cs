@@ -163,7 +163,7 @@ public static class RecoveryJudge
             ? await deployment.Postgres.GetNextTransactionAsync(primary.Node, cancellation).ConfigureAwait(false)
             : null;
 
-    private static Func<int, string, Task<IReadOnlyList<WalCommit>>> Commits(
+    private static ReadCommits Commits(
         DeploymentSession deployment, RecoveryWindows windows, CancellationToken cancellation) =>
         async (repository, segment) =>
         {

@@ -6,4 +6,7 @@ namespace ZabbixDR.Engine.Recovery.Targets;
 /// <param name="Window">The window.</param>
 /// <param name="Archive">The archive that contains its WAL.</param>
 /// <param name="Span">Its backup sets and WAL segments.</param>
-internal sealed record WindowSpan(PgRecoveryWindow Window, WalArchive Archive, RecoverySpan Span);
+internal sealed record WindowSpan(PgRecoveryWindow Window, WalArchive Archive, RecoverySpan Span)
+{
+    public SegmentToSearch Segment(long number) => SegmentToSearch.On(Archive, Span, number);
+}

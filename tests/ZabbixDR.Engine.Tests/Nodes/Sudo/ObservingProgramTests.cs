@@ -50,6 +50,8 @@ public sealed class ObservingProgramTests : IDisposable
         s_commands.FindInSegment(1, "00000002000000000000000F", WalQuestion.LastCommit, default),
         s_commands.FindInSegment(1, "00000002000000000000000F", WalQuestion.RestorePoints, default),
         s_commands.FindInSegment(1, "00000002000000000000000F", WalQuestion.CommitOf(1234), default),
+        s_commands.FindInSegment(
+            1, "00000002000000000000000F", WalQuestion.Commits, default, "000000030000000000000010"),
         s_commands.ReadConfiguration("/etc/pgbackrest/own.conf"),
         s_commands.DescribeConfiguration("/etc/pgbackrest/own.conf"),
         s_commands.ListIncluded(),

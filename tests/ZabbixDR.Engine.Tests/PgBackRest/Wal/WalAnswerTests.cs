@@ -14,7 +14,8 @@ public sealed partial class WalAnswerTests : IDisposable
     private static readonly byte[] s_segment = Segment();
     private readonly StandInPrograms _programs = new();
 
-    public WalAnswerTests() => _programs.Add("pgbackrest", """cat "${0%/*}/segment" """);
+    public WalAnswerTests() => _programs.Add(
+        "pgbackrest", """case $* in *010\ /dev/stdout) cat "${0%/*}/next" ;; *) cat "${0%/*}/segment" ;; esac""");
 
     public void Dispose() => _programs.Dispose();
 
@@ -69,6 +70,41 @@ public sealed partial class WalAnswerTests : IDisposable
             Ask(moved, WalQuestion.CommitOf(commit.Transaction))!.Commits);
     }
 
+    [Theory]
+    [InlineData(8)]
+    [InlineData(16)]
+    [InlineData(24)]
+    [InlineData(32)]
+    public void A_commit_is_found_wherever_the_end_of_a_segment_divides_it(int before)
+    {
+        const int Page = 8192, Header = 40, Flags = 2, Address = 8, Remaining = 16;
+        var commit = Ask(s_segment, WalQuestion.Commits)!.Commits[0];
+        var start = (int)(commit.Lsn.Position % Written);
+        var record = s_segment.AsSpan(start, BitConverter.ToInt32(s_segment, start));
+
+        // Two segments of one page. The second has the rest of the commit, and then a commit of its own.
+        var (first, next) = (new byte[Page], new byte[Page]);
+        s_segment.AsSpan(0, Header).CopyTo(first);
+        s_segment.AsSpan(0, Header).CopyTo(next);
+        (first[Flags], next[Flags]) = (2, 3);
+        BitConverter.GetBytes(Page - Header - before).CopyTo(first, Header);
+        record[..before].CopyTo(first.AsSpan(Page - before));
+        BitConverter.GetBytes(BitConverter.ToInt64(first, Address) + Page).CopyTo(next, Address);
+        BitConverter.GetBytes(record.Length - before).CopyTo(next, Remaining);
+        record[before..].CopyTo(next.AsSpan(Header));
+        record.CopyTo(next.AsSpan(Header + ((record.Length - before + 7) / 8 * 8)));
+        var expected = commit with { Lsn = new PgLsn(commit.Lsn.Position - start + Page - before) };
+
+        WalQuestion[] asked = [WalQuestion.Commits, WalQuestion.LastCommit, WalQuestion.CommitOf(commit.Transaction)];
+        Assert.All(asked, question =>
+        {
+            Assert.True(Ask(first, question) is { IsCutOff: true, Commits: [] });
+            Assert.Equal([expected], Ask(first, question, next)!.Commits);
+        });
+        Assert.Single(Ask(next, WalQuestion.Commits)!.Commits);
+        Assert.False(Ask(s_segment, WalQuestion.Commits)!.IsCutOff);
+    }
+
     [Fact]
     public void A_transaction_that_drops_a_database_tells_where_it_begins()
     {
@@ -110,11 +146,12 @@ public sealed partial class WalAnswerTests : IDisposable
         }
     }
 
-    private WalAnswer? Ask(byte[] segment, WalQuestion wanted)
+    private WalAnswer? Ask(byte[] segment, WalQuestion wanted, byte[]? next = null)
     {
+        File.WriteAllBytes(Path.Combine(_programs.Folder, "next"), next ?? []);
         File.WriteAllBytes(Path.Combine(_programs.Folder, "segment"), segment);
         var command = new PgBackRestCommands("zabbix", "postgres", null).FindInSegment(
-            1, "00000002000000000000000F", wanted, TimeSpan.Zero);
+            1, "00000002000000000000000F", wanted, TimeSpan.Zero, next is null ? null : "000000020000000000000010");
         return WalAnswer.Parse(_programs.Run([command.Program, .. command.Arguments]).Output
             .Split('\n', StringSplitOptions.RemoveEmptyEntries));
     }

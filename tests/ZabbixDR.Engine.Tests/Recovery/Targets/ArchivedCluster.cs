@@ -166,8 +166,8 @@ internal sealed class ArchivedCluster
         return await new FindRecoveryLoss(read, CommitsAsync, _transaction, At(now)).RunAsync(target, way);
     }
 
-    private Task<IReadOnlyList<WalCommit>> CommitsAsync(int repository, string segment) =>
-        Task.FromResult<IReadOnlyList<WalCommit>>(_wal[WalSegment.Parse(segment, Size)!.Value]);
+    private Task<IReadOnlyList<WalCommit>> CommitsAsync(int repository, SegmentToSearch segment) =>
+        Task.FromResult<IReadOnlyList<WalCommit>>(_wal[WalSegment.Parse(segment.Name, Size)!.Value]);
 
     private RepositoryContent Content(int repository, IReadOnlyCollection<WalSegment> lost)
     {
