@@ -53,14 +53,28 @@ internal sealed class PromotionRules(PatroniCluster cluster, DcsKeys? keys, IRea
     /// <summary>All reasons against a member, the hardest first; none if Patroni would promote it.</summary>
     public IReadOnlyList<PromotionObstacle> Against(PatroniMember member)
     {
-        // is_healthiest_node: a running primary takes the lock again, whatever its tags say.
-        IEnumerable<PromotionObstacle?> found = member.IsPrimary && IsRunning(member) ? [] :
+        // is_healthiest_node: a running primary takes the lock again, whatever its tags say. A stale one is demoted,
+        // and then the rules for a standby apply to it.
+        IEnumerable<PromotionObstacle?> found = IsCurrentPrimary(member) ? [OfDatabase(member)] :
         [
-            Limitation(member), OfState(member), OfDatabase(member), OfPause(), OfUnknown(), OfFailsafe(member),
-            OfSync(member), OfLag(member), OfTimeline(member), OfRival(member),
+            Limitation(member), OfState(member), OfDatabase(member), OfStalePrimary(member), OfPause(), OfUnknown(),
+            OfFailsafe(member), OfSync(member), OfLag(member), OfTimeline(member), OfRival(member),
         ];
         return [.. found.OfType<PromotionObstacle>().OrderByDescending(obstacle => obstacle.Kind)];
     }
+
+    private bool IsCurrentPrimary(PatroniMember member) =>
+        member.IsPrimary && IsRunning(member) && OfStalePrimary(member) is null;
+
+    // is_healthiest_node, since 3.1: another member was promoted while this primary was away, and its commits would
+    // be lost. This holds without check_timeline, but not in a paused cluster.
+    private PromotionObstacle? OfStalePrimary(PatroniMember member) =>
+        member.IsPrimary && IsRunning(member) && !cluster.Paused && member.Timeline < keys?.Timeline
+            ? new(
+                ObstacleKind.Overridable,
+                $"it is a primary on timeline {member.Timeline}, and the cluster has reached timeline {keys!.Timeline}",
+                SeeCluster)
+            : null;
 
     // _run_cycle: only a member whose PostgreSQL runs, and that has just read the DCS, enters the race.
     private PromotionObstacle? OfState(PatroniMember member) => member switch
@@ -139,7 +153,7 @@ internal sealed class PromotionRules(PatroniCluster cluster, DcsKeys? keys, IRea
     private PromotionObstacle? OfRival(PatroniMember member)
     {
         var rivals = left.Where(one => one != member && IsInRace(one)).ToList();
-        var rival = rivals.Find(one => one.IsPrimary || one.Name == keys?.Candidate)
+        var rival = rivals.Find(one => IsCurrentPrimary(one) || one.Name == keys?.Candidate)
             ?? rivals.Find(one => member.Name != keys?.Candidate && Precedes(one, member));
         return rival is null ? null : new(ObstacleKind.Rival, $"Patroni prefers {rival}", SeeCluster);
     }
