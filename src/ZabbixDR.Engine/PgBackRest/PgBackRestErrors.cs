@@ -45,6 +45,7 @@ internal static partial class PgBackRestErrors
         27 or 56 when Has(text, "primary") => NotOnPrimary(node, command, code, text),
         27 or 31 or 32 or 37 => ConfigurationRefused(node, command, code, text),
         28 or 44 or 51 or 58 => StanzaMismatch(node, command, code, text),
+        46 when IsOfPostgresVersion(text) => PgBackRestTooOld(node, command, code, text),
         39 when IsRefused(text) => RepositoryRefused(node, command, code, text),
         39 or 49 or 101 => RepositoryUnreachable(node, command, code, text),
         42 when IsSilent(text) => RepositoryUnreachable(node, command, code, text),
@@ -196,8 +197,15 @@ internal static partial class PgBackRestErrors
     private static DrException FileAccessRefused(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Permission, node, Running(command), Back(code, text),
-            $"Give {command.User} access to that path. "
+            $"Give {command.User ?? "the user that runs pgBackRest"} access to that path. "
                 + "If root once wrote to a repository, some of its files belong to root.");
+
+    /// <error>pgBackRest on the node does not know the version of PostgreSQL.</error>
+    private static DrException PgBackRestTooOld(string node, NodeCommand command, int code, string text) =>
+        DrException.Of(
+            DrErrorKind.Remote, node, Running(command), Back(code, text),
+            $"Upgrade pgBackRest on {node}: it does not know this version of PostgreSQL. "
+                + "Install the same version on all PostgreSQL nodes and repository hosts.");
 
     /// <error>pgBackRest found no primary.</error>
     private static DrException NotOnPrimary(string node, NodeCommand command, int code, string text) => DrException.Of(
@@ -296,7 +304,12 @@ internal static partial class PgBackRestErrors
 
     private static bool Has(string text, string part) => text.Contains(part, StringComparison.OrdinalIgnoreCase);
 
-    private static string Running(NodeCommand command) => $"Running {command} as {command.User}";
+    // src/postgres/interface.c. Error 046 has other causes too.
+    private static bool IsOfPostgresVersion(string text) =>
+        Has(text, "unexpected control version") || Has(text, "unexpected WAL magic");
+
+    private static string Running(NodeCommand command) =>
+        command.User is null ? $"Running {command}" : $"Running {command} as {command.User}";
 
     private static string Back(int code, string text) =>
         $"[{code:000}] {(text.Length > 0 ? Printable(text).TrimEnd().TrimEnd('.') : "no message")}";

@@ -34,6 +34,27 @@ public sealed partial class PgBackRestErrorsTests
     }
 
     [Theory]
+    [InlineData("unexpected control version = 1700 and catalog version = 202406281")]
+    [InlineData("unexpected WAL magic 53526")]
+    public void An_unknown_version_of_PostgreSQL_advises_an_upgrade_of_pgBackRest(string text) => Assert.StartsWith(
+        "Upgrade pgBackRest on pg-siteB",
+        PgBackRestErrors.From("pg-siteB", Backup(), 46, text).Remedy,
+        StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("postgres", "archive-push as postgres on pg-siteA failed", "Give postgres access")]
+    [InlineData(null, "archive-push on pg-siteA failed", "Give the user that runs pgBackRest access")]
+    public void A_refused_path_names_the_user(string? user, string finding, string remedy)
+    {
+        var push = new ObservingCommand("pgbackrest", "archive-push") { User = user };
+
+        var error = PgBackRestErrors.From("pg-siteA", push, 50, "unable to acquire lock: Permission denied");
+
+        Assert.Contains(finding, error.Finding, StringComparison.Ordinal);
+        Assert.StartsWith(remedy, error.Remedy, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [MemberData(nameof(Recording.Versions), MemberType = typeof(Recording))]
     public void The_lock_file_and_its_holder_are_found(string version)
     {

@@ -158,7 +158,10 @@ internal sealed class ArchivingDiagnosis : ICheck
         var said = await LastErrorAsync(look, context, cancellation).ConfigureAwait(false);
         if (said is { Code: { } code })
         {
-            var push = new ObservingCommand("pgbackrest", "archive-push");
+            var push = new ObservingCommand("pgbackrest", "archive-push")
+            {
+                User = context.Deployment.Topology.Postgres?.User,
+            };
             var failure = PgBackRestErrors.From(look.Node.Name, push, code, said.Text);
             var text = $"{finding}: [{code:000}] {said.Text.TrimEnd('.')}";
             return look.Fault(Id, text, failure.Remedy) with { CausedBy = cause };
