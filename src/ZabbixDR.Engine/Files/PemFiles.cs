@@ -59,21 +59,32 @@ internal static class PemFiles
         return SslStreamCertificateContext.Create(usable, chain, offline: true);
     }
 
-    /// <summary>Why a server's certificate is rejected, as a clause; null if it is accepted.</summary>
-    public static string? Refusal(
+    /// <summary>Why a server's certificate is rejected; null if it is accepted.</summary>
+    public static CertificateRefusal? Refusal(
         X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors,
         string host, string? caFile) => errors switch
         {
             SslPolicyErrors.None => null,
-            _ when certificate is null => "it sent no certificate",
-            _ when certificate.NotAfter.ToUniversalTime() < Clock.Now.UtcDateTime =>
-                $"its certificate ({certificate.Subject}) expired on {certificate.NotAfter.ToUniversalTime():u}",
+            _ when certificate is null => new(CertificateFault.Untrusted, "it sent no certificate"),
+            _ when IsExpired(certificate) => new(
+                CertificateFault.Expired,
+                $"its certificate ({certificate.Subject}) expired on {certificate.NotAfter.ToUniversalTime():u}"),
+            _ when certificate.NotBefore.ToUniversalTime() is var start && start > Clock.Now.UtcDateTime => new(
+                CertificateFault.NotYetValid, $"its certificate ({certificate.Subject}) is not valid before {start:u}"),
             SslPolicyErrors.RemoteCertificateNameMismatch =>
-                $"its certificate ({certificate.Subject}) is not for {host}",
-            _ => $"its certificate ({certificate.Subject}, issued by {certificate.Issuer})"
-                + $" is not signed by the CA in {caFile}"
-                + $" ({string.Join(", ", chain?.ChainStatus.Select(status => status.Status) ?? [])})",
+                new(CertificateFault.OtherName, $"its certificate ({certificate.Subject}) is not for {host}"),
+            _ when chain?.ChainElements.Select(one => one.Certificate).FirstOrDefault(IsExpired) is { } ca => new(
+                CertificateFault.CaExpired,
+                $"the certificate of its CA ({ca.Subject}) expired on {ca.NotAfter.ToUniversalTime():u}"),
+            _ => new(
+                CertificateFault.Untrusted,
+                $"its certificate ({certificate.Subject}, issued by {certificate.Issuer})"
+                    + $" is not signed by the CA in {caFile}"
+                    + $" ({string.Join(", ", chain?.ChainStatus.Select(status => status.Status) ?? [])})"),
         };
+
+    private static bool IsExpired(X509Certificate2 certificate) =>
+        certificate.NotAfter.ToUniversalTime() < Clock.Now.UtcDateTime;
 
     /// <summary>
     /// Why a strict verifier rejects the certificate authorities in a file. Strict means OpenSSL's

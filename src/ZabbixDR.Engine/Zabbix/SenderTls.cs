@@ -88,7 +88,7 @@ internal sealed class SenderTls
     {
         var others = errors & ~SslPolicyErrors.RemoteCertificateNameMismatch;
         return PemFiles.Refusal(certificate as X509Certificate2, chain, others, "", _settings.CaFile) is { } refusal
-            ? throw new AuthenticationException(refusal)
+            ? throw new AuthenticationException(refusal.Reason)
             : true;
     }
 

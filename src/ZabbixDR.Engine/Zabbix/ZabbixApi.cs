@@ -31,7 +31,7 @@ internal sealed class ZabbixApi : IDisposable
         var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false };
         handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
         {
-            _refusal = PemFiles.Refusal(certificate as X509Certificate2, chain, errors, frontend.Host, trusted);
+            _refusal = PemFiles.Refusal(certificate as X509Certificate2, chain, errors, frontend.Host, trusted)?.Reason;
             return _refusal is null;
         };
         handler.SslOptions.CertificateChainPolicy = caFile is null ? null : PemFiles.Trust(caFile);

@@ -130,7 +130,7 @@ internal sealed class EtcdTls
                 : errors & ~SslPolicyErrors.RemoteCertificateNameMismatch;
         }
 
-        Refusal = PemFiles.Refusal(certificate, chain, errors, _target.Endpoint.Host, AuthorityOf(_target));
+        Refusal = PemFiles.Refusal(certificate, chain, errors, _target.Endpoint.Host, AuthorityOf(_target))?.Reason;
         return Refusal is null;
     }
 }

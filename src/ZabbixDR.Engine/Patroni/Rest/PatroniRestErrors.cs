@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Config;
 
@@ -51,14 +52,22 @@ internal sealed class PatroniRestErrors(INode node, PatroniSettings settings)
         cause);
 
     /// <error>The certificate of Patroni's REST API is not trusted.</error>
-    public DrException PatroniCertificateRefused(string tried, string refusal, Exception cause) => DrException.Of(
-        DrErrorKind.Authentication,
-        node.Name,
-        Where(tried),
-        refusal,
-        "Set patroni.rest.caFile to the right CA. Or give Patroni on that node a certificate (restapi.certfile) from "
-        + "this CA for the node's address in the topology.",
-        cause);
+    public DrException PatroniCertificateRefused(string tried, CertificateRefusal refusal, Exception cause) =>
+        DrException.Of(
+            DrErrorKind.Authentication, node.Name, Where(tried), refusal.Reason, RemedyFor(refusal.Fault), cause);
+
+    /// <summary>What to do about a certificate of the REST API.</summary>
+    internal static string RemedyFor(CertificateFault fault) => fault switch
+    {
+        CertificateFault.Expired => "Renew the certificate in restapi.certfile on that node, then reload Patroni.",
+        CertificateFault.NotYetValid => "Correct the clock of this machine, or of the one that issued the certificate.",
+        CertificateFault.CaExpired =>
+            "Renew the CA's certificate: in patroni.rest.caFile, and in restapi.certfile if that file has it too.",
+        CertificateFault.OtherName =>
+            "Give Patroni on that node a certificate (restapi.certfile) for the node's address in the topology.",
+        _ => "Set patroni.rest.caFile to the right CA. Or give Patroni on that node a certificate (restapi.certfile) "
+            + "from this CA for the node's address in the topology.",
+    };
 
     /// <error>Patroni answered a query with an error, or not at all.</error>
     // Without the DCS, Patroni 3.0 and 4.0 close /cluster without an answer: the handler fails before it writes

@@ -28,7 +28,7 @@ internal sealed class PatroniTls
     public SslClientAuthenticationOptions Options { get; }
 
     /// <summary>Why the server's certificate was refused; null where it was not.</summary>
-    public string? Refusal { get; private set; }
+    public CertificateRefusal? Refusal { get; private set; }
 
     /// <summary>Reads the files; null where the topology names no CA, which means no TLS.</summary>
     /// <param name="node">The node, for the error.</param>
