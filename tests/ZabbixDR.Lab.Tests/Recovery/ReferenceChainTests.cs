@@ -99,8 +99,11 @@ public sealed class ReferenceChainTests(LabFixture fixture) : IAsyncLifetime, ID
     {
         var checks = Run(command).As<DrCheck>();
         Assert.NotEmpty(checks);
-        Assert.Empty(checks.Where(check => check.Status is CheckStatus.Fail or CheckStatus.Error)
-            .Select(check => $"{check.Id} {check.Node}: {check.Finding}"));
+
+        // Assert.Empty cuts each finding after 50 characters.
+        var failures = checks.Where(check => check.Status is CheckStatus.Fail or CheckStatus.Error)
+            .Select(check => $"{check.Status} {check.Id} {check.Node}: {check.Finding}").ToList();
+        Assert.True(failures.Count == 0, string.Join('\n', failures.Prepend($"{command}:")));
     }
 
     /// <summary>The writer goes on, Zabbix stores new values, and no row is missing without a reason.</summary>
