@@ -1,7 +1,5 @@
-using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Postgres;
@@ -9,7 +7,7 @@ using ZabbixDR.Engine.Postgres;
 namespace ZabbixDR.Engine.Cluster;
 
 /// <summary>Tries what Patroni needs to rewind a server from another one (patroni/postgresql/rewind.py).</summary>
-internal static partial class RewindTrial
+internal static class RewindTrial
 {
     // Data checksums and Patroni's wal_log_hints are the same on all members. pg_rewind's manual lists the functions.
     private const string Query =
@@ -19,12 +17,6 @@ internal static partial class RewindTrial
         FROM unnest(ARRAY['pg_ls_dir(text,bool,bool)', 'pg_stat_file(text,bool)', 'pg_read_binary_file(text)',
             'pg_read_binary_file(text,int8,int8,bool)']) name
         """;
-
-    private static readonly string[] s_options =
-    [
-        "password", "sslmode", "sslcert", "sslkey", "sslrootcert", "sslcrl", "sslcrldir", "gssencmode",
-        "channel_binding",
-    ];
 
     /// <summary>Why Patroni cannot rewind a server; null if it can. Changes nothing.</summary>
     /// <param name="deployment">The deployment.</param>
@@ -44,43 +36,20 @@ internal static partial class RewindTrial
             return "use_pg_rewind is off";
         }
 
-        var login = Login(deployment.Topology.Postgres!, own, source);
-        var answer = await node.RunAsync(login, cancellation).ConfigureAwait(false);
-        var failure = $"the rewind login to {source.Name} fails: {answer.Error.Trim().Split('\n')[0]}";
-        return answer.Output.Trim().Split('|') switch
+        var postgres = deployment.Topology.Postgres!;
+        var user = PatroniLogins.Setting(own, "rewind", "username") is null ? "superuser" : "rewind";
+        var address = new DatabaseAddress(source.Host ?? source.Name, source.Port ?? postgres.Port);
+        var result = await PatroniLogins.Of(own, user, address, PatroniLogins.Database(postgres, own))
+            .TryAsync(node, Query, cancellation).ConfigureAwait(false);
+        var failure = $"the rewind login to {source.Name} fails: {result.Text}";
+        return result.Text.Split('|') switch
         {
             ["t", "t"] => null,
             ["f", _] => "the database has neither data checksums nor wal_log_hints",
             [_, "f"] => "the rewind user may not execute pg_ls_dir, pg_stat_file and pg_read_binary_file",
-            _ => Refusal().IsMatch(failure) ? failure : throw RewindUntried(node, failure),
+            _ => result.Outcome == LoginOutcome.Refused ? failure : throw RewindUntried(node, failure),
         };
     }
-
-    private static ObservingCommand Login(PostgresSettings postgres, PatroniOnNode own, PatroniMember source)
-    {
-        // Variables such as PATRONI_REWIND_USERNAME come first.
-        string? Of(string user, string key) =>
-            own.Text(user, key) ?? own.Text("postgresql", "authentication", user, key);
-        var user = Of("rewind", "username") is null ? "superuser" : "rewind";
-        var variables = s_options.Where(key => Of(user, key) is { Length: > 0 }).ToDictionary(
-            key => $"PG{key.Replace("_", "", StringComparison.Ordinal).ToUpperInvariant()}",
-            key => new Secret(Of(user, key)!.Split('\n')[0]));
-        var database = own.Text("postgresql", "database") ?? Psql.MaintenanceDatabase;
-        return new ObservingCommand(
-            "psql", "-XAtqw", $"--host={source.Host}", $"--port={source.Port}",
-            $"--username={Of(user, "username") ?? postgres.User}",
-            "-d", $"{Psql.Connection(postgres, database)} connect_timeout=10", "-c", Query)
-        {
-            User = postgres.User,
-            Environment = variables,
-            AcceptedExitCodes = [0, 2],
-            Title = $"the rewind login to {source.Name}",
-        };
-    }
-
-    // Anything else may pass, such as a timeout or too many clients.
-    [GeneratedRegex("pg_hba|authentication failed|no password supplied|FATAL: .*(not exist|not permitted|denied)")]
-    private static partial Regex Refusal();
 
     /// <error>The login for pg_rewind could not be tested.</error>
     private static DrException RewindUntried(INode node, string why) => DrException.Of(

@@ -25,6 +25,12 @@ internal sealed class PatroniOnNode
     /// <summary>The settings in it, with the environment of the unit.</summary>
     public PatroniFile File { get; }
 
+    /// <summary>The account that Patroni runs as.</summary>
+    public required string User { get; init; }
+
+    /// <summary>The environment of its unit. It may contain passwords.</summary>
+    public required IReadOnlyDictionary<string, string> Variables { get; init; }
+
     /// <summary>The scalar under these keys; null where there is none.</summary>
     public string? Text(params string[] keys) => _layers.Text(keys);
 
@@ -86,7 +92,8 @@ internal sealed class PatroniOnNode
         }
 
         var variables = await VariablesAsync(node, unit, cancellation).ConfigureAwait(false);
-        return new PatroniOnNode(path, PatroniLayers.Of(node.Name, texts, variables));
+        var layers = PatroniLayers.Of(node.Name, texts, variables);
+        return new PatroniOnNode(path, layers) { User = unit.User, Variables = variables };
     }
 
     // In a directory, Patroni reads the YAML files by name.

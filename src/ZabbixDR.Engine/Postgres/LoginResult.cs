@@ -1,0 +1,59 @@
+using System.Text.RegularExpressions;
+
+namespace ZabbixDR.Engine.Postgres;
+
+/// <summary>How an attempt to log in ended.</summary>
+internal enum LoginOutcome
+{
+    Accepted,
+
+    /// <summary>The password, a certificate or an access rule is wrong. Waiting does not help.</summary>
+    Refused,
+
+    /// <summary>The server has no free connection.</summary>
+    Full,
+
+    /// <summary>The server was not reached, or accepts no connections now.</summary>
+    Unreachable,
+}
+
+/// <summary>The result of a new connection to a service.</summary>
+/// <param name="Outcome">How it ended.</param>
+/// <param name="Text">The answer to the query, or else the client's error on one line.</param>
+internal sealed partial record LoginResult(LoginOutcome Outcome, string Text)
+{
+    /// <summary>
+    /// The limit for one connection. A firewall that drops packets costs this time, and a busy server needs less.
+    /// </summary>
+    public const int TimeoutSeconds = 8;
+
+    /// <summary>Classifies an error of libpq, PostgreSQL or PgBouncer.</summary>
+    public static LoginResult OfError(string error)
+    {
+        // With sslmode=prefer, libpq reports two attempts. Either may have the cause.
+        var lines = error.Split('\n').Where(line => line is [not ('\t' or ' '), ..]);
+        var text = string.Join("; ", lines.Select(line => Preamble().Replace(line, "").Trim()).Distinct());
+        if (NoFreeConnection().IsMatch(text))
+        {
+            return new(LoginOutcome.Full, text);
+        }
+
+        var isRefused = Refusal().IsMatch(text) && !Temporary().IsMatch(text);
+        return new(isRefused ? LoginOutcome.Refused : LoginOutcome.Unreachable, text);
+    }
+
+    [GeneratedRegex("^(psql: (error: )?)?(connection to server .*? failed: )?(FATAL: +)?")]
+    private static partial Regex Preamble();
+
+    [GeneratedRegex("too many (clients|connections)|slots are reserved|max_wal_senders|no more connections allowed")]
+    private static partial Regex NoFreeConnection();
+
+    [GeneratedRegex(
+        "pg_hba|authentication|password|not exist|not permitted|denied|must be superuser|certificate|private key"
+        + "|SSL error|SSL (was )?required|no such (user|database)|not allowed|not currently accepting",
+        RegexOptions.IgnoreCase)]
+    private static partial Regex Refusal();
+
+    [GeneratedRegex("the database system is|due to authentication timeout")]
+    private static partial Regex Temporary();
+}
