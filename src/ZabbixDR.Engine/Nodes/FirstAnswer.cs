@@ -46,7 +46,7 @@ public static class FirstAnswer
     }
 
     /// <error>A node did not answer soon after another one had.</error>
-    private static DrException NodeLate(INode node, TimeSpan grace, Exception cause) => DrException.Of(
+    internal static DrException NodeLate(INode node, TimeSpan grace, Exception cause) => DrException.Of(
         DrErrorKind.Timeout,
         node.Name,
         "Asking",

@@ -6,8 +6,9 @@ using ZabbixDR.Engine.PgBackRest.Info;
 namespace ZabbixDR.Engine.Observation;
 
 /// <summary>
-/// The deployment at one moment. Every verdict, prediction and piece of advice is a function of this value. Nodes are
-/// ordered by name, so that the order of the topology file decides nothing.
+/// The deployment at one moment. Every verdict, prediction, piece of advice and plan is a function of this value and of
+/// its own further facts. Nodes are ordered by name, so that the order of the topology file decides nothing. The use of
+/// a part that was not read is a programming error: it must not pass for an empty one.
 /// </summary>
 public sealed class DeploymentState
 {
@@ -20,12 +21,11 @@ public sealed class DeploymentState
             Servers = [.. readings.Servers.OrderBy(one => one.Name, StringComparer.Ordinal)],
             Zabbix = [.. readings.Zabbix.OrderBy(one => one.Name, StringComparer.Ordinal)],
         };
-        Etcd = new EtcdClusters(readings.Etcd, IsEtcdDown);
-        var keys = Etcd.Authoritative.Select(member => member.Keys.Value).FirstOrDefault(found => found is not null);
-        Patroni = ReadPatroni(keys?.Leader);
-        Keys = keys ?? (Etcd.HasQuorum is false ? null : DcsKeys.ShownBy(Patroni));
-        Writers = [.. Servers.Where(server => AcceptsWrites(server) is true)];
-        Zabbix = new ZabbixRules(this);
+        var etcd = Etcd = new EtcdClusters(readings.Etcd, IsEtcdDown);
+        var keys = etcd.Authoritative.Select(member => member.Keys.Value).FirstOrDefault(found => found is not null);
+        var patroni = Patroni = WasRead(StateParts.PatroniCluster) ? ReadPatroni(keys?.Leader) : null;
+        Keys = keys ?? (etcd.HasQuorum is false ? null : DcsKeys.ShownBy(patroni));
+        Writers = [.. readings.Servers.Where(server => AcceptsWrites(server) is true)];
     }
 
     internal Readings Readings { get; }
@@ -34,26 +34,26 @@ public sealed class DeploymentState
 
     internal DateTimeOffset At => Readings.At;
 
-    internal IReadOnlyList<NodeReading> Nodes => Readings.Nodes;
+    internal IReadOnlyList<NodeReading> Nodes => Part(StateParts.Nodes, Readings.Nodes);
 
-    internal IReadOnlyList<ServerReading> Servers => Readings.Servers;
+    internal IReadOnlyList<ServerReading> Servers => Part(StateParts.ServerRoles, Readings.Servers);
 
-    internal Fact<StanzaContent> Backups => Readings.Backups;
+    internal Fact<StanzaContent> Backups => Part(StateParts.Backups, Readings.Backups);
 
-    internal EtcdClusters Etcd { get; }
+    internal EtcdClusters Etcd => Part(StateParts.Etcd, field);
 
     /// <summary>The Patroni cluster; null if no member answers.</summary>
-    internal PatroniCluster? Patroni { get; }
+    internal PatroniCluster? Patroni => Part(StateParts.PatroniCluster, field);
 
     internal IReadOnlyList<PatroniMember> Members => Patroni?.Members ?? [];
 
     /// <summary>Patroni's keys in the deployment's etcd; null if they cannot be read.</summary>
-    internal DcsKeys? Keys { get; }
+    internal DcsKeys? Keys => Part(StateParts.Etcd, field);
 
-    internal ZabbixRules Zabbix { get; }
+    internal ZabbixRules Zabbix => field ??= new ZabbixRules(Part(StateParts.Zabbix, this));
 
     /// <summary>The servers that accept writes.</summary>
-    internal IReadOnlyList<ServerReading> Writers { get; }
+    internal IReadOnlyList<ServerReading> Writers => Part(StateParts.ServerRoles, field);
 
     /// <summary>The only server that accepts writes; null if there is none, or more than one.</summary>
     internal ServerReading? Primary => Writers is [var only] ? only : null;
@@ -62,12 +62,14 @@ public sealed class DeploymentState
     internal IEnumerable<ServerReading> UnknownServers =>
         Servers.Where(server => AcceptsWrites(server) is null && Answers(server.Name));
 
+    internal bool WasRead(StateParts parts) => Readings.Parts.HasFlag(parts);
+
     internal NodeReading Node(string name) => Nodes.First(node => node.Name == name);
 
     /// <summary>Whether a node answered in any way: over SSH, or one of its services did.</summary>
     internal bool Answers(string node) => Node(node).IsOn
         || Readings.Etcd.Any(one => one.Name == node && one.Endpoint.State != EtcdEndpointState.Unreachable)
-        || Servers.Any(one => one.Name == node && one.Patroni.Status is not null);
+        || Readings.Servers.Any(one => one.Name == node && one.Patroni.Status is not null);
 
     /// <summary>Whether a node answers, and is not known to lack the data or the configuration of a role.</summary>
     internal bool Has(string node, NodeRole role) => Answers(node) && !Node(node).IsBareFor(role);
@@ -80,10 +82,7 @@ public sealed class DeploymentState
     internal string MemberName(ServerReading server) => MemberOf(server)?.Name ?? server.Name;
 
     /// <summary>By the word of PostgreSQL, or of Patroni if PostgreSQL did not answer; null if neither did.</summary>
-    internal bool? AcceptsWrites(ServerReading server) => server.AcceptsWrites
-        ?? (MemberOf(server) is { IsAnswering: true } member
-            ? member is { IsPrimary: true, State: PatroniState.Running }
-            : null);
+    internal bool? AcceptsWrites(ServerReading server) => server.AcceptsWrites ?? server.IsPrimaryByPatroni;
 
     /// <summary>Whether a standby streams, or reads the archive as its tag nostream demands.</summary>
     internal bool IsFollowing(ServerReading server) => MemberOf(server) switch
@@ -98,8 +97,11 @@ public sealed class DeploymentState
     internal bool DoesNotStart(ServerReading server) =>
         MemberOf(server) is { IsAnswering: true, State: PatroniState.Starting or PatroniState.StartFailed };
 
-    private bool IsEtcdDown(string node) => !Answers(node) || Node(node).Service(NodeRole.Etcd) is { } service
-        && (service.IsStopped || service.IsConfigured is false);
+    private T Part<T>(StateParts part, T value) =>
+        WasRead(part) ? value : throw new InvalidOperationException($"The state was read without {part}.");
+
+    private bool IsEtcdDown(string node) => WasRead(StateParts.Nodes)
+        && (!Answers(node) || Node(node).Service(NodeRole.Etcd) is { IsStopped: true } or { IsConfigured: false });
 
     // With two etcd clusters, the members of Patroni disagree. The view of the deployment's own cluster counts.
     private PatroniCluster? ReadPatroni(string? leader)

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
 
@@ -10,18 +11,49 @@ namespace ZabbixDR.Engine.Observation;
 /// <param name="Keys">Patroni's keys as it has them. Without a quorum, a login by password cannot read them.</param>
 internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<EtcdMember>> Members, Fact<DcsKeys> Keys)
 {
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(15);
+
     public string Name => Endpoint.Name;
+
+    /// <summary>
+    /// Reads all members before a change, each with the client's own time limit. A member that has lost its majority
+    /// still knows a leader for an election timeout, so members are read again until that agrees with the quorum.
+    /// </summary>
+    /// <exception cref="DrException">A certificate or a secret cannot be read on this machine.</exception>
+    public static async Task<EtcdReading[]> ReadSettledAsync(
+        DeploymentSession deployment, CancellationToken cancellation)
+    {
+        var nodes = deployment.Topology.Etcd is null ? [] : deployment.Nodes.With(NodeRole.Etcd);
+        var members = await Task.WhenAll(nodes.Select(node => AskAsync(deployment, node.Name, cancellation)))
+            .ConfigureAwait(false);
+
+        // The time counts from here: the first answers may be old once the members that are off have timed out.
+        for (var clock = ElapsedTimer.StartNew(); IsUnsettled() && clock.Elapsed < s_settling;)
+        {
+            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
+            members = await Task.WhenAll(members.Select(ReadAgainAsync)).ConfigureAwait(false);
+        }
+
+        return members;
+
+        Task<EtcdReading> ReadAgainAsync(EtcdReading member) => member.Endpoint.Version is null
+            ? Task.FromResult(member)
+            : AskAsync(deployment, member.Name, cancellation);
+
+        // A refused login proves no quorum either, and does not heal.
+        bool IsUnsettled() => !members.Any(one => QuorumRules.IsProvenBy(one.Endpoint))
+            && members.Any(one => one.Endpoint is { HasLeader: true, State: not EtcdEndpointState.Refused });
+    }
 
     public static async Task<EtcdReading> ReadAsync(DeploymentSession deployment, INode node, Deadline deadline)
     {
-        var folder = deployment.Topology.Patroni is { } patroni ? DcsKeys.Folder(patroni) : null;
-        var (view, failure) = await deadline
-            .AskTwiceAsync(node.Name, "Asking etcd", stop => deployment.Etcd.ViewAsync(node.Name, folder, stop))
+        var (reading, failure) = await deadline
+            .AskTwiceAsync(node.Name, "Asking etcd", stop => AskAsync(deployment, node.Name, stop))
             .ConfigureAwait(false);
-        if (view is not null)
+        if (reading is not null)
         {
-            var keys = view.Keys.Value is { } values ? DcsKeys.Parse(values) : null;
-            return new EtcdReading(view.Endpoint, view.Members, new(keys, view.Keys.Unknown));
+            return reading;
         }
 
         var isSilent = failure!.Kind is DrErrorKind.Timeout or DrErrorKind.Unreachable;
@@ -38,4 +70,13 @@ internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<Etc
     }
 
     public override string ToString() => Name;
+
+    private static async Task<EtcdReading> AskAsync(
+        DeploymentSession deployment, string member, CancellationToken cancellation)
+    {
+        var folder = deployment.Topology.Patroni is { } patroni ? DcsKeys.Folder(patroni) : null;
+        var view = await deployment.Etcd.ViewAsync(member, folder, cancellation).ConfigureAwait(false);
+        var keys = view.Keys.Value is { } values ? DcsKeys.Parse(values) : null;
+        return new EtcdReading(view.Endpoint, view.Members, new(keys, view.Keys.Unknown));
+    }
 }

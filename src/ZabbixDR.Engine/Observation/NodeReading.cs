@@ -33,19 +33,21 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
 
     public static async Task<NodeReading> ReadAsync(DrTopology topology, INode node, Deadline deadline)
     {
+        // All at once: on a slow network link, each further round trip delays the whole state.
         var login = deadline.AskAsync(node.Name, "Logging in", stop => NodeProbe.LookAsync(node, stop));
+        var held = deadline.AskAsync(node.Name, "Reading the lock", stop => NodeLock.ReadAsync(node, stop));
+        var units = deadline.AskAsync(
+            node.Name, "Asking systemd", stop => ServiceReading.ReadAsync(topology, node, stop));
         var isOn = await deadline.IsOnAsync(node, AnswersAsync()).ConfigureAwait(false);
         var (seen, failure) = await login.ConfigureAwait(false);
+        await Task.WhenAll(held, units).ConfigureAwait(false);
         if (seen is not { State: NodeState.Reachable })
         {
             var reason = seen?.Reason ?? failure!.Message;
             return new NodeReading(node.Definition, seen?.State ?? NodeState.Unreachable, reason) { IsOn = isOn };
         }
 
-        var held = deadline.AskAsync(node.Name, "Reading the lock", stop => NodeLock.ReadAsync(node, stop));
-        var services = await deadline
-            .AskAsync(node.Name, "Asking systemd", stop => ServiceReading.ReadAsync(topology, node, stop))
-            .ConfigureAwait(false);
+        var services = await units.ConfigureAwait(false);
         return new NodeReading(node.Definition, NodeState.Reachable, null)
         {
             IsOn = true,

@@ -6,9 +6,9 @@ using ZabbixDR.Engine.PgBackRest.Info;
 namespace ZabbixDR.Engine.Observation;
 
 /// <summary>
-/// Reads the whole deployment: all questions to all nodes at once, with one short time limit. A dead site therefore
-/// costs this limit once, and not the connect timeouts of its nodes. If a host is on but slow, or silent behind a
-/// jump host, everything is asked again with more time: a late answer must not look like a loss.
+/// Reads the deployment or parts of it: all questions to all nodes at once, with one short time limit. A dead site
+/// therefore costs this limit once, and not the connect timeouts of its nodes. If a host is on but slow, or silent
+/// behind a jump host, everything is asked again with more time: a late answer must not look like a loss.
 /// </summary>
 public static class ReadDeployment
 {
@@ -22,20 +22,30 @@ public static class ReadDeployment
     /// <param name="deployment">The deployment.</param>
     /// <param name="timeLimit">The longest wait for all answers together, unless a host is on but slower.</param>
     /// <param name="cancellation">Ends the wait.</param>
-    public static async Task<DeploymentState> RunAsync(
-        DeploymentSession deployment, TimeSpan timeLimit, CancellationToken cancellation)
+    public static Task<DeploymentState> RunAsync(
+        DeploymentSession deployment, TimeSpan timeLimit, CancellationToken cancellation) =>
+        PartsAsync(deployment, StateParts.All, timeLimit, cancellation);
+
+    /// <summary>Reads some parts of the state.</summary>
+    internal static Task<DeploymentState> PartsAsync(
+        DeploymentSession deployment, StateParts parts, TimeSpan timeLimit, CancellationToken cancellation) =>
+        ReadAsync(deployment, new Questions(parts), timeLimit, cancellation);
+
+    /// <summary>
+    /// Reads the parts on which a change is decided. etcd, and the servers' roles if they are read without details,
+    /// have the time limits of their clients instead of the short one.
+    /// </summary>
+    /// <exception cref="DrException">Those of <see cref="EtcdReading.ReadSettledAsync"/>.</exception>
+    internal static Task<DeploymentState> ForChangeAsync(
+        DeploymentSession deployment, StateParts parts, CancellationToken cancellation)
     {
-        using var deadline = new Deadline(timeLimit, cancellation);
-        var state = await AskAsync(deployment, deadline).ConfigureAwait(false);
-
-        // Behind a jump host, a slow host cannot be told from one that is off.
-        if (timeLimit < LongerTimeLimit
-            && deadline.LateNodes.Any(name => state.Node(name).IsOn || deployment.Nodes.Get(name).SshEndpoint is null))
+        var areRolesAlone = parts.HasFlag(StateParts.ServerRoles) && !parts.HasFlag(StateParts.ServerDetails);
+        var questions = new Questions(parts)
         {
-            return await RunAsync(deployment, LongerTimeLimit, cancellation).ConfigureAwait(false);
-        }
-
-        return await ReadCauses.RunAsync(deployment, state, timeLimit, cancellation).ConfigureAwait(false);
+            Etcd = parts.HasFlag(StateParts.Etcd) ? EtcdReading.ReadSettledAsync(deployment, cancellation) : null,
+            Servers = areRolesAlone ? ReadServerRoles.RunAsync(deployment, parts, cancellation) : null,
+        };
+        return ReadAsync(deployment, questions, DefaultTimeLimit, cancellation);
     }
 
     /// <summary>Reads the backups again with more time if they were late, which a busy node can cause too.</summary>
@@ -53,19 +63,51 @@ public static class ReadDeployment
         return new DeploymentState(state.Readings with { Backups = backups });
     }
 
-    private static async Task<DeploymentState> AskAsync(DeploymentSession deployment, Deadline deadline)
+    private static async Task<DeploymentState> ReadAsync(
+        DeploymentSession deployment, Questions questions, TimeSpan timeLimit, CancellationToken cancellation)
     {
-        var topology = deployment.Topology;
-        var nodes = Task.WhenAll(deployment.Nodes.All.Select(node => NodeReading.ReadAsync(topology, node, deadline)));
-        var servers = OnEachAsync(
-            topology.Postgres, NodeRole.Postgres, node => ServerReading.ReadAsync(deployment, node, deadline));
-        var etcd = OnEachAsync(topology.Etcd, NodeRole.Etcd, node => EtcdReading.ReadAsync(deployment, node, deadline));
+        using var deadline = new Deadline(timeLimit, cancellation);
+        var state = await AskAsync(deployment, questions, deadline).ConfigureAwait(false);
+        if (timeLimit < LongerTimeLimit && deadline.LateNodes.Any(MayBeSlow))
+        {
+            return await ReadAsync(deployment, questions, LongerTimeLimit, cancellation).ConfigureAwait(false);
+        }
+
+        return state.WasRead(StateParts.All)
+            ? await ReadCauses.RunAsync(deployment, state, timeLimit, cancellation).ConfigureAwait(false)
+            : state;
+
+        // Behind a jump host, or without the nodes' part, a slow host cannot be told from one that is off.
+        bool MayBeSlow(string node) => !state.WasRead(StateParts.Nodes) || state.Node(node).IsOn
+            || deployment.Nodes.Get(node).SshEndpoint is null;
+    }
+
+    private static async Task<DeploymentState> AskAsync(
+        DeploymentSession deployment, Questions questions, Deadline deadline)
+    {
+        var (topology, parts, all) = (deployment.Topology, questions.Parts, deployment.Nodes);
+        var nodes = OnEachAsync(StateParts.Nodes, all.All, node => NodeReading.ReadAsync(topology, node, deadline));
+        var servers = questions.Servers ?? OnEachAsync(
+            StateParts.ServerRoles,
+            topology.Postgres is null ? [] : all.With(NodeRole.Postgres),
+            node => parts.HasFlag(StateParts.ServerDetails)
+                ? ServerReading.ReadAsync(deployment, node, deadline)
+                : ServerReading.ReadRoleAsync(deployment, node, deadline));
+        var etcd = questions.Etcd ?? OnEachAsync(
+            StateParts.Etcd,
+            topology.Etcd is null ? [] : all.With(NodeRole.Etcd),
+            node => EtcdReading.ReadAsync(deployment, node, deadline));
         var zabbix = OnEachAsync(
-            topology, NodeRole.ZabbixServer, node => ZabbixReading.ReadAsync(topology, node, deadline));
-        var backups = ReadBackupsAsync(deployment, deadline);
+            StateParts.Zabbix,
+            all.With(NodeRole.ZabbixServer),
+            node => ZabbixReading.ReadAsync(topology, node, deadline));
+        var backups = parts.HasFlag(StateParts.Backups)
+            ? ReadBackupsAsync(deployment, deadline)
+            : Task.FromResult<Fact<StanzaContent>>(default);
         await Task.WhenAll(nodes, servers, etcd, zabbix, backups).ConfigureAwait(false);
         return new DeploymentState(new Readings(topology, Clock.Now)
         {
+            Parts = parts,
             Nodes = await nodes.ConfigureAwait(false),
             Etcd = await etcd.ConfigureAwait(false),
             Servers = await servers.ConfigureAwait(false),
@@ -73,8 +115,8 @@ public static class ReadDeployment
             Backups = await backups.ConfigureAwait(false),
         });
 
-        Task<T[]> OnEachAsync<T>(object? section, NodeRole role, Func<INode, Task<T>> read) =>
-            Task.WhenAll((section is null ? [] : deployment.Nodes.With(role)).Select(read));
+        Task<T[]> OnEachAsync<T>(StateParts part, IReadOnlyList<INode> asked, Func<INode, Task<T>> read) =>
+            Task.WhenAll((parts.HasFlag(part) ? asked : []).Select(read));
     }
 
     private static async Task<Fact<StanzaContent>> ReadBackupsAsync(DeploymentSession deployment, Deadline deadline)
@@ -107,5 +149,13 @@ public static class ReadDeployment
             answers.Add(content);
             return content;
         }
+    }
+
+    /// <summary>The parts to read. Those that have time limits of their own are under way, and are read once.</summary>
+    private sealed record Questions(StateParts Parts)
+    {
+        public Task<EtcdReading[]>? Etcd { get; init; }
+
+        public Task<ServerReading[]>? Servers { get; init; }
     }
 }

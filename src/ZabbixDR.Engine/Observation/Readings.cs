@@ -8,6 +8,8 @@ namespace ZabbixDR.Engine.Observation;
 /// <param name="At">The time of the answers, by the clock of this machine.</param>
 internal sealed record Readings(DrTopology Topology, DateTimeOffset At)
 {
+    public StateParts Parts { get; init; } = StateParts.All;
+
     public IReadOnlyList<NodeReading> Nodes { get; init; } = [];
 
     public IReadOnlyList<EtcdReading> Etcd { get; init; } = [];

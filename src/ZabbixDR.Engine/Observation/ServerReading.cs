@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Sudo;
 using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Zabbix;
 
@@ -10,7 +11,7 @@ namespace ZabbixDR.Engine.Observation;
 /// <summary>The answers of Patroni and PostgreSQL on one node. Its database also has Zabbix's own state.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Patroni">The answers of its Patroni.</param>
-/// <param name="Facts">The answers of its PostgreSQL.</param>
+/// <param name="Facts">The answers of its PostgreSQL, if <see cref="StateParts.ServerDetails"/> were read.</param>
 internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, Fact<ServerFacts> Facts)
 {
     // Prints the value alone: the line may have a password.
@@ -19,10 +20,21 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
 
     public string Name => Node.Name;
 
+    /// <summary>The role of its PostgreSQL: read by itself, or else as a part of <see cref="Facts"/>.</summary>
+    public ServerState Postgres
+    {
+        get => field ?? (Facts.Value is { } facts ? ServerState.Of(facts.Status) : ServerState.Of(Facts.Unknown!));
+        init;
+    }
+
     /// <summary>Whether PostgreSQL says that it accepts writes; null if that is not known.</summary>
-    public bool? AcceptsWrites => Facts.Unknown?.Id is PostgresErrors.NotRunningId or PostgresErrors.NotAcceptingId
-        ? false
-        : !Facts.Value?.Status.IsInRecovery;
+    public bool? AcceptsWrites => Postgres is { Unknown: null } known ? known.IsWritable : null;
+
+    /// <summary>Whether its own Patroni reports a running primary; null if that does not answer.</summary>
+    public bool? IsPrimaryByPatroni =>
+        Patroni.Status is { } status ? PatroniReading.Status(status).IsRunningPrimary : null;
+
+    public bool IsProvenPrimary => AcceptsWrites is true && IsPrimaryByPatroni is true;
 
     public Fact<DatabaseSoftware> Software { get; init; }
 
@@ -65,6 +77,19 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
             Listeners = await listeners.ConfigureAwait(false),
             PoolerCommits = await pooler.ConfigureAwait(false),
             Settings = await own.ConfigureAwait(false),
+        };
+    }
+
+    /// <summary>Reads the role and Patroni's cluster, without the details.</summary>
+    public static async Task<ServerReading> ReadRoleAsync(DeploymentSession deployment, INode node, Deadline deadline)
+    {
+        var patroni = ReadPatroniAsync(deployment, node, deadline);
+        var (postgres, failure) = await deadline
+            .AskAsync(node.Name, "Asking PostgreSQL", stop => ServerState.ReadAsync(deployment.Postgres, node, stop))
+            .ConfigureAwait(false);
+        return new ServerReading(node.Definition, await patroni.ConfigureAwait(false), default)
+        {
+            Postgres = postgres ?? ServerState.Of(failure!),
         };
     }
 

@@ -163,6 +163,14 @@ public sealed class PatroniClient : IDisposable
     internal Task<PatroniView> ReadViewAsync(INode node, TimeSpan timeLimit, CancellationToken cancellation) =>
         SharedReads.ReadAsync((this, node, "view"), stop => AskForViewAsync(node, timeLimit, stop), cancellation);
 
+    /// <summary>Asks one node for its own status alone, which needs no DCS. A failure is in the result.</summary>
+    internal async Task<PatroniView> ReadStatusViewAsync(INode node, CancellationToken cancellation)
+    {
+        var (status, failure) = await DrException.TryAsync(() => GetStatusDocumentAsync(node, cancellation))
+            .ConfigureAwait(false);
+        return PatroniView.Failed(node.Definition, failure) with { Status = status };
+    }
+
     private async Task<PatroniView> AskForViewAsync(INode node, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var rest = _members[node.Name];

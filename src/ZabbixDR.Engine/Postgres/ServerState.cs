@@ -49,19 +49,21 @@ internal sealed class ServerState
     public static ServerState Of(PostgresStatus status) =>
         new(status, isStopped: false, status.IsInRecovery ? "takes no writes" : "takes writes", failure: null);
 
+    /// <summary>The state of a server whose query has failed.</summary>
+    public static ServerState Of(DrException failure) => failure.Id switch
+    {
+        PostgresErrors.NotRunningId => new(null, isStopped: true, "is stopped", failure),
+        PostgresErrors.NotAcceptingId =>
+            new(null, isStopped: false, $"accepts no connection yet ({failure.Finding})", failure),
+        _ => new(null, isStopped: false, "", failure, isUnknown: true),
+    };
+
     /// <summary>Queries the server on the node.</summary>
     public static async Task<ServerState> ReadAsync(PostgresClient postgres, INode node, CancellationToken cancellation)
     {
         var (status, failure) = await DrException.TryAsync(() => postgres.GetStatusAsync(node, cancellation))
             .ConfigureAwait(false);
-        return failure switch
-        {
-            null => Of(status!),
-            { Id: PostgresErrors.NotRunningId } => new(null, isStopped: true, "is stopped", failure),
-            { Id: PostgresErrors.NotAcceptingId } =>
-                new(null, isStopped: false, $"accepts no connection yet ({failure.Finding})", failure),
-            _ => new(null, isStopped: false, "", failure, isUnknown: true),
-        };
+        return failure is null ? Of(status!) : Of(failure);
     }
 
     /// <summary>

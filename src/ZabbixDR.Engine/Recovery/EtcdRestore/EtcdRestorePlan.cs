@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
@@ -144,7 +145,7 @@ public static class EtcdRestorePlan
         {
             return writable.Count == 1
                 ? writable[0]
-                : throw PointInTimeErrors.SeveralServersWrite(writable.Select(one => one.Node.Name));
+                : throw PrimaryRules.SeveralServersWrite(writable.Select(one => one.Node.Name));
         }
 
         if (Array.Find(patronis, patroni => patroni.IsStarting) is { } starting)

@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Recovery.PointInTime.History;
@@ -133,7 +134,7 @@ internal sealed record PointInTimeFound(
         {
             [] => null,
             [var one] => one,
-            var several => throw PointInTimeErrors.SeveralServersWrite(several.Select(server => server.Node.Name)),
+            var several => throw PrimaryRules.SeveralServersWrite(several.Select(server => server.Node.Name)),
         };
 
     private static ServerToRecover FindTarget(ServerToRecover[] servers, ServerToRecover? primary, string? node)

@@ -83,15 +83,6 @@ internal static class PointInTimeErrors
         $"no server takes writes ({string.Join("; ", servers)}), so the server to recover is not known",
         $"Name the node with -Node: the last primary, if its disk is intact. {NothingChanged}");
 
-    /// <error>Split brain: more than one server accepts writes, so the recovery does not start.</error>
-    public static DrException SeveralServersWrite(IEnumerable<string> servers) => DrException.Of(
-        DrErrorKind.Precondition,
-        null,
-        "Finding the primary",
-        $"more than one server takes writes: {string.Join(", ", servers)}",
-        "This is a split brain. Fence all but the right one at once: their data diverges with every write. "
-            + $"{NothingChanged}");
-
     /// <error>Patroni is paused, and the recovery needs it to act.</error>
     public static DrException ClusterPaused() => DrException.Of(
         DrErrorKind.Precondition,

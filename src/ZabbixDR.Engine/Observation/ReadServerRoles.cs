@@ -1,0 +1,75 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Rest;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Observation;
+
+/// <summary>
+/// Reads the servers' roles before a change. A slow primary must not be taken for none, so each question has the whole
+/// time limit of its client. A dead standby must not delay a backup, so the wait ends soon after a primary is proven.
+/// </summary>
+internal static class ReadServerRoles
+{
+    // The time that the other servers have to report that they accept writes too.
+    private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(3);
+
+    public static async Task<ServerReading[]> RunAsync(
+        DeploymentSession deployment, StateParts parts, CancellationToken cancellation)
+    {
+        // A plan that stops or replaces servers needs the answer of each, however slow.
+        var needsAll = parts.HasFlag(StateParts.ServerProcesses);
+        var outcomes = await FirstAnswer.AskAsync(
+            deployment.Topology.Postgres is null ? [] : deployment.Nodes.With(NodeRole.Postgres),
+            (node, stop) => ReadAsync(deployment, node, parts, stop),
+            server => !needsAll && server.IsProvenPrimary,
+            s_grace,
+            cancellation).ConfigureAwait(false);
+        cancellation.ThrowIfCancellationRequested();
+        return [.. outcomes.Select(one => one.Value ?? Silent(one.Node.Definition, one.Failure!))];
+    }
+
+    private static ServerReading Silent(DrTopologyNode node, DrException failure) =>
+        new(node, PatroniView.Failed(node, failure), new(null, failure));
+
+    // PostgreSQL is asked even where Patroni does not answer: a server that accepts writes without it must be found.
+    private static async Task<ServerReading> ReadAsync(
+        DeploymentSession deployment, INode node, StateParts parts, CancellationToken cancellation)
+    {
+        var patroni = ReadPatroniAsync(deployment, node, parts, cancellation);
+        var postgres = await ServerState.ReadAsync(deployment.Postgres, node, cancellation).ConfigureAwait(false);
+        if (parts.HasFlag(StateParts.ServerProcesses) && postgres is { Unknown: null, IsStopped: true })
+        {
+            var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+            var data = new NodePaths(deployment.Topology, platform).PostgresDataDirectory!;
+            postgres = await ServerState.ReadAsync(deployment.Postgres, node, data, cancellation).ConfigureAwait(false);
+        }
+
+        return new ServerReading(node.Definition, await patroni.ConfigureAwait(false), default) { Postgres = postgres };
+    }
+
+    private static async Task<PatroniView> ReadPatroniAsync(
+        DeploymentSession deployment, INode node, StateParts parts, CancellationToken cancellation)
+    {
+        if (deployment.Topology.Patroni is null)
+        {
+            return PatroniView.Failed(node.Definition, null);
+        }
+
+        try
+        {
+            var reading = parts.HasFlag(StateParts.PatroniCluster)
+                ? deployment.Patroni.ReadViewAsync(node, PatroniRest.AnswerLimit, cancellation)
+                : deployment.Patroni.ReadStatusViewAsync(node, cancellation);
+            return await reading.ConfigureAwait(false);
+        }
+        catch (OperationCanceledException cause)
+        {
+            // A Patroni that hangs must not hide that its PostgreSQL accepts writes.
+            return PatroniView.Failed(node.Definition, FirstAnswer.NodeLate(node, s_grace, cause));
+        }
+    }
+}
