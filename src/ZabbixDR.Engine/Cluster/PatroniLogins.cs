@@ -23,26 +23,32 @@ internal static class PatroniLogins
         DrTopology topology, INode node, DatabaseAddress source, CancellationToken cancellation)
     {
         var own = await ReadAsync(topology, node, cancellation).ConfigureAwait(false);
-        return await Of(own, "replication", source, "dbname=replication replication=true")
-            .TryAsync(node, "IDENTIFY_SYSTEM", cancellation).ConfigureAwait(false);
+        return await TryReplicationAsync(own, node, source, cancellation).ConfigureAwait(false);
     }
+
+    /// <summary>The same, with a configuration that is already read.</summary>
+    public static Task<LoginResult> TryReplicationAsync(
+        PatroniOnNode own, INode node, DatabaseAddress source, CancellationToken cancellation) =>
+        Of(own, "replication", source, "dbname=replication replication=true")
+            .TryAsync(node, "IDENTIFY_SYSTEM", cancellation);
 
     /// <summary>The login of one user in postgresql.authentication: superuser, replication or rewind.</summary>
     public static PsqlLogin Of(PatroniOnNode own, string user, DatabaseAddress server, string connection)
     {
         // Without a password in the configuration, libpq takes it from the unit's variables or from ~/.pgpass.
-        var variables = own.Variables.Where(variable => IsOfLibpq(variable.Key)).ToDictionary(StringComparer.Ordinal);
+        var variables = PsqlLogin.OfLibpq(own.Variables);
         foreach (var key in s_options)
         {
             if (Setting(own, user, key) is { Length: > 0 } value)
             {
-                variables[$"PG{key.Replace("_", "", StringComparison.Ordinal).ToUpperInvariant()}"] = value;
+                variables[$"PG{key.Replace("_", "", StringComparison.Ordinal).ToUpperInvariant()}"] =
+                    new Secret(value.Split('\n')[0]);
             }
         }
 
         return new PsqlLogin(own.User, server.Address, server.Port, Setting(own, user, "username"), connection)
         {
-            Variables = variables.ToDictionary(one => one.Key, one => new Secret(one.Value.Split('\n')[0])),
+            Variables = variables,
         };
     }
 
@@ -59,9 +65,6 @@ internal static class PatroniLogins
     public static async Task<PatroniOnNode> ReadAsync(DrTopology topology, INode node, CancellationToken cancellation) =>
         await PatroniOnNode.ReadAsync(topology, node, cancellation).ConfigureAwait(false)
         ?? throw PatroniFileNotFound(node);
-
-    private static bool IsOfLibpq(string name) => name.StartsWith("PG", StringComparison.Ordinal)
-        && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
 
     /// <error>Patroni's configuration file does not exist on a node.</error>
     private static DrException PatroniFileNotFound(INode node) => DrException.Of(

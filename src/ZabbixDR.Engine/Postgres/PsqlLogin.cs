@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Postgres;
@@ -20,27 +21,55 @@ internal sealed record PsqlLogin(string Account, string? Host, int Port, string?
     /// <summary>libpq's variables, such as PGPASSWORD.</summary>
     public IReadOnlyDictionary<string, Secret> Variables { get; init; } = new Dictionary<string, Secret>();
 
+    /// <summary>Takes libpq's variables out of a unit's.</summary>
+    public static Dictionary<string, Secret> OfLibpq(IReadOnlyDictionary<string, string> variables) => variables
+        .Where(one => one.Key is ['P', 'G', ..] && one.Key.All(letter => char.IsAsciiLetter(letter) || letter == '_'))
+        .ToDictionary(one => one.Key, one => new Secret(one.Value.Split('\n')[0]));
+
     /// <summary>Logs in, and runs one query.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public async Task<LoginResult> TryAsync(INode node, string query, CancellationToken cancellation)
+    {
+        try
+        {
+            return await RunAsync(node, ["psql"], query, cancellation).ConfigureAwait(false);
+        }
+        catch (DrException failure) when (failure.Id == "ProgramMissing")
+        {
+            string[] standIn = ["python3", "-ISc", NodeScript.Read("libpq-login.py")];
+            return await RunAsync(node, standIn, query, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<LoginResult> RunAsync(INode node, string[] client, string query, CancellationToken cancellation)
     {
         string?[] options = [Host is null ? null : $"--host={Host}", User is null ? null : $"--username={User}"];
         string[] words =
         [
             .. Variables.ContainsKey(KeyPassword) ? new[] { "sh", "-c", WithKeyPassword, "zabbixdr" } : [],
-            "psql", "-XAtqw", .. options.OfType<string>(), $"--port={Port}",
+            .. client, "-XAtqw", .. options.OfType<string>(), $"--port={Port}",
             "-d", $"{Connection} connect_timeout={LoginResult.TimeoutSeconds}", "-c", query,
         ];
+
+        // A pooler lets a query wait for minutes while it cannot log in to its server.
         var command = new ObservingCommand(words[0], words[1..])
         {
             User = Account,
             Environment = Variables,
             AcceptedExitCodes = [0, 1, 2],
+            TimeLimit = TimeSpan.FromSeconds(20),
             Title = $"a login to PostgreSQL at {Host ?? "its socket"}",
         };
-        var answer = await node.RunAsync(command, cancellation).ConfigureAwait(false);
-        return answer.ExitCode == 0
-            ? new LoginResult(LoginOutcome.Accepted, answer.Output.Trim())
-            : LoginResult.OfError(answer.Error);
+        try
+        {
+            var answer = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+            return answer.ExitCode == 0
+                ? new LoginResult(LoginOutcome.Accepted, answer.Output.Trim())
+                : LoginResult.OfError(answer.Error);
+        }
+        catch (DrException failure) when (failure.Id == nameof(NodeErrors.CommandTimedOut))
+        {
+            return new LoginResult(LoginOutcome.Unreachable, $"no answer within {Ages.Text(command.TimeLimit)}");
+        }
     }
 }

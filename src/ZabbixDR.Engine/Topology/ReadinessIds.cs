@@ -13,6 +13,10 @@ internal static class ReadinessIds
         "stanza.status", "archiver.status", "stanza.wal", "archiver.room", "backup.exists", "backup.full-age",
         "backup.age", "recovery.window", "schedule.verify",
 
+        // What the next restart needs.
+        "service.programs", "service.configuration", "service.certificates", "cluster.logins", "patroni.connections",
+        "etcd.peers", "service.enabled",
+
         // What the next failure needs.
         "patroni.paused", "cluster.standby", "cluster.sync-standby", "zabbix.servers", "zabbix.database-path",
         "patroni.login", "node.clock", "etcd.certificates", "etcd.snapshot-age", "configuration.age",

@@ -24,10 +24,13 @@ internal sealed class ZabbixServerFile
     public string HaName => Setting("HANodeName") ?? "";
 
     /// <summary>The TCP addresses in DBHost, which may be a list. There is none for a Unix socket.</summary>
-    public IReadOnlyList<DatabaseAddress> Databases =>
+    public IReadOnlyList<DatabaseAddress> Databases => DatabasesWith(value => value);
+
+    /// <summary>The same, after a function has replaced the variables in DBHost and DBPort.</summary>
+    public IReadOnlyList<DatabaseAddress> DatabasesWith(Func<string, string> expand) =>
     [
-        .. (Setting("DBHost") ?? "localhost").Split(',', StringSplitOptions.TrimEntries)
-            .Where(host => host is [not '/', ..]).Select(Database),
+        .. expand(Setting("DBHost") ?? "localhost").Split(',', StringSplitOptions.TrimEntries)
+            .Where(host => host is [not '/', ..]).Select(host => Database(host, expand(Setting("DBPort") ?? ""))),
     ];
 
     /// <summary>The value of a parameter; null if it is not set.</summary>
@@ -104,11 +107,11 @@ internal sealed class ZabbixServerFile
             .Select(name => $"{folder}/{name}");
     }
 
-    private DatabaseAddress Database(string host)
+    private static DatabaseAddress Database(string host, string usualPort)
     {
         var colon = host.LastIndexOf(':');
         var hasPort = colon > 0 && (host[colon - 1] == ']' || host.IndexOf(':', StringComparison.Ordinal) == colon);
-        var (address, port) = hasPort ? (host[..colon], host[(colon + 1)..]) : (host, Setting("DBPort"));
+        var (address, port) = hasPort ? (host[..colon], host[(colon + 1)..]) : (host, usualPort);
         var isSet = ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var number);
         return new DatabaseAddress(address.Trim('[', ']'), isSet && number > 0 ? number : DefaultDatabasePort);
     }

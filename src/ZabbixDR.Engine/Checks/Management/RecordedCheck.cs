@@ -9,8 +9,6 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
     private const string Remedy = "On the management host, Get-DrSchedule shows whether the job Readiness runs, and "
         + "Install-DrSchedule installs or updates it. Publish-DrReadiness there writes the record now.";
 
-    private const string Certificates = "etcd.certificates";
-
     // A record from the future would stay fresh for too long.
     private static readonly TimeSpan s_skew = TimeSpan.FromMinutes(5);
 
@@ -22,11 +20,16 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         "schedule.restore-drill", "schedule.readiness",
     ];
 
+    // The profile Observe does what it can of these, and takes the rest from the record.
+    private static readonly string[] s_partlyOwn = ["etcd.certificates", "zabbix.database-path"];
+
     // These need the privileges or the credentials of the profile Operate.
     private static readonly string[] s_privileged =
     [
         "recovery.data-directory", "recovery.etcd-quorum", "recovery.failover", "repository.protection",
-        "cluster.rewind", "patroni.login", "patroni.replica-method", "etcd.certificate", Certificates,
+        "cluster.rewind", "patroni.login", "patroni.replica-method", "etcd.certificate", "cluster.logins",
+        "patroni.connections", "etcd.peers", "service.certificates", "service.programs", "service.configuration",
+        .. s_partlyOwn,
     ];
 
     /// <summary>The ids of the checks in a record.</summary>
@@ -52,7 +55,7 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         if (obstacle is null)
         {
             var recorded = Judge(record!, Id, topology, context.Now, context.Thresholds);
-            return Id == Certificates && check.NotApplicable(topology) is null
+            return s_partlyOwn.Contains(Id) && check.NotApplicable(topology) is null
                 ? Filled(await check.RunAsync(context, cancellation).ConfigureAwait(false), recorded)
                 : recorded;
         }
@@ -114,7 +117,7 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
             : results;
     }
 
-    // This machine reads the members' certificates, and has a client certificate of its own. Patroni's it cannot read.
+    // A node's own result is Skipped where it would need a file with passwords.
     private static List<DrCheck> Filled(IReadOnlyList<DrCheck> own, IReadOnlyList<DrCheck> recorded) =>
     [
         .. own.SelectMany(result => result.Status == CheckStatus.Skipped

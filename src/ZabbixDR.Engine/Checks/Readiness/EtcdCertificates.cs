@@ -1,103 +1,81 @@
-using System.Security.Cryptography;
-using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Checks.Trials;
+using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>
-/// The server certificates of etcd, and the client certificates of Patroni and of this machine, do not expire soon.
-/// Without them, Patroni loses etcd.
+/// The certificates of etcd and of its clients do not expire soon. Without them, Patroni loses etcd. etcd reads its
+/// certificate files at each handshake, so a peer is served what the file has.
 /// </summary>
-internal sealed class EtcdCertificates : ICheck
+internal sealed class EtcdCertificates : CertificateCheck
 {
-    private const string NoTls = "etcd is used without TLS";
+    public override string Id => "etcd.certificates";
 
-    public string Id => "etcd.certificates";
+    public override string Title => "No certificate for etcd expires soon";
 
-    public string Title => "No certificate for etcd expires soon";
+    public override string Tries => "Reads the certificate that each member serves, and the certificate, key and CA "
+        + "files of each member, of each Patroni for etcd, and of this machine.";
 
-    public string? NotApplicable(DrTopology topology) =>
-        Sections.MissingEtcd(topology) ?? (topology.Etcd is { CaFile: null, Via: AccessRoute.Direct } ? NoTls : null);
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    protected override async Task<NodeFact<CertificateReading[]>[]> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
     {
-        var topology = context.Deployment.Topology;
-        var endpoints = await context.EtcdAsync(cancellation).ConfigureAwait(false);
-        var ofMembers = endpoints.Where(endpoint => endpoint.CertificateExpiresAt is not null).Select(endpoint =>
-            Judge(endpoint.Name, "its server certificate", endpoint.CertificateExpiresAt!.Value, context));
-        var servers = topology.Patroni is null ? [] : context.Servers;
-        var ofPatroni = await Task.WhenAll(servers.Select(server => OfPatroniAsync(server, context, cancellation)))
+        var (deployment, etcd) = (context.Deployment, state.Topology.Etcd!);
+        var files = await NodeTrials.AllAsync(
+            NodeTrials.OnEachAsync(
+                state,
+                deployment.Nodes.With(NodeRole.Etcd),
+                "etcd's certificates",
+                node => OfMemberAsync(state, node, cancellation)),
+            NodeTrials.OnEachAsync(
+                state,
+                NodeTrials.Patronis(deployment),
+                "Patroni's certificates for etcd",
+                node => OfPatroniAsync(state, node, cancellation))).ConfigureAwait(false);
+
+        // What a member serves is known even where its files are not.
+        var servedOnly = files.Where(one => one.Fact.Value is null).DistinctBy(one => one.Node)
+            .Select(one => one with { Fact = new([.. Served(state, one.Node!)]) });
+        var own = OfThisMachine(new("client certificate", etcd.CertFile), CertificateFile.Authority(etcd.CaFile));
+        return [.. servedOnly, .. files, own];
+    }
+
+    private static IEnumerable<CertificateReading> Served(DeploymentState state, string node) =>
+        from member in state.Readings.Etcd
+        where member.Name == node && member.Endpoint.CertificateExpiresAt is not null
+        let life = new CertificateLife("", "", DateTimeOffset.MinValue, member.Endpoint.CertificateExpiresAt!.Value)
+        select new CertificateReading("the server certificate that etcd serves", [life]);
+
+    private static async Task<CertificateReading[]> OfMemberAsync(
+        DeploymentState state, INode node, CancellationToken cancellation)
+    {
+        var own = await ServiceFiles.EtcdAsync(state.Topology, node, cancellation).ConfigureAwait(false);
+        CertificateFile[] files =
+        [
+            Pair("server", ""), Pair("client", "client-"), Pair("peer", "peer-"), Pair("peer client", "peer-client-"),
+            CertificateFile.Authority(own.PathOf("trusted-ca-file")),
+            CertificateFile.Authority(own.PathOf("peer-trusted-ca-file")),
+        ];
+        var read = await CertificateReading.ReadAsync(node, "etcd", own.Unit.User, files, cancellation)
             .ConfigureAwait(false);
-        IEnumerable<DrCheck> own = topology.Etcd!.CertFile is { } file ? [OfThisMachine(file, context)] : [];
-        var none = endpoints.Any(endpoint => endpoint.Version is not null)
-            ? Verdict.Skipped(null, NoTls)
-            : Verdict.Unknown(null, "no member answers", "See Test-EtcdEndpoint.");
-        return [.. ofMembers.Concat(ofPatroni.OfType<DrCheck>()).Concat(own).DefaultIfEmpty(none)];
+        return [.. Served(state, node.Name), .. read];
+
+        CertificateFile Pair(string purpose, string prefix) =>
+            new($"{purpose} certificate", own.PathOf($"{prefix}cert-file"), own.PathOf($"{prefix}key-file"));
     }
 
-    // Null if Patroni uses no client certificate.
-    private static async Task<DrCheck?> OfPatroniAsync(
-        INode server, CheckContext context, CancellationToken cancellation)
+    private static async Task<CertificateReading[]> OfPatroniAsync(
+        DeploymentState state, INode node, CancellationToken cancellation)
     {
-        const string Remedy = "Correct etcd3.cert in Patroni's configuration.";
-        string? file = null;
-        try
-        {
-            var topology = context.Deployment.Topology;
-            var patroni = await PatroniOnNode.ReadAsync(topology, server, cancellation).ConfigureAwait(false);
-            file = patroni?.File.EtcdCertFile;
-            if (file is null)
-            {
-                return null;
-            }
-
-            var text = await NodeFiles.ReadTextAsync(server, file, cancellation).ConfigureAwait(false);
-            var subject = $"Patroni's client certificate {file}";
-            return text is null
-                ? Verdict.Fail(server.Name, "exists", "missing", $"{subject} does not exist", Remedy)
-                : Judge(server.Name, subject, PemFiles.ExpiryIn(text), context);
-        }
-        catch (DrException failure) when (failure.Kind is DrErrorKind.Permission or DrErrorKind.Authentication)
-        {
-            // The file contains passwords. A login user with the profile observe cannot read it.
-            return Verdict.Skipped(server.Name, "the login user cannot read Patroni's configuration");
-        }
-        catch (DrException failure)
-        {
-            return Verdict.Unknown(failure);
-        }
-        catch (CryptographicException error)
-        {
-            return Verdict.Unknown(server.Name, $"{file} cannot be read: {error.Message}", Remedy);
-        }
-    }
-
-    private static DrCheck OfThisMachine(string file, CheckContext context)
-    {
-        try
-        {
-            return Judge(null, $"the client certificate {file}", PemFiles.ExpiryOf(file), context);
-        }
-        catch (Exception error) when (FileErrors.Knows(error) || error is CryptographicException)
-        {
-            const string Remedy = "Correct etcd.certFile in the topology file, or the permissions of the file.";
-            return Verdict.Unknown(null, $"{file} cannot be read: {error.Message}", Remedy);
-        }
-    }
-
-    private static DrCheck Judge(string? node, string subject, DateTimeOffset end, CheckContext context)
-    {
-        var (expected, actual) = ($"valid for {Ages.Text(context.Thresholds.CertificateValidity)}", $"until {end:u}");
-        var left = end - context.Now;
-        if (left >= context.Thresholds.CertificateValidity)
-        {
-            return Verdict.Pass(node, expected, actual);
-        }
-
-        const string Remedy = "Issue a new certificate. Then restart the services that use it, one node at a time.";
-        var finding = left > TimeSpan.Zero ? $"{subject} expires in {Ages.Text(left)}" : $"{subject} has expired";
-        return Verdict.Fail(node, expected, actual, finding, Remedy);
+        var own = await PatroniLogins.ReadAsync(state.Topology, node, cancellation).ConfigureAwait(false);
+        CertificateFile[] files =
+        [
+            new("client certificate", own.File.EtcdCertFile, own.File.EtcdKeyFile),
+            CertificateFile.Authority(own.File.EtcdCaFile),
+        ];
+        return await CertificateReading.ReadAsync(node, "Patroni", own.User, files, cancellation).ConfigureAwait(false);
     }
 }

@@ -1,68 +1,65 @@
+using ZabbixDR.Engine.Checks.Trials;
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Topology;
-using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
+/// <summary>What one node found on Zabbix's way to the database.</summary>
+/// <param name="Configured">The addresses in DBHost.</param>
+/// <param name="Probes">The addresses that were asked without a login, with the reason if no database answered.</param>
+internal sealed record DatabasePath(
+    IReadOnlyList<DatabaseAddress> Configured, IReadOnlyList<(DatabaseAddress At, string? Silence)> Probes)
+{
+    public ZabbixLogins? Logins { get; init; }
+
+    /// <summary>Why the login was not tried, although the configuration could be read.</summary>
+    public string? LoginObstacle { get; init; }
+
+    /// <summary>Whether the login user may not read the configuration, which has the password.</summary>
+    public bool IsForbidden { get; init; }
+}
+
 /// <summary>
-/// Zabbix's own way to the database works now, and would work after a failover: each address that it uses leads to a
-/// database, and a pooler listens on every server that can become the primary.
+/// Zabbix can log in to the database now, and could after a failover. Its open connections outlive a changed password,
+/// and pg_hba.conf and the pooler differ from server to server.
 /// </summary>
-internal sealed class ZabbixDatabasePath : ICheck
+internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
 {
     private const string Expected = "a database answers";
 
-    public string Id => "zabbix.database-path";
+    public override string Id => "zabbix.database-path";
 
-    public string Title => "Zabbix reaches the database, whichever server is the primary";
+    public override string Title => "Zabbix reaches the database, whichever server is the primary";
 
-    public string? NotApplicable(DrTopology topology) => new ZabbixServers().NotApplicable(topology);
+    public override string Tries => "From each Zabbix server, with its DBUser, DBPassword, DBName and DBTLS settings: "
+        + "a login and a query at DBHost, and at PostgreSQL and the pooler on each server. The pooler's own login to "
+        + "its server. A request to each site's database address.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override string? NotApplicable(DrTopology topology) => new ZabbixServers().NotApplicable(topology);
+
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, NodeFact<DatabasePath>[] facts, CheckThresholds limits)
     {
-        var topology = context.Deployment.Topology;
-        var clients = context.Deployment.Nodes.With(NodeRole.ZabbixServer);
-        var askers = clients.Concat(topology.Sites
-            .Where(site => site.Database is not null && clients.All(client => client.Definition.Site != site.Name))
-            .SelectMany(site => context.Servers.Where(server => server.Definition.Site == site.Name).Take(1)));
-        var (results, used) = (new List<DrCheck>(), new HashSet<int>());
-        var outcomes = askers.ForEachAsync(
-            (node, stop) => FromAsync(context, node, stop), NodeFanOut.DefaultThrottleLimit, cancellation);
-        await foreach (var outcome in outcomes.ConfigureAwait(false))
-        {
-            results.AddRange(outcome.Value.Results ?? [Verdict.Unknown(outcome.Failure!, Expected)]);
-            used.UnionWith(outcome.Value.Ports ?? []);
-        }
-
-        var servers = new Dictionary<string, IReadOnlyList<(int, bool)>>(StringComparer.Ordinal);
-        var listeners = context.Servers.ForEachAsync(
-            DatabaseProbe.ListenersAsync, NodeFanOut.DefaultThrottleLimit, cancellation);
-        await foreach (var outcome in listeners.ConfigureAwait(false))
-        {
-            if (outcome.Value is { } ports)
-            {
-                servers[outcome.Node.Name] = ports;
-            }
-            else
-            {
-                results.Add(Verdict.Unknown(outcome.Failure!, Expected));
-            }
-        }
-
-        return [.. results, .. JudgePoolers(topology.Postgres!.Port, topology.Pooler, used, servers)];
+        var used = facts.Select(one => one.Fact.Value).OfType<DatabasePath>()
+            .SelectMany(path => path.Configured.Concat(path.Probes.Select(probe => probe.At))).Select(at => at.Port);
+        var listeners = state.Servers.Where(server => server.Listeners.Value is not null)
+            .ToDictionary(server => server.Name, server => server.Listeners.Value!);
+        return
+        [
+            .. facts.SelectMany(one => one.Evaluate(path => EvaluatePath(state, one.Node!, path))),
+            .. state.Servers.Select(server => server.Listeners.Unknown).OfType<DrException>()
+                .Select(failure => Verdict.Unknown(failure, Expected)),
+            .. EvaluatePoolers(state.Topology.Postgres!.Port, state.Topology.Pooler, [.. used], listeners),
+        ];
     }
 
     /// <summary>
     /// Compares the servers' ports. A port of Zabbix that no server has is the load balancer's own: it may lead to
     /// PostgreSQL or to the pooler.
     /// </summary>
-    /// <param name="postgres">PostgreSQL's port.</param>
-    /// <param name="pooler">The pooler in the topology.</param>
-    /// <param name="used">The ports that Zabbix connects to.</param>
-    /// <param name="servers">The ports of each PostgreSQL node.</param>
-    internal static IEnumerable<DrCheck> JudgePoolers(
+    internal static IEnumerable<DrCheck> EvaluatePoolers(
         int postgres,
         PoolerSettings? pooler,
         IReadOnlyCollection<int> used,
@@ -72,9 +69,9 @@ internal sealed class ZabbixDatabasePath : ICheck
         var usual = pooler ?? new PoolerSettings();
         var ports = used.Union([usual.Port])
             .Where(port => port != postgres && (port == pooler?.Port || open.Exists(one => one.Port == port)));
-        return ports.SelectMany(port => servers.Select(server => Judge(server.Key, server.Value, port)));
+        return ports.SelectMany(port => servers.Select(server => EvaluatePort(server.Key, server.Value, port)));
 
-        DrCheck Judge(string node, IReadOnlyList<(int, bool)> own, int port)
+        DrCheck EvaluatePort(string node, IReadOnlyList<(int, bool)> own, int port)
         {
             var expected = $"listens on port {port}";
             if (own.Contains((port, open.Contains((port, true)))))
@@ -94,80 +91,104 @@ internal sealed class ZabbixDatabasePath : ICheck
         }
     }
 
-    private static async Task<(List<DrCheck>? Results, IEnumerable<int>? Ports)> FromAsync(
-        CheckContext context, INode node, CancellationToken cancellation)
+    protected override Task<NodeFact<DatabasePath>[]> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
     {
-        var topology = context.Deployment.Topology;
-        var own = await ConfiguredAsync(topology, node, cancellation).ConfigureAwait(false);
-        var ofSite = topology.Sites.First(site => site.Name == node.Definition.Site).Database;
-        var addresses = own.Union(ofSite is null ? [] : [ofSite]).ToList();
-        var results = (await Task.WhenAll(addresses.Select(at => ProbeAsync(context, node, at, cancellation)))
-            .ConfigureAwait(false)).ToList();
-        if (results.Count == 0)
+        var nodes = context.Deployment.Nodes;
+        var clients = nodes.With(NodeRole.ZabbixServer);
+        var standIns = state.Topology.Sites
+            .Where(site => site.Database is not null && clients.All(client => client.Definition.Site != site.Name))
+            .SelectMany(site => nodes.With(NodeRole.Postgres).Where(one => one.Definition.Site == site.Name).Take(1));
+        return NodeTrials.OnEachAsync(
+            state,
+            clients.Concat(standIns),
+            "Zabbix's way to the database",
+            node => FromAsync(context.Deployment, state, node, cancellation));
+    }
+
+    private static IEnumerable<DrCheck> EvaluatePath(DeploymentState state, string node, DatabasePath path)
+    {
+        foreach (var (at, silence) in path.Probes)
         {
-            results.Add(Verdict.Skipped(
-                node.Name, "no TCP address can be read from DBHost, and the topology file has none for this site"));
+            yield return silence is null ? Verdict.Pass(node, Expected, $"{at} answers") : Verdict.Fail(
+                node,
+                Expected,
+                $"{at} does not answer",
+                $"{at} reaches no database: {silence}",
+                "Check the server or load balancer at this address, its health check of /primary, and the pooler.");
         }
 
-        if (own is [var only] && context.Servers.Count > 1
-            && context.Servers.FirstOrDefault(one => one.Definition.Address == only.Address) is { } server
-            && only.Port == topology.Postgres!.Port)
+        foreach (var result in path.Logins?.Evaluate(node) ?? [])
         {
-            results.Add(Verdict.Warn(
-                node.Name,
+            yield return result;
+        }
+
+        if (path.IsForbidden)
+        {
+            yield return Verdict.Skipped(node, "the login user cannot read Zabbix's database login");
+        }
+
+        if (path.LoginObstacle is { } obstacle)
+        {
+            const string Remedy = "Try the login by hand after each change of a password or of pg_hba.conf.";
+            var finding = $"Zabbix's database login was not tried: {obstacle}";
+            yield return Verdict.Warn(node, "the login is accepted", "not tried", finding, Remedy);
+        }
+
+        if (path.Configured is [var only] && state.Servers.Count > 1 && only.Port == state.Topology.Postgres!.Port
+            && state.Servers.FirstOrDefault(one => one.Node.Address == only.Address) is { } server)
+        {
+            yield return Verdict.Warn(
+                node,
                 "an address that follows the primary",
                 $"{only}",
                 $"DBHost names only {server.Name}: this Zabbix server cannot write while another node is the primary",
-                "Set DBHost to a virtual address that routes to the primary."));
+                "Set DBHost to a virtual address that routes to the primary.");
         }
-
-        return (results, addresses.Select(address => address.Port));
     }
 
-    private static async Task<IReadOnlyList<DatabaseAddress>> ConfiguredAsync(
-        DrTopology topology, INode node, CancellationToken cancellation)
+    private static async Task<DatabasePath> FromAsync(
+        DeploymentSession deployment, DeploymentState state, INode node, CancellationToken cancellation)
     {
-        if (!node.Definition.Roles.Contains(NodeRole.ZabbixServer))
+        var path = new DatabasePath([], []);
+        if (node.Definition.Roles.Contains(NodeRole.ZabbixServer))
         {
-            return [];
+            path = await LogInAsync(deployment, state, node, cancellation).ConfigureAwait(false);
         }
 
-        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
+        // A login says more than a probe.
+        var ofSite = state.Topology.Sites.First(site => site.Name == node.Definition.Site).Database;
+        var addresses = path.Configured.Union(ofSite is null ? [] : [ofSite])
+            .Except(path.Logins is null ? [] : path.Configured);
+        var probes = addresses.Select(
+            async at => (at, await DatabaseProbe.WhySilentAsync(node, at, cancellation).ConfigureAwait(false)));
+        return path with { Probes = await Task.WhenAll(probes).ConfigureAwait(false) };
+    }
+
+    private static async Task<DatabasePath> LogInAsync(
+        DeploymentSession deployment, DeploymentState state, INode node, CancellationToken cancellation)
+    {
+        var path = new DatabasePath([], []);
         try
         {
-            var file = await ZabbixServerFile.ReadAsync(node, paths.ZabbixServerConfigFile, cancellation)
+            var zabbix = await ServiceFiles.ZabbixAsync(state.Topology, node, cancellation)
                 .ConfigureAwait(false);
-            return file?.Databases ?? [];
-        }
-        catch (DrException failure) when (failure.Kind == DrErrorKind.Permission)
-        {
-            // The file has the database's password, so a user who only observes may not read it.
-            return [];
-        }
-    }
+            path = path with { Configured = zabbix.Databases };
+            if (zabbix.UsesVault)
+            {
+                return path with { LoginObstacle = "its password is in a vault (VaultDBPath)" };
+            }
 
-    private static async Task<DrCheck> ProbeAsync(
-        CheckContext context, INode node, DatabaseAddress at, CancellationToken cancellation)
-    {
-        string? reason;
-        try
+            var logins = await ZabbixLogins.TryAsync(deployment, state, node, zabbix, cancellation).ConfigureAwait(false);
+            return path with { Logins = logins };
+        }
+        catch (DrException failure) when (ServiceFiles.IsForbidden(state.Topology, failure))
         {
-            reason = await DatabaseProbe.WhySilentAsync(node, at, cancellation).ConfigureAwait(false);
+            return path with { IsForbidden = true };
         }
         catch (DrException failure) when (failure.Id == "ProgramMissing")
         {
-            // The relay needs python3, which only Patroni's nodes are sure to have.
-            var other = context.Servers.MinBy(server => server.Definition.Site != node.Definition.Site) ?? node;
-            return await DatabaseProbe.WhySilentAsync(other, at, cancellation).ConfigureAwait(false) is null
-                ? Verdict.Pass(node.Name, Expected, $"{at} answers {other.Name}")
-                : Verdict.Unknown(failure, Expected);
+            return path with { LoginObstacle = "the host has neither psql nor python3 with libpq" };
         }
-
-        return reason is null ? Verdict.Pass(node.Name, Expected, $"{at} answers") : Verdict.Fail(
-            node.Name,
-            Expected,
-            $"{at} does not answer",
-            $"{at} reaches no database: {reason}",
-            "Check the server or load balancer at this address, its health check of /primary, and the pooler.");
     }
 }

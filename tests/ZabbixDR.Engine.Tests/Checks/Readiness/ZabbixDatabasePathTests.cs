@@ -23,7 +23,7 @@ public sealed class ZabbixDatabasePathTests
             ["b"] = [(5432, true), (onStandby, true), (onPrimary, false)],
         };
 
-        var checks = ZabbixDatabasePath.JudgePoolers(5432, null, [used], servers);
+        var checks = ZabbixDatabasePath.EvaluatePoolers(5432, null, [used], servers);
 
         Assert.Equal(expected, string.Join(' ', checks.Select(check => check.Status)));
     }

@@ -1,0 +1,58 @@
+using ZabbixDR.Engine.Checks.Trials;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
+
+namespace ZabbixDR.Engine.Checks.Readiness;
+
+/// <summary>Each service would start with the files that it has now. A running process does not read them again.</summary>
+internal sealed class ServiceConfiguration : Check<NodeFact<NextStart>[]>
+{
+    private const string Expected = "valid";
+
+    public override string Id => "service.configuration";
+
+    public override string Title => "The configuration of each service's next start is valid";
+
+    public override string Tries => "Asks PostgreSQL (pg_file_settings, pg_hba_file_rules), pgBackRest and "
+        + "zabbix_server -T to read their files. Parses the files of Patroni, etcd and PgBouncer, and checks their main "
+        + "settings.";
+
+    public override string? NotApplicable(DrTopology topology) => Sections.OnlyObserves(topology);
+
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, NodeFact<NextStart>[] facts, CheckThresholds limits) => facts
+        .SelectMany(one => one.Evaluate(start => [EvaluateService(one.Node, one.Service, start)]))
+        .DefaultIfEmpty(Verdict.Skipped(null, "the topology file has no service"));
+
+    protected override Task<NodeFact<NextStart>[]> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
+    {
+        var (deployment, nodes) = (context.Deployment, context.Deployment.Nodes);
+        return NodeTrials.AllAsync(
+            On(NodeTrials.Patronis(deployment), "Patroni", NextStart.OfPatroniAsync),
+            On(nodes.With(NodeRole.Postgres), "PostgreSQL", NextStart.OfPostgresAsync),
+            On(nodes.With(NodeRole.Etcd), "etcd", NextStart.OfEtcdAsync),
+            On(NodeTrials.Poolers(deployment), "PgBouncer", NextStart.OfPoolerAsync),
+            On(NodeTrials.PgBackRests(deployment), "pgBackRest", NextStart.OfPgBackRestAsync),
+            On(nodes.With(NodeRole.ZabbixServer), "the Zabbix server", NextStart.OfZabbixAsync));
+
+        Task<NodeFact<NextStart>[]> On(
+            IEnumerable<INode> hosts,
+            string service,
+            Func<DeploymentSession, INode, CancellationToken, Task<NextStart>> validate) => NodeTrials.OnEachAsync(
+            state, hosts, $"{service}'s configuration", node => NextStart.CatchAsync(validate(deployment, node, cancellation)));
+    }
+
+    private static DrCheck EvaluateService(string? node, string subject, NextStart start) => start switch
+    {
+        { Faults.Count: > 0 } => Verdict.Fail(
+            node,
+            Expected,
+            "invalid",
+            $"{subject} is invalid: {string.Join("; ", start.Faults)}",
+            $"Correct it before the service restarts. Compare-DrConfiguration shows what changed on {node}."),
+        { Unvalidated: { } why } => Verdict.Skipped(node, $"{subject} cannot be validated: {why}"),
+        _ => Verdict.Pass(node, Expected, $"{subject} is valid"),
+    };
+}

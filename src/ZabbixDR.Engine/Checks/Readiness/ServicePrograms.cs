@@ -1,0 +1,165 @@
+using ZabbixDR.Engine.Checks.Trials;
+using ZabbixDR.Engine.Observation;
+
+namespace ZabbixDR.Engine.Checks.Readiness;
+
+/// <summary>
+/// The programs of the next start exist, and suit the data and each other. A running process outlives the removal or
+/// the upgrade of its package.
+/// </summary>
+internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
+{
+    // The first release of pgBackRest that reads each version of PostgreSQL, by its release notes.
+    private static readonly Dictionary<int, Version> s_firstPgBackRest = new()
+    {
+        [13] = new(2, 30, 0),
+        [14] = new(2, 34, 0),
+        [15] = new(2, 39, 0),
+        [16] = new(2, 46, 0),
+        [17] = new(2, 53, 1),
+        [18] = new(2, 55, 0),
+        [19] = new(2, 59, 0),
+    };
+
+    public override string Id => "service.programs";
+
+    public override string Title => "The programs of each service's next start exist, and their versions fit";
+
+    public override string Tries => "Starts Patroni, PostgreSQL's programs, etcd, PgBouncer, pgBackRest and the Zabbix "
+        + "server for their versions, as each service's account. Compares PostgreSQL with its data directory, etcd "
+        + "with the running members, pgBackRest with PostgreSQL, Zabbix with its database, and the nodes with each other.";
+
+    public override string? NotApplicable(DrTopology topology) => Sections.OnlyObserves(topology);
+
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, NodeFact<InstalledService>[] facts, CheckThresholds limits) => facts
+        .SelectMany(one => one.Evaluate(service => [EvaluateService(state, facts, one, service)]))
+        .DefaultIfEmpty(Verdict.Skipped(null, "the topology file has no service"));
+
+    protected override Task<NodeFact<InstalledService>[]> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation) =>
+        InstalledService.ReadAllAsync(context.Deployment, state, cancellation);
+
+    private static DrCheck EvaluateService(
+        DeploymentState state, NodeFact<InstalledService>[] all, NodeFact<InstalledService> one, InstalledService service)
+    {
+        var (node, name) = (one.Node, one.Service);
+        if (service.Programs.FirstOrDefault(program => program.ExitCode != 0) is { } broken)
+        {
+            var finding = $"{name} cannot start again: its program {broken.Path} is missing or broken ({broken.Text})";
+            return Verdict.Fail(node, "the program starts", "it does not", finding, $"Install {name} on {node} again.");
+        }
+
+        if (service.Programs is not [var main, ..])
+        {
+            return Verdict.Skipped(node, $"the unit starts {name} through another program, so its version is not known");
+        }
+
+        if (main.Version is not { } version)
+        {
+            return Verdict.Unknown(node, $"{name}'s program {main.Path} prints no version", $"Check {main.Path}.");
+        }
+
+        var fault = name switch
+        {
+            InstalledService.Postgres => AgainstDataDirectory(node, service),
+            InstalledService.Etcd => AgainstRunningEtcd(state, node, version),
+            InstalledService.Zabbix => AgainstSchema(node, version, service.DataVersion),
+            InstalledService.PgBackRest =>
+                AgainstPostgres(state, node, version) ?? AgainstOthers(state, all, one, version),
+            _ => AgainstOthers(state, all, one, version),
+        };
+        return fault ?? Verdict.Pass(node, "a version that fits", main.Text);
+    }
+
+    private static DrCheck? AgainstDataDirectory(string? node, InstalledService service)
+    {
+        var data = service.DataVersion.Value?.Major;
+        return data is null || service.Programs.FirstOrDefault(one => one.Version?.Major != data) is not { } other
+            ? null
+            : Verdict.Fail(
+                node,
+                $"version {data}",
+                other.Text,
+                $"PostgreSQL's program {other.Path} has version {other.Version?.Major}, and the data directory has {data}",
+                $"Install PostgreSQL {data} on {node}, or correct postgresql.bin_dir in Patroni's configuration.");
+    }
+
+    // The cluster has the minor version of its oldest member. etcd refuses to go below it, or to skip one.
+    private static DrCheck? AgainstRunningEtcd(DeploymentState state, string? node, Version version)
+    {
+        var running = state.Etcd.Authoritative.Min(member => ProgramReading.Parse(member.Endpoint.Version));
+        if (running is null)
+        {
+            const string Unknown = "etcd's version cannot be compared with the cluster's: no member answers";
+            return Verdict.Unknown(node, Unknown, "See Test-EtcdEndpoint.");
+        }
+
+        var cluster = running.ToString(2);
+        var finding = $"etcd's next start has version {version}, and the running cluster has {cluster}";
+        return (version.Major == running.Major ? version.Minor - running.Minor : -1) switch
+        {
+            0 => null,
+            1 => Verdict.Warn(node, cluster, $"{version}", finding, "Finish the upgrade, one member at a time."),
+            _ => Verdict.Fail(node, cluster, $"{version}", finding, $"Install etcd {cluster} on {node}."),
+        };
+    }
+
+    private static DrCheck? AgainstSchema(string? node, Version version, Fact<Version> schema)
+    {
+        if (schema.Value is not { } database)
+        {
+            var why = schema.Unknown?.Finding ?? "no server has Zabbix's tables";
+            var finding = $"the Zabbix server's version cannot be compared with the database's: {why}";
+            return Verdict.Unknown(node, finding, "See Get-DrScenario.");
+        }
+
+        return version.ToString(2) == database.ToString(2) ? null : Verdict.Fail(
+            node,
+            database.ToString(2),
+            $"{version}",
+            $"the Zabbix server's next start has version {version}, and the database has {database.ToString(2)}",
+            $"Install Zabbix {database.ToString(2)} on {node}, or upgrade all Zabbix servers and the database together.");
+    }
+
+    private static DrCheck? AgainstPostgres(DeploymentState state, string? node, Version version)
+    {
+        var postgres = state.Members.Max(member => member.ServerVersion / 10_000) ?? state.Topology.Postgres?.Version;
+        return s_firstPgBackRest.GetValueOrDefault(postgres ?? 0) is { } first && version < first
+            ? Verdict.Fail(
+                node,
+                $"{Short(first)} or later",
+                Short(version),
+                $"pgBackRest version {Short(version)} does not know PostgreSQL {postgres}, so it cannot archive, back up "
+                + "or restore",
+                $"Upgrade pgBackRest on {node} to {Short(first)} or later, the same version on all nodes.")
+            : null;
+    }
+
+    // pgBackRest talks only to its own version on another host. The other programs merely ought to agree.
+    private static DrCheck? AgainstOthers(
+        DeploymentState state, NodeFact<InstalledService>[] all, NodeFact<InstalledService> one, Version version)
+    {
+        var (name, isExact) = (one.Service, one.Service == InstalledService.PgBackRest);
+        var hosts = state.Topology.PgBackRest?.Repositories.Select(repository => repository.Host).ToList() ?? [];
+        var others =
+            from other in all
+            where other.Service == name && other.Fact.Value is { Programs: [{ ExitCode: 0, Version: not null }, ..] }
+            let theirs = other.Fact.Value!.Programs[0].Version!
+            where isExact ? theirs != version : theirs.ToString(2) != version.ToString(2)
+            let mustAgree = isExact && (hosts.Contains(other.Node) || hosts.Contains(one.Node))
+            orderby mustAgree descending
+            select Verdict.Fail(
+                one.Node,
+                "the same version on all nodes",
+                Short(version),
+                $"{name} has version {Short(version)} on {one.Node}, and {Short(theirs)} on {other.Node}",
+                $"Install the same version of {name} on both.") with
+            {
+                Status = mustAgree ? CheckStatus.Fail : CheckStatus.Warn,
+            };
+        return others.FirstOrDefault();
+    }
+
+    private static string Short(Version version) => version.ToString(version.Build > 0 ? 3 : 2);
+}

@@ -1,0 +1,71 @@
+using ZabbixDR.Engine.Checks.Trials;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Checks.Readiness;
+
+/// <summary>A unit with systemd's LoadState and UnitFileState.</summary>
+internal sealed record UnitEnablement(string Unit, string LoadState, string FileState);
+
+/// <summary>Each service comes back after a reboot.</summary>
+internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
+{
+    private const string Expected = "enabled";
+
+    public override string Id => "service.enabled";
+
+    public override string Title => "Each service starts after a reboot";
+
+    public override string Tries => "Asks systemd on each node whether the units of Patroni, etcd, PgBouncer and the "
+        + "Zabbix server can be loaded, and are enabled.";
+
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, NodeFact<UnitEnablement[]>[] facts, CheckThresholds limits) => facts
+        .SelectMany(one => one.Evaluate(units => units.Select(unit => EvaluateUnit(one.Node, unit))))
+        .DefaultIfEmpty(Verdict.Skipped(null, "the topology file has no service"));
+
+    protected override Task<NodeFact<UnitEnablement[]>[]> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
+    {
+        var topology = state.Topology;
+        var paths = new NodePaths(topology, PlatformLayout.Debian);
+        var nodes = context.Deployment.Nodes.All.Where(node => UnitsOf(node).Length > 0);
+        return NodeTrials.OnEachAsync<UnitEnablement[]>(state, nodes, "the units", async node =>
+        {
+            var units = UnitsOf(node);
+            var command = new ObservingCommand("systemctl", ["show", "--property=LoadState,UnitFileState", "--", .. units]);
+            var answer = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+            return [.. units.Zip(answer.Output.Split("\n\n"), (unit, text) =>
+                new UnitEnablement(unit, Property(text, "LoadState"), Property(text, "UnitFileState")))];
+        });
+
+        // The units have the same names on each platform.
+        string[] UnitsOf(INode node) =>
+        [
+            .. node.Definition.Roles.SelectMany(role => role == NodeRole.Postgres
+                ? new[] { topology.Patroni is null ? null : paths.PatroniUnit, topology.Pooler?.Unit }
+                : [paths.UnitOf(role)]).OfType<string>(),
+        ];
+    }
+
+    private static string Property(string text, string name) => text.Split('\n').Select(line => line.Split('=', 2))
+        .FirstOrDefault(parts => parts[0] == name)?[^1] ?? "";
+
+    private static DrCheck EvaluateUnit(string? node, UnitEnablement unit) => unit switch
+    {
+        { LoadState: not "loaded" } => Verdict.Fail(
+            node,
+            Expected,
+            unit.LoadState,
+            $"{unit.Unit} cannot be started: systemd says {unit.LoadState}",
+            $"Restore or unmask the unit. On {node}, systemctl status {unit.Unit} shows the cause."),
+        { FileState: "disabled" or "enabled-runtime" } => Verdict.Warn(
+            node,
+            Expected,
+            unit.FileState,
+            $"{unit.Unit} is {unit.FileState}, so it does not start after a reboot",
+            $"On {node}, run: systemctl enable {unit.Unit}"),
+        _ => Verdict.Pass(node, Expected, $"{unit.Unit} is {unit.FileState}"),
+    };
+}

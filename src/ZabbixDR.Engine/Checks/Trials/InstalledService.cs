@@ -1,0 +1,115 @@
+using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Checks.Trials;
+
+/// <summary>The programs that a service of a node starts next.</summary>
+/// <param name="Programs">The main one comes first. There is none if a script or a container starts it.</param>
+internal sealed record InstalledService(IReadOnlyList<ProgramReading> Programs)
+{
+    public const string Patroni = "Patroni";
+    public const string Postgres = "PostgreSQL";
+    public const string Etcd = "etcd";
+    public const string Pooler = "PgBouncer";
+    public const string PgBackRest = "pgBackRest";
+    public const string Zabbix = "Zabbix server";
+
+    private static readonly string[] s_ofPostgres =
+        ["postgres", "pg_ctl", "pg_controldata", "pg_isready", "pg_basebackup", "pg_rewind"];
+
+    /// <summary>The version of the data that it will open: PG_VERSION, or that of Zabbix's schema.</summary>
+    public Fact<Version> DataVersion { get; init; }
+
+    /// <summary>Reads all services of all nodes.</summary>
+    public static Task<NodeFact<InstalledService>[]> ReadAllAsync(
+        DeploymentSession deployment, DeploymentState state, CancellationToken stop)
+    {
+        var (topology, nodes) = (state.Topology, deployment.Nodes);
+        var schema = new Lazy<Task<Fact<Version>>>(() => ReadSchemaAsync(deployment, state, stop));
+        return NodeTrials.AllAsync(
+            NodeTrials.OnEachAsync(
+                state, NodeTrials.Patronis(deployment), Patroni, node => OfRole(node, NodeRole.Postgres, "patroni")),
+            NodeTrials.OnEachAsync(
+                state, NodeTrials.Patronis(deployment), Postgres, node => OfPostgresAsync(topology, node, stop)),
+            NodeTrials.OnEachAsync(state, nodes.With(NodeRole.Etcd), Etcd, node => OfRole(node, NodeRole.Etcd, "etcd")),
+            NodeTrials.OnEachAsync(
+                state,
+                NodeTrials.Poolers(deployment),
+                Pooler,
+                node => OfUnitAsync(node, topology.Pooler!.Unit, "pgbouncer", stop)),
+            NodeTrials.OnEachAsync(state, NodeTrials.PgBackRests(deployment), PgBackRest, OfPgBackRestAsync),
+            NodeTrials.OnEachAsync(state, nodes.With(NodeRole.ZabbixServer), Zabbix, OfZabbixAsync));
+
+        async Task<InstalledService> OfRole(INode node, NodeRole role, string name)
+        {
+            var paths = await ServiceFiles.PathsAsync(topology, node, stop).ConfigureAwait(false);
+            return await OfUnitAsync(node, paths.UnitOf(role)!, name, stop).ConfigureAwait(false);
+        }
+
+        async Task<InstalledService> OfPgBackRestAsync(INode node) => new(await ProgramReading.ReadAsync(
+            node, deployment.PgBackRest.UserOn(node.Definition), new Dictionary<string, string>(), ["pgbackrest"], stop)
+            .ConfigureAwait(false));
+
+        async Task<InstalledService> OfZabbixAsync(INode node) =>
+            await OfRole(node, NodeRole.ZabbixServer, "zabbix_server").ConfigureAwait(false) with
+            {
+                DataVersion = await schema.Value.ConfigureAwait(false),
+            };
+    }
+
+    private static async Task<InstalledService> OfUnitAsync(INode node, string name, string program, CancellationToken stop)
+    {
+        var unit = await UnitDefinition.ReadAsync(node, name, stop).ConfigureAwait(false);
+        if (unit.Command.Count == 0)
+        {
+            return new([new ProgramReading(name, 127, "the unit is missing or masked")]);
+        }
+
+        return ProgramReading.Of(unit, program) is { } path
+            ? new(await ProgramReading.ReadAsync(node, unit.User, unit.Variables, [path], stop).ConfigureAwait(false))
+            : new([]);
+    }
+
+    private static async Task<InstalledService> OfPostgresAsync(DrTopology topology, INode node, CancellationToken stop)
+    {
+        var own = await PatroniLogins.ReadAsync(topology, node, stop).ConfigureAwait(false);
+        var folder = own.Text("postgresql", "bin_dir") is { Length: > 0 } set ? $"{set.TrimEnd('/')}/" : "";
+        var programs = s_ofPostgres.Select(name => folder + (own.Text("postgresql", "bin_name", name) ?? name)).ToList();
+        var data = own.File.DataDirectory is ['/', ..] directory
+            ? await NodeFiles.ReadTextAsync(node, $"{directory}/PG_VERSION", stop, own.User).ConfigureAwait(false)
+            : null;
+        return new(await ProgramReading.ReadAsync(node, own.User, own.Variables, programs, stop).ConfigureAwait(false))
+        {
+            DataVersion = new(ProgramReading.Parse(data ?? $"{topology.Postgres!.Version}")),
+        };
+    }
+
+    // dbversion.mandatory is 7000000 for Zabbix 7.0, and 6040000 for 6.4.
+    private static async Task<Fact<Version>> ReadSchemaAsync(
+        DeploymentSession deployment, DeploymentState state, CancellationToken stop)
+    {
+        if ((state.Primary ?? state.Servers.FirstOrDefault(one => one.HaNodes.Value is not null)) is not { } server)
+        {
+            return default;
+        }
+
+        return await DrException.TryAsync(async () =>
+        {
+            var session = await deployment.Postgres.OpenAsync(deployment.Nodes.Get(server.Name), null, stop)
+                .ConfigureAwait(false);
+            await using (session.ConfigureAwait(false))
+            {
+                var rows = await ZabbixSchema.FindAsync(session, stop).ConfigureAwait(false) is { } schema
+                    ? await session.CopyAsync($"{schema.Quoted}.dbversion", "mandatory", row => row.Read<int>(), stop)
+                        .ConfigureAwait(false)
+                    : [];
+                return rows is [var number] ? new Version(number / 1_000_000, number / 10_000 % 100) : null;
+            }
+        }).ConfigureAwait(false);
+    }
+}

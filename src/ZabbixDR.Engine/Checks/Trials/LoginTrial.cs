@@ -1,0 +1,43 @@
+using ZabbixDR.Engine.Postgres;
+
+namespace ZabbixDR.Engine.Checks.Trials;
+
+/// <summary>One new connection from a node to a service.</summary>
+/// <param name="Subject">Whose connection it is and where it leads, as the subject of a sentence.</param>
+/// <param name="Remedy">What to do if it is refused.</param>
+internal sealed record LoginTrial(string Subject, string Remedy)
+{
+    private const string Expected = "a new connection is accepted";
+
+    /// <summary>Null if the connection was not tried.</summary>
+    public LoginResult? Result { get; init; }
+
+    /// <summary>Why the service is known to be down. The connection is then not tried.</summary>
+    public string? Down { get; init; }
+
+    /// <summary>Whether the deployment may work without this connection. A fault is then a warning.</summary>
+    public bool IsOptional { get; init; }
+
+    public bool IsAccepted => Result is { Outcome: LoginOutcome.Accepted };
+
+    public async Task<LoginTrial> RunAsync(Func<Task<LoginResult>> connect) =>
+        Down is null ? this with { Result = await connect().ConfigureAwait(false) } : this;
+
+    public DrCheck Evaluate(string node)
+    {
+        const string Network = "Check that the service listens at this address, and that no firewall is in the way.";
+        const string Limit = "End idle connections, or raise the limit that the message names.";
+        var check = Result switch
+        {
+            null => Verdict.Unknown(node, $"{Subject} could not be tried: {Down}", "See Get-DrScenario."),
+            { Outcome: LoginOutcome.Accepted } => Verdict.Pass(node, Expected, $"{Subject} works"),
+            { Outcome: LoginOutcome.Refused } => Fault("refused", "is refused", Remedy),
+            { Outcome: LoginOutcome.Full } => Fault("refused", "finds no free connection", Limit),
+            _ => Fault("no connection", "gets no new connection", Network),
+        };
+        return IsOptional && check.Status == CheckStatus.Fail ? check with { Status = CheckStatus.Warn } : check;
+
+        DrCheck Fault(string actual, string verb, string remedy) =>
+            Verdict.Fail(node, Expected, actual, $"{Subject} {verb}: {Result!.Text}", remedy);
+    }
+}

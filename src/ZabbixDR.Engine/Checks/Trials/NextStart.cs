@@ -1,0 +1,173 @@
+using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Secrets;
+using ZabbixDR.Engine.Nodes.Units;
+
+namespace ZabbixDR.Engine.Checks.Trials;
+
+/// <summary>The result of validating what a service reads at its next start.</summary>
+/// <param name="Faults">What would stop it. No text quotes a value that may be a password.</param>
+internal sealed partial record NextStart(IReadOnlyList<string> Faults)
+{
+    // The readers fail with these where the service itself would.
+    private static readonly string[] s_invalid =
+    [
+        "PatroniFileUnreadable", "PatroniFileNotFound", "EtcdConfigFileUnreadable", "NodeFileMissing",
+        "NodeFileForbidden",
+    ];
+
+    // These have options of their own. help reads and checks a command's options, and touches no repository.
+    private static readonly string[] s_pgBackRestCommands = ["archive-push", "backup"];
+
+    /// <summary>Why the configuration could not be validated by the program; null if it was.</summary>
+    public string? Unvalidated { get; init; }
+
+    /// <summary>Turns a reader's failure that the service would have too into a fault.</summary>
+    public static async Task<NextStart> CatchAsync(Task<NextStart> validation)
+    {
+        try
+        {
+            return await validation.ConfigureAwait(false);
+        }
+        catch (DrException failure) when (s_invalid.Contains(failure.Id))
+        {
+            return new([failure.Finding]);
+        }
+    }
+
+    public static async Task<NextStart> OfPatroniAsync(DeploymentSession deployment, INode node, CancellationToken stop)
+    {
+        var own = await PatroniLogins.ReadAsync(deployment.Topology, node, stop).ConfigureAwait(false);
+        var lost = await LostDataAsync(node, "data_dir", own.File.DataDirectory, "PG_VERSION", own.User, stop)
+            .ConfigureAwait(false);
+        return new([.. ConfigurationRules.OfPatroni(deployment.Topology.Patroni!, own), .. lost]);
+    }
+
+    public static async Task<NextStart> OfPostgresAsync(DeploymentSession deployment, INode node, CancellationToken stop)
+    {
+        string[] queries =
+        [
+            "SELECT '', '' FROM pg_file_settings WHERE seqno < 0", EmbeddedText.Read("configuration-errors.sql"),
+        ];
+        var rows = await ServiceFiles.AskPostgresAsync(deployment, node, queries, stop).ConfigureAwait(false);
+        return new([.. rows.Select(row => $"{row.Name}: {row.Value}".TrimStart(':', ' '))]);
+    }
+
+    public static async Task<NextStart> OfEtcdAsync(DeploymentSession deployment, INode node, CancellationToken stop)
+    {
+        var own = await ServiceFiles.EtcdAsync(deployment.Topology, node, stop).ConfigureAwait(false);
+        List<string> faults = [.. ConfigurationRules.OfEtcd(own)];
+        if (ProgramReading.Of(own.Unit, "etcd") is not { } program)
+        {
+            return new(faults);
+        }
+
+        faults.AddRange(await LostDataAsync(node, "data-dir", own.DataDirectory, "member", own.Unit.User, stop)
+            .ConfigureAwait(false));
+        if (own.Unit.Command.Count > 1)
+        {
+            // etcd parses all flags before it prints its version.
+            var answer = await RunAsync(node, own.Unit, [program, "--version", .. own.Unit.Command.Skip(1)], stop)
+                .ConfigureAwait(false);
+            faults.AddRange(answer.ExitCode is 1 or 2 ? answer.Error.Split('\n').Take(1) : []);
+        }
+
+        return new(faults);
+    }
+
+    public static async Task<NextStart> OfPoolerAsync(DeploymentSession deployment, INode node, CancellationToken stop)
+    {
+        var pooler = deployment.Topology.Pooler!;
+        var (file, unit, account) = await ServiceFiles.PoolerAsync(pooler, node, stop).ConfigureAwait(false);
+        string[] arguments =
+        [
+            "-c", NodeScript.Read("check-pgbouncer.sh"), "zabbixdr", ProgramReading.Of(unit, "pgbouncer") ?? "",
+            pooler.ConfigFile, file["auth_file"] is ['/', ..] users ? users : "", .. file.Names,
+        ];
+        var command = new ObservingCommand("sh", arguments)
+        {
+            User = unit.User == "root" ? unit.User : account,
+            Title = "a script that checks PgBouncer's files",
+        };
+        var answer = await node.RunAsync(command, stop).ConfigureAwait(false);
+        return new([.. ConfigurationRules.OfPooler(pooler, file), .. answer.Lines]);
+    }
+
+    public static async Task<NextStart> OfPgBackRestAsync(DeploymentSession deployment, INode node, CancellationToken stop)
+    {
+        var settings = deployment.Topology.PgBackRest!;
+        string[] config = settings.ConfigFile is { } file ? [$"--config={file}"] : [];
+        var answers = await Task.WhenAll(s_pgBackRestCommands.Select(name => node.RunAsync(
+            new ObservingCommand("pgbackrest", [.. config, $"--stanza={settings.Stanza}", "help", name])
+            {
+                User = deployment.PgBackRest.UserOn(node.Definition),
+                AcceptedExitCodes = [.. Enumerable.Range(0, 126)],
+            },
+            stop))).ConfigureAwait(false);
+        return new([.. answers.Where(answer => answer.ExitCode != 0).Select(PgBackRestFault).Distinct()]);
+    }
+
+    public static async Task<NextStart> OfZabbixAsync(DeploymentSession deployment, INode node, CancellationToken stop)
+    {
+        var zabbix = await ServiceFiles.ZabbixAsync(deployment.Topology, node, stop).ConfigureAwait(false);
+        if (ProgramReading.Of(zabbix.Unit, "zabbix_server") is not { } program)
+        {
+            return new([]) { Unvalidated = "its unit starts it through another program" };
+        }
+
+        return OfZabbixTest(
+            await RunAsync(node, zabbix.Unit, [program, "-c", zabbix.Path, "-T"], stop).ConfigureAwait(false));
+    }
+
+    /// <summary>Reads the answer of zabbix_server -T.</summary>
+    internal static NextStart OfZabbixTest(CommandResult answer)
+    {
+        if (!answer.Output.Contains("Validating", StringComparison.Ordinal))
+        {
+            return new([]) { Unvalidated = "zabbix_server has no option -T before version 7.0" };
+        }
+
+        var lines = answer.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries).DefaultIfEmpty("-T refuses it");
+        return new(answer.ExitCode == 0 ? [] : [.. lines.Select(line => ZabbixNoise().Replace(line, ""))]);
+    }
+
+    /// <summary>pgBackRest's error, without the line that it quotes.</summary>
+    internal static string PgBackRestFault(CommandResult answer)
+    {
+        var lines = $"{answer.Error}\n{answer.Output}".Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var line = Array.Find(lines, one => one.Contains("ERROR", StringComparison.Ordinal));
+        return PgBackRestNoise().Replace(line ?? $"pgBackRest ends with {answer.ExitCode}", "");
+    }
+
+    private static async Task<string[]> LostDataAsync(
+        INode node, string setting, string? folder, string mark, string account, CancellationToken stop) =>
+        folder is ['/', ..] && !folder.AsSpan().ContainsAny('$', '`', '%')
+        && await NodeFiles.StatAsync(node, $"{folder}/{mark}", stop, account).ConfigureAwait(false) is null
+            ? [$"{setting} is {folder}, which has no data"]
+            : [];
+
+    private static Task<CommandResult> RunAsync(INode node, UnitDefinition unit, string[] words, CancellationToken stop) =>
+        node.RunAsync(
+            new ObservingCommand(words[0], words[1..])
+            {
+                User = unit.User,
+                Environment = unit.Variables.Where(one => one.Key != "PATH" && VariableName().IsMatch(one.Key))
+                    .ToDictionary(one => one.Key, one => new Secret(one.Value.Split('\n')[0])),
+                AcceptedExitCodes = [0, 1, 2],
+                Title = words[0],
+            },
+            stop);
+
+    [GeneratedRegex("^[A-Za-z_][A-Za-z0-9_]*$")]
+    private static partial Regex VariableName();
+
+    [GeneratedRegex("""^\S+ \[\d+\]: |(?<=entry|character at line \d+) ".*"(?= \(| in config)""")]
+    private static partial Regex ZabbixNoise();
+
+    [GeneratedRegex(@"^.*ERROR: (\[\d+\]: )?|(?<=at line \d+):.*")]
+    private static partial Regex PgBackRestNoise();
+}

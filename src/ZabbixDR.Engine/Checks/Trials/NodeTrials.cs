@@ -1,0 +1,69 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Postgres;
+
+namespace ZabbixDR.Engine.Checks.Trials;
+
+/// <summary>Runs trials on many nodes. A node that fails or is down costs no other node its result.</summary>
+internal static class NodeTrials
+{
+    /// <summary>Reads something of each node, in parallel.</summary>
+    public static Task<NodeFact<T>[]> OnEachAsync<T>(
+        DeploymentState state, IEnumerable<INode> nodes, string service, Func<INode, Task<T>> read)
+        where T : class => Task.WhenAll(nodes.Select(async node =>
+    {
+        var reading = state.Node(node.Name);
+        Fact<T> fact = reading.State == NodeState.Reachable
+            ? await DrException.TryAsync(() => read(node)).ConfigureAwait(false)
+            : (null, NodeNotExamined(node.Name, reading.Reason));
+        return new NodeFact<T>(node.Name, service, fact);
+    }));
+
+    /// <summary>Joins lists that are read in parallel.</summary>
+    public static async Task<T[]> AllAsync<T>(params Task<T[]>[] parts) =>
+        [.. (await Task.WhenAll(parts).ConfigureAwait(false)).SelectMany(part => part)];
+
+    /// <summary>The nodes with the pooler of the topology.</summary>
+    public static IReadOnlyList<INode> Poolers(DeploymentSession deployment) =>
+        deployment.Topology.Pooler is null ? [] : deployment.Nodes.With(NodeRole.Postgres);
+
+    /// <summary>The nodes with Patroni.</summary>
+    public static IReadOnlyList<INode> Patronis(DeploymentSession deployment) =>
+        deployment.Topology.Patroni is null ? [] : deployment.Nodes.With(NodeRole.Postgres);
+
+    /// <summary>The nodes with pgBackRest.</summary>
+    public static IReadOnlyList<INode> PgBackRests(DeploymentSession deployment) =>
+        deployment.Topology.PgBackRest is null ? [] : RepositoryHost.AllWithPgBackRest(deployment);
+
+    /// <summary>Why the unit of a role cannot answer; null if nothing is known against it.</summary>
+    public static string? WhyDown(DeploymentState state, string node, NodeRole role)
+    {
+        if (!state.Answers(node))
+        {
+            return $"{node} does not answer";
+        }
+
+        return state.Node(node).Service(role) is { IsStopped: true } unit ? $"{unit.Unit} is stopped on {node}" : null;
+    }
+
+    /// <summary>Why a PostgreSQL server cannot answer; null if nothing is known against it.</summary>
+    public static string? WhyDown(DeploymentState state, ServerReading server) => server.Facts.Unknown?.Id switch
+    {
+        PostgresErrors.NotRunningId => $"PostgreSQL does not run on {server.Name}",
+        PostgresErrors.NotAcceptingId => $"PostgreSQL accepts no connections on {server.Name}",
+        _ => state.Answers(server.Name) ? null : $"{server.Name} does not answer",
+    };
+
+    /// <summary>The address of a server for other hosts, as Patroni publishes it.</summary>
+    public static DatabaseAddress AddressOf(DeploymentState state, ServerReading server)
+    {
+        var (member, node) = (state.MemberOf(server), server.Node);
+        var host = member?.Host ?? (node.IsLocal ? state.Node(node.Name).HostName ?? node.Name : node.Address);
+        return new DatabaseAddress(host, member?.Port ?? state.Topology.Postgres!.Port);
+    }
+
+    /// <error>A check needs a node on which the module cannot log in.</error>
+    private static DrException NodeNotExamined(string node, string? reason) => DrException.Of(
+        DrErrorKind.Unreachable, node, "Logging in", reason ?? "there is no answer", "See Get-DrNode.");
+}

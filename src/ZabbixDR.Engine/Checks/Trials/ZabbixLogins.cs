@@ -1,0 +1,171 @@
+using System.Net;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Secrets;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Checks.Trials;
+
+/// <summary>The logins of one Zabbix server to its database.</summary>
+/// <param name="Own">At each address in DBHost.</param>
+/// <param name="Direct">At each server and pooler, past the load balancer.</param>
+/// <param name="BehindPoolers">From each pooler to its server. A pooler keeps its connections for minutes.</param>
+internal sealed record ZabbixLogins(
+    IReadOnlyList<LoginTrial> Own, IReadOnlyList<DirectLogin> Direct, IReadOnlyList<LoginTrial> BehindPoolers)
+{
+    // A pooler logs in to its server only for a query.
+    private const string Query = "SELECT 1";
+
+    /// <exception cref="DrException">Those of <see cref="INode"/> on the Zabbix server's node.</exception>
+    public static async Task<ZabbixLogins> TryAsync(
+        DeploymentSession deployment, DeploymentState state, INode node, ZabbixStartup zabbix, CancellationToken stop)
+    {
+        var addresses = zabbix.Databases;
+        var own = Task.WhenAll(addresses.DefaultIfEmpty().Select(address => TryAt(
+            address is null ? "its socket" : $"{address}", ServerAt(state, address), zabbix.Login(address))));
+        var direct = Task.WhenAll(
+            from server in state.Servers
+            where addresses.Count > 0
+            from address in AddressesOf(state, server)
+            where !addresses.Any(used => used.Port == address.Port && ServerAt(state, used) == server)
+            select DirectAsync(server, address));
+        var behind = Task.WhenAll(state.Servers.Where(server => state.Topology.Pooler is not null)
+            .Select(server => BehindPoolerAsync(state, deployment.Nodes.Get(server.Name), server, zabbix, stop)));
+        await Task.WhenAll(own, direct, behind).ConfigureAwait(false);
+        return new ZabbixLogins(
+            await own.ConfigureAwait(false),
+            await direct.ConfigureAwait(false),
+            [.. (await behind.ConfigureAwait(false)).OfType<LoginTrial>()]);
+
+        async Task<DirectLogin> DirectAsync(ServerReading server, DatabaseAddress address)
+        {
+            var isPooler = address.Port == state.Topology.Pooler?.Port;
+            var login = PastBalancer(state, zabbix, address);
+            var trial = await TryAt($"{(isPooler ? "PgBouncer" : "PostgreSQL")} on {server} ({address})", server, login)
+                .ConfigureAwait(false);
+            var usesOther = addresses.All(used => used.Port != address.Port)
+                && AddressesOf(state, server).Any(other => addresses.Any(used => used.Port == other.Port));
+            return new DirectLogin(isPooler, trial with { IsOptional = usesOther });
+        }
+
+        Task<LoginTrial> TryAt(string place, ServerReading? server, PsqlLogin login) => new LoginTrial(
+            $"Zabbix's database login at {place}",
+            $"Make the role's password (ALTER ROLE on the primary), DBUser, DBPassword and DBName in {zabbix.Path} and "
+            + "a pooler's auth_file agree, or correct pg_hba.conf on that server or the certificate.")
+        {
+            Down = server is null ? null : NodeTrials.WhyDown(state, server),
+        }.RunAsync(() => login.TryAsync(node, Query, stop));
+    }
+
+    public IEnumerable<DrCheck> Evaluate(string node) =>
+    [
+        .. Own.Select(trial => trial.Evaluate(node)),
+        .. Direct.Select(login => EvaluateDirect(node, login)),
+        .. BehindPoolers.Select(trial => trial.Evaluate(node)),
+    ];
+
+    // A firewall or pg_hba.conf may admit only the load balancer. If no server accepts the direct way while Zabbix's
+    // own way works, that is by design. If the servers differ, one of them is wrong.
+    private DrCheck EvaluateDirect(string node, DirectLogin login)
+    {
+        var isByDesign = !Direct.Any(other => other.IsPooler == login.IsPooler && other.Trial.IsAccepted)
+            && (Own.Any(trial => trial.IsAccepted) || login.Trial.Result?.Outcome == LoginOutcome.Unreachable);
+        return isByDesign && login.Trial.Result is { } result
+            ? Verdict.Skipped(
+                node, $"{login.Trial.Subject} cannot be tried: no server admits this host directly ({result.Text})")
+            : login.Trial.Evaluate(node);
+    }
+
+    private static ServerReading? ServerAt(DeploymentState state, DatabaseAddress? address) =>
+        state.Servers.FirstOrDefault(server => address is not null && state.Node(server.Name).IsCalled(address.Address));
+
+    private static IEnumerable<DatabaseAddress> AddressesOf(DeploymentState state, ServerReading server)
+    {
+        var address = NodeTrials.AddressOf(state, server);
+        return state.Topology.Pooler is { } pooler ? [address, address with { Port = pooler.Port }] : [address];
+    }
+
+    // The certificate and ~/.pgpass are for the name in DBHost, whichever server answers there.
+    private static PsqlLogin PastBalancer(DeploymentState state, ZabbixStartup zabbix, DatabaseAddress address)
+    {
+        var login = zabbix.Login(address);
+        var variables = new Dictionary<string, Secret>(login.Variables);
+        if (zabbix.Databases is [var only] && ServerAt(state, only) is null && IPAddress.TryParse(address.Address, out _))
+        {
+            variables["PGHOSTADDR"] = new Secret(address.Address);
+            return login with { Host = only.Address, Variables = variables };
+        }
+
+        if (zabbix["DBTLSConnect"] == "verify_full")
+        {
+            variables["PGSSLMODE"] = new Secret("verify-ca");
+        }
+
+        return login with { Variables = variables };
+    }
+
+    // Null where the pooler's password for the server is not known to be Zabbix's.
+    private static async Task<LoginTrial?> BehindPoolerAsync(
+        DeploymentState state, INode node, ServerReading server, ZabbixStartup zabbix, CancellationToken stop)
+    {
+        var trial = new LoginTrial(
+            $"PgBouncer's login for Zabbix to PostgreSQL on {node.Name}",
+            $"Correct the role's password, [databases] in {state.Topology.Pooler!.ConfigFile}, or pg_hba.conf there.")
+        {
+            Down = NodeTrials.WhyDown(state, server),
+        };
+        try
+        {
+            if (trial.Down is not null)
+            {
+                return trial;
+            }
+
+            var (file, _, account) = await ServiceFiles.PoolerAsync(state.Topology.Pooler, node, stop)
+                .ConfigureAwait(false);
+            return PoolerLogin(file, account, zabbix) is { } login
+                ? await trial.RunAsync(() => login.TryAsync(node, Query, stop)).ConfigureAwait(false)
+                : null;
+        }
+        catch (DrException failure)
+        {
+            return trial with { Down = failure.Finding };
+        }
+    }
+
+    private static PsqlLogin? PoolerLogin(PgBouncerFile file, string account, ZabbixStartup zabbix)
+    {
+        if (zabbix["DBName"] is not { } name || file.Database(name) is not { } entry)
+        {
+            return null;
+        }
+
+        var passesOn = !entry.ContainsKey("user") && file["auth_type"] is null or "md5" or "scram-sha-256" or "plain";
+        if ((entry.GetValueOrDefault("password") ?? (passesOn ? zabbix["DBPassword"] : null)) is not { } password)
+        {
+            return null;
+        }
+
+        var variables = new Dictionary<string, string?>
+        {
+            ["PGPASSWORD"] = password,
+            ["PGDATABASE"] = entry.GetValueOrDefault("dbname", name),
+            ["PGSSLMODE"] = file["server_tls_sslmode"],
+            ["PGSSLROOTCERT"] = file["server_tls_ca_file"],
+            ["PGSSLCERT"] = file["server_tls_cert_file"],
+            ["PGSSLKEY"] = file["server_tls_key_file"],
+        };
+        var port = ushort.TryParse(entry.GetValueOrDefault("port"), out var set) ? set : 5432;
+        var user = entry.GetValueOrDefault("user") ?? zabbix["DBUser"];
+        return new PsqlLogin(account, entry.GetValueOrDefault("host"), port, user, "")
+        {
+            Variables = variables.Where(one => one.Value is not null)
+                .ToDictionary(one => one.Key, one => new Secret(one.Value!)),
+        };
+    }
+}
+
+/// <summary>A login at PostgreSQL or the pooler of one server.</summary>
+internal sealed record DirectLogin(bool IsPooler, LoginTrial Trial);
