@@ -35,7 +35,7 @@ public static class CheckReader
     private static IEnumerable<CheckHelp> Titled(string command, Assembly engine, string typeName)
     {
         var titles = engine.ExportedTypes.Single(type => type.Name == typeName).GetProperty("Titles")!.GetValue(null);
-        return ((IEnumerable<(string Id, string Title)>)titles!)
-            .Select(check => new CheckHelp(command, check.Id, $"{check.Title}."));
+        return ((IEnumerable<(string Id, string Title, string Tries)>)titles!)
+            .Select(check => new CheckHelp(command, check.Id, $"{check.Title}.", check.Tries));
     }
 }

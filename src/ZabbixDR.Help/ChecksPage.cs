@@ -18,13 +18,13 @@ public static class ChecksPage
 
         | status | meaning |
         |---|---|
-        | Pass | The check found nothing wrong. |
+        | Pass | It was tried now, and worked. |
         | Warn | It works now, but something should be better. |
         | Fail | Something is wrong. |
-        | Error | The check could not be done, so the answer is unknown. |
+        | Error | The subject could not be examined, so the answer is unknown. No subject is left out. |
         | Skipped | The check does not apply. |
 
-        The tables say what each check verifies. `Debug-DrDeployment` is different: its id names what it found. A word in capitals stands for a name from the topology.
+        The tables say what each check verifies, and what it tries. No check changes anything: where the operation itself would, the check reads what decides it. `Debug-DrDeployment` is different: its id names what it found. A word in capitals stands for a name from the topology.
 
         """;
 
@@ -35,10 +35,12 @@ public static class ChecksPage
         foreach (var command in checks.GroupBy(check => check.Command).OrderBy(one => one.Key, StringComparer.Ordinal))
         {
             page.Append(CultureInfo.InvariantCulture, $"\n## [{command.Key}](cmdlets/{command.Key}.md)\n");
-            page.Append("\n| id | meaning |\n|---|---|\n");
+            var hasTries = command.Any(check => check.Tries is not null);
+            page.Append(hasTries ? "\n| id | meaning | tries |\n|---|---|---|\n" : "\n| id | meaning |\n|---|---|\n");
             foreach (var check in command.OrderBy(check => check.Id, StringComparer.Ordinal))
             {
-                page.Append(CultureInfo.InvariantCulture, $"| `{check.Id}` | {check.Text} |\n");
+                var tries = hasTries ? $" {check.Tries} |" : "";
+                page.Append(CultureInfo.InvariantCulture, $"| `{check.Id}` | {check.Text} |{tries}\n");
             }
         }
 

@@ -1,26 +1,20 @@
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Checks.Management;
-using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.PgBackRest;
-using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Schedules;
 
 namespace ZabbixDR.Engine.Checks;
 
-/// <summary>What the checks of one run share. Facts that several checks need are read only once.</summary>
+/// <summary>What the checks of one run share: the state, and the further facts that several of them need.</summary>
 internal sealed class CheckContext
 {
     private readonly List<DrCheck> _results = [];
+    private readonly ElapsedTimer _elapsed = ElapsedTimer.StartNew();
     private readonly Lazy<Task<DeploymentState>> _state;
-    private readonly Lazy<Task<StanzaContent>> _backups;
     private readonly Lazy<Task<RecoveryWindows>> _windows;
-    private readonly Lazy<Task<PatroniCluster>> _cluster;
-    private readonly Lazy<Task<PrimaryNode>> _primary;
-    private readonly Lazy<Task<EtcdEndpoint[]>> _etcd;
+    private readonly Lazy<Task<IReadOnlyList<RepositoryView>>> _views;
     private readonly Lazy<Task<(IReadOnlyList<DrSchedule>, IReadOnlyList<DrException>)>> _schedules;
     private readonly Lazy<Task<ManagementRecord?>> _record;
 
@@ -34,14 +28,10 @@ internal sealed class CheckContext
         Thresholds = thresholds;
 
         // Shorter than a check's limit: then the answers that came are not lost with those that did not.
-        _state = new(() => ReadDeployment.RunAsync(deployment, thresholds.TimeLimit / 2, cancellation));
-        _backups = new(() => ReadBackups.FromAnyNodeAsync(
-            deployment, null, PgBackRestClient.DefaultTimeLimit, cancellation));
+        StateTimeLimit = thresholds.TimeLimit / 2;
+        _state = new(() => ReadDeployment.PartsAsync(deployment, Parts, StateTimeLimit, cancellation));
+        _views = new(() => ReadRepositoryViews.RunAsync(deployment, Servers, TimeLeft / 2, cancellation));
         _windows = new(() => ReadRecoveryWindows.RunAsync(deployment, null, thresholds.TimeLimit, cancellation));
-        _cluster = new(() => deployment.Patroni.GetClusterAsync(cancellation));
-        _primary = new(() => FindPrimary.RunAsync(deployment, cancellation));
-        _etcd = new(() => Task.WhenAll(deployment.Topology.NodesWith(NodeRole.Etcd)
-            .Select(member => deployment.Etcd.LookAsync(member.Name, cancellation))));
         _schedules = new(() => HostSchedule.ReadAllAsync(deployment, cancellation));
         _record = new(() => ManagementRecord.ReadAsync(deployment, cancellation));
     }
@@ -50,11 +40,19 @@ internal sealed class CheckContext
 
     public CheckThresholds Thresholds { get; }
 
+    /// <summary>The parts of the state that the run reads, once.</summary>
+    public StateParts Parts { get; init; }
+
+    public TimeSpan StateTimeLimit { get; init; }
+
     /// <summary>The time at the start of the run.</summary>
     public DateTimeOffset Now { get; } = Clock.Now;
 
     /// <summary>The nodes with a PostgreSQL server.</summary>
     public IReadOnlyList<INode> Servers => Deployment.Nodes.With(NodeRole.Postgres);
+
+    // A node's question ends before its check does, so that a node that hangs does not take the others' rows along.
+    private TimeSpan TimeLeft => new[] { (Thresholds.TimeLimit * 0.9) - _elapsed.Elapsed, TimeSpan.Zero }.Max();
 
     /// <summary>The nodes that access such a repository directly.</summary>
     public IReadOnlyList<INode> NodesWith(Func<RepositorySettings, bool> isSuch) =>
@@ -62,6 +60,15 @@ internal sealed class CheckContext
         .. RepositoryHost.AllWithPgBackRest(Deployment)
             .Where(node => RepositoryHost.ReachedBy(Deployment.Topology, node.Definition).Any(isSuch)),
     ];
+
+    /// <summary>The nodes whose PostgreSQL has answered. <see cref="Unexamined.Servers"/> reports the others.</summary>
+    public IEnumerable<INode> AnsweringServers(DeploymentState state) =>
+        state.Servers.Where(server => server.Facts.Value is not null).Select(one => Deployment.Nodes.Get(one.Name));
+
+    /// <summary>The etcd members that have answered. <see cref="Unexamined.EtcdMembers"/> reports the others.</summary>
+    public IEnumerable<INode> AnsweringEtcdMembers(DeploymentState state) =>
+        state.Readings.Etcd.Where(one => one.Endpoint.Version is not null)
+            .Select(one => Deployment.Nodes.Get(one.Name));
 
     /// <summary>Keeps results, so that later checks can name their cause.</summary>
     public void Add(IEnumerable<DrCheck> results) => _results.AddRange(results);
@@ -75,20 +82,18 @@ internal sealed class CheckContext
         return faults.Select(fault => fault.Id).FirstOrDefault(id => checks.Contains(id.Split('.')[0]));
     }
 
-    /// <summary>The state of the whole deployment.</summary>
-    public Task<DeploymentState> StateAsync(CancellationToken cancellation) => _state.Value.WaitAsync(cancellation);
-
-    /// <summary>The content of the repositories.</summary>
-    public Task<StanzaContent> BackupsAsync(CancellationToken cancellation) => _backups.Value.WaitAsync(cancellation);
+    /// <summary>The state. A check that needs no part of it does not wait for the parts of the others.</summary>
+    public Task<DeploymentState> StateAsync(StateParts needed, CancellationToken cancellation) =>
+        needed == StateParts.None
+            ? Task.FromResult(new DeploymentState(new Readings(Deployment.Topology, Now) { Parts = needed }))
+            : _state.Value.WaitAsync(cancellation);
 
     /// <summary>The times to which the repositories can restore.</summary>
     public Task<RecoveryWindows> WindowsAsync(CancellationToken cancellation) => _windows.Value.WaitAsync(cancellation);
 
-    /// <summary>The Patroni cluster.</summary>
-    public Task<PatroniCluster> ClusterAsync(CancellationToken cancellation) => _cluster.Value.WaitAsync(cancellation);
-
-    /// <summary>The etcd members.</summary>
-    public Task<EtcdEndpoint[]> EtcdAsync(CancellationToken cancellation) => _etcd.Value.WaitAsync(cancellation);
+    /// <summary>The repositories as each server sees them.</summary>
+    public Task<IReadOnlyList<RepositoryView>> RepositoryViewsAsync(CancellationToken cancellation) =>
+        _views.Value.WaitAsync(cancellation);
 
     /// <summary>The scheduled jobs of all hosts, and the failures of those that could not be read.</summary>
     public Task<(IReadOnlyList<DrSchedule> Jobs, IReadOnlyList<DrException> Failures)> SchedulesAsync(
@@ -97,8 +102,21 @@ internal sealed class CheckContext
     /// <summary>What the management host has left on the nodes; null if there is nothing.</summary>
     public Task<ManagementRecord?> RecordAsync(CancellationToken cancellation) => _record.Value.WaitAsync(cancellation);
 
-    /// <summary>The running primary.</summary>
-    public Task<PrimaryNode> PrimaryAsync(CancellationToken cancellation) => _primary.Value.WaitAsync(cancellation);
+    /// <summary>Asks several nodes in parallel. A node that fails or hangs hides no other answer.</summary>
+    public async Task<IReadOnlyList<NodeAnswer<T>>> ReadEachAsync<T>(
+        IEnumerable<INode> nodes, Func<INode, CancellationToken, Task<T>> read, CancellationToken cancellation)
+        where T : class
+    {
+        using var deadline = new Deadline(TimeLeft, cancellation);
+        return await Task.WhenAll(nodes.Select(AskAsync)).ConfigureAwait(false);
+
+        async Task<NodeAnswer<T>> AskAsync(INode node)
+        {
+            var (value, failure) = await deadline.AskAsync(node.Name, "Checking the node", stop => read(node, stop))
+                .ConfigureAwait(false);
+            return new NodeAnswer<T>(node.Name, value, failure);
+        }
+    }
 
     /// <summary>
     /// Checks several nodes in parallel. The results have the order of the nodes. A node that fails is an Error and

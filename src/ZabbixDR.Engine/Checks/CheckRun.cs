@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Checks.Management;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks;
 
@@ -46,9 +47,11 @@ public static class CheckRun
         [EnumeratorCancellation] CancellationToken cancellation)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var context = new CheckContext(deployment, thresholds, stop.Token);
+        var selected = ReadinessChecks.With(ids).ToList();
+        var parts = selected.Aggregate(StateParts.None, (all, check) => all | check.Parts);
+        var context = new CheckContext(deployment, thresholds, stop.Token) { Parts = parts };
         var shared = new SharedReads();
-        var checks = ReadinessChecks.With(ids).Select(check => RecordedCheck.For(check, deployment.Topology));
+        var checks = selected.Select(check => RecordedCheck.For(check, deployment.Topology));
         var running = shared.Start(() => checks.Select(check => RunAsync(check, context, stop.Token)).ToList());
         try
         {

@@ -13,9 +13,10 @@ public static class NodeReadiness
     private const string ReachableTitle = "The node can be reached";
     private const string Reachable = "reachable";
 
-    /// <summary>All checks with what they verify, for the manual.</summary>
-    public static IEnumerable<(string Id, string Title)> Titles => With(Enum.GetValues<DrRightsProfile>())
-        .Select(check => (check.Id, check.Title)).Prepend((ReachableId, ReachableTitle));
+    /// <summary>All checks with what they verify and try, for the manual.</summary>
+    public static IEnumerable<(string Id, string Title, string Tries)> Titles =>
+        With(Enum.GetValues<DrRightsProfile>()).Select(check => (check.Id, check.Title, check.Tries))
+            .Prepend((ReachableId, ReachableTitle, "Logs in to each node, and runs a command."));
 
     /// <summary>Runs all checks on the nodes. The results have the order of the nodes.</summary>
     /// <param name="deployment">The deployment.</param>
@@ -71,7 +72,7 @@ public static class NodeReadiness
             var clock = ElapsedTimer.StartNew();
             var result = isReached
                 ? await AskAsync(context, check, node, cancellation).ConfigureAwait(false)
-                : Verdict.Skipped(node.Name, "the node cannot be reached");
+                : Verdict.Unknown(node.Name, "the node cannot be reached", "See node.reachable.");
             results.Add(CheckRun.Complete(result, check, clock.Elapsed));
         }
 

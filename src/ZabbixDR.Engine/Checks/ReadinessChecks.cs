@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Checks;
 /// <summary>All readiness checks, in the order of their results.</summary>
 public static class ReadinessChecks
 {
-    private static readonly ICheck[] s_all =
+    private static readonly IReadinessCheck[] s_all =
     [
         new PointInTimePossible(),
         new ServersReplaceable(),
@@ -20,8 +20,10 @@ public static class ReadinessChecks
         new BackupExists(),
         new BackupAge(),
         new FullBackupAge(),
+        new BackupPageErrors(),
         new PageChecksums(),
         new StanzaState(),
+        new RepositoryShared(),
         new StanzaChecked(),
         new ArchiverState(),
         new WalRoom(),
@@ -41,6 +43,8 @@ public static class ReadinessChecks
         new PatroniAfterCrash(),
         new PatroniRestoreMethods(),
         new WalSenderTimeout(),
+        new ApplyDelay(),
+        new Wraparound(),
         new ZabbixServers(),
         new ZabbixDatabasePath(),
         new EtcdEndpoints(),
@@ -50,6 +54,7 @@ public static class ReadinessChecks
         new EtcdVersionsFit(),
         new EtcdMajority(),
         new EtcdPeers(),
+        new EtcdQuota(),
         new EtcdCertificates(),
         new EtcdSnapshotAge(),
         new EtcdSnapshotCopies(),
@@ -69,8 +74,9 @@ public static class ReadinessChecks
     /// <summary>The ids of all checks.</summary>
     public static IReadOnlyList<string> Ids { get; } = [.. s_all.Select(check => check.Id)];
 
-    /// <summary>All checks with what they verify, for the manual.</summary>
-    public static IEnumerable<(string Id, string Title)> Titles => s_all.Select(check => (check.Id, check.Title));
+    /// <summary>All checks with what they verify and try, for the manual.</summary>
+    public static IEnumerable<(string Id, string Title, string Tries)> Titles =>
+        s_all.Select(check => (check.Id, check.Title, check.Tries));
 
     /// <summary>
     /// The ids that patterns select. Each pattern must match, and one id must remain: else a gate would pass without
@@ -91,7 +97,7 @@ public static class ReadinessChecks
     }
 
     /// <summary>The checks with these ids.</summary>
-    internal static IEnumerable<ICheck> With(IReadOnlyCollection<string> ids) =>
+    internal static IEnumerable<IReadinessCheck> With(IReadOnlyCollection<string> ids) =>
         s_all.Where(check => ids.Contains(check.Id));
 
     /// <error>No readiness check has this id.</error>

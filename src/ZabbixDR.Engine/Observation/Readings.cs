@@ -20,6 +20,9 @@ internal sealed record Readings(DrTopology Topology, DateTimeOffset At)
 
     public Fact<StanzaContent> Backups { get; init; }
 
+    /// <summary>The repositories as each server sees them. Only <see cref="ReadRepositoryViews"/> adds them.</summary>
+    public IReadOnlyList<RepositoryView> RepositoryViews { get; init; } = [];
+
     /// <summary>The listings of the repositories. They are read only if a foreign timeline is suspected.</summary>
     public Fact<IReadOnlyList<RepositoryContent>> Archives { get; init; }
 

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Globalization;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Postgres;
@@ -275,17 +274,6 @@ public class PostgresClient(PostgresSettings settings)
                 .ToDictionary(pair => pair.First, pair => pair.Second, StringComparer.Ordinal),
             cancellation);
 
-    /// <summary>
-    /// Reads how long the server on the node waits for a standby that does not answer (wal_sender_timeout); zero if it
-    /// has no limit.
-    /// </summary>
-    internal async Task<TimeSpan> GetStandbyTimeoutAsync(INode node, CancellationToken cancellation)
-    {
-        const string Setting = "wal_sender_timeout";
-        var settings = await GetSettingsAsync(node, [Setting], cancellation).ConfigureAwait(false);
-        return TimeSpan.FromMilliseconds(int.Parse(settings[Setting], CultureInfo.InvariantCulture));
-    }
-
     /// <summary>Reads settings of the server on the node, each with the file that sets it.</summary>
     internal Task<IReadOnlyList<PgSettingOrigin>> GetSettingOriginsAsync(
         INode node, IReadOnlyList<string> names, CancellationToken cancellation) =>
@@ -295,6 +283,14 @@ public class PostgresClient(PostgresSettings settings)
             "SELECT name, coalesce(reset_val, ''), sourcefile "
                 + $"FROM pg_settings WHERE name IN ({Quoted(names)}) ORDER BY name",
             row => new PgSettingOrigin(row.SafeString(0), row.SafeString(1), Text(row, 2)),
+            cancellation);
+
+    internal Task<IReadOnlyList<DatabaseAge>> GetDatabaseAgesAsync(INode node, CancellationToken cancellation) =>
+        ReadAllAsync(
+            node,
+            "Reading the age of the databases",
+            "SELECT datname::text, age(datfrozenxid), mxid_age(datminmxid) FROM pg_database",
+            row => new DatabaseAge(row.SafeString(0), row.GetInt32(1), row.GetInt32(2)),
             cancellation);
 
     private static string Quoted(IEnumerable<string> names) => string.Join(", ", names.Select(name => $"'{name}'"));

@@ -30,6 +30,7 @@ public static class PredictSurvival
         DeploymentSession deployment, DeploymentState state, CancellationToken cancellation)
     {
         state = await ReadDeployment.WithLateBackupsAsync(deployment, state, cancellation).ConfigureAwait(false);
+        state = await ReadRepositoryViews.AddToAsync(deployment, state, cancellation).ConfigureAwait(false);
         return await Task.WhenAll(Predict(state).Select(TryAsync)).ConfigureAwait(false);
 
         async Task<DrSurvival> TryAsync((DrSurvival Survival, Partition Left) loss)
@@ -144,7 +145,7 @@ public static class PredictSurvival
         {
             Id = id,
             Title = $"The service survives the loss of {lost}",
-            Status = s_worstFirst.First(status => status == database.Status || status == zabbix.Status),
+            Status = s_worstFirst.First(new[] { database.Status, zabbix.Status, left.Storage.Status }.Contains),
             Finding = string.Join(' ', sentences.Where(text => text.Length > 0)),
             Lost = lost,
             HasQuorum = left.HasQuorum,

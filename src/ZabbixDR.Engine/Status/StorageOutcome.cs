@@ -9,16 +9,48 @@ namespace ZabbixDR.Engine.Status;
 /// <param name="lostSite">The site that is lost or cut off; null if only one node is lost.</param>
 internal sealed class StorageOutcome(DeploymentState state, Func<string, bool> isLeft, string? lostSite)
 {
+    // A repository on each server's own disk still answers on those that are left, so no promotion waits for it.
     private readonly ILookup<bool?, RepositorySettings> _outlive = RepositoryRules.In(state.Topology)
+        .Where(one => RepositorySharing.Holder(state, one) is null)
         .ToLookup(one => RepositoryRules.Outlives(state.Topology, one, isLeft, lostSite));
 
-    /// <summary>A sentence on the repositories that are lost too; empty if none is known to be.</summary>
-    public string Text => (_outlive[false].Any(), _outlive.Count) switch
+    private readonly List<(int Number, string Holder)> _unshared =
+    [
+        .. from one in RepositoryRules.In(state.Topology)
+           let holder = RepositorySharing.Holder(state, one)
+           where holder is not null
+           select (one.Number, holder),
+    ];
+
+    /// <summary>Warn if the backups may be lost too, and the topology does not show it.</summary>
+    public CheckStatus Status => Doubts.Any() ? CheckStatus.Warn : CheckStatus.Pass;
+
+    /// <summary>Sentences on the repositories that are lost too, or may be; empty if there is none.</summary>
+    public string Text => string.Join(' ', Doubts.Prepend(OutOfReach).Where(text => text.Length > 0));
+
+    private string OutOfReach => (_outlive[false].Any(), _outlive.Count + _unshared.Count) switch
     {
         (false, _) => "",
         (_, 1) => "All backups are out of reach, and no WAL is archived.",
         _ => $"WAL accumulates, since {RepositoryRules.Names(_outlive[false])} is out of reach.",
     };
+
+    private IEnumerable<string> Doubts
+    {
+        get
+        {
+            foreach (var (number, holder) in _unshared.Where(one => !isLeft(one.Holder)))
+            {
+                yield return $"Repository {number} loses its backups: only the disk of {holder} has them.";
+            }
+
+            if (_outlive[null].Any() && !_outlive[true].Any())
+            {
+                var names = RepositoryRules.Names(_outlive[null]);
+                yield return $"The backups may be out of reach too: the topology gives {names} no site.";
+            }
+        }
+    }
 
     /// <summary>Counts the wait for the archive into the promotion of a standby.</summary>
     /// <param name="promoted">The outcome if the archive answers.</param>

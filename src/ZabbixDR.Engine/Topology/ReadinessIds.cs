@@ -10,12 +10,16 @@ internal static class ReadinessIds
         "lock.free", "node.room", "etcd.endpoints", "etcd.majority", "cluster.primary", "recovery.timeline",
 
         // What loses data.
+        "repository.shared", "backup.page-errors",
         "stanza.status", "archiver.status", "stanza.wal", "archiver.room", "backup.exists", "backup.full-age",
         "backup.age", "recovery.window", "schedule.verify",
 
         // What the next restart needs.
         "service.programs", "service.configuration", "service.certificates", "cluster.logins", "patroni.connections",
         "etcd.peers", "service.enabled",
+
+        // What is being used up.
+        "etcd.quota", "cluster.wraparound",
 
         // What the next failure needs.
         "patroni.paused", "cluster.standby", "cluster.sync-standby", "zabbix.servers", "zabbix.database-path",
@@ -32,6 +36,7 @@ internal static class ReadinessIds
         // Settings.
         "repository.site", "repository.protection", "repository.archive-async", "backup.checksums",
         "configuration.protection", "patroni.restart", "patroni.failsafe", "patroni.replica-method",
+        "cluster.apply-delay",
         "cluster.restore-command", "cluster.rewind", "cluster.wal-sender-timeout", "etcd.snapshot-copies",
         "etcd.certificate", "etcd.authority", "etcd.versions", "etcd.upgrade",
     ];

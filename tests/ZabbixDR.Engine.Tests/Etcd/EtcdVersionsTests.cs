@@ -21,7 +21,7 @@ public sealed class EtcdVersionsTests
     [InlineData("3.7.1", "4.1.1", "")]
     public void Readiness_warns_of_versions_that_put_a_repair_at_risk(string etcd, string patroni, string remedies)
     {
-        var warnings = EtcdVersionsFit.Judge([etcd], [patroni]).Where(check => check.Status == CheckStatus.Warn);
+        var warnings = EtcdVersionsFit.Evaluate([etcd], [patroni]).Where(check => check.Status == CheckStatus.Warn);
 
         Assert.Equal(remedies, string.Concat(warnings.Select(check => check.Remediation)));
     }

@@ -96,6 +96,9 @@ internal sealed class SampleAnswers(SampleDeployment sample)
             HasLeader = hasQuorum,
             MemberId = node.Name,
             ClusterId = "c1",
+            Version = "3.6.9",
+            DbSize = 1 << 20,
+            Quota = 2L << 30,
         };
         return new(endpoint, new(members), hasQuorum ? new(keys) : new(null, Silence));
 

@@ -62,6 +62,10 @@ internal sealed record SampleDeployment
         Sites = [.. Nodes.Select(node => node.Site).Distinct().Select(site => new DrSite(site, null))],
         Nodes = Nodes,
         Patroni = new PatroniSettings { Scope = "sample" },
+        PgBackRest = SimulatedTopology.Of.PgBackRest! with
+        {
+            Repository = SimulatedTopology.Of.PgBackRest!.Repository with { Site = RepositorySettings.External },
+        },
         Etcd = new EtcdSettings(),
         Objectives = RecoveryObjective.Usual,
     };

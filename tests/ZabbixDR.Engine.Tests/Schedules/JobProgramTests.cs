@@ -177,7 +177,7 @@ public sealed class JobProgramTests : IDisposable
                 Message = run.Message,
             };
             Assert.Equal(DrScheduleResult.Running, run.Result);
-            return ScheduledJobRuns.Judge([job], unread: null, DateTimeOffset.UtcNow)[0].Status;
+            return ScheduledJobRuns.Evaluate([job], unread: null, DateTimeOffset.UtcNow)[0].Status;
         }
     }
 

@@ -16,7 +16,8 @@ public sealed class StorageVerdictTests
     [InlineData("A", false, CheckStatus.Fail, "Invoke-DrFailover -To B", "waits for repository 1")]
     [InlineData("A", true, CheckStatus.Pass, null, "All backups are out of reach")]
     [InlineData(null, false, CheckStatus.Warn, "Enable-PgWalArchiving", "does not say at which site")]
-    [InlineData(null, true, CheckStatus.Pass, null, "may wait 15 s longer")]
+    [InlineData(null, true, CheckStatus.Warn, null, "may wait 15 s longer")]
+    [InlineData(null, true, CheckStatus.Warn, null, "the topology gives repository 1 no site")]
     [InlineData("B", false, CheckStatus.Pass, null, "No data is lost")]
     [InlineData("external", false, CheckStatus.Pass, null, "No data is lost")]
     public void The_site_of_the_repository_and_the_restore_command_decide_a_promotion(
@@ -37,7 +38,7 @@ public sealed class StorageVerdictTests
     [InlineData(CheckStatus.Pass, "A", "B")]
     [InlineData(CheckStatus.Pass, "external", null)]
     public void Backups_must_be_known_to_outlive_each_site(CheckStatus status, params string?[] sites) =>
-        Assert.Equal(status, RepositorySites.Judge(With(new SampleDeployment(), Plain, sites).Topology).Status);
+        Assert.Equal(status, RepositorySites.Evaluate(With(new SampleDeployment(), Plain, sites).Topology).Status);
 
     [Fact]
     public void A_standby_that_waits_for_the_archive_is_not_recovered_from_it()
@@ -67,7 +68,7 @@ public sealed class StorageVerdictTests
             PushQueueMax = queue,
         };
 
-        var check = WalRoom.Judge(archiver, 16 << 20, freeGibibytes << 30, [], new(Now.AddDays(-1), Now, 0));
+        var check = WalRoom.Evaluate(archiver, 16 << 20, freeGibibytes << 30, [], new(Now.AddDays(-1), Now, 0));
 
         Assert.Equal(status, check.Status);
         Assert.Contains(finding, check.Finding, StringComparison.Ordinal);
@@ -79,7 +80,7 @@ public sealed class StorageVerdictTests
     [InlineData("pgBackRest 2.59.0", CheckStatus.Warn)]
     [InlineData("pgBackRest 2.60.0dev", CheckStatus.Warn)]
     public void A_pgBackRest_that_stops_at_the_first_error_is_named(string said, CheckStatus status) =>
-        Assert.Equal(status, AsynchronousArchiving.JudgeVersion(A, said).Status);
+        Assert.Equal(status, AsynchronousArchiving.EvaluateVersion(A, said).Status);
 
     [Fact]
     public void The_months_of_a_new_primary_as_a_standby_do_not_lower_the_rate_of_WAL()
@@ -94,7 +95,7 @@ public sealed class StorageVerdictTests
         (DateTimeOffset, string?)[] backups =
             [(Now.AddHours(-2), "000000010000000000000090"), (Now.AddMinutes(-1), "00000002000000010000000F")];
 
-        var check = WalRoom.Judge(archiver, 16 << 20, 4L << 30, backups, new(Now.AddDays(-90), Now, 0));
+        var check = WalRoom.Evaluate(archiver, 16 << 20, 4L << 30, backups, new(Now.AddDays(-90), Now, 0));
 
         Assert.Equal(CheckStatus.Warn, check.Status);
         Assert.Contains("pg_wal is full after about 4 h", check.Finding, StringComparison.Ordinal);
@@ -102,7 +103,7 @@ public sealed class StorageVerdictTests
 
     [Theory]
     [InlineData(8, CheckStatus.Pass, "768 MiB an hour, measured over 10 min")]
-    [InlineData(0, CheckStatus.Skipped, "since PostgreSQL started")]
+    [InlineData(0, CheckStatus.Pass, "96 MiB an hour, measured over 10 min")]
     public void The_time_in_which_the_cluster_was_off_does_not_lower_the_rate_of_WAL(
         int closed, CheckStatus status, string finding)
     {
@@ -117,7 +118,7 @@ public sealed class StorageVerdictTests
         };
         var start = Now.AddMinutes(-10);
 
-        var check = WalRoom.Judge(
+        var check = WalRoom.Evaluate(
             archiver, 16 << 20, 64L << 30, [(Now.AddDays(-3), "000000010000000000000002")], new(start, start, closed));
 
         Assert.Equal(status, check.Status);
@@ -143,7 +144,7 @@ public sealed class StorageVerdictTests
     [InlineData("GOVERNANCE", 30, true, CheckStatus.Warn)]
     public void A_lock_counts_if_it_holds_the_last_full_backup_against_every_key(
         string mode, int days, bool? isLocked, CheckStatus status) =>
-        Assert.Equal(status, BucketProtection.Judge("the bucket", mode, days, isLocked).Status);
+        Assert.Equal(status, BucketProtection.Evaluate("the bucket", mode, days, isLocked).Status);
 
     [Theory]
     [InlineData("/var/backup", "nfs4", "/var/backup", true)]

@@ -46,7 +46,8 @@ public sealed class GateTests(LabFixture fixture, ITestOutputHelper output) : IC
         var unrecorded = Assert.Single(
             (await hosts.GateAsync("recovery.data-directory, lock.free")).Cases,
             test => Is(test, "recovery.data-directory on pg-siteA"));
-        Assert.EndsWith("operate: sudo refuses the login user", unrecorded.Message, StringComparison.Ordinal);
+        Assert.Equal("Failed", unrecorded.Status);
+        Assert.Contains("operate: sudo refuses the login user", unrecorded.Message, StringComparison.Ordinal);
         await hosts.ManageAsync("Publish-DrReadiness");
         Assert.DoesNotContain((await hosts.GateAsync()).Cases, test => test.Status == "Failed");
 

@@ -118,7 +118,7 @@ public sealed class NodeReadinessTests(LabFixture fixture)
         Assert.Equal(CheckStatus.Fail, Single(checks, "etcd-1", "node.reachable").Status);
         Assert.All(
             checks.Where(check => check.Node == "etcd-1" && check.Id != "node.reachable"),
-            check => Assert.Equal((CheckStatus.Skipped, "the node cannot be reached"), (check.Status, check.Finding)));
+            check => Assert.Equal((CheckStatus.Error, "the node cannot be reached"), (check.Status, check.Finding)));
     }
 
     [Fact]

@@ -408,7 +408,8 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
         {
             var checks = Run("backup.*, stanza.*, archiver.*", topology);
 
-            Assert.Equal(8, checks.Select(check => check.Id).Distinct().Count());
+            string[] ids = ["backup.exists", "backup.age", "backup.page-errors", "stanza.status", "archiver.room"];
+            Assert.Empty(ids.Except(checks.Select(check => check.Id)));
             Assert.All(checks, check => Assert.Equal(CheckStatus.Error, check.Status));
             Assert.All(checks, check => Assert.Contains("pg-site", check.Finding, StringComparison.Ordinal));
         }

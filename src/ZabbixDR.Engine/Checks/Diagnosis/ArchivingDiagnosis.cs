@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.Postgres;
@@ -49,8 +50,9 @@ internal sealed class ArchivingDiagnosis : ICheck
 
     public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
     {
-        var primary = await context.PrimaryAsync(cancellation).ConfigureAwait(false);
-        var look = new Look(this, primary.Node);
+        var state = await context.StateAsync(StateParts.ServerRoles, cancellation).ConfigureAwait(false);
+        var primary = context.Deployment.Nodes.Get(state.RequireProvenPrimary().Name);
+        var look = new Look(this, primary);
         try
         {
             return [await CheckAsync(look, context, cancellation).ConfigureAwait(false)];
@@ -100,8 +102,8 @@ internal sealed class ArchivingDiagnosis : ICheck
             return found;
         }
 
-        var cluster = await context.ClusterAsync(cancellation).ConfigureAwait(false);
-        return cluster.Members.Any(member => member.Name == look.Node.Name && member.PendingRestart)
+        var state = await context.StateAsync(StateParts.PatroniCluster, cancellation).ConfigureAwait(false);
+        return state.MemberOf(state.RequireProvenPrimary()) is { PendingRestart: true }
             ? look.Fault(
                 "restart-pending",
                 "archive_mode is off, and a new value waits for a restart of PostgreSQL",

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 
@@ -37,7 +38,11 @@ public static class DiagnosisRun
         [EnumeratorCancellation] CancellationToken cancellation)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var context = new CheckContext(deployment, new CheckThresholds { TimeLimit = timeLimit }, stop.Token);
+        var context = new CheckContext(deployment, new CheckThresholds { TimeLimit = timeLimit }, stop.Token)
+        {
+            Parts = StateParts.PatroniCluster | StateParts.Etcd | StateParts.Nodes,
+            StateTimeLimit = ReadDeployment.DefaultTimeLimit,
+        };
         try
         {
             foreach (var (subject, check) in s_all.Where(one => one.Subject <= subjects.Max()))

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 
@@ -175,14 +176,8 @@ internal sealed class StanzaDiagnosis : ICheck
             return null;
         }
 
-        var hasStandby = false;
-        var outcomes = context.Servers.ForEachAsync(
-            context.Deployment.Postgres.IsInRecoveryAsync, NodeFanOut.DefaultThrottleLimit, cancellation);
-        await foreach (var outcome in outcomes.ConfigureAwait(false))
-        {
-            hasStandby |= outcome.Value;
-        }
-
+        var state = await context.StateAsync(StateParts.ServerRoles, cancellation).ConfigureAwait(false);
+        var hasStandby = state.Servers.Any(server => server.Postgres.Status is { IsInRecovery: true });
         var isNamed = configuration.Text.Options
             .Count(option => option.Name.Split('-') is [['p', 'g', ..], "path"]) > 1;
         var reason = hasStandby ? "it names no other server (pg2-host)" : "no standby answers";
@@ -196,12 +191,13 @@ internal sealed class StanzaDiagnosis : ICheck
     private async Task<IReadOnlyList<DrCheck>> CheckRepositoriesAsync(
         CheckContext context, CancellationToken cancellation)
     {
-        var primary = await context.PrimaryAsync(cancellation).ConfigureAwait(false);
-        var (look, client) = (new Look(this, primary.Node), context.Deployment.PgBackRest);
-        var cause = context.CauseOn(primary.Node.Name, "storage", "s3");
+        var state = await context.StateAsync(StateParts.ServerRoles, cancellation).ConfigureAwait(false);
+        var primary = context.Deployment.Nodes.Get(state.RequireProvenPrimary().Name);
+        var (look, client) = (new Look(this, primary), context.Deployment.PgBackRest);
+        var cause = context.CauseOn(primary.Name, "storage", "s3");
         try
         {
-            var content = await client.ReadAsync(primary.Node, null, cancellation).ConfigureAwait(false);
+            var content = await client.ReadAsync(primary, null, cancellation).ConfigureAwait(false);
             var failures = string.Join("; ", content.Failures.Select(failure => failure.Id));
             look.Saw("pgbackrest info", failures.Length == 0 ? "the stanza is in every repository" : failures);
             return content.Failures.Count > 0

@@ -26,6 +26,7 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
     // These need the privileges or the credentials of the profile Operate.
     private static readonly string[] s_privileged =
     [
+        "schedule.cron",
         "recovery.data-directory", "recovery.etcd-quorum", "recovery.failover", "repository.protection",
         "cluster.rewind", "patroni.login", "patroni.replica-method", "etcd.certificate", "cluster.logins",
         "patroni.connections", "etcd.peers", "service.certificates", "service.programs", "service.configuration",
@@ -60,17 +61,25 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
                 : recorded;
         }
 
-        if (check.NotApplicable(topology) is { } reason)
+        // That this login lacks privileges does not make the check inapplicable.
+        if (check.NotApplicable(topology with { Postgres = topology.Postgres! with { MonitorUser = null } }) is { } why)
         {
-            return [Verdict.Skipped(null, reason)];
+            return [Verdict.Skipped(null, why)];
         }
 
-        if (s_privileged.Contains(Id) || (record is null && IsManagementHost(topology)))
+        var unknown = failure is null ? Verdict.Unknown(null, obstacle, Remedy) : Verdict.Unknown(failure);
+        var canTry = check.NotApplicable(topology) is null
+            && (s_privileged.Contains(Id) || (record is null && IsManagementHost(topology)));
+        if (!canTry)
         {
-            return await check.RunAsync(context, cancellation).ConfigureAwait(false);
+            return [unknown];
         }
 
-        return [failure is null ? Verdict.Unknown(null, obstacle, Remedy) : Verdict.Unknown(failure)];
+        var own = await check.RunAsync(context, cancellation).ConfigureAwait(false);
+        return [.. own.Select(one => IsUnexamined(one) ? WithoutRecord(one, unknown) : one)];
+
+        bool IsUnexamined(DrCheck one) => one.Status == CheckStatus.Error
+            || (one is { Status: CheckStatus.Skipped, Node: not null } && s_partlyOwn.Contains(Id));
     }
 
     /// <summary>Why the record does not answer a check; null if it does.</summary>
@@ -101,9 +110,10 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
     {
         List<DrCheck> results = (id, record) switch
         {
-            ("etcd.snapshot-age", { Snapshot: { } one }) => [EtcdSnapshotAge.Judge(one, now, thresholds.SnapshotAge)],
+            ("etcd.snapshot-age", { Snapshot: { } one }) =>
+                [EtcdSnapshotAge.Evaluate(one, now, thresholds.SnapshotAge)],
             ("configuration.age", { Archive: { } one }) =>
-                [ConfigurationAge.Judge(one, now, thresholds.ConfigurationAge)],
+                [ConfigurationAge.Evaluate(one, now, thresholds.ConfigurationAge)],
             _ => [.. record.Results.Where(result => result.Id == id).Select(result => result.ToCheck())],
         };
         var origin = $"checked by {record.Host} {Ages.Text(now > record.At ? now - record.At : TimeSpan.Zero)} ago";
@@ -124,6 +134,9 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
             ? recorded.Where(other => other.Node == result.Node).DefaultIfEmpty(result)
             : [result]),
     ];
+
+    private static DrCheck WithoutRecord(DrCheck own, DrCheck record) =>
+        record with { Node = own.Node, Expected = own.Expected, Finding = $"{own.Finding}; {record.Finding}" };
 
     private static string Where(ManagementRecord record) =>
         $"Then run Publish-DrReadiness on the management host {record.Host}, or wait for its job.";

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
@@ -5,27 +6,42 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// The primary archives its WAL. A failure counts only if it is later than the last success: pg_stat_archiver never
 /// forgets last_failed_wal.
 /// </summary>
-internal sealed class ArchiverState : ICheck
+internal sealed class ArchiverState : StateCheck
 {
+    private const string SameAsPrimary = "the archiving settings of the primary";
+
     private const string Remedy =
         "Run Debug-DrDeployment Archiving. It finds the cause in the settings, the repository or PostgreSQL's log.";
 
-    public string Id => "archiver.status";
+    public override string Id => "archiver.status";
 
-    public string Title => "The primary archives its WAL";
+    public override string Title => "The primary archives its WAL";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
+    public override string Tries =>
+        "Reads the outcome of the last archive_command on the primary, and the archiving settings in force on each "
+        + "standby.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override StateParts Parts => StateParts.ServerDetails;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits)
     {
-        var primary = await context.PrimaryAsync(cancellation).ConfigureAwait(false);
-        var archiver = await context.Deployment.Postgres.GetArchiverAsync(primary.Node, cancellation)
-            .ConfigureAwait(false);
-        return [Judge(archiver, context.Thresholds.ArchiveAge)];
+        if (state.Primary?.Facts.Value?.Archiver is not { } archiver)
+        {
+            return [Unexamined.Primary(state, null)];
+        }
+
+        var standbys = state.Servers.Except(state.Writers).ToList();
+        var faults = standbys.Select(one => one.Facts.Value is { } facts ? OfStandby(facts.Archiver, archiver) : null);
+        return
+        [
+            WithPossibleLoss(Evaluate(archiver, limits.ArchiveAge), archiver, limits.ArchiveAge),
+            .. faults.OfType<DrCheck>(),
+            .. Unexamined.Servers(standbys, SameAsPrimary),
+        ];
     }
 
     /// <summary>The result. All times are those of the server's clock.</summary>
-    internal static DrCheck Judge(PgArchiver archiver, TimeSpan limit)
+    internal static DrCheck Evaluate(PgArchiver archiver, TimeSpan limit)
     {
         var expected = $"last success {Ages.Limit(limit)} ago";
         if (archiver.ArchiveMode == PgArchiveMode.Off)
@@ -65,6 +81,45 @@ internal sealed class ArchiverState : ICheck
         return result.Status == CheckStatus.Pass && archiver.ArchiveTimeout is null
             ? Verdict.Warn(archiver.Node, expected, "no archive_timeout", NoTimeout, remedy)
             : result;
+    }
+
+    // A segment is archived when it is full, or after archive_timeout. Until then its commits are only on the servers.
+    private static DrCheck WithPossibleLoss(DrCheck result, PgArchiver archiver, TimeSpan limit)
+    {
+        if (archiver is not { ArchiveTimeout: { } timeout, IsFailing: false, ArchiveMode: not PgArchiveMode.Off })
+        {
+            return result;
+        }
+
+        var time = Ages.Text(timeout);
+        var loss = $"archive_timeout is {time}, so the loss of all servers can cost {time} of commits";
+        result = result with { Finding = $"{result.Finding}; {loss}" };
+        return timeout <= limit ? result : result with
+        {
+            Status = result.Status == CheckStatus.Pass ? CheckStatus.Warn : result.Status,
+            Remediation = "Run Set-PatroniConfiguration -Parameter @{ archive_timeout = '60s' }, "
+                + "or raise readiness.maxArchiveAge if you accept this loss.",
+        };
+    }
+
+    private static DrCheck? OfStandby(PgArchiver standby, PgArchiver primary)
+    {
+        const string Align = "Run Enable-PgWalArchiving -Restart, and look for ALTER SYSTEM settings on this server.";
+        if (primary.ArchiveMode == PgArchiveMode.Off)
+        {
+            return null;
+        }
+
+        if (standby.ArchiveMode == PgArchiveMode.Off)
+        {
+            const string Finding = "archive_mode is off on this standby: after a failover, no WAL is archived";
+            return Verdict.Fail(standby.Node, SameAsPrimary, "archive_mode off", Finding, Align);
+        }
+
+        const string Differs = "after a failover, this standby archives with another command or library";
+        return (standby.ArchiveCommand, standby.ArchiveLibrary) == (primary.ArchiveCommand, primary.ArchiveLibrary)
+            ? null
+            : Verdict.Warn(standby.Node, SameAsPrimary, "other settings", Differs, Align);
     }
 
     private static string When(DateTimeOffset? time) => time is { } known ? $"{known:u}" : "never";

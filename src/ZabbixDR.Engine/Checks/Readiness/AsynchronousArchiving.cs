@@ -8,7 +8,7 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// A repository gets its WAL while another one fails. PostgreSQL repeats the oldest segment until all have it, and only
 /// pgBackRest's asynchronous process goes on to the next ones.
 /// </summary>
-internal sealed class AsynchronousArchiving : NodeCheck
+internal sealed class AsynchronousArchiving : NodeCheck<ArchivePush>
 {
     private const string Expected = "archive-async=y";
 
@@ -19,15 +19,15 @@ internal sealed class AsynchronousArchiving : NodeCheck
 
     public override string Title => "A repository that fails does not keep WAL from the others";
 
+    public override string Tries =>
+        "Reads archive-async, archive_command and the version of pgBackRest on each server.";
+
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology)
         ?? (topology.PgBackRest!.OtherRepositories.Count == 0 ? "there is only one repository" : null);
 
-    public override async Task<DrCheck> AskAsync(CheckContext context, INode node, CancellationToken cancellation)
+    public override DrCheck Evaluate(DrTopologyNode node, ArchivePush facts, CheckThresholds limits)
     {
-        var own = await PgBackRestOnNode.ReadAsync(context.Deployment, node, cancellation).ConfigureAwait(false);
-        var (text, stanza) = (own.Text, context.Deployment.PgBackRest.Stanza);
-        string[] sections = [$"{stanza}:archive-push", stanza, "global:archive-push", "global"];
-        if (sections.Select(section => text.Find(section, "archive-async")).OfType<string>().FirstOrDefault() != "y")
+        if (!facts.IsAsynchronous)
         {
             return Verdict.Warn(
                 node.Name,
@@ -37,26 +37,32 @@ internal sealed class AsynchronousArchiving : NodeCheck
                 "Set pgbackrest.archiveAsync to true, and run Install-PgBackRestConfiguration -Merge.");
         }
 
+        return facts.HasTimeLimit ? EvaluateVersion(node.Name, facts.Version) : Verdict.Warn(
+            node.Name,
+            "an archive_command with a time limit for each repository",
+            facts.Command ?? "none",
+            "while one repository hangs, the others get no WAL either",
+            "Run Enable-PgWalArchiving.");
+    }
+
+    protected override async Task<ArchivePush> ReadAsync(
+        CheckContext context, INode node, CancellationToken cancellation)
+    {
+        var own = await PgBackRestOnNode.ReadAsync(context.Deployment, node, cancellation).ConfigureAwait(false);
+        var (text, stanza) = (own.Text, context.Deployment.PgBackRest.Stanza);
+        string[] sections = [$"{stanza}:archive-push", stanza, "global:archive-push", "global"];
+        var setting = sections.Select(section => text.Find(section, "archive-async")).OfType<string>().FirstOrDefault();
         var archiver = await context.Deployment.Postgres.GetArchiverAsync(node, cancellation).ConfigureAwait(false);
         var numbers = context.Deployment.Topology.PgBackRest!.Repositories.Select(one => one.Number);
         var target = new ArchivingTarget(stanza, null) { Repositories = [.. numbers] };
-        if (!target.IsWantedPush(archiver.ArchiveCommand))
-        {
-            return Verdict.Warn(
-                node.Name,
-                "an archive_command with a time limit for each repository",
-                archiver.ArchiveCommand ?? "none",
-                "while one repository hangs, the others get no WAL either",
-                "Run Enable-PgWalArchiving.");
-        }
-
         var version = await node.RunAsync(new ObservingCommand("pgbackrest", "version"), cancellation)
             .ConfigureAwait(false);
-        return JudgeVersion(node.Name, version.Output.Trim());
+        var command = archiver.ArchiveCommand;
+        return new ArchivePush(setting == "y", command, target.IsWantedPush(command), version.Output.Trim());
     }
 
     /// <summary>Evaluates the output of <c>pgbackrest version</c>.</summary>
-    internal static DrCheck JudgeVersion(string node, string said)
+    internal static DrCheck EvaluateVersion(string node, string said)
     {
         var number = string.Concat(said.Split(' ')[^1].TakeWhile(sign => sign is '.' or (>= '0' and <= '9')));
         return Version.TryParse(number, out var version) && version < s_firstThatStops
@@ -71,3 +77,5 @@ internal sealed class AsynchronousArchiving : NodeCheck
 
     protected override IReadOnlyList<INode> Nodes(CheckContext context) => context.Servers;
 }
+
+internal sealed record ArchivePush(bool IsAsynchronous, string? Command, bool HasTimeLimit, string Version);

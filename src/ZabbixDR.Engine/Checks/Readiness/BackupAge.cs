@@ -1,20 +1,25 @@
+using ZabbixDR.Engine.Observation;
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>The newest backup of any type is recent: a recovery starts from it.</summary>
-internal sealed class BackupAge : ICheck
+internal sealed class BackupAge : StateCheck
 {
-    public string Id => "backup.age";
+    public override string Id => "backup.age";
 
-    public string Title => "The newest backup is recent";
+    public override string Title => "The newest backup is recent";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+    public override string Tries =>
+        "Runs pgbackrest info, and takes the newest set without page errors in each repository.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+
+    public override StateParts Parts => StateParts.Backups | StateParts.ServerRoles;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits)
     {
-        var content = await context.BackupsAsync(cancellation).ConfigureAwait(false);
-        var sets = await Repositories.OwnSetsAsync(context, content, cancellation).ConfigureAwait(false);
-        var age = context.Thresholds.BackupAge;
-        var own = content with { Backups = sets };
-        return [Repositories.JudgeNewest(own, _ => true, "backup", context.Now, age, "Diff")];
+        var sets = Repositories.UsableSets(state);
+        var newest = Repositories.OfNewest(sets, "backup", state.At, limits.BackupAge, "Diff");
+        return Repositories.WithUnread(state, newest, Ages.Limit(limits.BackupAge));
     }
 }

@@ -1,25 +1,26 @@
+using ZabbixDR.Engine.Observation;
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>There is at least one backup.</summary>
-internal sealed class BackupExists : ICheck
+internal sealed class BackupExists : StateCheck
 {
     private const string Expected = "at least 1";
 
-    public string Id => "backup.exists";
+    public override string Id => "backup.exists";
 
-    public string Title => "There is a backup of the database";
+    public override string Title => "There is a backup of the database";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+    public override string Tries =>
+        "Runs pgbackrest info, and counts the sets of the running database that have no page errors.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+
+    public override StateParts Parts => StateParts.Backups | StateParts.ServerRoles;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits)
     {
-        var content = await context.BackupsAsync(cancellation).ConfigureAwait(false);
-        var sets = await Repositories.OwnSetsAsync(context, content, cancellation).ConfigureAwait(false);
-        return
-        [
-            sets.Count > 0
-                ? Verdict.Pass(null, Expected, $"{sets.Count}")
-                : Repositories.IfUnknown(content, Expected) ?? Repositories.NoBackup(Expected),
-        ];
+        var count = Repositories.UsableSets(state).Count;
+        return Repositories.WithUnread(state, count > 0 ? Verdict.Pass(null, Expected, $"{count}") : null, Expected);
     }
 }

@@ -5,80 +5,105 @@ using ZabbixDR.Engine.Observation;
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>Whoever has the key of a node cannot destroy the backups in a bucket.</summary>
-internal sealed class BucketProtection : ICheck
+internal sealed class BucketProtection : Check<(RepositorySettings Repository, Fact<BucketLock> Lock)[]>
 {
     private const string Expected = "versioning, and Object Lock with a default retention";
 
     private const string Remedy = "Turn on versioning and Object Lock, with a default retention that is longer than "
         + "the time between two full backups. Then take a full backup. Let a lifecycle rule remove older versions.";
 
-    public string Id => "repository.protection";
+    public override string Id => "repository.protection";
 
-    public string Title => "The backups in a bucket survive their deletion";
+    public override string Title => "The backups in a bucket survive their deletion";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology)
+    public override string Tries =>
+        "Asks each bucket for its versioning and Object Lock, and for the retention of the newest usable full set.";
+
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology)
         ?? (InS3(topology).Any() ? null : "no repository is in an object store");
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation) =>
-        await Task.WhenAll(InS3(context.Deployment.Topology).Select(one => AskAsync(context, one, cancellation)))
-            .ConfigureAwait(false);
+    public override StateParts Parts => StateParts.Backups | StateParts.ServerRoles;
+
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state,
+        (RepositorySettings Repository, Fact<BucketLock> Lock)[] facts,
+        CheckThresholds limits) =>
+        facts.Select(one => OfBucket(state, one.Repository, one.Lock));
+
+    protected override Task<(RepositorySettings Repository, Fact<BucketLock> Lock)[]> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
+    {
+        return Task.WhenAll(InS3(state.Topology).Select(TryAsync));
+
+        async Task<(RepositorySettings, Fact<BucketLock>)> TryAsync(RepositorySettings repository)
+        {
+            if (repository.Key is null || Sections.OnlyObserves(state.Topology) is not null)
+            {
+                return (repository, default);
+            }
+
+            var read = DrException.TryAsync(() => ReadLockAsync(context.Deployment, state, repository, cancellation));
+            return (repository, await read.ConfigureAwait(false));
+        }
+    }
 
     private static IEnumerable<RepositorySettings> InS3(DrTopology topology) =>
         RepositoryRules.In(topology).Where(one => one.Type == RepositoryType.S3);
 
-    private static async Task<DrCheck> AskAsync(
-        CheckContext context, RepositorySettings repository, CancellationToken cancellation)
+    private static async Task<BucketLock> ReadLockAsync(
+        DeploymentSession deployment,
+        DeploymentState state,
+        RepositorySettings repository,
+        CancellationToken cancellation)
     {
-        var (deployment, name) = (context.Deployment, $"the bucket {repository.Bucket}");
-        if (repository.Key is null || Sections.OnlyObserves(deployment.Topology) is not null)
+        var node = RepositoryHost.Of(deployment, repository) ?? deployment.Nodes.Get(state.RequireProvenPrimary().Name);
+        using var bucket = await Bucket.OpenAsync(deployment, node, repository, cancellation).ConfigureAwait(false);
+        var isVersioned = await bucket.HasVersioningAsync(cancellation).ConfigureAwait(false);
+        if (!isVersioned || await bucket.ReadLockAsync(cancellation).ConfigureAwait(false) is not { } kept)
         {
-            return Verdict.Skipped(null, $"{name} was not asked: that needs its key, and the profile operate");
+            return new BucketLock(isVersioned, null, 0, null);
         }
 
-        try
+        var days = kept.Years > 0 ? kept.Years.Value * 365 : kept.Days ?? 0;
+        var full = Repositories.UsableSets(state)
+            .Where(set => set.Repository == repository.Number && set.Type == PgBackRestBackupType.Full);
+        if (full.MaxBy(set => set.StartedAt) is not { } newest)
         {
-            var node = RepositoryHost.Of(deployment, repository)
-                ?? (await context.PrimaryAsync(cancellation).ConfigureAwait(false)).Node;
-            using var bucket = await Bucket.OpenAsync(deployment, node, repository, cancellation).ConfigureAwait(false);
-            if (!await bucket.HasVersioningAsync(cancellation).ConfigureAwait(false))
-            {
-                return Warn("no versioning", $"{name} has no versioning: what a node's key deletes is gone", Remedy);
-            }
-
-            if (await bucket.ReadLockAsync(cancellation).ConfigureAwait(false) is not { } kept)
-            {
-                return Warn("versioning", $"{name} locks nothing: a key that may delete versions destroys it", Remedy);
-            }
-
-            var sets = (await context.BackupsAsync(cancellation).ConfigureAwait(false)).Backups;
-            var full = sets.Where(set => set.Repository == repository.Number && set.Type == PgBackRestBackupType.Full);
-            var days = kept.Years > 0 ? kept.Years.Value * 365 : kept.Days ?? 0;
-            if (full.MaxBy(set => set.StartedAt) is not { } newest)
-            {
-                return Judge(name, $"{kept.Mode}", days, isLocked: null);
-            }
-
-            // A default retention locks only what is written after it.
-            var key = $"{repository.Path.Trim('/')}/backup/{newest.Stanza}/{newest.Label}/backup.manifest";
-            var own = await bucket.ReadRetentionAsync(key.TrimStart('/'), cancellation).ConfigureAwait(false);
-            var isLocked = own?.RetainUntilDate?.ToUniversalTime() - newest.Duration > context.Now.UtcDateTime;
-            return Judge(name, $"{own?.Mode ?? kept.Mode}", days, isLocked);
+            return new BucketLock(isVersioned, $"{kept.Mode}", days, null);
         }
-        catch (DrException failure)
-        {
-            // pgBackRest itself does not need these rights.
-            return failure.Kind == DrErrorKind.Permission
-                ? Warn("not known", failure.Finding, failure.Remedy)
-                : Verdict.Unknown(failure, Expected);
-        }
+
+        // A default retention locks only what is written after it.
+        var key = $"{repository.Path.Trim('/')}/backup/{newest.Stanza}/{newest.Label}/backup.manifest";
+        var own = await bucket.ReadRetentionAsync(key.TrimStart('/'), cancellation).ConfigureAwait(false);
+        var isLocked = own?.RetainUntilDate?.ToUniversalTime() - newest.Duration > state.At.UtcDateTime;
+        return new BucketLock(isVersioned, $"{own?.Mode ?? kept.Mode}", days, isLocked);
     }
 
-    /// <summary>Judges a default retention.</summary>
+    private static DrCheck OfBucket(DeploymentState state, RepositorySettings repository, Fact<BucketLock> read)
+    {
+        const string Accept = "Give the repository a key in the topology file. Or check the bucket yourself, and "
+            + "accept this error in readiness.accepted.";
+        var name = $"the bucket {repository.Bucket}";
+        return read.Value switch
+        {
+            null when read.Unknown is { } failure => Verdict.Unknown(failure, Expected),
+            null => Verdict.Unknown(null, $"{name} was not asked: that needs its key, and the profile operate", Accept),
+            { IsVersioned: false } =>
+                Warn("no versioning", $"{name} has no versioning: what a node's key deletes is gone", Remedy),
+            { Mode: null } =>
+                Warn("versioning", $"{name} locks nothing: a key that may delete versions destroys it", Remedy),
+            { IsNewestLocked: null } when RepositoryRules.Unread(state).Contains(repository) =>
+                Verdict.Unknown(null, $"the backups in {name} could not be listed", "See stanza.status."),
+            var known => Evaluate(name, known.Mode, known.Days, known.IsNewestLocked),
+        };
+    }
+
+    /// <summary>Evaluates a default retention.</summary>
     /// <param name="name">The bucket, in words.</param>
     /// <param name="mode">COMPLIANCE or GOVERNANCE.</param>
     /// <param name="days">How long each version is locked.</param>
     /// <param name="isLocked">Whether the newest full backup is locked now; null if there is none.</param>
-    internal static DrCheck Judge(string name, string mode, int days, bool? isLocked)
+    internal static DrCheck Evaluate(string name, string mode, int days, bool? isLocked)
     {
         var actual = $"{name} has versioning, and Object Lock {mode} for {days} days";
         if (isLocked is null)
@@ -101,3 +126,6 @@ internal sealed class BucketProtection : ICheck
     private static DrCheck Warn(string actual, string finding, string remedy) =>
         Verdict.Warn(null, Expected, actual, finding, remedy);
 }
+
+/// <summary>A bucket's default retention, and whether it holds the newest full set (null if there is none).</summary>
+internal sealed record BucketLock(bool IsVersioned, string? Mode, int Days, bool? IsNewestLocked);

@@ -13,14 +13,22 @@ internal sealed class ClusterCandidate : StateCheck
 
     public override string Title => "A standby can take over";
 
-    public override DrCheck Judge(DeploymentState state)
+    public override string Tries =>
+        "Applies Patroni's rules of promotion to each standby, and queries Zabbix's database there.";
+
+    public override StateParts Parts => StateParts.ServerDetails | StateParts.Nodes | StateParts.Etcd;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits) =>
+        Unexamined.Hosts(state, Expected).Prepend(OfCandidate(state));
+
+    private static DrCheck OfCandidate(DeploymentState state)
     {
         if (state.Primary is null)
         {
             return WithoutPrimary(state, Expected);
         }
 
-        if (FailoverCandidate.Among(state, Standbys(state)) is not { Next.Name: var next } candidate)
+        if (FailoverCandidate.Among(state, AnsweringStandbys(state)) is not { Next.Name: var next } candidate)
         {
             return Verdict.Fail(null, Expected, "none", "there is no standby that answers", Remedy);
         }

@@ -1,35 +1,41 @@
-using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>Exactly one node is a running primary, according to both Patroni and PostgreSQL.</summary>
-internal sealed class ClusterPrimary : ICheck
+internal sealed class ClusterPrimary : StateCheck
 {
     private const string Expected = "1 running primary";
 
-    public string Id => "cluster.primary";
+    public override string Id => "cluster.primary";
 
-    public string Title => "Exactly one node is the running primary";
+    public override string Title => "Exactly one node is the running primary";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
+    public override string Tries => "Asks PostgreSQL and Patroni on each server whether it is the primary.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override StateParts Parts => StateParts.ServerRoles;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits)
     {
         try
         {
-            var primary = await context.PrimaryAsync(cancellation).ConfigureAwait(false);
-            var actual = $"{primary.Node.Name}, timeline {primary.Timeline}";
+            var primary = state.RequireProvenPrimary();
+            var actual = $"{primary}, timeline {primary.Postgres.Status!.Timeline}";
 
             // A node that could not be asked may be a second primary.
-            var unknown = primary.Unknown.Select(failure => Verdict.Unknown(failure, Expected));
-            return [Verdict.Pass(primary.Node.Name, Expected, actual), .. unknown];
+            var unknown = state.Servers.Select(server => server.Postgres.Unknown).OfType<DrException>()
+                .Select(failure => Verdict.Unknown(failure, Expected));
+            return [Verdict.Pass(primary.Name, Expected, actual), .. unknown];
         }
-        catch (DrException failure) when (failure.Id == FindPrimary.NoneId || failure.Kind == DrErrorKind.Precondition)
+        catch (DrException failure)
         {
-            // If no node answers, there may still be a primary. This call throws then, and the result is an Error.
-            await context.ClusterAsync(cancellation).ConfigureAwait(false);
-            var actual = failure.Id == FindPrimary.NoneId ? "none" : "several";
-            return [Verdict.Fail(null, Expected, actual, failure.Finding, failure.Remedy)];
+            // If no Patroni answers either, there may still be a primary.
+            var isNone = failure.Id == PrimaryRules.NoneId;
+            var isKnown = failure.Kind == DrErrorKind.Precondition
+                || (isNone && state.Servers.Any(server => server.Patroni.Status is not null));
+            return isKnown
+                ? [Verdict.Fail(null, Expected, isNone ? "none" : "several", failure.Finding, failure.Remedy)]
+                : [Verdict.Unknown(failure, Expected)];
         }
     }
 }

@@ -8,20 +8,24 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 internal sealed class ClusterSyncStandby : StateCheck
 {
     private const string Expected = "at least 1 that runs";
-    private const string Remedy = "See Get-PatroniCluster, and start Patroni on the standby. "
-        + "Until then, a failover must be forced.";
 
     public override string Id => "cluster.sync-standby";
 
     public override string Title => "A synchronous standby follows the primary";
 
-    public override DrCheck Judge(DeploymentState state)
-    {
-        if (state.Patroni is { SynchronousMode: PatroniSynchronousMode.Off })
-        {
-            return Verdict.Skipped(null, "synchronous_mode is off: replication is asynchronous");
-        }
+    public override string Tries =>
+        "Reads pg_stat_replication on the primary, and each setting of synchronous_commit that Zabbix's connections "
+        + "get.";
 
+    public override StateParts Parts => StateParts.Zabbix | StateParts.Etcd;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits) =>
+        state.Patroni is { SynchronousMode: PatroniSynchronousMode.Off }
+            ? [Verdict.Skipped(null, "synchronous_mode is off: replication is asynchronous")]
+            : Unexamined.Hosts(state, Expected).Prepend(OfStandbys(state));
+
+    private static DrCheck OfStandbys(DeploymentState state)
+    {
         if (state.Primary is not { } primary)
         {
             return WithoutPrimary(state, Expected);
@@ -34,7 +38,7 @@ internal sealed class ClusterSyncStandby : StateCheck
         }
 
         // A host that has just lost its power is still a standby for the primary.
-        var standbys = Standbys(state).FindAll(state.IsFollowing);
+        var standbys = AnsweringStandbys(state).FindAll(state.IsFollowing);
         var losses = standbys.Select(server => (server.Name, Loss: CommitLoss.Of(state, server, standbys))).ToList();
         if (losses.FindAll(one => one.Loss.IsPossible is false) is [var (first, _), ..] safe)
         {
@@ -43,6 +47,20 @@ internal sealed class ClusterSyncStandby : StateCheck
 
         return losses.Find(one => one.Loss.IsPossible is null) is { Loss: { } unknown }
             ? Verdict.Unknown(primary.Name, unknown.Why, "See Get-DrStatus.") with { Expected = Expected }
-            : Verdict.Fail(null, Expected, "none", "no member is a synchronous standby", Remedy);
+            : Verdict.Fail(null, Expected, "none", "no member is a synchronous standby", Remedy(state));
+    }
+
+    private static string Remedy(DeploymentState state)
+    {
+        var steps = state.Servers.Except(state.Writers).Select(standby => standby switch
+        {
+            _ when !state.Answers(standby.Name) => $"Start the host {standby}.",
+            _ when state.Node(standby.Name).Service(NodeRole.Postgres) is { IsStopped: true } =>
+                $"Start Patroni on {standby}.",
+            _ when state.IsFollowing(standby) =>
+                $"{standby} streams, and Patroni has not chosen it: see its tags and its lag in Get-PatroniCluster.",
+            _ => $"{standby} does not stream: Get-DrScenario shows why.",
+        });
+        return $"{string.Join(' ', steps.DefaultIfEmpty("Add a standby."))} Until then, a failover must be forced.";
     }
 }

@@ -1,20 +1,24 @@
+using ZabbixDR.Engine.Observation;
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>Patroni is not paused. A paused cluster does not fail over, and no recovery starts.</summary>
-internal sealed class ClusterUnpaused : ICheck
+internal sealed class ClusterUnpaused : StateCheck
 {
     private const string Expected = "not paused";
 
-    public string Id => "patroni.paused";
+    public override string Id => "patroni.paused";
 
-    public string Title => "Patroni can fail over";
+    public override string Title => "Patroni can fail over";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
+    public override string Tries => "Reads the pause from Patroni's REST API on each server.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation) =>
-        [Judge(await context.ClusterAsync(cancellation).ConfigureAwait(false))];
+    public override StateParts Parts => StateParts.PatroniCluster | StateParts.Etcd;
 
-    internal static DrCheck Judge(PatroniCluster cluster)
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits) =>
+        [state.Patroni is { } cluster ? Evaluate(cluster) : Unexamined.Patroni(state, Expected)];
+
+    internal static DrCheck Evaluate(PatroniCluster cluster)
     {
         const string Finding = "Patroni is paused: no standby takes over if the primary is lost";
         return cluster.Paused

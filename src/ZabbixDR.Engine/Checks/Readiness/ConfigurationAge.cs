@@ -1,26 +1,32 @@
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>The newest archive of the configuration files is recent and contains every node.</summary>
-internal sealed class ConfigurationAge : ICheck
+internal sealed class ConfigurationAge : Check<NewestArchive>
 {
     private const string Remedy = "Run Backup-DrConfiguration.";
 
-    public string Id => "configuration.age";
+    public override string Id => "configuration.age";
 
-    public string Title => "The newest configuration archive is recent and complete";
+    public override string Title => "The newest configuration archive is recent and complete";
 
-    public string? NotApplicable(DrTopology topology) =>
+    public override string Tries => "Opens the newest archive on the management host, and reads its manifest.";
+
+    public override string? NotApplicable(DrTopology topology) =>
         topology.Configuration is null ? Sections.Missing("configuration") : null;
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
-    {
-        var newest = await NewestArchive.ReadAsync(context.Deployment, cancellation).ConfigureAwait(false);
-        return [Judge(newest, context.Now, context.Thresholds.ConfigurationAge)];
-    }
+    public override StateParts Parts => StateParts.None;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, NewestArchive facts, CheckThresholds limits) =>
+        [Evaluate(facts, state.At, limits.ConfigurationAge)];
+
+    protected override Task<NewestArchive> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation) =>
+        NewestArchive.ReadAsync(context.Deployment, cancellation);
 
     /// <summary>The result.</summary>
-    internal static DrCheck Judge(NewestArchive newest, DateTimeOffset now, TimeSpan limit)
+    internal static DrCheck Evaluate(NewestArchive newest, DateTimeOffset now, TimeSpan limit)
     {
         var expected = $"{Ages.Limit(limit)}, complete";
         if (now - newest.CreatedAt is not { } age)

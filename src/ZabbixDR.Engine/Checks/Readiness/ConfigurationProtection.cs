@@ -1,21 +1,47 @@
+using ZabbixDR.Engine.Observation;
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>The archives of the configuration files are encrypted and protected against changes.</summary>
-internal sealed class ConfigurationProtection : ICheck
+internal sealed class ConfigurationProtection : Check<DrConfigurationBackup?>
 {
     private const string Expected = "encrypted";
 
-    public string Id => "configuration.protection";
+    public override string Id => "configuration.protection";
 
-    public string Title => "Configuration archives are encrypted and protected against changes";
+    public override string Title => "Configuration archives are encrypted and protected against changes";
 
-    public string? NotApplicable(DrTopology topology) =>
+    public override string Tries => "Opens the newest archive on the management host with the key of the topology.";
+
+    public override string? NotApplicable(DrTopology topology) =>
         topology.Configuration is null ? Sections.Missing("configuration") : null;
 
-    public Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override StateParts Parts => StateParts.None;
+
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, DrConfigurationBackup? facts, CheckThresholds limits)
     {
-        var isProtected = context.Deployment.Topology.Configuration!.Key is not null;
-        return Task.FromResult<IReadOnlyList<DrCheck>>([isProtected ? Verdict.Pass(null, Expected, Expected) : Warn()]);
+        if (state.Topology.Configuration!.Key is null)
+        {
+            return [Warn()];
+        }
+
+        const string Remedy = "Run Backup-DrConfiguration, and delete the archives that are not encrypted.";
+        return facts switch
+        {
+            null => [Verdict.Skipped(null, "there is no archive: see configuration.age")],
+            { IsEncrypted: true } => [Verdict.Pass(null, Expected, Expected)],
+            _ => [Verdict.Warn(null, Expected, "not encrypted", $"{facts.Path} was written without the key", Remedy)],
+        };
+    }
+
+    protected override async Task<DrConfigurationBackup?> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
+    {
+        var archives = context.Deployment.Configuration;
+        return state.Topology.Configuration!.Key is null
+            ? null
+            : await archives.FindNewestAsync(archives.Directory(), cancellation).ConfigureAwait(false);
     }
 
     private static DrCheck Warn() => Verdict.Warn(

@@ -1,44 +1,63 @@
-using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Schedules.OldJobs;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>cron does not do what a scheduled job does. Two backups compete for pgBackRest's lock.</summary>
-internal sealed class CronJobsRetired : ICheck
+internal sealed class CronJobsRetired : Check<CronAndSchedule>
 {
     private const string Expected = "no job runs twice";
 
-    public string Id => "schedule.cron";
+    public override string Id => "schedule.cron";
 
-    public string Title => "No older cron job doubles a scheduled job";
+    public override string Title => "No older cron job doubles a scheduled job";
 
-    public string? NotApplicable(DrTopology topology) => null;
+    public override string Tries =>
+        "Reads the cron files of each node and of the management host, and compares their jobs with the schedule.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override StateParts Parts => StateParts.None;
+
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, CronAndSchedule facts, CheckThresholds limits)
     {
-        var (deployment, nodes) = (context.Deployment, context.Deployment.Nodes.All);
-        var isComplete = true;
-        var results = await CheckContext.OnEachAsync(nodes.Union([deployment.Nodes.Here]), AskAsync, cancellation)
-            .ConfigureAwait(false);
-        var none = isComplete ? "no backup job in cron" : "no backup job in the files that the login user may read";
-        return results.Count > 0 ? results : [Verdict.Pass(null, Expected, none)];
+        return facts.Hosts.SelectMany(OfHost).DefaultIfEmpty(Verdict.Pass(null, Expected, "no backup job in cron"));
 
-        async Task<IReadOnlyList<DrCheck>> AskAsync(INode node, CancellationToken stop)
+        IEnumerable<DrCheck> OfHost(NodeAnswer<HostCron> host)
         {
-            // On a management host, a check does not try sudo.
-            var cron = await HostCron.ReadAsync(deployment, node, nodes.Contains(node), stop).ConfigureAwait(false);
-            if (!cron.IsComplete && nodes.Contains(node))
+            if (host.Value is not { } cron)
             {
-                isComplete = false;
+                yield return host.Unknown(Expected);
+                yield break;
             }
 
-            var (schedule, _) = await context.SchedulesAsync(stop).ConfigureAwait(false);
-            return cron.Jobs.Count == 0 ? [] : [Judge(deployment.Topology, cron.Jobs, schedule)];
+            if (cron.Jobs.Count > 0)
+            {
+                yield return Evaluate(state.Topology, cron.Jobs, facts.Schedule);
+            }
+
+            // On a management host, a check does not try sudo: only the files that its user may read count.
+            if (!cron.IsComplete && state.Topology.Nodes.Any(node => node.Name == host.Node))
+            {
+                const string Remedy = "Run the check with the profile Operate.";
+                yield return Verdict.Unknown(host.Node, "the login user may not read all cron files", Remedy);
+            }
         }
     }
 
+    protected override async Task<CronAndSchedule> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
+    {
+        var (deployment, nodes) = (context.Deployment, context.Deployment.Nodes.All);
+        var schedules = context.SchedulesAsync(cancellation);
+        var hosts = await context.ReadEachAsync(
+            nodes.Union([deployment.Nodes.Here]),
+            (node, stop) => HostCron.ReadAsync(deployment, node, nodes.Contains(node), stop),
+            cancellation).ConfigureAwait(false);
+        return new CronAndSchedule(hosts, (await schedules.ConfigureAwait(false)).Jobs);
+    }
+
     /// <summary>The result for the jobs of one host.</summary>
-    internal static DrCheck Judge(
+    internal static DrCheck Evaluate(
         DrTopology topology, IReadOnlyList<OldCronJob> jobs, IReadOnlyList<DrSchedule> schedule)
     {
         var installed = schedule.Where(one => one.State is DrScheduleState.Installed or DrScheduleState.Changed);
@@ -59,3 +78,5 @@ internal sealed class CronJobsRetired : ICheck
             string.Join(' ', remedies.Distinct()));
     }
 }
+
+internal sealed record CronAndSchedule(IReadOnlyList<NodeAnswer<HostCron>> Hosts, IReadOnlyList<DrSchedule> Schedule);

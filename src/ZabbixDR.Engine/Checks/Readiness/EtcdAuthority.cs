@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
@@ -7,40 +9,58 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// Python 3.13 and later accepts the CA certificate of etcd. Otherwise Patroni does not start after an upgrade of the
 /// operating system.
 /// </summary>
-internal sealed class EtcdAuthority : ICheck
+internal sealed class EtcdAuthority : Check<IReadOnlyList<AuthorityFile>>
 {
     private const string Expected = "a CA certificate that conforms to RFC 5280";
     private const string Remedy = "Issue the CA certificate again with its key, and with "
         + "keyUsage=critical,keyCertSign,cRLSign, basicConstraints=critical,CA:TRUE and subjectKeyIdentifier=hash. "
         + "Then copy it to all nodes.";
 
-    public string Id => "etcd.authority";
+    public override string Id => "etcd.authority";
 
-    public string Title => "Newer versions of Python accept the CA certificate of etcd";
+    public override string Title => "Newer versions of Python accept the CA certificate of etcd";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology)
+    public override string Tries =>
+        "Applies Python's strict rules to etcd.caFile, or else to the CA file of each member.";
+
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology)
         ?? (topology.Etcd is { CaFile: null, Via: AccessRoute.Direct } ? Sections.Missing("etcd.caFile") : null);
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override StateParts Parts => StateParts.Etcd;
+
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, IReadOnlyList<AuthorityFile> facts, CheckThresholds limits)
     {
-        if (context.Deployment.Topology.Etcd!.CaFile is { } file)
-        {
-            return [Read(file, () => PemFiles.StrictFaults(file))];
-        }
-
-        var endpoints = await context.EtcdAsync(cancellation).ConfigureAwait(false);
-        if (endpoints.FirstOrDefault(endpoint => endpoint.Version is not null) is not { Name: var member })
-        {
-            return [Verdict.Unknown(null, "no member answers", "See Test-EtcdEndpoint.") with { Expected = Expected }];
-        }
-
-        var listener = await context.Deployment.Etcd.ListenerAsync(member, cancellation).ConfigureAwait(false);
-        return listener?.Authority is { } text
-            ? [Read($"{member}:{listener.Files.CaFile}", () => PemFiles.StrictFaults(PemFiles.AllIn(text)))]
-            : [Verdict.Skipped(null, "neither the topology nor etcd names a CA")];
+        const string Correct = "Correct the file, or etcd.caFile in the topology file.";
+        var unknown = state.Topology.Etcd!.CaFile is null ? Unexamined.EtcdMembers(state, Expected) : [];
+        return facts.Select(file => file.Unreadable is { } reason
+                ? Verdict.Unknown(file.Node, $"{file.Path}: {reason}", Correct) with { Expected = Expected }
+                : Evaluate(file.Path, file.Faults) with { Node = file.Node })
+            .Concat(unknown).DefaultIfEmpty(Verdict.Skipped(null, "neither the topology nor etcd names a CA"));
     }
 
-    internal static DrCheck Judge(string file, IReadOnlyList<string> faults)
+    protected override async Task<IReadOnlyList<AuthorityFile>> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
+    {
+        if (state.Topology.Etcd!.CaFile is { } file)
+        {
+            return [Read(null, file, () => PemFiles.StrictFaults(file))];
+        }
+
+        var members = await context.ReadEachAsync(context.AnsweringEtcdMembers(state), OfMemberAsync, cancellation)
+            .ConfigureAwait(false);
+        return [.. members.SelectMany(one => one.Value ?? [new(one.Node, "its CA file", [], one.Failure!.Finding)])];
+
+        async Task<AuthorityFile[]> OfMemberAsync(INode node, CancellationToken stop)
+        {
+            var listener = await context.Deployment.Etcd.ListenerAsync(node.Name, stop).ConfigureAwait(false);
+            return listener?.Authority is { } text
+                ? [Read(node.Name, $"{listener.Files.CaFile}", () => PemFiles.StrictFaults(PemFiles.AllIn(text)))]
+                : [];
+        }
+    }
+
+    internal static DrCheck Evaluate(string file, IReadOnlyList<string> faults)
     {
         var actual = string.Join("; ", faults);
         return faults.Count == 0
@@ -48,16 +68,18 @@ internal sealed class EtcdAuthority : ICheck
             : Verdict.Warn(null, Expected, actual, $"{file}: {actual}. Python 3.13 and later rejects it", Remedy);
     }
 
-    private static DrCheck Read(string file, Func<IReadOnlyList<string>> faults)
+    private static AuthorityFile Read(string? node, string file, Func<IReadOnlyList<string>> faults)
     {
         try
         {
-            return Judge(file, faults());
+            return new AuthorityFile(node, file, faults(), null);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            const string Correct = "Correct etcd.caFile in the topology file.";
-            return Verdict.Unknown(null, $"{file}: {error.Message}", Correct) with { Expected = Expected };
+            return new AuthorityFile(node, file, [], error.Message);
         }
     }
 }
+
+/// <summary>A CA file on a node or on this machine, with its faults, or with the reason why it is unreadable.</summary>
+internal sealed record AuthorityFile(string? Node, string Path, IReadOnlyList<string> Faults, string? Unreadable);

@@ -1,22 +1,30 @@
+using ZabbixDR.Engine.Observation;
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>Every etcd member is healthy. One result for each member.</summary>
-internal sealed class EtcdEndpoints : ICheck
+internal sealed class EtcdEndpoints : StateCheck
 {
     private const string Expected = "healthy";
     private const string Remedy = "See Test-EtcdEndpoint, and the journal of etcd on the node. "
         + "Patroni needs a majority of healthy members.";
 
-    public string Id => "etcd.endpoints";
+    public override string Id => "etcd.endpoints";
 
-    public string Title => "Every etcd member is healthy";
+    public override string Title => "Every etcd member is healthy";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
+    public override string Tries => "Logs in to each member, makes a linearizable read, and reads its alarms.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation) =>
-        [.. (await context.EtcdAsync(cancellation).ConfigureAwait(false)).Select(Judge)];
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
 
-    internal static DrCheck Judge(EtcdEndpoint endpoint) => endpoint.State switch
+    public override StateParts Parts => StateParts.Etcd;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits) =>
+        state.Readings.Etcd.Select(member => state.Etcd.SecondCluster.Contains(member)
+            ? Verdict.Fail(member.Name, Expected, "second cluster", "it serves a second cluster", "Run Get-DrScenario.")
+            : Evaluate(member.Endpoint));
+
+    internal static DrCheck Evaluate(EtcdEndpoint endpoint) => endpoint.State switch
     {
         EtcdEndpointState.Healthy => Verdict.Pass(endpoint.Name, Expected, "healthy"),
         EtcdEndpointState.Unhealthy =>

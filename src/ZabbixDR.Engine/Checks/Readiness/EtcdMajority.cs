@@ -14,9 +14,16 @@ internal sealed class EtcdMajority : StateCheck
 
     public override string Title => "etcd survives the loss of one more member";
 
+    public override string Tries =>
+        "Makes a linearizable read on each member, and counts those that answer against etcd's own list of voters.";
+
     public override string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
 
-    public override DrCheck Judge(DeploymentState state)
+    public override StateParts Parts => StateParts.Etcd | StateParts.Nodes;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits) => [OfQuorum(state)];
+
+    private static DrCheck OfQuorum(DeploymentState state)
     {
         var etcd = state.Etcd;
         var (voters, healthy) = (etcd.Voters ?? state.Readings.Etcd.Count, etcd.Healthy.Count);

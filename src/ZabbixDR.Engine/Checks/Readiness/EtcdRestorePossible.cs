@@ -1,32 +1,39 @@
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>Restore-EtcdSnapshot could start now with the newest snapshot. The check makes its plan.</summary>
-internal sealed class EtcdRestorePossible : ICheck
+internal sealed class EtcdRestorePossible : Check<Fact<string>?>
 {
     private const string Expected = "Restore-EtcdSnapshot can start";
 
-    public string Id => "recovery.etcd-snapshot";
+    public override string Id => "recovery.etcd-snapshot";
 
-    public string Title => "etcd can be restored from its newest snapshot";
+    public override string Title => "etcd can be restored from its newest snapshot";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingSnapshots(topology);
+    public override string Tries => "Makes the plan of Restore-EtcdSnapshot with the newest snapshot, for each member.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingSnapshots(topology);
+
+    public override StateParts Parts => StateParts.None;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, Fact<string>? facts, CheckThresholds limits) =>
+        facts is { } attempt
+            ? [PlanRefusals.Evaluate(null, Expected, attempt)]
+            : [EtcdSnapshotAge.None(Expected, state.Topology.Etcd!.SnapshotDirectory!)];
+
+    protected override async Task<Fact<string>?> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
     {
-        var directory = context.Deployment.Topology.Etcd!.SnapshotDirectory!;
-        if (EtcdSnapshotAge.NewestFirst(directory).FirstOrDefault() is not { } newest)
+        if (EtcdSnapshotAge.NewestFirst(state.Topology.Etcd!.SnapshotDirectory!) is not [var newest, ..])
         {
-            return [EtcdSnapshotAge.None(Expected, directory)];
+            return null;
         }
 
-        var result = await PlanRefusals.JudgeAsync(null, Expected, async () =>
-        {
-            await EtcdRestorePlan.MakeAsync(context.Deployment, newest.FullName, force: false, cancellation)
-                .ConfigureAwait(false);
-            return newest.Name;
-        }).ConfigureAwait(false);
-        return [result];
+        var (plan, failure) = await DrException
+            .TryAsync(() => EtcdRestorePlan.MakeAsync(context.Deployment, newest.FullName, force: false, cancellation))
+            .ConfigureAwait(false);
+        return new Fact<string>(plan is null ? null : newest.Name, failure);
     }
 }

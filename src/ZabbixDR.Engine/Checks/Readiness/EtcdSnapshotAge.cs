@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
@@ -6,24 +7,30 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// The newest snapshot file with a correct checksum is recent. A newer file that is damaged does not count, and is
 /// reported.
 /// </summary>
-internal sealed class EtcdSnapshotAge : ICheck
+internal sealed class EtcdSnapshotAge : Check<NewestSnapshot>
 {
     private const string Remedy = "Run Save-EtcdSnapshot.";
 
-    public string Id => "etcd.snapshot-age";
+    public override string Id => "etcd.snapshot-age";
 
-    public string Title => "The newest valid etcd snapshot is recent";
+    public override string Title => "The newest valid etcd snapshot is recent";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingSnapshots(topology);
+    public override string Tries => "Verifies the checksum of the snapshots on the management host, newest first.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
-    {
-        var newest = await NewestSnapshot.ReadAsync(context.Deployment.Topology, cancellation).ConfigureAwait(false);
-        return [Judge(newest, context.Now, context.Thresholds.SnapshotAge)];
-    }
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingSnapshots(topology);
+
+    public override StateParts Parts => StateParts.None;
+
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, NewestSnapshot facts, CheckThresholds limits) =>
+        [Evaluate(facts, state.At, limits.SnapshotAge)];
+
+    protected override Task<NewestSnapshot> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation) =>
+        NewestSnapshot.ReadAsync(state.Topology, cancellation);
 
     /// <summary>The result.</summary>
-    internal static DrCheck Judge(NewestSnapshot newest, DateTimeOffset now, TimeSpan limit)
+    internal static DrCheck Evaluate(NewestSnapshot newest, DateTimeOffset now, TimeSpan limit)
     {
         if (newest.SavedAt is not { } saved)
         {

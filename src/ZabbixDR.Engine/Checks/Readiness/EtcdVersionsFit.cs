@@ -1,37 +1,35 @@
 using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>The versions of etcd and Patroni have no known fault that shows in a repair of the quorum.</summary>
-internal sealed class EtcdVersionsFit : ICheck
+internal sealed class EtcdVersionsFit : StateCheck
 {
     private const string Expected = "no known fault";
 
-    public string Id => "etcd.versions";
+    public override string Id => "etcd.versions";
 
-    public string Title => "The versions of etcd and Patroni suit a repair of the quorum";
+    public override string Title => "The versions of etcd and Patroni suit a repair of the quorum";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
+    public override string Tries => "Reads the running version from each member of etcd and of Patroni.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
+
+    public override StateParts Parts => StateParts.Etcd | StateParts.PatroniCluster;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits)
     {
-        var endpoints = await context.EtcdAsync(cancellation).ConfigureAwait(false);
-        var servers = context.Deployment.Topology.Patroni is null
-            ? []
-            : (await context.ClusterAsync(cancellation).ConfigureAwait(false)).Members;
-        return Judge(
-            [.. endpoints.Select(endpoint => endpoint.Version).OfType<string>().Distinct()],
-            [.. servers.Select(server => server.PatroniVersion).OfType<string>().Distinct()]);
+        var etcd = state.Readings.Etcd.Select(one => one.Endpoint.Version).OfType<string>().Distinct().ToList();
+        var patroni = state.Members.Select(member => member.PatroniVersion).OfType<string>().Distinct().ToList();
+        var silent = state.Servers.Where(server => server.Patroni is { Status: null, Failure: not null })
+            .Select(server => Verdict.Unknown(server.Patroni.Failure!, Expected) with { Node = server.Name });
+        var known = etcd.Count == 0 ? [] : Evaluate(etcd, patroni);
+        return [.. known, .. Unexamined.EtcdMembers(state, Expected), .. silent];
     }
 
-    internal static IReadOnlyList<DrCheck> Judge(IReadOnlyList<string> etcd, IReadOnlyList<string> patroni)
+    internal static IReadOnlyList<DrCheck> Evaluate(IReadOnlyList<string> etcd, IReadOnlyList<string> patroni)
     {
-        if (etcd.Count == 0)
-        {
-            var unknown = Verdict.Unknown(null, "no member reports its version", "See Test-EtcdEndpoint.");
-            return [unknown with { Expected = Expected }];
-        }
-
         var actual = string.Join(
             ", ", etcd.Select(version => $"etcd {version}").Concat(patroni.Select(version => $"Patroni {version}")));
         (string? Finding, string Remedy)[] faults =

@@ -1,36 +1,54 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>
 /// etcd can be read without a quorum. A login by password needs a quorum, so this takes a client certificate of the
 /// user root.
 /// </summary>
-internal sealed class EtcdWithoutQuorum : ICheck
+internal sealed class EtcdWithoutQuorum : Check<IReadOnlyList<NodeAnswer<string>>>
 {
     private const string Expected = "reading without a login";
     private const string Remedy = "Let the CA of etcd issue a client certificate with CN=root, and enter it as "
         + "etcd.certFile and etcd.keyFile in the topology file. The members need --client-cert-auth.";
 
-    public string Id => "etcd.certificate";
+    public override string Id => "etcd.certificate";
 
-    public string Title => "etcd can be read without a quorum";
+    public override string Title => "etcd can be read without a quorum";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
+    public override string Tries => "Reads from each healthy member without a password login.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
+
+    public override StateParts Parts => StateParts.Etcd;
+
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, IReadOnlyList<NodeAnswer<string>> facts, CheckThresholds limits)
     {
-        var endpoints = await context.EtcdAsync(cancellation).ConfigureAwait(false);
-        if (endpoints.FirstOrDefault(endpoint => endpoint.State == EtcdEndpointState.Healthy) is not { } healthy)
-        {
-            var unknown = Verdict.Unknown(null, "no member is healthy", "See Test-EtcdEndpoint.");
-            return [unknown with { Expected = Expected }];
-        }
-
-        var refusal = await context.Deployment.Etcd.AgainstReadingWithoutLoginAsync(healthy.Name, cancellation)
-            .ConfigureAwait(false);
-        return [Judge(refusal)];
+        var tried = facts.Select(one => one.Value is { } refusal
+            ? Evaluate(refusal.Length > 0 ? refusal : null) with { Node = one.Node }
+            : one.Unknown(Expected));
+        var others =
+            from member in state.Readings.Etcd
+            where member.Endpoint.State != EtcdEndpointState.Healthy
+            let finding = member.Endpoint.Reason ?? "it is not healthy"
+            select Verdict.Unknown(member.Name, finding, "See Test-EtcdEndpoint.") with { Expected = Expected };
+        return tried.Concat(others);
     }
 
-    internal static DrCheck Judge(string? refusal) => refusal is null
+    protected override Task<IReadOnlyList<NodeAnswer<string>>> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
+    {
+        var healthy = state.Readings.Etcd.Where(member => member.Endpoint.State == EtcdEndpointState.Healthy);
+        return context.ReadEachAsync(
+            healthy.Select(member => context.Deployment.Nodes.Get(member.Name)), RefusalAsync, cancellation);
+
+        async Task<string> RefusalAsync(INode node, CancellationToken stop) =>
+            await context.Deployment.Etcd.AgainstReadingWithoutLoginAsync(node.Name, stop).ConfigureAwait(false) ?? "";
+    }
+
+    internal static DrCheck Evaluate(string? refusal) => refusal is null
         ? Verdict.Pass(null, Expected, "possible")
         : Verdict.Warn(
             null,

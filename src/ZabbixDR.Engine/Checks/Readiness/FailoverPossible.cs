@@ -4,37 +4,41 @@ using ZabbixDR.Engine.Recovery.Failover;
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>Invoke-DrFailover could start after the loss of each site. The check makes its plans.</summary>
-internal sealed class FailoverPossible : ICheck
+internal sealed class FailoverPossible : Check<(string Site, Fact<DrPlan> Plan)[]>
 {
-    public string Id => "recovery.failover";
+    public override string Id => "recovery.failover";
 
-    public string Title => "The service can fail over after the loss of each site";
+    public override string Title => "The service can fail over after the loss of each site";
 
-    public string? NotApplicable(DrTopology topology) =>
+    public override string Tries =>
+        "Makes the plan of Invoke-DrFailover for the loss of each site, and tries the logins and programs that its "
+        + "steps need on the other site.";
+
+    public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingPatroni(topology) ?? Sections.MissingEtcd(topology) ?? Sections.OnlyObserves(topology)
         ?? (topology.NodesWith(NodeRole.Postgres).DistinctBy(node => node.Site).Count() > 1
             ? null
             : "only one site has a PostgreSQL server");
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
-    {
-        var state = await context.StateAsync(cancellation).ConfigureAwait(false);
-        var sites = state.Servers.Select(server => server.Node.Site).Distinct();
-        return await Task.WhenAll(sites.Select(site => JudgeAsync(context, state, site, cancellation)))
-            .ConfigureAwait(false);
-    }
+    public override StateParts Parts => StateParts.Etcd | StateParts.Zabbix | StateParts.Backups;
 
-    private static async Task<DrCheck> JudgeAsync(
-        CheckContext context, DeploymentState state, string site, CancellationToken cancellation)
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, (string Site, Fact<DrPlan> Plan)[] facts, CheckThresholds limits) =>
+        from attempt in facts
+        let plan = attempt.Plan.Value
+        let force = plan?.Request is FailoverRequest { Force: true } ? ", with -Force" : ""
+        select PlanRefusals.Evaluate(
+            null,
+            $"Invoke-DrFailover can start without site {attempt.Site}",
+            new($"without site {attempt.Site}: {plan?.Steps.Count} steps{force}", attempt.Plan.Unknown));
+
+    protected override Task<(string Site, Fact<DrPlan> Plan)[]> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
     {
-        var expected = $"Invoke-DrFailover can start without site {site}";
-        var (result, failure) = await DrException.TryAsync(() => PlanRefusals.JudgeAsync(null, expected, async () =>
-        {
-            var plan = await AssumedFailover.MakeAsync(context.Deployment, state, site, cancellation)
-                .ConfigureAwait(false);
-            var force = plan.Request is FailoverRequest { Force: true } ? ", with -Force" : "";
-            return $"without site {site}: {plan.Steps.Count} steps{force}";
-        })).ConfigureAwait(false);
-        return result ?? Verdict.Unknown(failure!, expected);
+        return Task.WhenAll(state.Servers.Select(server => server.Node.Site).Distinct().Select(PlanAsync));
+
+        async Task<(string, Fact<DrPlan>)> PlanAsync(string site) => (site, await DrException
+            .TryAsync(() => AssumedFailover.MakeAsync(context.Deployment, state, site, cancellation))
+            .ConfigureAwait(false));
     }
 }

@@ -1,22 +1,25 @@
+using ZabbixDR.Engine.Observation;
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>The newest full backup is recent: all other backup sets depend on one.</summary>
-internal sealed class FullBackupAge : ICheck
+internal sealed class FullBackupAge : StateCheck
 {
-    public string Id => "backup.full-age";
+    public override string Id => "backup.full-age";
 
-    public string Title => "The newest full backup is recent";
+    public override string Title => "The newest full backup is recent";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+    public override string Tries =>
+        "Runs pgbackrest info, and takes the newest full set without page errors in each repository.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+
+    public override StateParts Parts => StateParts.Backups | StateParts.ServerRoles;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits)
     {
-        var content = await context.BackupsAsync(cancellation).ConfigureAwait(false);
-        var sets = await Repositories.OwnSetsAsync(context, content, cancellation).ConfigureAwait(false);
-        var age = context.Thresholds.FullBackupAge;
-        var own = content with { Backups = sets };
-        return [Repositories.JudgeNewest(own, IsFull, "full backup", context.Now, age, "Full")];
+        var sets = Repositories.UsableSets(state).Where(set => set.Type == PgBackRestBackupType.Full);
+        var newest = Repositories.OfNewest(sets, "full backup", state.At, limits.FullBackupAge, "Full");
+        return Repositories.WithUnread(state, newest, Ages.Limit(limits.FullBackupAge));
     }
-
-    private static bool IsFull(PgBackRestBackup backup) => backup.Type == PgBackRestBackupType.Full;
 }

@@ -1,38 +1,35 @@
-using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>No run holds the lock of the deployment. A held lock blocks backups and other recoveries.</summary>
-internal sealed class LockFree : ICheck
+internal sealed class LockFree : Check<IReadOnlyList<NodeAnswer<DrLock>>>
 {
     private const string Expected = "free";
 
-    public string Id => "lock.free";
+    public override string Id => "lock.free";
 
-    public string Title => "No unfinished run blocks backups and recoveries";
+    public override string Title => "No unfinished run blocks backups and recoveries";
 
-    public string? NotApplicable(DrTopology topology) => null;
+    public override string Tries => "Reads the lock on each node.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override StateParts Parts => StateParts.None;
+
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, IReadOnlyList<NodeAnswer<DrLock>> facts, CheckThresholds limits)
     {
-        var results = new List<DrCheck>();
-        var locks = context.Deployment.Nodes.All
-            .ForEachAsync(NodeLock.ReadAsync, NodeFanOut.DefaultThrottleLimit, cancellation);
-        await foreach (var outcome in locks.ConfigureAwait(false))
-        {
-            results.Add(outcome.Failure is { } failure ? Verdict.Unknown(failure, Expected) : Judge(outcome.Value!));
-        }
-
         // A run holds the lock on all nodes, and is reported only once.
-        return results.TrueForAll(IsFree)
-            ? [Verdict.Pass(null, Expected, Expected)]
-            : [.. results.Where(result => !IsFree(result)).DistinctBy(result => (result.Node, result.Actual))];
+        return facts.Select(one => one.Value is { } held ? Evaluate(held) : one.Unknown(Expected))
+            .Where(result => result.Status != CheckStatus.Pass).DistinctBy(result => (result.Node, result.Actual))
+            .DefaultIfEmpty(Verdict.Pass(null, Expected, Expected));
     }
 
-    private static bool IsFree(DrCheck result) => result.Status == CheckStatus.Pass;
+    protected override Task<IReadOnlyList<NodeAnswer<DrLock>>> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation) =>
+        context.ReadEachAsync(context.Deployment.Nodes.All, NodeLock.ReadAsync, cancellation);
 
-    private static DrCheck Judge(DrLock held) => held.Run is null
+    private static DrCheck Evaluate(DrLock held) => held.Run is null
         ? Verdict.Pass(held.Node, Expected, Expected)
         : Verdict.Fail(
             null,

@@ -5,7 +5,7 @@ using ZabbixDR.Engine.Nodes.Probes;
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>The clock of a node agrees with the clock of this machine. Recovery targets are points in time.</summary>
-internal sealed class NodeClockSkew : NodeCheck
+internal sealed class NodeClockSkew : NodeCheck<NodeClock>
 {
     private const string Remedy = "See chronyc tracking or timedatectl on the node and on the management host. "
         + "If all nodes have the same difference, the clock of the management host is wrong.";
@@ -14,17 +14,20 @@ internal sealed class NodeClockSkew : NodeCheck
 
     public override string Title => "The clock of the node is right";
 
-    public override async Task<DrCheck> AskAsync(CheckContext context, INode node, CancellationToken cancellation)
+    public override string Tries => "Reads the clock of each node, and compares it with that of the management host.";
+
+    public override DrCheck Evaluate(DrTopologyNode node, NodeClock facts, CheckThresholds limits)
     {
-        var limit = context.Thresholds.ClockSkew;
-        var clock = await NodeClock.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var expected = $"at most {Seconds(limit)} from the management host's clock";
-        var direction = clock.Skew < TimeSpan.Zero ? "behind" : "ahead";
-        var actual = $"{Seconds(clock.Skew.Duration())} {direction}, ± {Seconds(clock.Uncertainty)}";
-        return clock.AtLeast <= limit
+        var expected = $"at most {Seconds(limits.ClockSkew)} from the management host's clock";
+        var direction = facts.Skew < TimeSpan.Zero ? "behind" : "ahead";
+        var actual = $"{Seconds(facts.Skew.Duration())} {direction}, ± {Seconds(facts.Uncertainty)}";
+        return facts.AtLeast <= limits.ClockSkew
             ? Verdict.Pass(node.Name, expected, actual)
             : Verdict.Fail(node.Name, expected, actual, $"its clock is {actual}", Remedy);
     }
+
+    protected override Task<NodeClock> ReadAsync(CheckContext context, INode node, CancellationToken cancellation) =>
+        NodeClock.ReadAsync(node, cancellation);
 
     private static string Seconds(TimeSpan time) =>
         string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.###} s");

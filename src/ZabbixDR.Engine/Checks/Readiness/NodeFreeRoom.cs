@@ -15,6 +15,8 @@ internal sealed class NodeFreeRoom : NodeCheck
 
     public override string Title => "The file systems of the node have free space";
 
+    public override string Tries => "Measures the free space of each file system that the services of a node fill.";
+
     public override async Task<DrCheck> AskAsync(CheckContext context, INode node, CancellationToken cancellation)
     {
         var topology = context.Deployment.Topology;

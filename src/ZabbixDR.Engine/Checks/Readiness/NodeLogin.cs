@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// <summary>
 /// The login shell prints nothing before a command. This module ignores such text, but rsync and scp fail.
 /// </summary>
-internal sealed class NodeLogin : NodeCheck
+internal sealed class NodeLogin : NodeCheck<string>
 {
     private const string Expected = "prints nothing";
     private const string Finding = "the login shell prints text before each command: "
@@ -17,12 +17,17 @@ internal sealed class NodeLogin : NodeCheck
 
     public override string Title => "The login shell prints nothing before a command";
 
-    public override async Task<DrCheck> AskAsync(CheckContext context, INode node, CancellationToken cancellation)
+    public override string Tries => "Starts a login shell on each node, and reads what it prints.";
+
+    public override DrCheck Evaluate(DrTopologyNode node, string facts, CheckThresholds limits) =>
+        facts.Length > 0
+            ? Verdict.Warn(node.Name, Expected, $"prints: {facts}", Finding, Remedy)
+            : Verdict.Pass(node.Name, Expected, Expected);
+
+    protected override async Task<string> ReadAsync(CheckContext context, INode node, CancellationToken cancellation)
     {
         // With a reader of lines, the command has a login shell of its own.
         await node.RunAsync(new ObservingCommand("true"), _ => { }, cancellation).ConfigureAwait(false);
-        return node.LoginOutput is { Length: > 0 } printed
-            ? Verdict.Warn(node.Name, Expected, $"prints: {printed}", Finding, Remedy)
-            : Verdict.Pass(node.Name, Expected, Expected);
+        return node.LoginOutput;
     }
 }

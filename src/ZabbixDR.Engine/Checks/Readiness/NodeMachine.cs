@@ -5,7 +5,7 @@ using ZabbixDR.Engine.Nodes.Probes;
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>A node is the machine in the topology, and not the same machine as another node.</summary>
-internal sealed class NodeMachine : NodeCheck
+internal sealed class NodeMachine : NodeCheck<(string MachineId, string FirstNode)>
 {
     private const string Remedy = "Correct address or machineId of the node in the topology file. "
         + "A cloned host needs a new machine id: systemd-machine-id-setup.";
@@ -16,12 +16,14 @@ internal sealed class NodeMachine : NodeCheck
 
     public override string Title => "The node is the machine in the topology";
 
-    public override async Task<DrCheck> AskAsync(CheckContext context, INode node, CancellationToken cancellation)
+    public override string Tries =>
+        "Reads the machine id of each node, and compares it with the topology and with the other nodes.";
+
+    public override DrCheck Evaluate(
+        DrTopologyNode node, (string MachineId, string FirstNode) facts, CheckThresholds limits)
     {
-        var expected = node.Definition.MachineId ?? "a machine id of its own";
-        var actual = await NodeIdentity.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var other = _nodes.GetOrAdd(actual, node.Name);
-        if (node.Definition.MachineId is { } id && id != actual)
+        var (expected, (actual, other)) = (node.MachineId ?? "a machine id of its own", facts);
+        if (node.MachineId is { } id && id != actual)
         {
             return Verdict.Fail(node.Name, expected, actual, "another machine answers at its address", Remedy);
         }
@@ -29,5 +31,12 @@ internal sealed class NodeMachine : NodeCheck
         return other == node.Name
             ? Verdict.Pass(node.Name, expected, actual)
             : Verdict.Fail(node.Name, expected, actual, $"{other} is the same machine", Remedy);
+    }
+
+    protected override async Task<(string MachineId, string FirstNode)> ReadAsync(
+        CheckContext context, INode node, CancellationToken cancellation)
+    {
+        var id = await NodeIdentity.ReadAsync(node, cancellation).ConfigureAwait(false);
+        return (id, _nodes.GetOrAdd(id, node.Name));
     }
 }

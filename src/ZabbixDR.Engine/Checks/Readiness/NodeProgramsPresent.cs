@@ -4,7 +4,7 @@ using ZabbixDR.Engine.Nodes.Probes;
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>The programs that the module runs on a node are installed.</summary>
-internal sealed class NodeProgramsPresent : NodeCheck
+internal sealed class NodeProgramsPresent : NodeCheck<IReadOnlyDictionary<string, string>>
 {
     // Without script(1), a read-only command under sudo may outlive a connection that breaks.
     private const string Recommended = "script";
@@ -17,15 +17,17 @@ internal sealed class NodeProgramsPresent : NodeCheck
 
     public override string Title => "The programs that the module needs are installed";
 
-    public override async Task<DrCheck> AskAsync(CheckContext context, INode node, CancellationToken cancellation)
+    public override string Tries =>
+        "Looks for the programs of each node's roles in the PATH of the login user, and asks for their versions.";
+
+    public override DrCheck Evaluate(
+        DrTopologyNode node, IReadOnlyDictionary<string, string> facts, CheckThresholds limits)
     {
-        var needed = Needed(node.Definition.Roles);
-        var names = needed.SelectMany(programs => programs).Append(Recommended);
-        var found = await NodePrograms.FindAsync(node, names, cancellation).ConfigureAwait(false);
+        var needed = Needed(node.Roles);
         var expected = string.Join(", ", needed.Select(Either));
-        var actual = string.Join("; ", found.Where(program => program.Key != Recommended)
+        var actual = string.Join("; ", facts.Where(program => program.Key != Recommended)
             .Select(program => program.Value.Length > 0 ? program.Value : program.Key));
-        var missing = needed.Where(programs => !programs.Any(found.ContainsKey)).Select(Either).ToList();
+        var missing = needed.Where(programs => !programs.Any(facts.ContainsKey)).Select(Either).ToList();
         if (missing.Count > 0)
         {
             const string Remedy = "Install what is missing, or add its directory to the PATH of the login user.";
@@ -33,9 +35,16 @@ internal sealed class NodeProgramsPresent : NodeCheck
             return Verdict.Fail(node.Name, expected, actual, finding, Remedy);
         }
 
-        return found.ContainsKey(Recommended)
+        return facts.ContainsKey(Recommended)
             ? Verdict.Pass(node.Name, expected, actual)
             : Verdict.Warn(node.Name, expected, actual, $"not installed: {Recommended}", InstallRecommended);
+    }
+
+    protected override async Task<IReadOnlyDictionary<string, string>> ReadAsync(
+        CheckContext context, INode node, CancellationToken cancellation)
+    {
+        var names = Needed(node.Definition.Roles).SelectMany(programs => programs).Append(Recommended);
+        return await NodePrograms.FindAsync(node, names, cancellation).ConfigureAwait(false);
     }
 
     private static List<string[]> Needed(IReadOnlyList<NodeRole> roles)

@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>The login user has the rights of a profile.</summary>
 /// <param name="profile">The profile.</param>
-internal sealed class NodeRights(DrRightsProfile profile) : NodeCheck
+internal sealed class NodeRights(DrRightsProfile profile) : NodeCheck<Fact<ObservingCommand>>
 {
     private readonly string _name = profile.ToString().ToLowerInvariant();
 
@@ -13,26 +13,40 @@ internal sealed class NodeRights(DrRightsProfile profile) : NodeCheck
 
     public override string Title => $"The login user has the privileges of the profile {_name}";
 
-    public override async Task<DrCheck> AskAsync(CheckContext context, INode node, CancellationToken cancellation)
+    public override string Tries => "Runs one command of the profile through sudo on each node.";
+
+    public override DrCheck Evaluate(DrTopologyNode node, Fact<ObservingCommand> facts, CheckThresholds limits)
+    {
+        var expected = profile == DrRightsProfile.Operate ? "can become root" : "can run pgBackRest's info";
+        return facts switch
+        {
+            { Unknown: { } refusal } => Refused(node.Name, expected, refusal),
+            { Value: null } => Verdict.Pass(node.Name, "none needed", "none needed"),
+            _ => Verdict.Pass(node.Name, expected, expected),
+        };
+    }
+
+    protected override async Task<Fact<ObservingCommand>> ReadAsync(
+        CheckContext context, INode node, CancellationToken cancellation)
     {
         // One command stands for all: New-DrSudoRule writes one file with all rules.
-        var (command, expected) = profile == DrRightsProfile.Operate
-            ? (new ObservingCommand("true") { User = "root" }, "can become root")
-            : (Observing(context.Deployment, node), "can run pgBackRest's info");
+        var command = profile == DrRightsProfile.Operate
+            ? new ObservingCommand("true") { User = "root" }
+            : Observing(context.Deployment, node);
         if (command is null)
         {
-            return Verdict.Pass(node.Name, "none needed", "none needed");
+            return default;
         }
 
         try
         {
             await node.RunAsync(command, cancellation).ConfigureAwait(false);
-            return Verdict.Pass(node.Name, expected, expected);
+            return new(command);
         }
         catch (DrException refusal) when (refusal.Kind
             is DrErrorKind.Permission or DrErrorKind.Precondition or DrErrorKind.NotFound)
         {
-            return Refused(node.Name, expected, refusal);
+            return new(null, refusal);
         }
     }
 

@@ -11,9 +11,13 @@ internal sealed class PageChecksums : StateCheck
 
     public override string Title => "Backups can notice damaged pages";
 
+    public override string Tries => "Reads data_checksums on the primary.";
+
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 
-    public override DrCheck Judge(DeploymentState state) => state.Primary switch
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits) => [OfPrimary(state)];
+
+    private static DrCheck OfPrimary(DeploymentState state) => state.Primary switch
     {
         null => WithoutPrimary(state, Expected),
         { Facts.Value: null } primary => Verdict.Unknown(primary.Facts.Unknown!, Expected),

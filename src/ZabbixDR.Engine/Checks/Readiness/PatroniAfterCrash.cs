@@ -10,7 +10,7 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// After a crash of Patroni, systemd restarts it, or a watchdog resets the node. Otherwise PostgreSQL continues as a
 /// primary, and another server is promoted when the leader key expires: two primaries.
 /// </summary>
-internal sealed class PatroniAfterCrash : NodeCheck
+internal sealed class PatroniAfterCrash : NodeCheck<(string Unit, string Restart, bool IsWatched)>
 {
     private const string Expected = "Restart=on-failure, or an active watchdog";
     private static readonly string[] s_restarts = ["always", "on-failure", "on-abnormal", "on-abort"];
@@ -19,11 +19,19 @@ internal sealed class PatroniAfterCrash : NodeCheck
 
     public override string Title => "A crash of Patroni does not cause a split brain";
 
+    public override string Tries =>
+        "Reads the restart policy of Patroni's unit on each server, and whether Patroni holds a watchdog open.";
+
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
 
     protected override IReadOnlyList<INode> Nodes(CheckContext context) => context.Servers;
 
-    public override async Task<DrCheck> AskAsync(CheckContext context, INode node, CancellationToken cancellation)
+    public override DrCheck Evaluate(
+        DrTopologyNode node, (string Unit, string Restart, bool IsWatched) facts, CheckThresholds limits) =>
+        Evaluate(node.Name, facts.Unit, facts.Restart, facts.IsWatched);
+
+    protected override async Task<(string Unit, string Restart, bool IsWatched)> ReadAsync(
+        CheckContext context, INode node, CancellationToken cancellation)
     {
         var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
         var unit = new NodePaths(context.Deployment.Topology, platform).PatroniUnit;
@@ -36,10 +44,10 @@ internal sealed class PatroniAfterCrash : NodeCheck
             && int.TryParse(values.GetValueOrDefault("MainPID"), CultureInfo.InvariantCulture, out var process)
             && process > 0
             && await PatroniWatchdog.FindAsync(node, process, cancellation).ConfigureAwait(false) is not null;
-        return Judge(node.Name, unit, restart, isWatched);
+        return (unit, restart, isWatched);
     }
 
-    internal static DrCheck Judge(string node, string unit, string restart, bool isWatched)
+    internal static DrCheck Evaluate(string node, string unit, string restart, bool isWatched)
     {
         if (s_restarts.Contains(restart) || isWatched)
         {

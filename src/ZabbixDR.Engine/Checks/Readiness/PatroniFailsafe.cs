@@ -1,29 +1,23 @@
+using ZabbixDR.Engine.Observation;
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>Patroni's failsafe mode is on. The primary then survives the loss of etcd alone.</summary>
-internal sealed class PatroniFailsafe : ICheck
+internal sealed class PatroniFailsafe : StateCheck
 {
     private const string Expected = "failsafe_mode on";
 
-    public string Id => "patroni.failsafe";
+    public override string Id => "patroni.failsafe";
 
-    public string Title => "The primary survives the loss of etcd";
+    public override string Title => "The primary survives the loss of etcd";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
+    public override string Tries => "Reads the dynamic configuration from Patroni's REST API.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
-    {
-        var cluster = await context.ClusterAsync(cancellation).ConfigureAwait(false);
-        return [Judge(cluster)];
-    }
+    public override StateParts Parts => StateParts.PatroniCluster | StateParts.Etcd;
 
-    /// <summary>The result if no member returned the dynamic configuration.</summary>
-    internal static DrCheck ConfigurationUnknown(PatroniCluster cluster) => Verdict.Unknown(
-        null,
-        cluster.Reason ?? "no member returned Patroni's dynamic configuration",
-        "Get-PatroniCluster shows which members answer, and Test-EtcdEndpoint the state of etcd.");
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits) => [OfMode(state)];
 
-    private static DrCheck Judge(PatroniCluster cluster) => cluster.FailsafeMode switch
+    private static DrCheck OfMode(DeploymentState state) => state.Patroni?.FailsafeMode switch
     {
         true => Verdict.Pass(null, Expected, "on"),
         false => Verdict.Warn(
@@ -32,6 +26,6 @@ internal sealed class PatroniFailsafe : ICheck
             "off",
             "if all of etcd is lost, Patroni demotes a healthy primary",
             "Run Set-PatroniConfiguration -FailsafeMode. It needs no restart."),
-        null => ConfigurationUnknown(cluster) with { Expected = Expected },
+        null => Unexamined.Patroni(state, Expected),
     };
 }

@@ -5,7 +5,7 @@ using ZabbixDR.Engine.Patroni.Config;
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>patroni.yml has no method that restores a backup unasked, or that pgBackRest refuses.</summary>
-internal sealed class PatroniRestoreMethods : NodeCheck
+internal sealed class PatroniRestoreMethods : NodeCheck<(string Finding, string Remedy)[]?>
 {
     private const string Expected = "no faulty method";
 
@@ -13,30 +13,33 @@ internal sealed class PatroniRestoreMethods : NodeCheck
 
     public override string Title => "Patroni's bootstrap and replica methods use pgBackRest correctly";
 
+    public override string Tries =>
+        "Reads the bootstrap and replica methods in Patroni's configuration on each server.";
+
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 
-    public override async Task<DrCheck> AskAsync(CheckContext context, INode node, CancellationToken cancellation)
-    {
-        var topology = context.Deployment.Topology;
-        try
+    public override DrCheck Evaluate(
+        DrTopologyNode node, (string Finding, string Remedy)[]? facts, CheckThresholds limits) =>
+        facts switch
         {
-            if (await PatroniOnNode.ReadAsync(topology, node, cancellation).ConfigureAwait(false) is not { } patroni)
-            {
-                return Verdict.Unknown(node.Name, "Patroni has no configuration file", "See Test-DrTopology.");
-            }
-
-            var faults = RestoreMethods.Faults(patroni, new(topology.PgBackRest!.Stanza, null)).ToList();
-            return faults.Count == 0 ? Verdict.Pass(node.Name, Expected, Expected) : Verdict.Warn(
+            null => Verdict.Unknown(node.Name, "Patroni has no configuration file", "See Test-DrTopology."),
+            [] => Verdict.Pass(node.Name, Expected, Expected),
+            _ => Verdict.Warn(
                 node.Name,
                 Expected,
-                $"{faults.Count} faulty",
-                string.Join("; ", faults.Select(fault => fault.Finding)),
-                string.Join(' ', faults.Select(fault => fault.Remedy)));
-        }
-        catch (DrException failure) when (failure.Kind == DrErrorKind.Permission)
-        {
-            return Verdict.Skipped(node.Name, "the login user may not read Patroni's configuration");
-        }
+                $"{facts.Length} faulty",
+                string.Join("; ", facts.Select(fault => fault.Finding)),
+                string.Join(' ', facts.Select(fault => fault.Remedy))),
+        };
+
+    protected override async Task<(string Finding, string Remedy)[]?> ReadAsync(
+        CheckContext context, INode node, CancellationToken cancellation)
+    {
+        var topology = context.Deployment.Topology;
+        var target = new ArchivingTarget(topology.PgBackRest!.Stanza, null);
+        return await PatroniOnNode.ReadAsync(topology, node, cancellation).ConfigureAwait(false) is { } patroni
+            ? [.. RestoreMethods.Faults(patroni, target).Select(fault => (fault.Finding, fault.Remedy))]
+            : null;
     }
 
     protected override IReadOnlyList<INode> Nodes(CheckContext context) => context.Servers;

@@ -3,36 +3,38 @@ using ZabbixDR.Engine.Patroni.Rest;
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>
-/// Makes the plan of a recovery, as the command of the recovery does before it asks. What the command would refuse is a
-/// fault. Changes nothing.
+/// Evaluates an attempt to make the plan of a recovery, as its command does before it asks. What the command would
+/// refuse is a fault.
 /// </summary>
 internal static class PlanRefusals
 {
-    /// <summary>Makes a result from the code that refuses.</summary>
+    private const string NeedsOperate = "this check needs the privileges of the profile operate";
+
+    /// <summary>The result of the attempt.</summary>
     /// <param name="node">The node; null if the refusal names one.</param>
     /// <param name="expected">The expected value.</param>
-    /// <param name="read">The code. It returns the actual value.</param>
-    public static async Task<DrCheck> JudgeAsync(string? node, string expected, Func<Task<string>> read)
+    /// <param name="attempt">The actual value, or the failure.</param>
+    public static DrCheck Evaluate(string? node, string expected, Fact<string> attempt)
     {
-        try
+        if (attempt.Unknown is not { } failure)
         {
-            return Verdict.Pass(node, expected, await read().ConfigureAwait(false));
+            return Verdict.Pass(node, expected, attempt.Value!);
         }
-        catch (DrException refusal) when (IsRefusal(refusal.Kind) || PatroniRefusals.IsOfLogin(refusal))
+
+        node = failure.Node ?? node;
+        if (IsRefusal(failure.Kind) || PatroniRefusals.IsOfLogin(failure))
         {
-            return Verdict.Fail(refusal.Node ?? node, expected, "refused", refusal.Finding, refusal.Remedy);
+            return Verdict.Fail(node, expected, "refused", failure.Finding, failure.Remedy);
         }
-        catch (DrException refusal) when (refusal.Kind == DrErrorKind.Permission)
-        {
-            // A login user with the profile observe cannot read data directories.
-            // sudo's refusal quotes the command, which may be a whole script.
-            var cause = refusal.Id == "BecomeRefused" ? "sudo refuses the login user" : refusal.Finding;
-            var finding = $"this check needs the privileges of the profile operate: {cause}";
-            return Verdict.Skipped(refusal.Node ?? node, finding);
-        }
+
+        // sudo's refusal quotes the command, which may be a whole script.
+        var unknown = Verdict.Unknown(failure, expected) with { Node = node };
+        return failure.Id == "BecomeRefused"
+            ? unknown with { Finding = $"{NeedsOperate}: sudo refuses the login user" }
+            : unknown;
     }
 
-    // With any other kind, the question could not be asked. The caller reports an Error.
+    // With any other kind, the question could not be asked.
     private static bool IsRefusal(DrErrorKind kind) => kind
         is DrErrorKind.Precondition
         or DrErrorKind.InvalidData

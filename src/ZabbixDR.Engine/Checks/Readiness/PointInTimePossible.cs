@@ -1,36 +1,47 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.PointInTime;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>Restore-PgPointInTime could start now. The check makes its plan.</summary>
-internal sealed class PointInTimePossible : ICheck
+internal sealed class PointInTimePossible : Check<Fact<string>>
 {
     private const string Expected = "Restore-PgPointInTime -Latest can start";
 
-    public string Id => "recovery.point-in-time";
+    public override string Id => "recovery.point-in-time";
 
-    public string Title => "PostgreSQL can be recovered to a point in time";
+    public override string Title => "PostgreSQL can be recovered to a point in time";
 
-    public string? NotApplicable(DrTopology topology) =>
+    public override string Tries =>
+        "Makes the plan of Restore-PgPointInTime -Latest. With the profile Operate, it also tries the logins and "
+        + "programs that the steps need.";
+
+    public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingPgBackRest(topology) ?? Sections.MissingEtcd(topology);
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override StateParts Parts => StateParts.None;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, Fact<string> facts, CheckThresholds limits) =>
+        [PlanRefusals.Evaluate(null, Expected, facts)];
+
+    protected override async Task<Fact<string>> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation) =>
+        await DrException.TryAsync(() => PlanAsync(context.Deployment, cancellation)).ConfigureAwait(false);
+
+    private static async Task<string> PlanAsync(DeploymentSession deployment, CancellationToken cancellation)
     {
         var latest = new RecoveryTarget(RecoveryTargetKind.Latest, null, IsExclusive: false);
 
-        // Whether there is room for a copy beside the data in use is ServersReplaceable's question.
+        // Whether there is disk space for a copy beside the data in use is ServersReplaceable's question.
         var request = new PointInTimeRequest(latest, null, null, null, null) { InPlace = true };
-        var result = await PlanRefusals.JudgeAsync(null, Expected, async () =>
+        var plan = await PointInTimePlan.MakeAsync(deployment, request, cancellation).ConfigureAwait(false);
+        if (Sections.OnlyObserves(deployment.Topology) is null)
         {
-            var plan = await PointInTimePlan.MakeAsync(context.Deployment, request, cancellation).ConfigureAwait(false);
-            if (Sections.OnlyObserves(context.Deployment.Topology) is null)
-            {
-                await PlanPrerequisites.TryAsync(context.Deployment, plan, null, cancellation).ConfigureAwait(false);
-            }
+            await PlanPrerequisites.TryAsync(deployment, plan, null, cancellation).ConfigureAwait(false);
+        }
 
-            return plan.Observed.First(fact => fact.Name == PointInTimePlan.SetObserved).Value;
-        }).ConfigureAwait(false);
-        return [result];
+        return plan.Observed.First(fact => fact.Name == PointInTimePlan.SetObserved).Value;
     }
 }

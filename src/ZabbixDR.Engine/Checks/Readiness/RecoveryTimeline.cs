@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
@@ -12,7 +13,7 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// The archive has no newer timeline than the cluster. A second primary makes one, and so does a copy of the database
 /// that archives into the same stanza. Then no server can start again.
 /// </summary>
-internal sealed class RecoveryTimeline : ICheck
+internal sealed class RecoveryTimeline : Check<ArchivedTimelines?>
 {
     private const string Finding = "a second primary or a copy of the database has archived this timeline. "
         + "A server that starts looks for the newest timeline, and fails with 'requested timeline is not a child of "
@@ -29,46 +30,66 @@ internal sealed class RecoveryTimeline : ICheck
     private const string Upgraded = "the stanza is of another database than the cluster, as after a major upgrade";
     private const string Upgrade = "After an upgrade, run Initialize-PgBackRestStanza -Upgrade and take a full backup.";
 
-    public string Id => "recovery.timeline";
+    public override string Id => "recovery.timeline";
 
-    public string Title => "No second primary or copy of the database has archived a newer timeline";
+    public override string Title => "No second primary or copy of the database has archived a newer timeline";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+    public override string Tries =>
+        "Lists the history files and segments in each repository, and compares them with the primary's timeline and "
+        + "position.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+
+    public override StateParts Parts => StateParts.ServerDetails;
+
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, ArchivedTimelines? facts, CheckThresholds limits)
     {
-        var primary = await context.PrimaryAsync(cancellation).ConfigureAwait(false);
-        var windows = await context.WindowsAsync(cancellation).ConfigureAwait(false);
-        if (windows.Failures is [var failure, ..] && windows.Read.Repositories.Count == 0)
+        if (facts is not (var windows, var primary, var colliding))
         {
-            return [Verdict.Unknown(failure)];
+            return [Unexamined.Primary(state, null)];
         }
 
-        if (windows.Read.Repositories.Any(content => content.IsOfAnotherDatabase(primary.SystemIdentifier)))
+        var (repositories, unread) = (windows.Read.Repositories, windows.Failures.Select(one => Verdict.Unknown(one)));
+        if (repositories.Count == 0 && windows.Failures.Count > 0)
+        {
+            return unread;
+        }
+
+        if (repositories.Any(content => content.IsOfAnotherDatabase(primary.SystemIdentifier)))
         {
             return [Verdict.Fail(null, "the cluster's own archive", "another database's", Upgraded, Upgrade)];
         }
 
-        var stanza = context.Deployment.Topology.PgBackRest!.Stanza;
-        var database = windows.Read.Cluster.SystemIdentifier;
-        var newer = NewerTimeline.Above(windows.Read.Repositories, stanza, database, primary.Timeline);
-        var result = Judge(primary.Timeline, newer, windows.WhyUnknown);
+        var stanza = state.Topology.PgBackRest!.Stanza;
+        var newer = NewerTimeline.Above(repositories, stanza, primary.SystemIdentifier, primary.Timeline);
+        var result = Evaluate(primary.Timeline, newer, windows.WhyUnknown);
         if (result.Status != CheckStatus.Pass)
         {
-            return [result];
+            return unread.Prepend(result);
         }
 
-        // After the listing, so that no segment of the primary's own can be ahead of it.
-        var now = await context.Deployment.Postgres.GetStatusAsync(primary.Node, cancellation).ConfigureAwait(false);
-        var ahead = windows.Read.Repositories.Select(one => Ahead(one.ArchiveOf(now.SystemIdentifier), now));
-        var reused = ahead.OfType<string>().FirstOrDefault()
-            ?? await CollidingAsync(context, primary.Node, now, cancellation).ConfigureAwait(false);
-        return (reused, windows.Failures) switch
+        var ahead = repositories.Select(one => Ahead(one.ArchiveOf(primary.SystemIdentifier), primary));
+        return (ahead.OfType<string>().FirstOrDefault() ?? colliding) is { } segment
+            ? unread.Prepend(Verdict.Fail(null, result.Expected!, segment, $"{segment} {Reused}", Leave))
+            : unread.DefaultIfEmpty(result);
+    }
+
+    protected override async Task<ArchivedTimelines?> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
+    {
+        if (state.Primary is not { Facts.Value: not null } primary)
         {
-            ({ } segment, _) => [Verdict.Fail(null, result.Expected!, segment, $"{segment} {Reused}", Leave)],
-            (_, [var unread, ..]) => [Verdict.Unknown(unread)],
-            _ => [result],
-        };
+            return null;
+        }
+
+        var node = context.Deployment.Nodes.Get(primary.Name);
+        var windows = await context.WindowsAsync(cancellation).ConfigureAwait(false);
+
+        // After the listing, so that no segment of the primary's own can be ahead of it.
+        var now = await context.Deployment.Postgres.GetStatusAsync(node, cancellation).ConfigureAwait(false);
+        var colliding = await CollidingAsync(state, windows, node, now, cancellation).ConfigureAwait(false);
+        return new ArchivedTimelines(windows, now, colliding);
     }
 
     // archive-push overwrites a history file, so only the segments show that a number was used before.
@@ -78,15 +99,18 @@ internal sealed class RecoveryTimeline : ICheck
 
     // A primary that has passed those segments fails to archive its own. The name of a file has its content's SHA-1.
     private static async Task<string?> CollidingAsync(
-        CheckContext context, INode node, PostgresStatus primary, CancellationToken cancellation)
+        DeploymentState state,
+        RecoveryWindows windows,
+        INode node,
+        PostgresStatus primary,
+        CancellationToken cancellation)
     {
-        var state = await context.StateAsync(cancellation).ConfigureAwait(false);
         if (state.Primary?.Facts.Value?.Archiver is not { IsFailing: true, LastFailedWal: { } segment })
         {
             return null;
         }
 
-        var archived = (await context.WindowsAsync(cancellation).ConfigureAwait(false)).Read.Repositories
+        var archived = windows.Read.Repositories
             .SelectMany(one => one.ArchiveOf(primary.SystemIdentifier)?.Segments.Values ?? [])
             .Where(file => file.Path.Contains($"/{segment}-", StringComparison.Ordinal)).ToList();
         if (archived.Count == 0)
@@ -101,7 +125,7 @@ internal sealed class RecoveryTimeline : ICheck
         return archived.TrueForAll(file => file.Path.Contains(own, StringComparison.Ordinal)) ? null : segment;
     }
 
-    internal static DrCheck Judge(int timeline, IReadOnlyList<NewerTimeline> newer, string? why)
+    internal static DrCheck Evaluate(int timeline, IReadOnlyList<NewerTimeline> newer, string? why)
     {
         var number = timeline.ToString(CultureInfo.InvariantCulture);
         var expected = $"none above {number}";
@@ -116,3 +140,6 @@ internal sealed class RecoveryTimeline : ICheck
         };
     }
 }
+
+/// <summary>The archive, the primary's position after its listing, and a segment that another server wrote.</summary>
+internal sealed record ArchivedTimelines(RecoveryWindows Windows, PostgresStatus Primary, string? CollidingSegment);

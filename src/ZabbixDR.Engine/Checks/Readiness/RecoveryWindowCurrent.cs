@@ -1,31 +1,44 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.Targets;
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>In each repository, the archived WAL has no gap between a backup and now.</summary>
-internal sealed class RecoveryWindowCurrent : ICheck
+internal sealed class RecoveryWindowCurrent : Check<RecoveryWindows>
 {
     private const string Expected = "from a backup until now";
     private const string Remedy = "Run Invoke-PgBackRestBackup -Type Full: it starts a new window. "
         + "Then find out why WAL was lost: Get-PgArchiverStatus.";
 
-    public string Id => "recovery.window";
+    public override string Id => "recovery.window";
 
-    public string Title => "Archived WAL reaches from a backup until now";
+    public override string Title => "Archived WAL reaches from a backup until now";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+    public override string Tries =>
+        "Lists the WAL in each repository, follows it from each usable set to the primary's position, and reads the "
+        + "newest segment.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+
+    public override StateParts Parts => StateParts.None;
+
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, RecoveryWindows facts, CheckThresholds limits)
     {
-        var read = await context.WindowsAsync(cancellation).ConfigureAwait(false);
-        var failures = read.Failures.Select(failure => Verdict.Unknown(failure, Expected));
+        var failures = facts.Failures.Select(failure => Verdict.Unknown(failure, Expected));
         var results =
-            from repository in context.Deployment.Topology.PgBackRest!.Repositories
-            let windows = read.Windows.Where(window => window.Repository == repository.Number).ToList()
-            where read.Failures.Count == 0 || windows.Count > 0
-            select Judge(repository.Number, windows);
+            from repository in state.Topology.PgBackRest!.Repositories
+            let windows = facts.Windows.Where(window => window.Repository == repository.Number).ToList()
+            where facts.Failures.Count == 0 || facts.Read.Repositories.Any(one => one.Repository == repository.Number)
+            select Evaluate(repository.Number, windows);
         return [.. failures, .. results];
     }
 
-    internal static DrCheck Judge(int repository, IReadOnlyList<PgRecoveryWindow> windows)
+    protected override Task<RecoveryWindows> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation) =>
+        context.WindowsAsync(cancellation);
+
+    internal static DrCheck Evaluate(int repository, IReadOnlyList<PgRecoveryWindow> windows)
     {
         if (windows.FirstOrDefault(window => window.IsCurrent) is { } current)
         {

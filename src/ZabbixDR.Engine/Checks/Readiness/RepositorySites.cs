@@ -3,20 +3,24 @@ using ZabbixDR.Engine.Observation;
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>Some backups outlive the loss of any one site.</summary>
-internal sealed class RepositorySites : ICheck
+internal sealed class RepositorySites : StateCheck
 {
     private const string Expected = "an external repository, or one at each of two sites";
 
-    public string Id => "repository.site";
+    public override string Id => "repository.site";
 
-    public string Title => "The backups outlive the loss of a site";
+    public override string Title => "The backups outlive the loss of a site";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+    public override string Tries => "Reads the site of each repository in the topology file. No host can confirm it.";
 
-    public Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation) =>
-        Task.FromResult<IReadOnlyList<DrCheck>>([Judge(context.Deployment.Topology)]);
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 
-    internal static DrCheck Judge(DrTopology topology)
+    public override StateParts Parts => StateParts.None;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits) =>
+        [Evaluate(state.Topology)];
+
+    internal static DrCheck Evaluate(DrTopology topology)
     {
         var bySite = RepositoryRules.In(topology).ToLookup(one => RepositoryRules.SiteOf(topology, one));
         var actual = string.Join("; ", bySite.Select(at => $"{RepositoryRules.Names(at)}: {at.Key ?? "not known"}"));

@@ -12,24 +12,24 @@ internal sealed class RestoreCommandLimit : StateCheck
 
     public override string Title => "A dead repository does not block a promotion";
 
-    public override DrCheck Judge(DeploymentState state)
-    {
-        var standbys = Standbys(state);
-        if (standbys.Find(one => RestoreCommand.CanHang(one.Facts.Value?.RestoreCommand)) is { } plain)
-        {
-            return Verdict.Warn(
-                plain.Name,
-                Expected,
-                "no time limit",
-                $"if a repository hangs, {plain} is not promoted until somebody runs Invoke-DrFailover",
-                "Run Enable-PgWalArchiving. Before PostgreSQL 14, Patroni then restarts each standby.");
-        }
+    public override string Tries => "Reads the restore_command in force on each standby.";
 
-        return standbys.Select(one => one.Facts.Unknown).OfType<DrException>().FirstOrDefault() switch
-        {
-            { } failure => Verdict.Unknown(failure, Expected),
-            _ when standbys.Count == 0 => Verdict.Skipped(null, "there is no standby that answers"),
-            _ => Verdict.Pass(null, Expected, Expected),
-        };
+    public override StateParts Parts => StateParts.ServerDetails;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits)
+    {
+        var standbys = state.Servers.Except(state.Writers).ToList();
+        var unlimited = standbys.Where(one => RestoreCommand.CanHang(one.Facts.Value?.RestoreCommand)).Select(Warn);
+        var otherwise = standbys.Count == 0
+            ? Verdict.Skipped(null, "there is no standby")
+            : Verdict.Pass(null, Expected, Expected);
+        return unlimited.Concat(Unexamined.Servers(standbys, Expected)).DefaultIfEmpty(otherwise);
     }
+
+    private static DrCheck Warn(ServerReading standby) => Verdict.Warn(
+        standby.Name,
+        Expected,
+        "no time limit",
+        $"if a repository hangs, {standby} is not promoted until somebody runs Invoke-DrFailover",
+        "Run Enable-PgWalArchiving. Before PostgreSQL 14, Patroni then restarts each standby.");
 }

@@ -1,30 +1,42 @@
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>A drill has restored a backup lately. Tells when, from which set, and how long it took.</summary>
-internal sealed class RestoreProven : ICheck
+internal sealed class RestoreProven : Check<DrillRecords>
 {
     private const string Remedy = "Run Invoke-PgRestoreDrill, or Install-DrSchedule for one every week.";
 
-    public string Id => "recovery.drill";
+    public override string Id => "recovery.drill";
 
-    public string Title => "A restore drill has passed lately";
+    public override string Title => "A restore drill has passed lately";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+    public override string Tries =>
+        "Reads the result of the last passed drill on each node that can run one. The drill did the restore.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+
+    public override StateParts Parts => StateParts.None;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, DrillRecords facts, CheckThresholds limits)
     {
-        var (proven, failures) = await ProvenRestore.ReadAllAsync(context.Deployment, cancellation)
+        var unread = facts.Failures.Select(failure => Verdict.Unknown(failure, Ages.Limit(limits.DrillAge)));
+        return facts is { Found.Count: 0, Failures.Count: > 0 }
+            ? unread
+            : unread.Prepend(Evaluate(facts.Found, state.At, limits.DrillAge));
+    }
+
+    protected override async Task<DrillRecords> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
+    {
+        var (found, failures) = await ProvenRestore.ReadAllAsync(context.Deployment, cancellation)
             .ConfigureAwait(false);
-        var limit = context.Thresholds.DrillAge;
-        return proven.Count == 0 && failures.Count > 0
-            ? [Verdict.Unknown(failures[0], Ages.Limit(limit))]
-            : [Judge(proven, context.Now, limit)];
+        return new DrillRecords(found, failures);
     }
 
     /// <summary>The result.</summary>
-    internal static DrCheck Judge(
+    internal static DrCheck Evaluate(
         IReadOnlyList<(string Node, ProvenRestore Drill)> proven, DateTimeOffset now, TimeSpan limit)
     {
         var expected = Ages.Limit(limit);
@@ -41,3 +53,6 @@ internal sealed class RestoreProven : ICheck
             : Verdict.Warn(node, expected, actual, $"the last verified restore was {actual}", Remedy);
     }
 }
+
+internal sealed record DrillRecords(
+    IReadOnlyList<(string Node, ProvenRestore Drill)> Found, IReadOnlyList<DrException> Failures);

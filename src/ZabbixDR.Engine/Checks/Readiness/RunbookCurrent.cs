@@ -1,33 +1,42 @@
 using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>The runbook that Export-DrRunbook has written is complete, and has the nodes of the topology.</summary>
-internal sealed class RunbookCurrent : ICheck
+internal sealed class RunbookCurrent : Check<string?>
 {
     private const string Expected = "complete, with every node";
 
-    public string Id => "runbook.current";
+    public override string Id => "runbook.current";
 
-    public string Title => "The recovery procedures are written down for these nodes";
+    public override string Title => "The recovery procedures are written down for these nodes";
 
-    public string? NotApplicable(DrTopology topology) =>
+    public override string Tries =>
+        "Reads the runbook on the management host, and compares its nodes with the topology.";
+
+    public override string? NotApplicable(DrTopology topology) =>
         topology.Readiness?.Runbook is null ? Sections.Missing("readiness.runbook") : null;
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override StateParts Parts => StateParts.None;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, string? facts, CheckThresholds limits) =>
+        [Evaluate(state.Topology, state.Topology.Readiness!.Runbook!, facts)];
+
+    protected override async Task<string?> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
     {
-        var topology = context.Deployment.Topology;
-        var directory = topology.Readiness!.Runbook!;
+        var directory = state.Topology.Readiness!.Runbook!;
         try
         {
             var isThere = new FileInfo(Path.Combine(directory, "runbook.html")) is { Exists: true, Length: > 0 };
             var cover = await File.ReadAllTextAsync(Path.Combine(directory, "README.md"), cancellation)
                 .ConfigureAwait(false);
-            return [Judge(topology, directory, isThere ? cover : null)];
+            return isThere ? cover : null;
         }
         catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
-            return [Judge(topology, directory, null)];
+            return null;
         }
         catch (Exception error) when (FileErrors.Knows(error))
         {
@@ -36,7 +45,7 @@ internal sealed class RunbookCurrent : ICheck
     }
 
     /// <summary>The result for the cover page, which is null if there is no runbook.</summary>
-    internal static DrCheck Judge(DrTopology topology, string directory, string? cover)
+    internal static DrCheck Evaluate(DrTopology topology, string directory, string? cover)
     {
         var quoted = directory.Replace("'", "''", StringComparison.Ordinal);
         var remedy = $"Run Export-DrRunbook '{quoted}' -Force, and replace the printed copies.";

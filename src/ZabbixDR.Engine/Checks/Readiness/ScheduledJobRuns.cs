@@ -1,29 +1,45 @@
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Schedules;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>A scheduled job is installed, runs in time and does not fail.</summary>
 /// <param name="job">The job.</param>
-internal sealed class ScheduledJobRuns(DrScheduledJob job) : ICheck
+internal sealed class ScheduledJobRuns(DrScheduledJob job) : Check<JobStates>
 {
     private const string Expected = "installed, last run succeeded";
 
-    public string Id => $"schedule.{JobPrograms.NameOf(job)}";
+    public override string Id => $"schedule.{JobPrograms.NameOf(job)}";
 
-    public string Title => $"The scheduled job {job} runs and succeeds";
+    public override string Title => $"The scheduled job {job} runs and succeeds";
 
-    public string? NotApplicable(DrTopology topology) =>
+    public override string Tries =>
+        "Reads the job's timer and the result of its last run on each host that has the job.";
+
+    public override string? NotApplicable(DrTopology topology) =>
         topology.Schedule.Any(time => time.Job == job && time.Time is null)
             ? "the topology file does not want this job"
             : ScheduledHost.NotApplicable(topology, job);
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override StateParts Parts => StateParts.None;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, JobStates facts, CheckThresholds limits) =>
+    [
+        .. Evaluate(facts.Jobs, facts.Unread.Count > 0 ? facts.Unread[0] : null, state.At, facts.IsInUse),
+        .. facts.Unread.Skip(1).Select(failure => Verdict.Unknown(failure, Expected)),
+    ];
+
+    protected override async Task<JobStates> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
     {
         var (jobs, failures) = await context.SchedulesAsync(cancellation).ConfigureAwait(false);
-        var (unread, isInUse) = (failures.Count > 0 ? failures[0] : null, jobs.Any(IsThere));
-        return Judge([.. jobs.Where(one => one.Job == job)], unread, context.Now, isInUse);
-
-        static bool IsThere(DrSchedule one) => one.State != DrScheduleState.Missing;
+        var deployment = context.Deployment;
+        var hosts = deployment.Nodes.All.Union([deployment.Nodes.Here])
+            .Where(node => ScheduledHost.On(deployment, node).Any(host => host.Jobs.Any(time => time.Job == job)));
+        return new JobStates(
+            [.. jobs.Where(one => one.Job == job)],
+            [.. failures.Where(failure => failure.Node is null || hosts.Any(host => host.Name == failure.Node))],
+            jobs.Any(one => one.State != DrScheduleState.Missing));
     }
 
     /// <summary>The results: one for each fault, or a single Pass.</summary>
@@ -31,7 +47,7 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : ICheck
     /// <param name="unread">The failure of a host that could not be read; null if there is none.</param>
     /// <param name="now">The time of the check.</param>
     /// <param name="isInUse">Whether any host has any job. If none has, another scheduler may do the work.</param>
-    internal static IReadOnlyList<DrCheck> Judge(
+    internal static IReadOnlyList<DrCheck> Evaluate(
         IReadOnlyList<DrSchedule> jobs, DrException? unread, DateTimeOffset now, bool isInUse = true)
     {
         var faults = jobs.Select(one => Fault(one, now, isInUse)).OfType<DrCheck>().ToList();
@@ -39,7 +55,7 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : ICheck
 
         // On a replica there is nothing to do. But one host must have done it.
         var isUndone = ended.Count > 0 && ended.TrueForAll(one => one.LastResult == DrScheduleResult.Skipped);
-        if (unread is not null && (jobs.Count == 0 || isUndone))
+        if (unread is not null)
         {
             faults.Add(Verdict.Unknown(unread, Expected));
         }
@@ -103,3 +119,6 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : ICheck
         job is { Job: DrScheduledJob.Readiness, LastResult: DrScheduleResult.Failed }
         && !ReadinessJob.HasOnlyBadVerdict(job);
 }
+
+/// <summary>One job on each host, its hosts that could not be read, and whether any host has any job.</summary>
+internal sealed record JobStates(IReadOnlyList<DrSchedule> Jobs, IReadOnlyList<DrException> Unread, bool IsInUse);

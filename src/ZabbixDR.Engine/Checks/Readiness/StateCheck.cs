@@ -2,19 +2,16 @@ using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
-/// <summary>A check that judges the state of the deployment by the rules that predictions and plans use.</summary>
-internal abstract class StateCheck : ICheck
+/// <summary>A check that needs no facts besides the state.</summary>
+internal abstract class StateCheck : Check<ValueTuple>
 {
-    public abstract string Id { get; }
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
 
-    public abstract string Title { get; }
+    public sealed override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, ValueTuple facts, CheckThresholds limits) => Evaluate(state, limits);
 
-    public virtual string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
-
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation) =>
-        [Judge(await context.StateAsync(cancellation).ConfigureAwait(false))];
-
-    public abstract DrCheck Judge(DeploymentState state);
+    /// <inheritdoc cref="Check{TFacts}.Evaluate"/>
+    public abstract IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits);
 
     /// <summary>The result where no single server is known to be the primary.</summary>
     protected static DrCheck WithoutPrimary(DeploymentState state, string expected)
@@ -27,7 +24,11 @@ internal abstract class StateCheck : ICheck
             : Verdict.Fail(null, expected, "none", $"{state.Writers.Count} servers accept writes", Remedy);
     }
 
-    /// <summary>The servers besides the primary whose hosts answer.</summary>
-    protected static List<ServerReading> Standbys(DeploymentState state) =>
+    /// <summary>The standbys whose hosts answer. <see cref="Unexamined.Hosts"/> reports the others.</summary>
+    protected static List<ServerReading> AnsweringStandbys(DeploymentState state) =>
         [.. state.Servers.Except(state.Writers).Where(server => state.Answers(server.Name))];
+
+    protected sealed override Task<ValueTuple> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation) =>
+        Task.FromResult(default(ValueTuple));
 }

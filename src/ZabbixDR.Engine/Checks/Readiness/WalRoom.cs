@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
@@ -8,7 +10,7 @@ using ZabbixDR.Engine.Topology;
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>How long pg_wal has space while archiving fails, at the rate at which segments are closed.</summary>
-internal sealed class WalRoom : ICheck
+internal sealed class WalRoom : Check<WalSpace?>
 {
     // A night, until somebody looks.
     private static readonly TimeSpan s_least = TimeSpan.FromHours(12);
@@ -16,23 +18,62 @@ internal sealed class WalRoom : ICheck
     // A shorter time may be one load or one backup.
     private static readonly TimeSpan s_sample = TimeSpan.FromHours(1);
 
-    public string Id => "archiver.room";
+    public override string Id => "archiver.room";
 
-    public string Title => "pg_wal has space for a night without archiving";
+    public override string Title => "pg_wal has space for a night without archiving";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+    public override string Tries =>
+        "Measures the free space of pg_wal on each server, and divides it by the primary's rate of WAL.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
+
+    public override StateParts Parts => StateParts.ServerDetails | StateParts.Backups;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, WalSpace? facts, CheckThresholds limits)
     {
-        var (deployment, topology) = (context.Deployment, context.Deployment.Topology);
-        var state = await context.StateAsync(cancellation).ConfigureAwait(false);
-        if (state.Primary is not { Facts.Value: { } facts } primary)
+        if (facts is null || state.Primary?.Facts.Value is not { } primary)
         {
-            var finding = $"none of {string.Join(", ", state.Servers)} answers as the only primary";
-            return [Verdict.Unknown(null, finding, "Get-DrScenario tells what has happened.")];
+            return [Unexamined.Primary(state, null)];
         }
 
-        var node = deployment.Nodes.Get(primary.Name);
+        var starts = Repositories.UsableSets(state).Select(set => (set.StartedAt, set.WalStart)).ToList();
+        return facts.Servers.OrderBy(one => one.Node != state.Primary.Name).Select(OfServer)
+            .Concat(Unexamined.Servers(state.Servers, null));
+
+        // After a failover, a standby has to hold WAL at the same rate.
+        DrCheck OfServer(NodeAnswer<WalDisk> server)
+        {
+            if (server.Value is not { } disk)
+            {
+                return server.Unknown(null);
+            }
+
+            var archiver = primary.Archiver with { Node = server.Node, PushQueueMax = disk.PushQueueMax };
+            var result = Evaluate(archiver, primary.SegmentSize, disk.Free, starts, facts.Written);
+            return server.Node == state.Primary.Name
+                ? result
+                : result with { Finding = $"as the primary: {result.Finding}" };
+        }
+    }
+
+    protected override async Task<WalSpace?> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
+    {
+        if (state.Primary is not { Facts.Value: not null } primary)
+        {
+            return null;
+        }
+
+        var deployment = context.Deployment;
+        var disks = context.ReadEachAsync(
+            context.AnsweringServers(state), (node, stop) => ReadDiskAsync(state.Topology, node, stop), cancellation);
+        var written = WalSinceStart.ReadAsync(deployment.Postgres, deployment.Nodes.Get(primary.Name), cancellation);
+        await Task.WhenAll(disks, written).ConfigureAwait(false);
+        return new WalSpace(await disks.ConfigureAwait(false), await written.ConfigureAwait(false));
+    }
+
+    private static async Task<WalDisk> ReadDiskAsync(DrTopology topology, INode node, CancellationToken cancellation)
+    {
         var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
         var wal = $"{new NodePaths(topology, platform).PostgresDataDirectory}/pg_wal";
 
@@ -41,16 +82,10 @@ internal sealed class WalRoom : ICheck
             ? await StorageSpace.FreeAsync(node, topology.Postgres!.User, wal, cancellation).ConfigureAwait(false)
             : (await NodeRoom.ReadAsync(node, [wal], cancellation).ConfigureAwait(false))[0].Free;
         var queue = await ReadArchiver.PushQueueMaxAsync(topology, node, cancellation).ConfigureAwait(false);
-        var (content, _) = await DrException.TryAsync(() => context.BackupsAsync(cancellation)).ConfigureAwait(false);
-        var sets = content is null
-            ? []
-            : await Repositories.OwnSetsAsync(context, content, cancellation).ConfigureAwait(false);
-        var starts = sets.Select(set => (set.StartedAt, set.WalStart));
-        var run = await WalSinceStart.ReadAsync(deployment.Postgres, node, cancellation).ConfigureAwait(false);
-        return [Judge(facts.Archiver with { PushQueueMax = queue }, facts.SegmentSize, free, starts, run)];
+        return new WalDisk(free, queue);
     }
 
-    internal static DrCheck Judge(
+    internal static DrCheck Evaluate(
         PgArchiver archiver,
         long segmentSize,
         long? free,
@@ -58,15 +93,15 @@ internal sealed class WalRoom : ICheck
         WalSinceStart run)
     {
         var (sample, segments) = Sample(archiver, segmentSize, backups, run);
-        if (free is null || sample is not { Ticks: > 0 } time || segments == 0)
+        if (free is null || sample is not { Ticks: > 0 } time)
         {
-            var why = free is null
-                ? "the free space of pg_wal cannot be read"
-                : "too few segments have been closed since PostgreSQL started";
-            return Verdict.Skipped(archiver.Node, why);
+            return free is null
+                ? Verdict.Unknown(archiver.Node, "the free space of pg_wal cannot be read", "Run df -h as root there.")
+                : Verdict.Unknown(archiver.Node, "PostgreSQL has only just started", "Repeat the check.");
         }
 
-        var perHour = segments * segmentSize / time.TotalHours;
+        // If no segment was closed, less than one was written: that is an upper bound of the rate.
+        var perHour = Math.Max(segments, 1) * segmentSize / time.TotalHours;
         var queue = archiver.PushQueueMax - archiver.WaitingBytes;
         var (room, end) = queue < free ? (queue.Value, "pgBackRest drops WAL") : (free.Value, "pg_wal is full");
         var left = TimeSpan.FromHours(Math.Clamp(room / perHour, 0, TimeSpan.FromDays(3650).TotalHours));
@@ -113,3 +148,7 @@ internal sealed class WalRoom : ICheck
         return last?.Number - first?.Number is > 0 and { } segments ? (archiver.ObservedAt - time, segments) : null;
     }
 }
+
+internal sealed record WalSpace(IReadOnlyList<NodeAnswer<WalDisk>> Servers, WalSinceStart Written);
+
+internal sealed record WalDisk(long? Free, long? PushQueueMax);

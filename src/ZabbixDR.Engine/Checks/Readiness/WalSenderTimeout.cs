@@ -1,35 +1,36 @@
+using ZabbixDR.Engine.Observation;
+
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>
 /// PostgreSQL soon gives up a standby that does not answer. If a site is lost together with the quorum of etcd, Patroni
 /// stops the old primary, and the stop waits for the dead standby that long. Nothing is written meanwhile.
 /// </summary>
-internal sealed class WalSenderTimeout : ICheck
+internal sealed class WalSenderTimeout : StateCheck
 {
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(10);
 
-    public string Id => "cluster.wal-sender-timeout";
+    public override string Id => "cluster.wal-sender-timeout";
 
-    public string Title => "A dead standby does not delay a failover";
+    public override string Title => "A dead standby does not delay a failover";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
+    public override string Tries => "Reads the wal_sender_timeout in force on each server.";
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
-    {
-        var primary = (await context.PrimaryAsync(cancellation).ConfigureAwait(false)).Node;
-        var timeout = await context.Deployment.Postgres.GetStandbyTimeoutAsync(primary, cancellation)
-            .ConfigureAwait(false);
-        return [Judge(primary.Name, timeout)];
-    }
+    public override StateParts Parts => StateParts.ServerDetails;
 
-    internal static DrCheck Judge(string primary, TimeSpan timeout)
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits) =>
+        state.Servers.Where(server => server.Facts.Value is not null)
+            .Select(server => Evaluate(server.Name, server.Facts.Value!.StandbyTimeout))
+            .Concat(Unexamined.Servers(state.Servers, null));
+
+    internal static DrCheck Evaluate(string server, TimeSpan timeout)
     {
         var expected = $"at most {s_longest.TotalSeconds:0} s";
         var actual = timeout == TimeSpan.Zero ? "no limit" : $"{timeout.TotalSeconds:0.#} s";
         return timeout > TimeSpan.Zero && timeout <= s_longest
-            ? Verdict.Pass(primary, expected, actual)
+            ? Verdict.Pass(server, expected, actual)
             : Verdict.Warn(
-                primary,
+                server,
                 expected,
                 actual,
                 "if a site is lost together with the quorum of etcd, the old primary cannot stop before this time "

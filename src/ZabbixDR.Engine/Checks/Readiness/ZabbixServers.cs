@@ -1,32 +1,34 @@
-using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>One Zabbix server is active. If there are several, another one is a standby.</summary>
-internal sealed class ZabbixServers : ICheck
+internal sealed class ZabbixServers : StateCheck
 {
     private const string Remedy = "Start zabbix-server on the node, and see its log. Get-ZabbixHaNode shows each node.";
 
-    public string Id => "zabbix.servers";
+    public override string Id => "zabbix.servers";
 
-    public string Title => "One Zabbix server is active, and another one is a standby";
+    public override string Title => "One Zabbix server is active, and another one is a standby";
 
-    public string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology)
+    public override string Tries => "Reads from Zabbix's database when each Zabbix server last wrote its report there.";
+
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology)
         ?? (topology.NodesWith(NodeRole.ZabbixServer).Any()
             ? null
             : "no node in the topology file has the role zabbix-server");
 
-    public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
-    {
-        var reading = await ReadZabbixHaNodes.RunAsync(context.Deployment, cancellation).ConfigureAwait(false);
-        return [Judge(context.Deployment.Topology.NodesWith(NodeRole.ZabbixServer).Count(), reading.Nodes)];
-    }
+    public override StateParts Parts => StateParts.Zabbix;
+
+    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits) =>
+        state.Zabbix.Source is null
+            ? state.Servers.Select(one => Verdict.Unknown(one.HaNodes.Unknown!) with { Node = one.Name })
+            : [Evaluate(state.Readings.Zabbix.Count, state.Zabbix.Reports)];
 
     /// <summary>The result.</summary>
     /// <param name="servers">The number of Zabbix servers in the topology.</param>
     /// <param name="nodes">The nodes in Zabbix' database.</param>
-    internal static DrCheck Judge(int servers, IReadOnlyList<ZabbixHaNode> nodes)
+    internal static DrCheck Evaluate(int servers, IReadOnlyList<ZabbixHaNode> nodes)
     {
         var expected = servers > 1 ? "1 active, at least 1 standby" : "1 active";
         var actual = nodes.Count == 0 ? "none" : string.Join(", ", nodes.Select(Describe));

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Checks.Settings;
@@ -18,55 +19,54 @@ internal static class MemberComparison
     public static async Task<IReadOnlyList<DrCheck>> RunAsync(
         DeploymentSession deployment, CancellationToken cancellation)
     {
-        var checks = await Task.WhenAll(
-            Comparison.OrUnknownAsync(PatroniId, null, () => PatroniAsync(deployment, cancellation)),
-            Comparison.OrUnknownAsync(EtcdId, null, () => EtcdAsync(deployment, cancellation))).ConfigureAwait(false);
+        const StateParts Parts = StateParts.PatroniCluster | StateParts.Etcd;
+        var state = await ReadDeployment.PartsAsync(deployment, Parts, ReadDeployment.LongerTimeLimit, cancellation)
+            .ConfigureAwait(false);
+        var checks = await Task.WhenAll(PatroniAsync(state, cancellation), EtcdAsync(state, cancellation))
+            .ConfigureAwait(false);
         return [.. checks.SelectMany(some => some)];
     }
 
     private static async Task<IReadOnlyList<DrCheck>> PatroniAsync(
-        DeploymentSession deployment, CancellationToken cancellation)
+        DeploymentState state, CancellationToken cancellation)
     {
-        if (deployment.Topology.Patroni is null)
+        if (state.Topology.Patroni is null)
         {
             return [];
         }
 
-        var cluster = await deployment.Patroni.GetClusterAsync(cancellation).ConfigureAwait(false);
-        if (cluster.AnsweredBy is null)
+        if (state.Patroni is not { AnsweredBy: not null } cluster)
         {
-            var finding = cluster.Reason ?? "no member could read the DCS";
-            var unknown = Verdict.Unknown(null, finding, "See Get-PatroniCluster and Test-EtcdEndpoint.");
-            return [unknown with { Id = PatroniId }];
+            return [Unexamined.Patroni(state, "the members of the topology") with { Id = PatroniId }];
         }
 
         // The cluster also has nodes that the DCS does not know. They have no host.
         var listed = cluster.Members.Where(member => member.Host is not null).ToDictionary(
             member => member.Name, member => (IReadOnlyList<string>)[member.Host!], StringComparer.Ordinal);
-        var nodes = deployment.Topology.NodesWith(NodeRole.Postgres);
+        var nodes = state.Topology.NodesWith(NodeRole.Postgres);
         return await CompareAsync(PatroniId, "Patroni", nodes, listed, cancellation).ConfigureAwait(false);
     }
 
-    private static async Task<IReadOnlyList<DrCheck>> EtcdAsync(
-        DeploymentSession deployment, CancellationToken cancellation)
+    private static async Task<IReadOnlyList<DrCheck>> EtcdAsync(DeploymentState state, CancellationToken cancellation)
     {
-        var nodes = deployment.Topology.NodesWith(NodeRole.Etcd).ToList();
-        if (deployment.Topology.Etcd is null || nodes.Count == 0)
+        var nodes = state.Topology.NodesWith(NodeRole.Etcd).ToList();
+        if (state.Topology.Etcd is null || nodes.Count == 0)
         {
             return [];
         }
 
-        var etcd = deployment.Etcd;
-        var answers = await Task.WhenAll(nodes.Select(node =>
-            DrException.TryAsync(() => etcd.ListMembersAsync(node.Name, cancellation)))).ConfigureAwait(false);
-        var members = answers.Select(answer => answer.Value).FirstOrDefault(answer => answer is not null)
-            ?? throw answers[0].Failure!;
-        var listed = members.Where(member => member.Name.Length > 0)
-            .ToDictionary(member => member.Name, member => Hosts(member.ClientUrls), StringComparer.Ordinal);
+        if (state.Etcd.Members is not { } members)
+        {
+            var failure = state.Etcd.Authoritative.Select(one => one.Members.Unknown).OfType<DrException>().First();
+            return [Comparison.Unknown(EtcdId, null, failure)];
+        }
+
+        var listed = members.Where(member => member.Name is { Length: > 0 })
+            .ToDictionary(member => member.Name!, member => Hosts(member.ClientUrls), StringComparer.Ordinal);
         return await CompareAsync(EtcdId, "etcd", nodes, listed, cancellation).ConfigureAwait(false);
 
-        static IReadOnlyList<string> Hosts(IEnumerable<string> urls) =>
-            [.. urls.Select(url => PatroniFile.HostAndPort(url).Host ?? url)];
+        static IReadOnlyList<string> Hosts(IEnumerable<Uri> urls) =>
+            [.. urls.Select(url => PatroniFile.HostAndPort(url.OriginalString).Host ?? url.OriginalString)];
     }
 
     private static async Task<IReadOnlyList<DrCheck>> CompareAsync(

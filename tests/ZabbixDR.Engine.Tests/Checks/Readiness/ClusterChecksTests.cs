@@ -21,8 +21,8 @@ public sealed class ClusterChecksTests
             s_healthy with { RepairedOn = "etcd-1", Off = ["etcd-2", "etcd-3"] },
         ];
 
-        Assert.Equal(CheckStatus.Pass, new EtcdMajority().Judge(s_healthy).Status);
-        Assert.All(weak, sample => Assert.Equal(CheckStatus.Fail, new EtcdMajority().Judge(sample).Status));
+        Assert.Equal(CheckStatus.Pass, new EtcdMajority().First(s_healthy).Status);
+        Assert.All(weak, sample => Assert.Equal(CheckStatus.Fail, new EtcdMajority().First(sample).Status));
     }
 
     [Fact]
@@ -30,7 +30,7 @@ public sealed class ClusterChecksTests
     {
         var silent = s_healthy.Without("etcd-1").Readings.Etcd;
 
-        var check = new EtcdMajority().Judge(s_healthy.Where(readings => readings with { Etcd = silent }));
+        var check = new EtcdMajority().First(s_healthy.Where(readings => readings with { Etcd = silent }));
 
         Assert.Equal(CheckStatus.Error, check.Status);
         Assert.StartsWith("etcd-1", check.Finding, StringComparison.Ordinal);
@@ -39,7 +39,7 @@ public sealed class ClusterChecksTests
     [Fact]
     public void A_standby_that_may_not_lead_is_none()
     {
-        Assert.Equal(CheckStatus.Pass, new ClusterCandidate().Judge(s_healthy).Status);
+        Assert.Equal(CheckStatus.Pass, new ClusterCandidate().First(s_healthy).Status);
         Fails(s_healthy with { StandbyStatus = """ "tags": { "nofailover": true } """ }, "nofailover");
         Fails(s_healthy with { StandbyState = "running" }, "does not stream");
         Fails(s_healthy with { Lag = 2 << 20 }, "behind");
@@ -47,7 +47,7 @@ public sealed class ClusterChecksTests
 
         static void Fails(SampleDeployment sample, string finding)
         {
-            var check = new ClusterCandidate().Judge(sample);
+            var check = new ClusterCandidate().First(sample);
             Assert.Equal(CheckStatus.Fail, check.Status);
             Assert.Contains(finding, check.Finding, StringComparison.Ordinal);
         }
@@ -64,7 +64,7 @@ public sealed class ClusterChecksTests
         var state = s_healthy.Where(
             A, one => one with { Facts = new(one.Facts.Value! with { Commits = new(commits) }) });
 
-        Assert.Equal(expected, new ClusterSyncStandby().Judge(state).Status);
+        Assert.Equal(expected, new ClusterSyncStandby().First(state).Status);
     }
 
     [Theory]
@@ -74,7 +74,7 @@ public sealed class ClusterChecksTests
     {
         var state = s_healthy.Where(A, one => one with { Facts = new(one.Facts.Value! with { HasChecksums = has }) });
 
-        Assert.Equal(expected, new PageChecksums().Judge(state).Status);
+        Assert.Equal(expected, new PageChecksums().First(state).Status);
     }
 
     [Theory]
@@ -82,14 +82,14 @@ public sealed class ClusterChecksTests
     [InlineData(60, CheckStatus.Warn)]
     [InlineData(0, CheckStatus.Warn)]
     public void A_dead_standby_must_not_hold_up_the_primary(int seconds, CheckStatus expected) =>
-        Assert.Equal(expected, WalSenderTimeout.Judge("a", TimeSpan.FromSeconds(seconds)).Status);
+        Assert.Equal(expected, WalSenderTimeout.Evaluate("a", TimeSpan.FromSeconds(seconds)).Status);
 
     [Fact]
     public void Where_Patroni_reports_no_streaming_PostgreSQL_decides()
     {
         var old = s_healthy with { PatroniVersion = "3.0.2", StandbyStatus = """ "replication_state": null """ };
 
-        Assert.Equal(CheckStatus.Pass, new ClusterCandidate().Judge(old).Status);
-        Assert.Equal(CheckStatus.Fail, new ClusterCandidate().Judge(old with { StandbyState = "running" }).Status);
+        Assert.Equal(CheckStatus.Pass, new ClusterCandidate().First(old).Status);
+        Assert.Equal(CheckStatus.Fail, new ClusterCandidate().First(old with { StandbyState = "running" }).Status);
     }
 }

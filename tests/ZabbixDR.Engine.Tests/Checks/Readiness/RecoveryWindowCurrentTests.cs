@@ -11,8 +11,8 @@ public sealed class RecoveryWindowCurrentTests
         const string Segment = "000000010000000000000007";
         var old = ReportExample.Window(-9, -5) with { Hole = Segment };
 
-        var open = RecoveryWindowCurrent.Judge(1, [old]);
-        var closed = RecoveryWindowCurrent.Judge(1, [old, ReportExample.Window(-4, 0) with { IsCurrent = true }]);
+        var open = RecoveryWindowCurrent.Evaluate(1, [old]);
+        var closed = RecoveryWindowCurrent.Evaluate(1, [old, ReportExample.Window(-4, 0) with { IsCurrent = true }]);
 
         Assert.Equal((CheckStatus.Fail, CheckStatus.Pass), (open.Status, closed.Status));
         Assert.EndsWith($"after a WAL gap at {Segment}", closed.Finding, StringComparison.Ordinal);

@@ -20,7 +20,7 @@ public sealed class RepositoriesTests
             set with { Repository = repository, StoppedAt = now.AddHours(-hours) };
         var content = new StanzaContent([Aged(1, 500), Aged(2, 500), Aged(1, first), Aged(2, second)], []);
 
-        var check = Repositories.JudgeNewest(content, _ => true, "backup", now, TimeSpan.FromHours(30), "Diff");
+        var check = Repositories.OfNewest(content.Backups, "backup", now, TimeSpan.FromHours(30), "Diff")!;
 
         Assert.Equal((status, age, advice), (check.Status, check.Actual, check.Remediation?.Split(',')[0]));
     }

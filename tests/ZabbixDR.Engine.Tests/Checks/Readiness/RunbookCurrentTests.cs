@@ -17,6 +17,6 @@ public sealed class RunbookCurrentTests
         var rows = topology.Nodes.Select(node => $"| {node.Name} | {node.Site} | {node.Address} | {node.Roles[0]} |");
         var cover = $"Made on\n{string.Join('\n', rows)}".Replace(right, other, StringComparison.Ordinal);
 
-        Assert.Equal(status, RunbookCurrent.Judge(topology, "/srv/runbook", cover).Status);
+        Assert.Equal(status, RunbookCurrent.Evaluate(topology, "/srv/runbook", cover).Status);
     }
 }

@@ -25,7 +25,7 @@ public sealed class ScheduleChecksTests
     [Fact]
     public void One_host_that_did_the_job_is_enough()
     {
-        var check = Assert.Single(ScheduledJobRuns.Judge([s_done, s_replica], unread: null, s_now));
+        var check = Assert.Single(ScheduledJobRuns.Evaluate([s_done, s_replica], unread: null, s_now));
 
         Assert.Equal((CheckStatus.Pass, "a", "Succeeded, 3 d ago"), (check.Status, check.Node, check.Actual));
     }
@@ -35,13 +35,13 @@ public sealed class ScheduleChecksTests
     {
         var away = DrException.Of(DrErrorKind.Unreachable, "a", "Connecting", "it is silent", "Start it.");
 
-        var undone = Assert.Single(ScheduledJobRuns.Judge([s_replica], unread: null, s_now));
-        var unknown = Assert.Single(ScheduledJobRuns.Judge([s_replica], away, s_now));
+        var undone = Assert.Single(ScheduledJobRuns.Evaluate([s_replica], unread: null, s_now));
+        var unknown = Assert.Single(ScheduledJobRuns.Evaluate([s_replica], away, s_now));
 
         Assert.Equal(CheckStatus.Fail, undone.Status);
         Assert.Contains("b: this node is a replica", undone.Finding, StringComparison.Ordinal);
         Assert.Equal((CheckStatus.Error, "a"), (unknown.Status, unknown.Node));
-        Assert.Equal(CheckStatus.Pass, Assert.Single(ScheduledJobRuns.Judge([s_done], away, s_now)).Status);
+        Assert.Equal(CheckStatus.Error, Assert.Single(ScheduledJobRuns.Evaluate([s_done], away, s_now)).Status);
     }
 
     [Theory]
@@ -52,7 +52,7 @@ public sealed class ScheduleChecksTests
     {
         var job = s_done with { LastResult = result, Message = "the disk is full" };
 
-        var check = Assert.Single(ScheduledJobRuns.Judge([job, s_replica], unread: null, s_now));
+        var check = Assert.Single(ScheduledJobRuns.Evaluate([job, s_replica], unread: null, s_now));
 
         Assert.Equal(status, check.Status);
         Assert.Equal(status == CheckStatus.Fail, check.Finding.Contains("the disk is full", StringComparison.Ordinal));
@@ -67,7 +67,7 @@ public sealed class ScheduleChecksTests
         DrScheduleState state, bool isInUse, CheckStatus status) =>
         Assert.Equal(
             (status, "Run Install-DrSchedule."),
-            ScheduledJobRuns.Judge([s_done with { State = state }], unread: null, s_now, isInUse)
+            ScheduledJobRuns.Evaluate([s_done with { State = state }], unread: null, s_now, isInUse)
                 .Select(check => (check.Status, check.Remediation)).Single());
 
     // If every failure counted, one fault of the deployment would make this check fail for ever.
@@ -82,7 +82,7 @@ public sealed class ScheduleChecksTests
     {
         var job = s_done with { Job = DrScheduledJob.Readiness, LastResult = result, Message = message };
 
-        Assert.Equal(status, Assert.Single(ScheduledJobRuns.Judge([job], unread: null, s_now)).Status);
+        Assert.Equal(status, Assert.Single(ScheduledJobRuns.Evaluate([job], unread: null, s_now)).Status);
     }
 
     [Theory]
@@ -99,7 +99,7 @@ public sealed class ScheduleChecksTests
             Message = run.Message,
         };
 
-        Assert.Equal(status, Assert.Single(ScheduledJobRuns.Judge([job], unread: null, s_now)).Status);
+        Assert.Equal(status, Assert.Single(ScheduledJobRuns.Evaluate([job], unread: null, s_now)).Status);
     }
 
     [Fact]
@@ -109,14 +109,14 @@ public sealed class ScheduleChecksTests
         var old = new ProvenRestore("20260301-010000F", "latest", s_now.AddDays(-17), TimeSpan.FromMinutes(9));
         var last = new ProvenRestore("20260315-010000F", "latest", s_now.AddDays(-1), TimeSpan.FromMinutes(7));
 
-        var proven = RestoreProven.Judge([("a", old), ("b", last)], s_now, limit);
-        var late = RestoreProven.Judge([("a", old)], s_now, limit);
+        var proven = RestoreProven.Evaluate([("a", old), ("b", last)], s_now, limit);
+        var late = RestoreProven.Evaluate([("a", old)], s_now, limit);
 
         Assert.Equal(
             (CheckStatus.Pass, "b", "1 d ago: 20260315-010000F to latest, in 7 min"),
             (proven.Status, proven.Node, proven.Actual));
         Assert.Equal(CheckStatus.Warn, late.Status);
-        Assert.Equal((CheckStatus.Warn, "none"), (RestoreProven.Judge([], s_now, limit).Status,
-            RestoreProven.Judge([], s_now, limit).Actual));
+        Assert.Equal((CheckStatus.Warn, "none"), (RestoreProven.Evaluate([], s_now, limit).Status,
+            RestoreProven.Evaluate([], s_now, limit).Actual));
     }
 }

@@ -13,24 +13,25 @@ public sealed class StandbyChecksTests
     [InlineData(1, 3, 4, 1, 4, CheckStatus.Pass)]
     public void Another_Zabbix_server_stands_by(
         int servers, int first, int firstAge, int second, int secondAge, CheckStatus expected) =>
-        Assert.Equal(expected, ZabbixServers.Judge(servers, [Node(first, firstAge), Node(second, secondAge)]).Status);
+        Assert.Equal(
+            expected, ZabbixServers.Evaluate(servers, [Node(first, firstAge), Node(second, secondAge)]).Status);
 
     [Fact]
     public void A_timeline_above_the_clusters_is_named_with_its_file()
     {
-        var finding = RecoveryTimeline.Judge(
+        var finding = RecoveryTimeline.Evaluate(
             2, [new NewerTimeline(3, "archive/zabbix/17-1/00000003.history", 1)], null);
 
         Assert.Equal(
             (CheckStatus.Fail, "archive/zabbix/17-1/00000003.history in repository 1"),
             (finding.Status, finding.Actual));
-        Assert.Equal(CheckStatus.Pass, RecoveryTimeline.Judge(2, [], null).Status);
+        Assert.Equal(CheckStatus.Pass, RecoveryTimeline.Evaluate(2, [], null).Status);
         Assert.Equal(
             "the cluster is on timeline 2, and the archive has no newer one",
-            RecoveryTimeline.Judge(2, [], null).Finding);
+            RecoveryTimeline.Evaluate(2, [], null).Finding);
         Assert.Equal(
             CheckStatus.Fail,
-            RecoveryTimeline.Judge(
+            RecoveryTimeline.Evaluate(
                 2, [], "a copy of the database has archived a timeline with the same number").Status);
     }
 

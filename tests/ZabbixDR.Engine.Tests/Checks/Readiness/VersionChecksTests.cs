@@ -17,7 +17,7 @@ public sealed class VersionChecksTests
     [InlineData("3.5.20", CheckStatus.Pass)]
     [InlineData("3.6.9", CheckStatus.Pass)]
     public void A_version_that_forgets_promotions_is_told(string version, CheckStatus status) =>
-        Assert.Equal(status, EtcdUpgrade.Judge(["3.5.30", version]).Status);
+        Assert.Equal(status, EtcdUpgrade.Evaluate(["3.5.30", version]).Status);
 
     [Theory]
     [InlineData("on-failure", false, CheckStatus.Pass)]
@@ -28,7 +28,7 @@ public sealed class VersionChecksTests
     [InlineData("on-watchdog", false, CheckStatus.Fail)]
     public void Patroni_must_be_started_again_or_watched(string restart, bool isWatched, CheckStatus status)
     {
-        var finding = PatroniAfterCrash.Judge("pg-a", "patroni.service", restart, isWatched);
+        var finding = PatroniAfterCrash.Evaluate("pg-a", "patroni.service", restart, isWatched);
 
         Assert.Equal(status, finding.Status);
         Assert.Equal(
