@@ -54,7 +54,7 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
     public async Task<PatroniMember?> PatroniAsync(string host, CancellationToken cancellation)
     {
         if (!lab.Machine(host).IsRunning) return null;
-        var outcome = await ExecAsync(host, ["curl", "-s", "-m", "3", "http://127.0.0.1:8008/patroni"], cancellation);
+        var outcome = await GetAsync(host, "patroni", cancellation);
         if (!outcome.Succeeded) return null;
         using var answer = JsonDocument.Parse(outcome.Output);
         return new PatroniMember(
@@ -145,7 +145,7 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
     private async Task<string?> FarBehindAsync(string leader, CancellationToken cancellation)
     {
         const long most = 1 << 20;
-        var outcome = await ExecAsync(leader, ["curl", "-s", "-m", "3", "http://127.0.0.1:8008/cluster"], cancellation);
+        var outcome = await GetAsync(leader, "cluster", cancellation);
         if (!outcome.Succeeded) return $"Patroni on {leader} does not answer";
         using var answer = JsonDocument.Parse(outcome.Output);
         return answer.RootElement.GetProperty("members").EnumerateArray()
@@ -163,6 +163,16 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
             return null;
         return "Zabbix is not active and standby: "
             + $"{string.Join(", ", nodes.Select(node => $"{node.Key} {node.Value}"))}";
+    }
+
+    // Patroni with TLS drops a plain request, which curl reports with one of these exit codes.
+    private async Task<CommandOutcome> GetAsync(string host, string path, CancellationToken cancellation)
+    {
+        var plain = await CurlAsync("http");
+        return plain.ExitCode is 52 or 56 ? await CurlAsync("https") : plain;
+
+        Task<CommandOutcome> CurlAsync(string scheme) =>
+            ExecAsync(host, ["curl", "-sk", "-m", "3", $"{scheme}://127.0.0.1:8008/{path}"], cancellation);
     }
 
     private Task<CommandOutcome> ExecAsync(string host, IReadOnlyList<string> argv, CancellationToken cancellation) =>

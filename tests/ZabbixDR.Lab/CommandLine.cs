@@ -39,7 +39,7 @@ internal static class CommandLine
             Up(), Down(), Status(), Reset(),
             Kill(), Start(), Replace(), Cut(), Heal(), Delay(), Hang(), Resume(), StartEdge(),
             StorageCommands.S3(Name), StorageCommands.Nfs(Name),
-            Exec(), Logs(), Shell(), DemoRun(), Test(), Chaos(),
+            Exec(), Logs(), Shell(), DemoRun(), Test(), Chaos(), MatrixCommand.Create(Name),
             DelayProcess(), Session(),
         };
         root.Options.Add(Name);
@@ -318,18 +318,26 @@ internal static class CommandLine
     {
         var seed = new Option<int>("--seed") { Description = "Draws the settings and the failures.", Required = true };
         var failures = new Option<int>("--failures") { Description = "How many.", DefaultValueFactory = _ => 2 };
+        var faults = new Option<int>("--faults")
+        {
+            Description = "How many cells of the matrix come before them.",
+            DefaultValueFactory = _ => 1,
+        };
         var module = new Option<string?>("--module") { Description = "The manifest of another build of the module." };
         var command = new Command(
             "chaos", "Breaks a fresh lab named test (or --name), follows the module's advice, and checks its promises.")
         {
-            seed, failures, module, GenerationName,
+            seed, failures, faults, module, GenerationName,
         };
-        command.SetAction((parsed, cancellation) => ChaosRun.RunAsync(
-            TestLab(parsed),
-            Generation.Find(parsed.GetValue(GenerationName)!),
-            ChaosPlan.Draw(parsed.GetValue(seed), parsed.GetValue(failures)),
-            parsed.GetValue(module),
-            cancellation));
+        command.SetAction((parsed, cancellation) =>
+        {
+            var generation = Generation.Find(parsed.GetValue(GenerationName)!);
+            var plan = ChaosPlan.Draw(parsed.GetValue(seed), parsed.GetValue(failures)) with
+            {
+                Cells = FaultTable.Sample(FaultTable.Cells, generation, parsed.GetValue(faults), parsed.GetValue(seed)),
+            };
+            return ChaosRun.RunAsync(TestLab(parsed), generation, plan, parsed.GetValue(module), cancellation);
+        });
         return command;
     }
 

@@ -42,22 +42,22 @@ internal sealed class CertificateAuthority : IDisposable
     public CertificatePair Pair => new(_certificate.ExportCertificatePem(), _key.ExportPkcs8PrivateKeyPem());
 
     /// <summary>For a server that is also a client of its peers, as an etcd member is.</summary>
-    public CertificatePair IssueServer(string name, string address)
+    public CertificatePair IssueServer(string name, string address, TimeSpan? life = null)
     {
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName(name);
         names.AddDnsName("localhost");
         names.AddIpAddress(IPAddress.Parse(address));
         names.AddIpAddress(IPAddress.Loopback);
-        return Issue($"CN={name}", _now + Validity, names.Build(), new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2"));
+        var until = _now + (life ?? Validity);
+        return Issue($"CN={name}", until, names.Build(), new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2"));
     }
 
-    public CertificatePair IssueClient(string subject) =>
-        Issue(subject, _now + Validity, null, new Oid("1.3.6.1.5.5.7.3.2"));
+    public CertificatePair IssueClient(string subject, TimeSpan? life = null) =>
+        Issue(subject, _now + (life ?? Validity), null, new Oid("1.3.6.1.5.5.7.3.2"));
 
     /// <summary>For a client, and expired since yesterday.</summary>
-    public CertificatePair IssueExpired(string subject) =>
-        Issue(subject, _now - TimeSpan.FromDays(1), null, new Oid("1.3.6.1.5.5.7.3.2"));
+    public CertificatePair IssueExpired(string subject) => IssueClient(subject, TimeSpan.FromDays(-1));
 
     public void Dispose()
     {

@@ -28,6 +28,9 @@ internal static class Prerequisites
 
     private static readonly string[] UnpackedPackages = ["debootstrap", "systemd-container", "libsystemd-shared"];
 
+    private static readonly string[] OlderPackages =
+        ["postgresql-15", "pgbackrest", "etcd-server", "zabbix-server-pgsql", "libicu72", "libldap-2.5-0"];
+
     // A host's systemd and its services hold about five; the kernel's 128 are enough for three labs, and a systemd that
     // gets none ends without a word. The setting stays until the next boot: another lab may live by it.
     private const string InotifyInstances = "/proc/sys/fs/inotify/max_user_instances";
@@ -102,6 +105,24 @@ internal static class Prerequisites
         await InstallAsync(InstalledForEdge, phases, cancellation);
     }
 
+    /// <summary>What only the matrix needs: Debian 12's older builds of the services.</summary>
+    /// <returns>The folder that they are unpacked in.</returns>
+    public static async Task<string> EnsureOlderProgramsAsync(Phases phases, CancellationToken cancellation)
+    {
+        var folder = Path.Combine(LabHome.Tools, "debian12");
+        if (Directory.Exists(folder)) return folder;
+        using var held = await LabLock.TakeAsync("prerequisites", AptLimit, cancellation);
+        if (Directory.Exists(folder)) return folder;
+        await phases.RunAsync("unpacking Debian 12's services (not installed)", async () =>
+        {
+            await UnpackAsync(OlderPackages, folder + ".part", cancellation);
+            await Files.RemoveAsync($"{folder}.part/usr/lib/postgresql/15/lib/bitcode", cancellation);
+            await Files.RemoveAsync($"{folder}.part/usr/share/zabbix-server-pgsql", cancellation);
+            Directory.Move(folder + ".part", folder);
+        });
+        return folder;
+    }
+
     public static async Task EnsureAsync(Phases phases, CancellationToken cancellation)
     {
         if (!Environment.IsPrivilegedProcess)
@@ -121,7 +142,8 @@ internal static class Prerequisites
 
         if (File.Exists(Nspawn) && File.Exists(Debootstrap)) return;
         await phases.RunAsync(
-            "unpacking debootstrap and systemd-nspawn (not installed)", () => UnpackAsync(cancellation));
+            "unpacking debootstrap and systemd-nspawn (not installed)",
+            () => UnpackAsync(UnpackedPackages, Unpacked, cancellation));
     }
 
     private static async Task InstallAsync(
@@ -136,16 +158,18 @@ internal static class Prerequisites
         }
     }
 
-    private static async Task UnpackAsync(CancellationToken cancellation)
+    private static async Task UnpackAsync(string[] names, string folder, CancellationToken cancellation)
     {
         var packages = Path.Combine(LabHome.Tools, "packages");
-        await Files.RemoveAsync(LabHome.Tools, cancellation);
-        Directory.CreateDirectory(packages);
-        Directory.CreateDirectory(Unpacked);
-        await AptAsync(
-            cancellation, ["apt-get", "-qq", "-o", "APT::Sandbox::User=root", "download", .. UnpackedPackages]);
+        foreach (var fresh in new[] { packages, folder })
+        {
+            await Files.RemoveAsync(fresh, cancellation);
+            Directory.CreateDirectory(fresh);
+        }
+
+        await AptAsync(cancellation, ["apt-get", "-qq", "-o", "APT::Sandbox::User=root", "download", .. names]);
         foreach (var package in Directory.EnumerateFiles(packages, "*.deb"))
-            await new ExternalCommand("dpkg-deb", "--extract", package, Unpacked).RunCheckedAsync(cancellation);
+            await new ExternalCommand("dpkg-deb", "--extract", package, folder).RunCheckedAsync(cancellation);
     }
 
     /// <summary>Runs apt, and once more after an update: a new machine has no package lists.</summary>

@@ -46,6 +46,7 @@ internal sealed class SavedState(
             if (lab.Network.IsWhole)
             {
                 await lab.HealAsync(cancellation);
+                await lab.Network.OpenPortsAsync(cancellation);
                 await lab.DelayAsync(TimeSpan.Zero, cancellation);
             }
             else

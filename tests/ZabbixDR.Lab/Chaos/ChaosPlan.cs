@@ -22,6 +22,9 @@ internal sealed partial record ChaosPlan(
     /// <summary>Whether the module has set restore_command.</summary>
     public bool IsArchivingEnabled { get; init; }
 
+    /// <summary>The cells of the matrix that are caused and undone before the settings apply.</summary>
+    public FaultCell[] Cells { get; init; } = [];
+
     public static ChaosPlan Draw(int seed, int failures)
     {
         var random = new Random(seed);
@@ -49,6 +52,7 @@ internal sealed partial record ChaosPlan(
     }
 
     public override string ToString() => $"etcd-3 at site {Etcd3Site}; storage at site {StorageSite ?? "none"}; "
+        + string.Concat(Cells.Select(cell => $"{cell}; "))
         + (IsArchivingEnabled ? "Enable-PgWalArchiving, " : "")
         + $"{string.Join(", ", Settings.Select(one => one.Name))}; {string.Join(", ", Failures.AsEnumerable())}";
 

@@ -44,9 +44,14 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
         say($"{plan}");
         var topology = Path.Combine(lab.OperatorFolder, "chaos.yaml");
         var text = await File.ReadAllTextAsync(lab.TopologyFile, cancellation);
+        var halves = await MatrixRun.RunAsync(lab, plan.Cells, module, half => say($"{half}"), cancellation);
+
+        // A cell may move the primary, and the settings expect it at site A.
+        if (plan.Cells.Length > 0) await lab.ResetAsync(cancellation);
         await File.WriteAllTextAsync(topology, plan.Reshape(text), cancellation);
         await using var shell = await OperatorShell.OpenAsync(lab, module, topology, cancellation);
         var run = new ChaosRun(lab, shell, say, cancellation);
+        run._findings.AddRange(halves.Where(half => half.IsFailure).Select(half => $"{half}"));
         try
         {
             await run.RunAsync(plan);

@@ -88,6 +88,14 @@ internal sealed class LabNetwork(LabPlan plan)
             await IpAsync(cancellation, "-n", RouterNamespace, "rule", "delete", "pref", $"{Preference(from, to)}");
     }
 
+    /// <summary>Lets the hosts answer a packet that a rule rejects. Linux does so only where it forwards.</summary>
+    public Task AllowRejectingAsync(CancellationToken cancellation) => Task.WhenAll(plan.Hosts.Select(host => IpAsync(
+        cancellation, "netns", "exec", NamespaceOf(host), "sysctl", "-qw", "net.ipv4.conf.eth0.forwarding=1")));
+
+    /// <summary>Opens the ports that close_port of faults/common.sh has closed.</summary>
+    public Task OpenPortsAsync(CancellationToken cancellation) => Task.WhenAll(plan.Hosts.Select(
+        host => IpAsync(cancellation, "-n", NamespaceOf(host), "rule", "flush", "protocol", "77")));
+
     /// <summary>The ordered pairs of sites between which nothing passes.</summary>
     public async Task<IReadOnlyList<(string From, string To)>> CutsAsync(CancellationToken cancellation)
     {

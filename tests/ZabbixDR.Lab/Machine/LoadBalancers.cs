@@ -12,9 +12,13 @@ internal sealed class LoadBalancers(TwoSiteLab lab)
     private readonly Cgroup _cgroup = Cgroup.ForLab(lab.Plan.Name).Child(".balancers");
 
     /// <summary>Starts them out of the root tree, in place of those that run.</summary>
-    public async Task StartAsync(string tree, CancellationToken cancellation)
+    public async Task StartAsync(string tree, CancellationToken cancellation, bool hasRestTls = false)
     {
         if (!lab.Plan.Generation.IsReference) return;
+        var configuration = Path.Combine(lab.Folder, "balancer.cfg");
+        var text = await File.ReadAllTextAsync(LabHome.Description("hosts/reference/balancer.cfg"), cancellation);
+        if (hasRestTls) text = text.Replace("port 8008", "port 8008 check-ssl verify none", StringComparison.Ordinal);
+        await File.WriteAllTextAsync(configuration, text, cancellation);
         await _cgroup.KillAsync(cancellation);
         _cgroup.Create();
         foreach (var site in lab.Plan.WithRole(LabPlan.ZabbixRole).Select(host => host.Site))
@@ -29,7 +33,7 @@ internal sealed class LoadBalancers(TwoSiteLab lab)
                 Variables = new Dictionary<string, string>
                 {
                     ["LAB_CGROUP"] = _cgroup.Path,
-                    ["LAB_CONFIG"] = LabHome.Description("hosts/reference/balancer.cfg"),
+                    ["LAB_CONFIG"] = configuration,
                     ["LAB_LOG"] = Path.Combine(lab.Folder, "balancers.log"),
                     ["VIRTUAL_ADDRESS"] = address,
                 },

@@ -13,13 +13,12 @@ internal sealed class OperatorShell : IAsyncDisposable
 
     private const string Loop = $$"""
         $ErrorActionPreference = 'Stop'; $ConfirmPreference = 'None'; $WarningPreference = 'SilentlyContinue'
-        function ssh {
-            /usr/bin/ssh -n -F none -i id_ed25519 -o UserKnownHostsFile=known_hosts -o BatchMode=yes @args
-            if ($LASTEXITCODE) { throw "ssh ended with $LASTEXITCODE" }
-        }
         while ($line = [Console]::In.ReadLine()) {
-            $answer = try { @{ Output = Invoke-Expression $line | Out-String } }
-                catch { @{ Error = "$($_.Exception.GetType().Name): $_" } }
+            $global:LASTEXITCODE = 0
+            $answer = try {
+                $output = & { Invoke-Expression $line } 2>&1 | Out-String
+                if ($LASTEXITCODE) { @{ Error = "exit code ${LASTEXITCODE}: $output" } } else { @{ Output = $output } }
+            } catch { @{ Error = "$($_.Exception.GetType().Name): $_" } }
             [Console]::Out.WriteLine("`n{{Mark}}" + (ConvertTo-Json $answer -Compress))
         }
         """;
@@ -37,7 +36,8 @@ internal sealed class OperatorShell : IAsyncDisposable
     public static async Task<OperatorShell> OpenAsync(
         TwoSiteLab lab, string module, string topology, CancellationToken cancellation)
     {
-        var process = (lab.Network.Inside("pwsh", "-NoProfile", "-NonInteractive", "-Command", Loop) with
+        // Without a terminal, ssh cannot ask for what a printed command lacks.
+        var process = (lab.Network.Inside("setsid", "pwsh", "-NoProfile", "-NonInteractive", "-Command", Loop) with
         {
             WorkingDirectory = lab.OperatorFolder,
             Variables = new Dictionary<string, string>
@@ -55,6 +55,10 @@ internal sealed class OperatorShell : IAsyncDisposable
     /// <summary>The one object that a command returns.</summary>
     public async Task<JsonNode> AskAsync(string command) => JsonNode.Parse(
         (await TypeAsync($"{command} | ConvertTo-Json -Depth 2 -EnumsAsStrings")).OrThrow().Output)!;
+
+    /// <summary>The objects that a command returns.</summary>
+    public async Task<JsonNode[]> ListAsync(string command) => [.. JsonNode.Parse(
+        (await TypeAsync($"ConvertTo-Json @({command}) -Depth 2 -EnumsAsStrings")).OrThrow().Output)!.AsArray()!];
 
     /// <summary>Types one line, and waits for its end.</summary>
     /// <exception cref="TimeoutException">It took longer than <see cref="Limit"/>.</exception>

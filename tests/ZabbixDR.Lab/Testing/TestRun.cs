@@ -96,6 +96,7 @@ internal sealed class TestRun
         await Prerequisites.EnsureS3Async(_phases, _cancellation);
         await Prerequisites.EnsureEdgeAsync(_phases, _cancellation);
         await Prerequisites.EnsureBrowserAsync(_phases, _cancellation);
+        await Prerequisites.EnsureOlderProgramsAsync(_phases, _cancellation);
         if (HasExtended) await Prerequisites.EnsureNfsAsync(_phases, _cancellation);
         if (HasExtended) await Prerequisites.EnsureXfsAsync(_phases, _cancellation);
 
