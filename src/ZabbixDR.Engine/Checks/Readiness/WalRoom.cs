@@ -80,7 +80,7 @@ internal sealed class WalRoom : Check<WalSpace?>
         // Only its owner can follow pg_wal if it is a link.
         var free = Sections.OnlyObserves(topology) is null
             ? await StorageSpace.FreeAsync(node, topology.Postgres!.User, wal, cancellation).ConfigureAwait(false)
-            : (await NodeRoom.ReadAsync(node, [wal], cancellation).ConfigureAwait(false))[0].Free;
+            : (await DiskSpace.ReadAsync(node, [wal], cancellation).ConfigureAwait(false))[0].Free;
         var queue = await ReadArchiver.PushQueueMaxAsync(topology, node, cancellation).ConfigureAwait(false);
         return new WalDisk(free, queue);
     }

@@ -46,7 +46,7 @@ public static class RepositoryGuard
     {
         var table = (await node.RunAsync(ReadMounts, cancellation).ConfigureAwait(false)).Lines;
         var above = table.Select(Read).OfType<MountedFileSystem>().Reverse()
-            .Where(one => NodeRoom.IsOn(path, one.Directory)).ToList();
+            .Where(one => DiskSpace.IsOn(path, one.Directory)).ToList();
         var nearest = above.MaxBy(one => one.Directory.Length)?.Directory;
         return above.FindAll(one => one.Directory == nearest);
     }

@@ -220,7 +220,7 @@ public sealed class RestoreTable
     private async Task RequireRoomAsync(long needed, CancellationToken cancellation)
     {
         var place = await _deployment.Postgres.GetPlaceAsync(_primary, cancellation).ConfigureAwait(false);
-        var rooms = await NodeRoom.ReadAsync(_primary, [place.DataDirectory], cancellation).ConfigureAwait(false);
+        var rooms = await DiskSpace.ReadAsync(_primary, [place.DataDirectory], cancellation).ConfigureAwait(false);
         if (rooms[0].Free is { } free && free < needed)
         {
             throw TableErrors.TableRoomMissing(_primary, needed, free);

@@ -154,7 +154,7 @@ internal sealed class BypassWatch : IAsyncDisposable
 
     /// <summary>Whether a mount above a repository is its storage, and not a disk that the server needs.</summary>
     internal static bool MayDetach(MountedFileSystem mount, RepositorySettings repository, string dataDirectory) =>
-        !NodeRoom.IsOn(dataDirectory, mount.Directory)
+        !DiskSpace.IsOn(dataDirectory, mount.Directory)
         && (repository.Mount is null || mount.Directory == RepositoryGuard.DirectoryOf(repository))
         && (repository.Device is not null
             || s_remote.Any(type => mount.Type.StartsWith(type, StringComparison.Ordinal)));

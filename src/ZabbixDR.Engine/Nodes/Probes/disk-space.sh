@@ -1,0 +1,19 @@
+#!/bin/sh
+# Prints a line for each path: the size and the free bytes of its file system, its inodes and free inodes, and its
+# mount point. A figure that cannot be read is a dash. Storage that hangs costs its time limit, and hides no other.
+measure() {
+    shown=$(timeout -s KILL 8 df -B1 --output=size,avail,itotal,iavail,target -- "$1" 2>/dev/null) || return
+    printf '%s\n' "$shown" | sed -n 2p
+}
+
+for path; do
+    measure "$path" && continue
+    status=$?
+
+    # df ends with 1 if the path does not exist, or if this user may not enter it. Its mount point may be readable.
+    point=$(WANTED=$path/ awk '
+        { gsub(/\\040/, " ", $5) }
+        index(ENVIRON["WANTED"], $5 "/") == 1 && length($5) > length(found) { found = $5 }
+        END { print found == "" ? "/" : found }' /proc/self/mountinfo)
+    { [ "$status" = 1 ] && measure "$point"; } || printf '%s\n' "- - - - $point"
+done
