@@ -1,35 +1,80 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace ZabbixDR.Engine.Runs.Waits;
 
-/// <summary>An error in the log of Patroni, PostgreSQL, pgBackRest, etcd or Zabbix.</summary>
-/// <param name="Line">The line, with its time.</param>
-/// <param name="IsPermanent">Whether each new attempt of the service fails in the same way.</param>
+/// <summary>An error in the log of Patroni, PostgreSQL, pgBackRest, PgBouncer, etcd or Zabbix.</summary>
+/// <param name="Line">The line. Its time tells a repeated error from an old one.</param>
+/// <param name="IsPermanent">Whether the service cannot recover from it by itself.</param>
 internal sealed partial record ServiceError(string Line, bool IsPermanent)
 {
     private const int Longest = 600;
+
+    // A service that keeps failing repeats its errors within this time. Earlier ones may be of another fault.
+    private static readonly TimeSpan s_episode = TimeSpan.FromSeconds(30);
+
+    public FaultKind Kind => FaultPatterns.KindOf(Line);
+
+    /// <summary>Whether it names a cause, and not only an effect.</summary>
+    public bool IsSpecific => IsPermanent || Kind < FaultKind.Connection;
 
     /// <summary>Whether a standby has replayed all of the archive, and cannot stream.</summary>
     public bool IsOfStream => Line.Contains("to the primary server", StringComparison.Ordinal)
         || Line.Contains("WAL stream", StringComparison.Ordinal);
 
-    /// <summary>Finds the last error that names a cause, or else the last one; null if there is none.</summary>
+    /// <summary>
+    /// Finds the last error that names a cause, or else the last one; null if there is none since the service has
+    /// worked.
+    /// </summary>
+    /// <param name="log">The lines of one log, oldest first.</param>
     public static ServiceError? In(IReadOnlyList<string> log)
     {
         var lines = log.Select(AsText).Where(line => !Harmless().IsMatch(line)).ToList();
-        var permanent = lines.FindLast(Permanent().IsMatch);
-        if ((permanent ?? lines.FindLast(Cause().IsMatch) ?? lines.FindLast(Symptom().IsMatch)) is not { } found)
-        {
-            return null;
-        }
-
-        var text = Password().Replace(found.Trim(), "$1***");
-        return new(text.Length > Longest ? $"{text[..Longest]}…" : text, permanent is not null);
+        var errors = lines[(lines.FindLastIndex(Recovered().IsMatch) + 1)..].FindAll(IsError);
+        var newest = errors.Max(TimeOf);
+        errors.RemoveAll(line => newest - TimeOf(line) > s_episode);
+        errors.Reverse();
+        var found = errors.Find(Permanent().IsMatch)
+            ?? errors.Where(IsOfKnownCause).MinBy(FaultPatterns.KindOf)
+            ?? errors.Find(Cause().IsMatch)
+            ?? errors.FirstOrDefault();
+        return found is null ? null : Of(found, Permanent().IsMatch(found));
     }
 
-    // Of PostgreSQL's csvlog and jsonlog, only time, severity and message: other fields have the query.
-    private static string AsText(string line) =>
-        Structured().Match(line) is { Success: true } record ? record.Result("${time} ${level}:  ${text}") : line;
+    /// <summary>A line of a log as it may be shown.</summary>
+    public static ServiceError Of(string line, bool isPermanent)
+    {
+        var text = SafeText.Of(Password().Replace(line.Trim(), "$1***"));
+        return new(text.Length > Longest ? $"{text[..Longest]}…" : text, isPermanent);
+    }
+
+    private static bool IsError(string line) =>
+        Permanent().IsMatch(line) || Cause().IsMatch(line) || Symptom().IsMatch(line) || IsOfKnownCause(line);
+
+    private static bool IsOfKnownCause(string line) => FaultPatterns.KindOf(line) < FaultKind.Connection;
+
+    private static DateTime? TimeOf(string line) =>
+        Timestamp().Match(line) is { Success: true } match
+        && DateTime.TryParse(match.Value, CultureInfo.InvariantCulture, out var time)
+            ? time
+            : null;
+
+    // Of a structured log, only time, severity and message: other fields have the query, or a stack trace.
+    private static string AsText(string line)
+    {
+        if (OfPostgres().Match(line) is { Success: true } record)
+        {
+            return record.Result("${time} ${level}:  ${text}");
+        }
+
+        if (OfEtcd().Match(line) is not { Success: true } entry)
+        {
+            return line;
+        }
+
+        var text = entry.Result($"${{prefix}}{entry.Groups["level"].Value.ToUpperInvariant()}: ${{text}}");
+        return entry.Groups["error"].Success ? $"{text}: error: {entry.Groups["error"].Value}" : text;
+    }
 
     [GeneratedRegex(
         """
@@ -37,13 +82,28 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         | ^\{"timestamp":"(?<time>[^"]+)".*?"error_severity":"(?<level>\w+)".*?"message":"(?<text>(?:[^"\\]|\\.)*)
         """,
         RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex Structured();
+    private static partial Regex OfPostgres();
 
-    // Every start and stop logs the first ones. The others may quote the data of users.
+    [GeneratedRegex(
+        """
+        ^(?<prefix>[^{]*)\{"level":"(?<level>\w+)","ts":.*?"msg":"(?<text>(?:[^"\\]|\\.)*)"
+        (?:.*?"error":"(?<error>(?:[^"\\]|\\.)*))?
+        """,
+        RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex OfEtcd();
+
+    [GeneratedRegex(@"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d")]
+    private static partial Regex Timestamp();
+
+    // Every start and stop logs the first ones. The others may quote the data of users, unless the server itself
+    // passes them on as the cause of its own failure.
     [GeneratedRegex(
         "the database system is (starting|shutting|not yet|in recovery)|due to administrator command"
-        + "|(ERROR|STATEMENT|DETAIL|CONTEXT):  |statement: |execute [^ ]+: ")]
+        + "|(?<!(FATAL|PANIC):  .*)(ERROR|STATEMENT|DETAIL|CONTEXT):  |statement: |execute [^ ]+: ")]
     private static partial Regex Harmless();
+
+    [GeneratedRegex("LOG:  (\\w{5}: )?(started streaming WAL|database system is ready)|ready to serve client requests")]
+    private static partial Regex Recovered();
 
     [GeneratedRegex(
         "FATAL: .*(could not (access file|load )|files are incompatible|contains errors|invalid permissions"
@@ -53,14 +113,17 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     private static partial Regex Permanent();
 
     [GeneratedRegex(
-        @"(FATAL|PANIC|CRITICAL): |ERROR: \[\d+\]|: error: |\w(Error|Exception): |forked off|Failed at step"
-        + @"|""level"":""(error|fatal|panic)""| [EC] \| ")]
+        @"(FATAL|PANIC|CRITICAL):? |ERROR: \[\d+\]|(?<!WARN: .*): error: |\w(Error|Exception)(: |\] )|Failed at step"
+        + @"|""level"":""(error|fatal|panic)""|etcd\[\d+\]: ERROR: | [EC] \| |panic: |\[Z3001\]")]
     private static partial Regex Cause();
 
-    [GeneratedRegex(@"ERROR: |command failed|Failed with result|Assertion failed|""level"":""warn"".*""error""")]
+    [GeneratedRegex(
+        @"ERROR:? |command failed|Failed with result|Assertion failed|WARN: .*: error: |pooler error|WARNING .*failed")]
     private static partial Regex Symptom();
 
+    // Zabbix quotes a line of its configuration that it cannot parse.
     [GeneratedRegex(
-        """((?:password|secret|cipher-pass)['"]?\s*[=:]\s*)(?:'[^']*'|"[^"]*"|\S+)""", RegexOptions.IgnoreCase)]
+        """((?:password|secret|cipher-pass)['"]?\s*[=:]\s*|invalid entry )(?:'[^']*'|"[^"]*"|\S+)""",
+        RegexOptions.IgnoreCase)]
     private static partial Regex Password();
 }

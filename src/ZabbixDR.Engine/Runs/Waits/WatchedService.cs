@@ -1,8 +1,5 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Runs.Waits;
 
@@ -16,20 +13,11 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
     // A log may still have an error that was fixed. So it must be logged anew for this many readings.
     private const int Repeats = 3;
 
-    // With logging_collector or log.dir, the journal has only the first lines.
-    private const string FilesScript =
-        """
-        postgres=
-        if cd -- "$1"; then postgres=$(sed -n '1s/^[a-z]* //p' current_logfiles); fi
-        for log in "$2" "$postgres"; do
-            [ -z "$(find "$log" -mmin -2)" ] || tail -n 200 -- "$log"
-        done
-        true
-        """;
+    private static readonly TimeSpan s_recent = TimeSpan.FromMinutes(2);
 
     private readonly HashSet<string> _permanent = new(StringComparer.Ordinal);
     private UnitTraffic? _traffic;
-    private PatroniOnNode? _patroni;
+    private ServiceLog? _log;
     private ServiceError? _last;
     private int _foundDown;
 
@@ -68,10 +56,17 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
 
     private async Task<WaitReport> AskAsync(CancellationToken cancellation)
     {
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var paths = new NodePaths(deployment.Topology, platform);
-        var unit = paths.UnitOf(role)!;
-        var error = await ReadErrorAsync(paths, unit, cancellation).ConfigureAwait(false);
+        // A service may create its log file only during the wait.
+        _log = _log is { File: not null } || (_log is not null && role != NodeRole.ZabbixServer)
+            ? _log
+            : await ServiceLog.FindAsync(deployment.Topology, node, role, cancellation).ConfigureAwait(false);
+        var unit = _log.Unit;
+        var error = await _log.ReadErrorAsync(node, s_recent, isRestarting: true, cancellation).ConfigureAwait(false);
+        if (role == NodeRole.ZabbixServer && error is not null)
+        {
+            error = error with { Line = $"{error.Line}. {ZabbixServerLog.RemedyFor(error)}" };
+        }
+
         if (!isAwaited)
         {
             return Evaluate(unit, error, hasProgress: false, isDown: false);
@@ -84,36 +79,5 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
 
         // An inactive unit without an error may have a start job that waits for other units.
         return Evaluate(unit, error, hasProgress, state.IsDown && (error is not null || state.ActiveState == "failed"));
-    }
-
-    private async Task<ServiceError?> ReadErrorAsync(NodePaths paths, string unit, CancellationToken cancellation)
-    {
-        if (role == NodeRole.ZabbixServer
-            && await ZabbixServerLog.ReadErrorAsync(deployment, node, cancellation).ConfigureAwait(false) is { } error)
-        {
-            return error;
-        }
-
-        var journal = new ObservingCommand(
-            "journalctl", "--no-pager", "-qa", "--no-hostname", "--since=-2min", "-n", "300", "-u", unit)
-        {
-            User = "root",
-        };
-        List<string> log = [.. (await node.RunAsync(journal, cancellation).ConfigureAwait(false)).Lines];
-        if (role == NodeRole.Postgres && deployment.Topology.Postgres is { } postgres)
-        {
-            var reading = async () =>
-                (await PatroniOnNode.ReadAsync(deployment.Topology, node, cancellation).ConfigureAwait(false))!;
-            _patroni ??= (await DrException.TryAsync(reading).ConfigureAwait(false)).Value;
-            var own = _patroni?.Text("log", "dir") is { } folder ? $"{folder}/patroni.log" : "";
-            var files = new ObservingCommand("sh", "-c", FilesScript, "sh", paths.PostgresDataDirectory!, own)
-            {
-                User = postgres.User,
-                Title = "a script that reads the logs of PostgreSQL and Patroni",
-            };
-            log.AddRange((await node.RunAsync(files, cancellation).ConfigureAwait(false)).Lines);
-        }
-
-        return ServiceError.In(log);
     }
 }

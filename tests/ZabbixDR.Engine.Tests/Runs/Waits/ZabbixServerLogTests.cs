@@ -37,13 +37,27 @@ public sealed class ZabbixServerLogTests
     [Fact]
     public void The_last_error_since_the_last_start_is_found()
     {
-        var password = ZabbixServerLog.ErrorIn(Healthy + WrongPassword);
-        Assert.StartsWith("[Z3001] connection to database 'zabbix' failed", password, StringComparison.Ordinal);
-        Assert.EndsWith("password authentication failed for user \"zabbix\"", password, StringComparison.Ordinal);
-        Assert.Equal(
+        var password = ZabbixServerLog.ErrorIn(Healthy + WrongPassword)!;
+        Assert.Contains("[Z3001] connection to database 'zabbix' failed", password.Line, StringComparison.Ordinal);
+        Assert.EndsWith("password authentication failed for user \"zabbix\"", password.Line, StringComparison.Ordinal);
+        Assert.Equal(FaultKind.LoginRefused, password.Kind);
+        Assert.EndsWith(
             "cannot use database \"postgres\": database is not a Zabbix database",
-            ZabbixServerLog.ErrorIn(WrongPassword + WrongDatabase));
-        Assert.Equal("", ZabbixServerLog.ErrorIn(WrongPassword + Healthy));
-        Assert.Equal("", ZabbixServerLog.ErrorIn(""));
+            ZabbixServerLog.ErrorIn(WrongPassword + WrongDatabase)?.Line,
+            StringComparison.Ordinal);
+        Assert.Null(ZabbixServerLog.ErrorIn(WrongPassword + Healthy));
+        Assert.Null(ZabbixServerLog.ErrorIn(""));
     }
+
+    [Fact]
+    public void An_error_before_a_reconnection_is_over() => Assert.Null(
+        ZabbixServerLog.ErrorIn(WrongPassword + "   113:20261217:182033.886 database connection re-established\n"));
+
+    [Fact]
+    public void The_error_of_the_second_host_in_DBHost_counts() => Assert.Equal(
+        FaultKind.LoginRefused,
+        ZabbixServerLog.ErrorIn(
+            "113:20261217:182023.886 [Z3001] connection to database 'zabbix' failed: [0] connection to server at "
+            + "\"a\", port 5432 failed: Connection refused\n\tIs the server running on that host?\n"
+            + "connection to server at \"b\", port 5432 failed: FATAL:  password authentication failed\n")?.Kind);
 }

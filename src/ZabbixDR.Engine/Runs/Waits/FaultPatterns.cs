@@ -1,0 +1,74 @@
+using System.Text.RegularExpressions;
+
+namespace ZabbixDR.Engine.Runs.Waits;
+
+/// <summary>The words in which the services of a deployment and systemd name a cause.</summary>
+internal static partial class FaultPatterns
+{
+    public static FaultKind KindOf(string line) => line switch
+    {
+        _ when DiskFull().IsMatch(line) => FaultKind.DiskFull,
+        _ when OfAnotherClient().IsMatch(line) => FaultKind.Unknown,
+        _ when Certificate().IsMatch(line) => FaultKind.Certificate,
+        _ when LoginRefused().IsMatch(line) => FaultKind.LoginRefused,
+        _ when Program().IsMatch(line) => FaultKind.Program,
+        _ when Configuration().IsMatch(line) => FaultKind.Configuration,
+        _ when WalRemoved().IsMatch(line) => FaultKind.WalRemoved,
+        _ when Diverged().IsMatch(line) => FaultKind.Diverged,
+        _ when DataDamaged().IsMatch(line) => FaultKind.DataDamaged,
+        _ when Connection().IsMatch(line) => FaultKind.Connection,
+        _ => FaultKind.Unknown,
+    };
+
+    [GeneratedRegex("[Nn]o space left on device|[Dd]isk quota exceeded|database space exceeded")]
+    private static partial Regex DiskFull();
+
+    // A server also logs the failed logins of its clients. They say nothing about the server itself.
+    [GeneratedRegex(
+        @"^(?!.*(connect|login)).*FATAL:  (\w{5}: )?(\w+ authentication failed|no pg_hba|pg_hba.conf rejects|role )"
+        + "|could not accept SSL connection")]
+    private static partial Regex OfAnotherClient();
+
+    [GeneratedRegex(
+        "certificate (has |is )?expired|certificate verify failed|(expired|bad) certificate|x509: |CERTIFICATE_"
+        + "|could not load (server|root) certificate|private key file")]
+    private static partial Regex Certificate();
+
+    [GeneratedRegex(
+        "authentication failed|no pg_hba.conf entry|pg_hba.conf rejects|no password supplied|not permitted to log in"
+        + "|AuthFailed|permission denied to start WAL sender|must be superuser or replication|no such user"
+        + "|FATAL: +role \".*\" does not exist|server login (has been )?fail")]
+    private static partial Regex LoginRefused();
+
+    [GeneratedRegex(
+        @"Failed at step EXEC|to locate executable|command not found|: not found$|FileNotFoundError.*/bin/"
+        + "|FileNotFoundError.*'(postgres|pg_\\w+)'|ModuleNotFoundError|ImportError|error while loading shared"
+        + "|could not (access file|load library)|files are incompatible|version does not match|does not match.*version"
+        + "|cannot be downgraded|invalid downgrade|unexpected control version|was not the same version")]
+    private static partial Regex Program();
+
+    [GeneratedRegex(
+        @"contains errors|could not load .*pg_(hba|ident)|yaml\.\w+\.\w+Error|ConfigParseError|invalid entry "
+        + "|unknown parameter|wrong value of|cannot (open|load) config|flag provided but|failed to verify flags"
+        + "|invalid value .* for ETCD|invalid permissions|wrong ownership|[Aa]ddress already in use"
+        + @"|ERROR: \[0(29|31|32|37)\]|unmet condition|failed condition check")]
+    private static partial Regex Configuration();
+
+    [GeneratedRegex("requested WAL segment .* has already been removed")]
+    private static partial Regex WalRemoved();
+
+    [GeneratedRegex("forked off|is not a child of this server|is not in this server's history")]
+    private static partial Regex Diverged();
+
+    [GeneratedRegex(
+        "(FATAL|PANIC): .*(invalid page in block|could not (read block|locate .*checkpoint)|control file|pg_control"
+        + "|relation mapping file|is not a valid data directory)|system ID is invalid"
+        + "|(FATAL|PANIC|panic): .*(crc mismatch|invalid database|checksum error|corrupt|snap|WAL|wal|[Bb]ackend|page)"
+        + "(?<!(FATAL|PANIC):  .*)")]
+    private static partial Regex DataDamaged();
+
+    [GeneratedRegex(
+        "[Cc]onnection refused|timed out|timeout|[Nn]o route to host|[Nn]etwork is unreachable"
+        + "|could not translate host name|server closed the connection")]
+    private static partial Regex Connection();
+}

@@ -1,0 +1,38 @@
+using ZabbixDR.Engine.Runs.Waits;
+
+namespace ZabbixDR.Engine.Tests.Runs.Waits;
+
+public sealed class ServiceErrorTests
+{
+    private const string Refused = "FATAL:  could not connect to the primary server: password authentication failed";
+
+    [Theory]
+    [InlineData("patroni.service: Failed at step EXEC spawning /usr/bin/patroni: No such file or directory", "Program")]
+    [InlineData("yaml.scanner.ScannerError: mapping values are not allowed here", "Configuration")]
+    [InlineData("zabbix_server [77]: unknown parameter \"Foo\" in config file \"/etc/zabbix.conf\"", "Configuration")]
+    [InlineData("ERROR: [046]: unexpected control version = 1700 and catalog version = 202406281", "Program")]
+    [InlineData("ERROR: Failed to get list of machines: SSLError(1, 'certificate has expired')", "Certificate")]
+    [InlineData("FATAL:  WAL stream: ERROR:  requested WAL segment 0003 has already been removed", "WalRemoved")]
+    [InlineData("FATAL:  invalid page in block 5 of relation base/5/1259", "DataDamaged")]
+    [InlineData("""{"level":"fatal","ts":"x","msg":"cannot read","error":"walpb: crc mismatch"}""", "DataDamaged")]
+    [InlineData("FATAL:  terminating walreceiver due to timeout", "Connection")]
+    [InlineData("FATAL:  could not start WAL streaming: ERROR:  replication slot \"b\" does not exist", "Unknown")]
+    [InlineData("FATAL:  password authentication failed for user \"somebody\"", "Unknown")]
+    public void The_kind_of_an_error_is_that_of_its_cause(string line, string kind) =>
+        Assert.Equal(kind, $"{ServiceError.In([line])?.Kind}");
+
+    [Fact]
+    public void An_error_is_over_once_the_service_has_worked() =>
+        Assert.Null(ServiceError.In([Refused, "LOG:  started streaming WAL from primary at 0/3000000 on timeline 1"]));
+
+    [Fact]
+    public void An_old_cause_does_not_hide_a_new_error() => Assert.Equal(
+        FaultKind.Connection,
+        ServiceError.In(
+            [$"2026-03-14T02:00:00+00:00 {Refused}", "2026-03-14T02:45:00+00:00 FATAL:  Connection refused"])?.Kind);
+
+    [Fact]
+    public void A_line_of_a_configuration_that_Zabbix_quotes_is_not_shown() => Assert.Equal(
+        "invalid entry *** in config file",
+        ServiceError.In(["invalid entry \"DBPassword s3cret\" in config file"])?.Line);
+}
