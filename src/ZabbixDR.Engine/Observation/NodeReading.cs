@@ -28,6 +28,12 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
     /// <summary>The units of its roles, as far as they could be read.</summary>
     public IReadOnlyList<ServiceReading> Services { get; init; } = [];
 
+    /// <summary>The pooler beside its PostgreSQL. Only <see cref="Diagnosis.ReadDiagnosis"/> reads it.</summary>
+    public Fact<ServiceReading> Pooler { get; init; }
+
+    /// <summary>The file systems of its services. Only <see cref="Diagnosis.ReadDiagnosis"/> reads them.</summary>
+    public Fact<IReadOnlyList<DiskSpace>> Disks { get; init; }
+
     /// <summary>Whether the host is new: a service that does not answer has no data or no configuration.</summary>
     public bool IsBare => Services.Any(service => IsBareFor(service.Role));
 

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Observation;
 
@@ -22,6 +23,9 @@ internal sealed record Readings(DrTopology Topology, DateTimeOffset At)
 
     /// <summary>The repositories as each server sees them. Only <see cref="ReadRepositoryViews"/> adds them.</summary>
     public IReadOnlyList<RepositoryView> RepositoryViews { get; init; } = [];
+
+    /// <summary>Whether Zabbix's values arrive. The profile Observe cannot read them.</summary>
+    public Fact<ZabbixCollection> Collection { get; init; }
 
     /// <summary>The listings of the repositories. They are read only if a foreign timeline is suspected.</summary>
     public Fact<IReadOnlyList<RepositoryContent>> Archives { get; init; }

@@ -38,6 +38,12 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
 
     public Fact<DatabaseSoftware> Software { get; init; }
 
+    /// <summary>What a rebuild would meet. It is read for a standby that may need one.</summary>
+    public Fact<Diagnosis.RebuildCheck> Rebuild { get; init; }
+
+    /// <summary>The relations with damaged pages, as far as they could be named.</summary>
+    public IReadOnlyList<string> DamagedRelations { get; init; } = [];
+
     /// <summary>Zabbix's servers, as this copy of the database has them.</summary>
     public Fact<IReadOnlyList<ZabbixHaNode>> HaNodes { get; init; }
 

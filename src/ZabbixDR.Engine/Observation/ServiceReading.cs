@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation;
@@ -32,16 +33,37 @@ internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveS
     /// <summary>The node's paths; null if they were not read.</summary>
     public NodePaths? Paths { get; init; }
 
+    /// <summary>Its own last error since its last start. It is read where the service may not work.</summary>
+    public Fact<ServiceError> Error { get; init; }
+
+    /// <summary>Whether its log was read: only then does a missing <see cref="Error"/> mean none.</summary>
+    public bool IsLogRead { get; init; }
+
+    /// <summary>The file to which it logs besides the journal; null if none is known.</summary>
+    public string? LogFile { get; init; }
+
+    /// <summary>The name of one of its processes that a signal has suspended; null if none is known.</summary>
+    public string? Suspended { get; init; }
+
+    /// <summary>Why a pooler did not answer a new connection; null if it did.</summary>
+    public string? Silence { get; init; }
+
     public bool IsStopped => ActiveState is "inactive" or "failed";
 
     /// <summary>Reads the units of all roles of a node.</summary>
-    public static async Task<IReadOnlyList<ServiceReading>> ReadAsync(
+    public static Task<IReadOnlyList<ServiceReading>> ReadAsync(
         DrTopology topology, INode node, CancellationToken cancellation)
     {
         // The units have the same names on each platform.
         var paths = new NodePaths(topology, PlatformLayout.Debian);
         var units = node.Definition.Roles.Select(role => (Role: role, Name: paths.UnitOf(role)!))
             .Where(unit => unit.Name is not null).ToList();
+        return ReadAsync(node, units, cancellation);
+    }
+
+    public static async Task<IReadOnlyList<ServiceReading>> ReadAsync(
+        INode node, IReadOnlyList<(NodeRole Role, string Name)> units, CancellationToken cancellation)
+    {
         var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. units.Select(unit => unit.Name)])
         {
             Title = "a script that prints the state of the services",

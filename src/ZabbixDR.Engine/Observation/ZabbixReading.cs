@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
@@ -23,13 +24,26 @@ internal sealed record ZabbixReading(DrTopologyNode Node, Fact<ZabbixServerSetti
         async Task<ZabbixServerSettings> ReadFileAsync(CancellationToken cancellation)
         {
             var file = await ZabbixServerFile.ReadAsync(node, path, cancellation).ConfigureAwait(false);
-            return new ZabbixServerSettings(file?.HaName, file?.Setting("DBUser"), file?.Databases ?? []);
+            return new ZabbixServerSettings(file?.HaName, file?.Setting("DBUser"), file?.Databases ?? [])
+            {
+                Folders = [.. FoldersOf(file)],
+            };
         }
     }
+
+    private static IEnumerable<string> FoldersOf(ZabbixServerFile? file) =>
+        new[] { UnixFolder(file?.Setting("LogFile")), UnixFolder(file?.Setting("PidFile")), file?.Setting("SocketDir") }
+            .OfType<string>().Where(folder => folder.StartsWith('/'));
+
+    private static string? UnixFolder(string? file) => file is ['/', ..] ? AsOwner.FolderOf(file) : null;
 }
 
 /// <summary>What the rules need of a Zabbix server's configuration.</summary>
 /// <param name="HaName">HANodeName; empty without high availability, and null if the file does not exist.</param>
 /// <param name="User">DBUser.</param>
 /// <param name="Databases">The TCP addresses in DBHost.</param>
-internal sealed record ZabbixServerSettings(string? HaName, string? User, IReadOnlyList<DatabaseAddress> Databases);
+internal sealed record ZabbixServerSettings(string? HaName, string? User, IReadOnlyList<DatabaseAddress> Databases)
+{
+    /// <summary>The folders in which it writes.</summary>
+    public IReadOnlyList<string> Folders { get; init; } = [];
+}

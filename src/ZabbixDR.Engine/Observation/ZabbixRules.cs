@@ -28,6 +28,24 @@ internal sealed class ZabbixRules(DeploymentState state)
     public bool UsesPooler => state.Readings.Zabbix.Any(
         one => AddressesOf(one) is not { } own || own.Any(at => at.Port != state.Topology.Postgres?.Port));
 
+    /// <summary>
+    /// The nodes whose server does not report. Without its configuration, a server is not recognized by its name: so
+    /// there are none if enough others report.
+    /// </summary>
+    public IReadOnlyList<ZabbixReading> Unreported
+    {
+        get
+        {
+            var running = Reports.Where(report => !IsDown(report)).Select(NodeOf).ToList();
+            var missing = state.Readings.Zabbix.Where(one => !running.Contains(one.Name)).ToList();
+            return missing.Count > running.Count(node => node is null) ? missing : [];
+        }
+    }
+
+    /// <summary>The folders in which the server on a node writes, as far as they are known.</summary>
+    public IReadOnlyList<string> FoldersOf(string node) =>
+        state.Readings.Zabbix.FirstOrDefault(one => one.Name == node)?.Settings.Value?.Folders ?? [];
+
     /// <summary>True for a server that was stopped, or does not report any more.</summary>
     public static bool IsDown(ZabbixHaNode server) =>
         server.Status is ZabbixHaStatus.Stopped or ZabbixHaStatus.Unavailable || server.Age > s_silence;

@@ -15,13 +15,26 @@ internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
         SELECT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'), pg_last_xact_replay_timestamp(),
                (SELECT setting::int FROM pg_settings WHERE name = 'wal_sender_timeout'),
                current_setting('synchronous_standby_names'), current_setting('data_checksums')::bool,
-               current_setting('restore_command'), pg_size_bytes(current_setting('wal_segment_size'))
+               current_setting('restore_command'), pg_size_bytes(current_setting('wal_segment_size')),
+               CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE false END,
+               coalesce(sum(checksum_failures), 0)::bigint, max(checksum_last_failure)
+        FROM pg_stat_database
         """;
 
     private const string SendersQuery =
         """
         SELECT application_name, coalesce(host(client_addr), ''), sync_state
         FROM pg_stat_replication WHERE state = 'streaming'
+        """;
+
+    // Patroni copies the slots to the standbys, where they retain WAL too. Before PostgreSQL 13, there is no limit.
+    private const string SlotsQuery =
+        """
+        SELECT slot_name::text, active, coalesce(current_setting('max_slot_wal_keep_size', true), '-1') <> '-1',
+               greatest(pg_wal_lsn_diff(
+                   CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END,
+                   restart_lsn), 0)::bigint
+        FROM pg_replication_slots ORDER BY 4 DESC, 1
         """;
 
     /// <summary>Whether it receives a WAL stream.</summary>
@@ -44,6 +57,17 @@ internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
 
     /// <summary>Whether its pages have checksums.</summary>
     public bool HasChecksums { get; init; }
+
+    /// <summary>How often it has read a page with a wrong checksum, since its statistics were reset.</summary>
+    public long ChecksumFailures { get; init; }
+
+    public DateTimeOffset? LastChecksumFailure { get; init; }
+
+    /// <summary>Whether somebody has paused a standby's replay. It goes on streaming.</summary>
+    public bool IsReplayPaused { get; init; }
+
+    /// <summary>Its replication slots. The first one retains the most WAL.</summary>
+    public IReadOnlyList<ReplicationSlot> Slots { get; init; } = [];
 
     /// <summary>The standbys that stream from it.</summary>
     public IReadOnlyList<WalSender> Senders { get; init; } = [];
@@ -70,6 +94,7 @@ internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
             return (await session.QueryAsync(Tried, Query, facts.With, cancellation).ConfigureAwait(false))[0] with
             {
                 Senders = await session.QueryAsync(Tried, SendersQuery, Sender, cancellation).ConfigureAwait(false),
+                Slots = await session.QueryAsync(Tried, SlotsQuery, Slot, cancellation).ConfigureAwait(false),
                 Commits = await DrException.TryAsync(() => CommitSettings.ReadAsync(session, database, cancellation))
                     .ConfigureAwait(false),
             };
@@ -78,6 +103,9 @@ internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
 
     private static WalSender Sender(DbDataReader row) =>
         new(row.SafeString(0), row.SafeString(1), Enum.Parse<PgSyncState>(row.SafeString(2), ignoreCase: true));
+
+    private static ReplicationSlot Slot(DbDataReader row) =>
+        new(row.SafeString(0), row.GetBoolean(1), row.GetInt64(3), IsLimited: row.GetBoolean(2));
 
     private ServerFacts With(DbDataReader row) => this with
     {
@@ -88,6 +116,9 @@ internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
         HasChecksums = row.GetBoolean(4),
         RestoreCommand = row.SafeString(5),
         SegmentSize = row.GetInt64(6),
+        IsReplayPaused = row.GetBoolean(7),
+        ChecksumFailures = row.GetInt64(8),
+        LastChecksumFailure = row.IsDBNull(9) ? null : new DateTimeOffset(row.GetDateTime(9), TimeSpan.Zero),
     };
 }
 

@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
 
@@ -51,7 +52,8 @@ internal sealed class SampleAnswers(SampleDeployment sample)
     {
         if (sample.Off.Contains(node.Name)) return new(node, NodeState.Unreachable, "It does not answer.");
         var (role, isBare) = (node.Roles[0], sample.Bare.Contains(node.Name));
-        var service = new ServiceReading(role, $"{role}", sample.Runs(node.Name) ? "active" : "inactive", sample.Uptime)
+        var unit = new NodePaths(sample.Topology, PlatformLayout.Debian).UnitOf(role)!;
+        var service = new ServiceReading(role, unit, sample.Runs(node.Name) ? "active" : "inactive", sample.Uptime)
         {
             HasData = !isBare,
             IsConfigured = !isBare,

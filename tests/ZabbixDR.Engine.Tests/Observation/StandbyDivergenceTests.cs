@@ -1,8 +1,8 @@
-using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 
-namespace ZabbixDR.Engine.Tests.Cluster;
+namespace ZabbixDR.Engine.Tests.Observation;
 
 public sealed class StandbyDivergenceTests
 {

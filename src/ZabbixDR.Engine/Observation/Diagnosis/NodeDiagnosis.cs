@@ -1,0 +1,129 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Runs.Waits;
+
+namespace ZabbixDR.Engine.Observation.Diagnosis;
+
+/// <summary>Reads a node's disk space, its pooler, and the last error of each service that does not work.</summary>
+internal sealed class NodeDiagnosis(DeploymentState state, INode node, Deadline deadline)
+{
+    // The log of a service that has run for long may be large. One that fails logs that again and again.
+    private static readonly TimeSpan s_longest = TimeSpan.FromDays(7);
+    private static readonly TimeSpan s_margin = TimeSpan.FromMinutes(2);
+    private static readonly string s_suspended = NodeScript.Read("suspended.sh");
+
+    private PoolerSettings? Pooler =>
+        node.Definition.Roles.Contains(NodeRole.Postgres) ? state.Topology.Pooler : null;
+
+    public static Task<NodeReading> ReadAsync(
+        DeploymentSession deployment, DeploymentState state, NodeReading reading, Deadline deadline) =>
+        reading.State == NodeState.Reachable
+            ? new NodeDiagnosis(state, deployment.Nodes.Get(reading.Name), deadline).ReadAsync(reading)
+            : Task.FromResult(reading);
+
+    private async Task<NodeReading> ReadAsync(NodeReading reading)
+    {
+        var folders = state.Zabbix.FoldersOf(node.Name);
+        var disks = deadline.AskAsync(
+            node.Name, "Reading the disk space", stop => NodeDisks.ReadAsync(state.Topology, node, folders, stop));
+        var suspended = deadline.AskAsync(node.Name, "Listing processes", stop => ListSuspendedAsync(reading, stop));
+        var pooler = ReadPoolerAsync();
+        var services = await Task.WhenAll(reading.Services.Select(WithErrorAsync)).ConfigureAwait(false);
+        var processes = (await suspended.ConfigureAwait(false)).Value;
+        var (unit, unread) = await pooler.ConfigureAwait(false);
+        return reading with
+        {
+            Disks = await disks.ConfigureAwait(false),
+            Services = [.. services.Select(WithSuspended)],
+            Pooler = new(unit is null ? null : WithSuspended(unit), unread),
+        };
+
+        ServiceReading WithSuspended(ServiceReading service) =>
+            service with { Suspended = processes?[service.Unit].FirstOrDefault() };
+    }
+
+    private Task<ServiceReading> WithErrorAsync(ServiceReading service) => Works(service.Role)
+        ? Task.FromResult(service)
+        : WithErrorAsync(service, stop => ServiceLog.FindAsync(state.Topology, node, service.Role, stop));
+
+    private async Task<ServiceReading> WithErrorAsync(
+        ServiceReading service, Func<CancellationToken, Task<ServiceLog>> find)
+    {
+        // A log can have secrets, so the profile Observe reads none.
+        if (state.Topology.Postgres?.MonitorUser is not null)
+        {
+            return service;
+        }
+
+        var (read, failure) = await deadline.AskAsync(node.Name, $"Reading the log of {service.Unit}", ReadAsync)
+            .ConfigureAwait(false);
+        return read ?? service with { Error = new(null, failure) };
+
+        async Task<ServiceReading> ReadAsync(CancellationToken stop)
+        {
+            var log = await find(stop).ConfigureAwait(false);
+            var within = (service.Age < s_longest ? service.Age : s_longest) + s_margin;
+            var error = await log.ReadErrorAsync(node, within, service.Restarts > 0, stop).ConfigureAwait(false);
+            return service with { Error = new(error), LogFile = log.File, IsLogRead = true };
+        }
+    }
+
+    private bool Works(NodeRole role) => role switch
+    {
+        NodeRole.Etcd => state.Etcd.Healthy.Contains(node.Name) && state.Etcd.Alarmed is null,
+
+        // The active server reports even while it cannot store a value.
+        NodeRole.ZabbixServer =>
+            state.Zabbix.ReportOf(node.Name) is { Status: ZabbixHaStatus.Standby } own && !ZabbixRules.IsDown(own),
+        _ => state.Servers.FirstOrDefault(one => one.Name == node.Name) is { Facts.Value: { } facts } server
+            && state.MemberOf(server) is { IsAnswering: true, Host: not null }
+            && (server == state.Primary ? !facts.Archiver.IsFailing : state.IsFollowing(server)),
+    };
+
+    private async Task<Fact<ServiceReading>> ReadPoolerAsync()
+    {
+        if (Pooler is not { } pooler)
+        {
+            return default;
+        }
+
+        var read = await deadline.AskAsync(node.Name, "Asking the pooler", AskAsync).ConfigureAwait(false);
+        var isSuspected = read.Value?.Silence is not null
+            || (node.Name == state.Primary?.Name && state.Zabbix is { UsesPooler: true, Unreported: [_, ..] });
+        return read.Value is { } unit && isSuspected
+            ? new(await WithErrorAsync(unit, stop => ServiceLog.FindAsync(pooler, node, stop)).ConfigureAwait(false))
+            : read;
+
+        async Task<ServiceReading> AskAsync(CancellationToken stop)
+        {
+            var units = await ServiceReading.ReadAsync(node, [(NodeRole.Postgres, pooler.Unit)], stop)
+                .ConfigureAwait(false);
+
+            // A load balancer on the same host may be its only client.
+            var listeners = state.Servers.First(server => server.Name == node.Name).Listeners.Value;
+            var isLocal = listeners?.Contains((pooler.Port, false)) is true;
+            var at = new DatabaseAddress(isLocal ? "localhost" : node.Definition.Address, pooler.Port);
+            using var shorter = new Deadline(deadline.Limit / 2, stop);
+            var (silence, late) = await shorter.AskAsync(node.Name, $"Connecting to {at}", ProbeAsync)
+                .ConfigureAwait(false);
+            return units[0] with { Silence = silence is "" ? null : silence ?? late!.Finding };
+
+            async Task<string> ProbeAsync(CancellationToken probe) =>
+                await DatabaseProbe.WhySilentAsync(node, at, probe).ConfigureAwait(false) ?? "";
+        }
+    }
+
+    private async Task<ILookup<string, string>> ListSuspendedAsync(NodeReading reading, CancellationToken cancellation)
+    {
+        var units = reading.Services.Select(service => service.Unit).Append(Pooler?.Unit).OfType<string>();
+        var command = new ObservingCommand("sh", ["-c", s_suspended, "zabbixdr", .. units])
+        {
+            Title = "a script that lists suspended processes",
+        };
+        var printed = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+        return printed.Lines.Select(line => line.Split(' ', 2)).Where(fields => fields.Length == 2)
+            .ToLookup(fields => fields[0], fields => SafeText.Of(fields[1]));
+    }
+}

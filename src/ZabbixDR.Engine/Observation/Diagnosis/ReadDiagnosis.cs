@@ -1,0 +1,66 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Observation.Diagnosis;
+
+/// <summary>
+/// Adds to a state what only advice needs: the evidence that the services can go on, and the cause where one does not
+/// work. It asks only hosts that have answered.
+/// </summary>
+public static class ReadDiagnosis
+{
+    /// <summary>Reads it. What cannot be read is unknown in the result, and never an error.</summary>
+    public static async Task<DeploymentState> RunAsync(
+        DeploymentSession deployment, DeploymentState state, TimeSpan timeLimit, CancellationToken cancellation)
+    {
+        state = state.Primary is null || state.Nodes.Any(node => !state.Answers(node.Name))
+            ? state
+            : await ReadDeployment.WithLateBackupsAsync(deployment, state, cancellation).ConfigureAwait(false);
+        var limit = timeLimit > ReadDeployment.LongerTimeLimit ? timeLimit : ReadDeployment.LongerTimeLimit;
+        using var deadline = new Deadline(limit, cancellation);
+        var nodes = Task.WhenAll(state.Nodes.Select(one => NodeDiagnosis.ReadAsync(deployment, state, one, deadline)));
+        var servers = Task.WhenAll(state.Servers.Select(one => ReadServerAsync(deployment, state, one, deadline)));
+        var values = ReadValuesAsync(deployment, state, deadline);
+        await Task.WhenAll(nodes, servers, values).ConfigureAwait(false);
+        return new DeploymentState(state.Readings with
+        {
+            Nodes = await nodes.ConfigureAwait(false),
+            Servers = await servers.ConfigureAwait(false),
+            Collection = await values.ConfigureAwait(false),
+        });
+    }
+
+    private static async Task<ServerReading> ReadServerAsync(
+        DeploymentSession deployment, DeploymentState state, ServerReading server, Deadline deadline)
+    {
+        var isDamaged = PageDamage.IsOn(state, server);
+        if (isDamaged)
+        {
+            var (names, _) = await deadline.AskAsync(
+                server.Name, "Finding damaged tables", stop => PageDamage.NameAsync(deployment, state, server, stop))
+                .ConfigureAwait(false);
+            server = server with { DamagedRelations = names ?? [] };
+        }
+
+        var mayBeRebuilt = state.Primary is { Facts.Value: not null } primary && primary.Name != server.Name
+            && state.Topology.Postgres!.MonitorUser is null && state.MemberOf(server) is { IsAnswering: true }
+            && (isDamaged || !state.IsFollowing(server));
+        return !mayBeRebuilt ? server : server with
+        {
+            Rebuild = await deadline.AskAsync(
+                server.Name, "Comparing its WAL", stop => RebuildCheck.ReadAsync(deployment, state, server, stop))
+                .ConfigureAwait(false),
+        };
+    }
+
+    private static Task<Fact<ZabbixCollection>> ReadValuesAsync(
+        DeploymentSession deployment, DeploymentState state, Deadline deadline) =>
+        state is { Primary: { Facts.Value: not null } primary, Zabbix.Active: not null }
+            && state.Topology.Postgres is { MonitorUser: null } settings
+            ? deadline.AskAsync(
+                primary.Name,
+                "Reading Zabbix's newest value",
+                stop => ZabbixCollection.ReadAsync(
+                    deployment.Postgres, deployment.Nodes.Get(primary.Name), settings, stop))
+            : Task.FromResult<Fact<ZabbixCollection>>(default);
+}

@@ -1,0 +1,106 @@
+using System.Text.Json.Nodes;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Wal;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Observation.Diagnosis;
+
+/// <summary>Whether the rebuild of a standby can end in streaming, and what it would destroy.</summary>
+/// <param name="Divergence">The evidence that the standby has left the primary's history; null if it has not.</param>
+/// <param name="BackupFault">Why a standby from the newest backup could not follow; null if it could.</param>
+/// <param name="UniqueWal">The WAL that neither the primary nor the archive has; null if there is none.</param>
+internal sealed record RebuildCheck(string? Divergence, string? BackupFault, string? UniqueWal)
+{
+    /// <summary>Reads both servers and the archive. The state must have a primary that has answered.</summary>
+    /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
+    public static async Task<RebuildCheck> ReadAsync(
+        DeploymentSession deployment, DeploymentState state, ServerReading server, CancellationToken cancellation)
+    {
+        var (standby, primary) = (deployment.Nodes.Get(server.Name), deployment.Nodes.Get(state.Primary!.Name));
+        var facts = state.Primary.Facts.Value!;
+        var own = await ListWalAsync(standby).ConfigureAwait(false);
+
+        // Before the archive: a segment that the primary removes meanwhile is then in the listing.
+        var kept = await ListWalAsync(primary).ConfigureAwait(false);
+        var archives = await ListArchivesAsync(deployment, state, primary, cancellation).ConfigureAwait(false);
+        var path = await StandbyDivergence.ReadHistoryAsync(deployment, primary, facts.Status.Timeline, cancellation)
+            .ConfigureAwait(false);
+        var wal = new ClusterWal(facts.SegmentSize, path ?? TimelinePath.Alone(facts.Status.Timeline), kept, archives);
+        var control = await StandbyDivergence.ReadControlAsync(deployment, standby, cancellation).ConfigureAwait(false);
+        var isFromBackup = await UsesBackupAsync(deployment, standby, primary, cancellation).ConfigureAwait(false);
+        return Of(state, wal, own, control, isFromBackup);
+
+        async Task<List<WalSegment>> ListWalAsync(INode node)
+        {
+            var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+            var folder = $"{new NodePaths(state.Topology, platform).PostgresDataDirectory}/pg_wal/";
+
+            // ls ends with 2 if the standby has no data.
+            var list = new ObservingCommand("ls", "-U", "--", folder)
+            {
+                User = state.Topology.Postgres!.User,
+                AcceptedExitCodes = node == primary ? [0] : [0, 2],
+            };
+            var names = (await node.RunAsync(list, cancellation).ConfigureAwait(false)).Lines;
+            return [.. names.Select(name => WalSegment.Parse(name, facts.SegmentSize)).OfType<WalSegment>()];
+        }
+    }
+
+    /// <param name="state">The state.</param>
+    /// <param name="wal">What the primary and the archive have.</param>
+    /// <param name="own">The segments in the standby's pg_wal.</param>
+    /// <param name="control">Its control file; null if it has no valid one.</param>
+    /// <param name="isFromBackup">Whether Patroni would restore a backup, instead of copying the primary.</param>
+    internal static RebuildCheck Of(
+        DeploymentState state, ClusterWal wal, IEnumerable<WalSegment> own, ControlFile? control, bool isFromBackup)
+    {
+        var sets = state.Backups.Value?.BackupsOf(state.Primary!.Facts.Value!.Status.SystemIdentifier).ToList() ?? [];
+        var divergence = control is null || control.End.Timeline == wal.Path.Timeline
+            ? null
+            : StandbyDivergence.Between(control, wal.Path);
+
+        // WAL from before the oldest backup has expired in the archive, and no recovery can use it.
+        var needed = RepositoryRules.Unread(state).Any() ? 0 : sets.Min(wal.FirstOf) ?? long.MaxValue;
+        var lacking = own.Where(one => one.Number >= needed && wal.Lacks(one)).Order().ToList();
+        var unique = lacking.Count == 0
+            ? null
+            : $"{lacking.Count} WAL segments from {lacking[0].Name(wal.SegmentSize)} on, which the archive lacks";
+        if (divergence is not null && !wal.IsArchived(control!.End.Timeline, control.End.Lsn))
+        {
+            unique = $"WAL that was never archived: {divergence}";
+        }
+
+        return new(divergence, isFromBackup ? wal.WhyNoStandby(sets) : null, unique);
+    }
+
+    // A repository that cannot be listed has no segment on which anybody can count.
+    private static async Task<List<WalArchive>> ListArchivesAsync(
+        DeploymentSession deployment, DeploymentState state, INode node, CancellationToken cancellation)
+    {
+        var (content, limit) = (state.Backups.Value, PgBackRestClient.DefaultTimeLimit);
+        var listed = await Task.WhenAll((content?.Repositories ?? []).Select(number => DrException.TryAsync(
+            () => deployment.PgBackRest.ListAsync(node, number, content!, limit, cancellation)))).ConfigureAwait(false);
+        var database = state.Primary!.Facts.Value!.Status.SystemIdentifier;
+        return [.. listed.Select(one => one.Value?.ArchiveOf(database)).OfType<WalArchive>()];
+    }
+
+    // Patroni goes on to its next method only if the restore itself fails (bootstrap.py, create_replica).
+    private static async Task<bool> UsesBackupAsync(
+        DeploymentSession deployment, INode standby, INode primary, CancellationToken cancellation)
+    {
+        const string Key = "create_replica_methods";
+        var own = await PatroniOnNode.ReadAsync(deployment.Topology, standby, cancellation).ConfigureAwait(false);
+        var (shared, _) = await DrException
+            .TryAsync(() => deployment.Patroni.GetConfigurationAsync(primary, cancellation)).ConfigureAwait(false);
+        var method = own?.List("postgresql", Key) is [var first, ..]
+            ? first
+            : (shared?["postgresql"]?[Key] as JsonArray)?.FirstOrDefault()?.ToString();
+        var command = method is null ? null : own?.Text("postgresql", method, "command");
+        return $"{method} {command}".Contains("pgbackrest", StringComparison.OrdinalIgnoreCase);
+    }
+}

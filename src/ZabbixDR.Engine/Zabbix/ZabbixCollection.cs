@@ -1,0 +1,41 @@
+using System.Globalization;
+using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+
+namespace ZabbixDR.Engine.Zabbix;
+
+/// <summary>
+/// Whether values arrive in Zabbix's database. A process of its own writes a server's heartbeat, which therefore goes
+/// on while a lock or a missing partition keeps every value out.
+/// </summary>
+/// <param name="NewestAge">The age of the newest value of the internal items; null if they have none.</param>
+internal sealed record ZabbixCollection(TimeSpan? NewestAge)
+{
+    private static readonly string s_query = EmbeddedText.Read("newest-internal-value.sql");
+
+    /// <exception cref="DrException">Those of <see cref="PostgresClient"/> and of <see cref="OwnerQuery"/>.</exception>
+    public static async Task<ZabbixCollection> ReadAsync(
+        PostgresClient postgres, INode primary, PostgresSettings settings, CancellationToken cancellation)
+    {
+        ZabbixSchema? schema;
+        var session = await postgres.OpenAsync(primary, null, cancellation).ConfigureAwait(false);
+        await using (session.ConfigureAwait(false))
+        {
+            schema = await ZabbixSchema.FindAsync(session, cancellation).ConfigureAwait(false);
+        }
+
+        if (schema?.Owner is not { } owner)
+        {
+            return new ZabbixCollection(NewestAge: null);
+        }
+
+        var query = SqlText.Literal(s_query.Replace("@schema", schema.Quoted, StringComparison.Ordinal));
+        var variables = $"SELECT {query} AS query, {SqlText.Literal(SqlText.Identifier(owner))} AS owner \\gset\n";
+        var lines = await new OwnerQuery(primary, settings, schema)
+            .RunAsync("the search for Zabbix's newest value", variables, cancellation).ConfigureAwait(false);
+        return new(lines is [.., var last] && long.TryParse(last, CultureInfo.InvariantCulture, out var seconds)
+            ? TimeSpan.FromSeconds(seconds)
+            : null);
+    }
+}
