@@ -13,8 +13,11 @@ namespace ZabbixDR.Commands.Cluster;
 /// postgresql.create_replica_methods of its patroni.yml in order. Method of the result names the one that was
 /// used.</para>
 /// <para>It refuses the leader (LeaderNotReset), and every member while there is no leader (NoLeaderToCopy). It also
-/// refuses while a recovery run holds the node (RunHoldsNode). After a point-in-time recovery, take a full backup
-/// first: a replica from an older backup cannot follow.</para>
+/// refuses while a recovery run holds the node (RunHoldsNode).</para>
+/// <para>It deletes nothing if the new replica could not follow: if its replication login fails
+/// (ReplicationLoginFails), or if Patroni would restore a backup that has damaged pages, is followed by a WAL gap, or
+/// is not in the primary's history (BackupCannotFollow). It also stops at WAL that only this server has
+/// (ReplicaHasUniqueWal), unless you give -DiscardWal.</para>
 /// <para>With -Wait, the command returns when the replica streams. Several members are rebuilt one at a time, and each
 /// is waited for, so that only one standby is missing at a time.</para>
 /// </remarks>
@@ -60,6 +63,13 @@ public sealed class ResetPatroniMemberCommand : DeploymentCmdlet
     [Parameter]
     public SwitchParameter Force { get; set; }
 
+    /// <summary>
+    /// Deletes the data even if it has WAL that neither the primary nor the archive has, such as the last transactions
+    /// of a former primary.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter DiscardWal { get; set; }
+
     /// <inheritdoc/>
     protected override Task ProcessAsync(CancellationToken cancellation)
     {
@@ -82,6 +92,11 @@ public sealed class ResetPatroniMemberCommand : DeploymentCmdlet
     private async Task ResetAsync(string member, bool wait, CancellationToken cancellation)
     {
         var reset = ResetPatroniMember.Of(Deployment, await Deployment.Patroni.GetClusterAsync(cancellation), member);
+        if (await ResetGuard.RequireAsync(Deployment, reset, DiscardWal, cancellation) is { } wal)
+        {
+            WriteWarning($"Only {member} has {wal}. The rebuild deletes that.");
+        }
+
         if (AskToChange(reset.Member.Name, "Delete the data of the replica and rebuild it") is not { } permit)
         {
             return;

@@ -318,8 +318,8 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
             """
             $found = Get-DrScenario
             if ($found.Next -eq 'Repair-EtcdQuorum') { $null = Repair-EtcdQuorum -Confirm:$false }
-            if ($found.Next -like 'Reset-PatroniMember *') {
-                $null = Reset-PatroniMember $found.Next.Split(' ')[1] -Force -Wait -Confirm:$false
+            if ($found.Next -match '^(Reset-PatroniMember|Invoke-PgBackRestBackup) ') {
+                $null = & ([scriptblock]::Create("$($found.Next) -Confirm:`$false"))
             }
             $found
             """;

@@ -18,6 +18,6 @@ internal static class LabPatroni
             [Threading.Thread]::Sleep(2000)
         }
         $cluster.Members.Where{ $_.Name -ne $cluster.Leader -and $_.State -ne 'Streaming' } |
-            Reset-PatroniMember -Force -Wait -Confirm:$false | Out-Null
+            Reset-PatroniMember -Force -DiscardWal -Wait -Confirm:$false | Out-Null
         """;
 }
