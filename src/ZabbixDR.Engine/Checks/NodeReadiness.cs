@@ -53,7 +53,7 @@ public static class NodeReadiness
         new NodeMachine(),
         new NodeClockSkew(),
         new NodeProgramsPresent(),
-        new NodeFreeRoom(),
+        new NodeDiskSpace(),
         .. profiles.Select(profile => new NodeRights(profile)),
     ];
 

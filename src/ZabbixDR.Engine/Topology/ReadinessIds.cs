@@ -10,7 +10,7 @@ internal static class ReadinessIds
         "lock.free", "node.room", "etcd.endpoints", "etcd.majority", "cluster.primary", "recovery.timeline",
 
         // What loses data.
-        "repository.shared", "backup.page-errors",
+        "repository.shared", "cluster.checksum-failures", "backup.page-errors",
         "stanza.status", "archiver.status", "stanza.wal", "archiver.room", "backup.exists", "backup.full-age",
         "backup.age", "recovery.window", "schedule.verify",
 
@@ -19,7 +19,7 @@ internal static class ReadinessIds
         "etcd.peers", "service.enabled",
 
         // What is being used up.
-        "etcd.quota", "cluster.wraparound",
+        "cluster.slots", "etcd.quota", "cluster.wraparound",
 
         // What the next failure needs.
         "patroni.paused", "cluster.standby", "cluster.sync-standby", "zabbix.servers", "zabbix.database-path",

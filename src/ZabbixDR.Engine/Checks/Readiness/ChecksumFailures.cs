@@ -1,0 +1,60 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Diagnosis;
+
+namespace ZabbixDR.Engine.Checks.Readiness;
+
+/// <summary>No server has read a page with a wrong checksum.</summary>
+internal sealed class ChecksumFailures : Check<IReadOnlyList<NodeAnswer<IReadOnlyList<string>>>>
+{
+    private const string Expected = "no damaged page";
+
+    public override string Id => "cluster.checksum-failures";
+
+    public override string Title => "No server has damaged pages";
+
+    public override string Tries => "Reads the checksum failures that each server has counted, and those of the "
+        + "primary's newest backup. It reads no page itself: a full backup and a drill do.";
+
+    public override StateParts Parts => StateParts.ServerDetails | StateParts.Backups;
+
+    public override string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
+
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, IReadOnlyList<NodeAnswer<IReadOnlyList<string>>> facts, CheckThresholds limits) =>
+        state.Servers.Where(server => server.Facts.Value is not null).Select(server => server switch
+        {
+            _ when PageDamage.IsOn(state, server) => Verdict.Fail(
+                server.Name,
+                Expected,
+                "damaged pages",
+                PageDamage.Describe(state, server, facts.FirstOrDefault(one => one.Node == server.Name)?.Value ?? []),
+                RemedyFor(state, server)),
+            { Facts.Value.HasChecksums: false } =>
+                Verdict.Skipped(server.Name, "the database has no checksums: see backup.checksums"),
+            _ => Verdict.Pass(server.Name, Expected, "none"),
+        }).Concat(Unexamined.Servers(state.Servers, Expected));
+
+    protected override Task<IReadOnlyList<NodeAnswer<IReadOnlyList<string>>>> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
+    {
+        var damaged = state.Servers.Where(server => PageDamage.IsOn(state, server)).ToDictionary(one => one.Name);
+        return context.ReadEachAsync(
+            damaged.Keys.Select(context.Deployment.Nodes.Get),
+            (node, stop) => PageDamage.NameAsync(context.Deployment, state, damaged[node.Name], stop),
+            cancellation);
+    }
+
+    private static string RemedyFor(DeploymentState state, ServerReading server)
+    {
+        var reset = $"Reset-PatroniMember {state.MemberName(server)} -Wait";
+        var way = (server == state.Primary, PageDamage.FindUndamaged(state)) switch
+        {
+            (false, _) => $"Then rebuild the standby: {reset}.",
+            (_, { } standby) => $"If those tables can be read on {standby}, run Invoke-PatroniSwitchover "
+                + $"{state.MemberName(standby)}, Invoke-PgBackRestBackup -Type Full and {reset}.",
+            _ => $"No undamaged standby follows: Restore-PgPointInTime -Latest -Node {server} recovers the database "
+                + "from the newest backup without damaged pages.",
+        };
+        return $"Check the storage of {server}. {way} A damaged index needs only REINDEX, and then a full backup.";
+    }
+}
