@@ -11,32 +11,49 @@ public static class JudgeScenario
 {
     private static readonly TimeSpan s_writing = TimeSpan.FromSeconds(8);
 
-    private static readonly Func<Situation, DrScenario?>[] s_rules =
+    // What stops the service, the worst effect first.
+    private static readonly Func<Situation, DrScenario?>[] s_outages =
     [
         NothingAnswers,
         SplitBrain.Judge,
         UnfinishedRun,
+        LostService.Suspended,
+        LostQuorum.Late,
         NotKnown,
         OutOfSight,
         LostData.Judge,
+        FullDisk.StopsDatabase,
         BlockedCommits,
         SplitBrain.ForeignTimeline,
+    ];
+
+    // With a primary, these would only make the next failure worse. Each part needs the ones before it.
+    private static readonly Func<Situation, DrScenario?>[] s_faults =
+    [
+        LostZabbix.StopsMonitoring,
         LostSite.Judge,
         LostQuorum.Judge,
         LostPrimary.Judge,
         LostLink,
         LostQuorum.LeftOut,
+        FullDisk.OnAnyNode,
         LostBackups.HoldUpStandby,
         LostPart.Judge,
+        LostZabbix.Evaluate,
+        DamagedPages.Evaluate,
         LostBackups.Judge,
+        NotProven,
     ];
 
     /// <summary>Judges a state.</summary>
     public static DrScenario Of(DeploymentState state)
     {
-        var situation = new Situation(state);
-        return s_rules.Select(rule => rule(situation)).FirstOrDefault(found => found is not null)
-            ?? Healthy(situation);
+        var now = new Situation(state);
+        return FirstOf(s_outages)
+            ?? (FirstOf(s_faults) is { } fault ? LostZabbix.NameOutageFirst(now, fault) : Healthy(now));
+
+        DrScenario? FirstOf(Func<Situation, DrScenario?>[] rules) =>
+            rules.Select(rule => rule(now)).FirstOrDefault(found => found is not null);
     }
 
     private static DrScenario? NothingAnswers(Situation now) => now.Silent.Count < now.State.Nodes.Count
@@ -86,6 +103,7 @@ public static class JudgeScenario
         var (what, node) = (server is null ? "etcd" : "PostgreSQL", state.Node(name));
         return now.Scenario($"The state of {what} on {name} is not known", "not known", "not known") with
         {
+            Cause = Causes.Of(state, name, server is null ? NodeRole.Etcd : NodeRole.Postgres),
             Decision = "Get access to it first: the service may be running. For a slow host, use -Timeout 60s.",
             Next = node.State == NodeState.Reachable ? "Test-DrTopology" : $"Test-DrNode {NextCommand.Names(name)}",
             Note = node.Reason ?? server?.Facts.Unknown?.Message ?? member?.Endpoint.Reason,
@@ -122,6 +140,7 @@ public static class JudgeScenario
         return now.Scenario(title, "commits resume when a standby is back", "nothing: nothing is committed") with
         {
             Since = now.LastWrite,
+            Cause = Causes.OfAll(state, NodeRole.Postgres),
             Decision = "Bring a standby back, or accept commits without one.",
             Next = remedy,
             Note = "From then on, what is committed is lost if the primary is lost before a standby is back.",
@@ -149,6 +168,48 @@ public static class JudgeScenario
         Decision = $"Repair the network link to site {site}.",
         Next = NextCommand.Watch,
     };
+
+    // No rule has found a fault. That is not yet evidence: what could not be read may hide one.
+    private static DrScenario? NotProven(Situation now)
+    {
+        var state = now.State;
+        if (state.Primary is null)
+        {
+            return now.Scenario("No primary is known", "not known", "not known") with { Next = "Test-DrTopology" };
+        }
+
+        DrException?[] unread =
+        [
+            .. state.Servers.Select(server => server.Facts.Unknown),
+            .. state.Nodes.SelectMany(node => new[] { node.Disks.Unknown, node.Pooler.Unknown }),
+            state.Readings.Collection.Unknown,
+        ];
+        if (unread.OfType<DrException>().FirstOrDefault() is { } failure)
+        {
+            var isLate = failure.Kind == DrErrorKind.Timeout;
+            return Unknown(isLate ? "An answer is late" : "A part cannot be read", failure.Finding) with
+            {
+                Decision = failure.Remedy,
+                Next = isLate ? NextCommand.AskAgain : "Test-DrTopology",
+            };
+        }
+
+        // The profile Observe may not enter a data directory that is a file system of its own.
+        var disk = state.Node(state.Primary.Name).Disks.Value?.FirstOrDefault(one => one.Free is null);
+        return disk is null || state.Topology.Postgres!.MonitorUser is not null
+            ? null
+            : Unknown("A disk does not answer", $"{disk.MountPoint} on {state.Primary} does not report its space") with
+            {
+                Decision = "Check that storage.",
+                Next = "Test-DrReadiness node.room",
+            };
+
+        DrScenario Unknown(string what, string cause) =>
+            now.Scenario($"{what}, so it is not known whether everything runs", "not known", now.LossNow()) with
+            {
+                Cause = cause,
+            };
+    }
 
     private static DrScenario Healthy(Situation now) =>
         now.Scenario("Everything runs", "nothing has to happen", now.LossNow()) with

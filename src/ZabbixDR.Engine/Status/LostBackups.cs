@@ -1,5 +1,8 @@
 using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.PgBackRest.Wal;
+using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -7,6 +10,8 @@ namespace ZabbixDR.Engine.Status;
 internal static class LostBackups
 {
     private const string Diagnose = "Debug-DrDeployment";
+    private const int MostAtOnce = 256;
+    private static readonly TimeSpan s_reading = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan s_overdue = TimeSpan.FromMinutes(10);
 
     /// <summary>A standby does not stream since it waits for the archive. A rebuild would wait too.</summary>
@@ -57,7 +62,7 @@ internal static class LostBackups
                 "Initialize-PgBackRestStanza"),
             _ when failure is { Kind: DrErrorKind.Timeout or DrErrorKind.Unreachable } =>
                 Of($"There is no answer from {Unread(state)}", Replace(state), Diagnose),
-            { IsFailing: true } => Of($"{primary} fails to archive its WAL", "Find and correct the cause.", Diagnose),
+            { IsFailing: true } => Of($"{primary} fails to archive its WAL", "Correct the cause.", Diagnose),
             { ArchiveLibrary: null, ArchiveCommand: null or "true" or "/bin/true" or "/usr/bin/true" or ":" } => Of(
                 "WAL is not archived: archive_command does nothing",
                 "Make sure that the work for which it was turned off is over.",
@@ -66,8 +71,16 @@ internal static class LostBackups
                 Of($"{primary} has not archived its WAL for {Ages.Text(age.Value)}", "Find the cause.", Diagnose),
             _ when content is null || failure is not null =>
                 Of("The backups cannot be read", failure?.Message, Diagnose),
+            _ when IsAheadOfRepositories(facts, content) => Of(
+                "WAL is not archived: archive_command succeeds, but the repository does not get the WAL",
+                "Correct archive_command.",
+                Diagnose),
             _ when !content.BackupsOf(facts.Status.SystemIdentifier).Any() =>
-                Of("There is no backup of the database", null, "Invoke-PgBackRestBackup -Type Full"),
+                Of("There is no backup of the database", null, NextCommand.FullBackup),
+            _ when !content.UsableBackupsOf(facts.Status.SystemIdentifier).Any() =>
+                Of("There is no usable backup: each has damaged pages", null, NextCommand.FullBackup),
+            _ when content.BackupsOf(facts.Status.SystemIdentifier).MaxBy(set => set.StoppedAt) is
+            { HasPageErrors: true } => Of("The newest backup has damaged pages", null, NextCommand.FullBackup),
             _ when content.Repositories.Except(content.Backups.Select(set => set.Repository)).ToList()
                 is [var empty, ..] =>
                 Of($"Repository {empty} has no backup", null, $"Invoke-PgBackRestBackup Full -Repository {empty}"),
@@ -77,9 +90,27 @@ internal static class LostBackups
         DrScenario Of(string title, string? decision, string next) =>
             now.Scenario(title, "nothing", "with every server, all that the repository does not have") with
             {
+                Cause = NameCause(state, primary, DescribeStatus.BackupFailure(state)),
                 Decision = decision,
                 Next = next,
             };
+    }
+
+    private static string? NameCause(DeploymentState state, ServerReading primary, DrException? unread) =>
+        Causes.Join(Causes.Of(state, primary.Name, NodeRole.Postgres), unread?.Finding);
+
+    // The repositories are read at the same time as the archiver, so the newest segments may not be in their answer.
+    private static bool IsAheadOfRepositories(ServerFacts facts, StanzaContent content)
+    {
+        var (archiver, size) = (facts.Archiver, facts.SegmentSize);
+        var own = content.Databases.Where(one => one.SystemIdentifier == facts.Status.SystemIdentifier).ToList();
+        if (own.Count == 0 || size == 0 || WalSegment.Parse(archiver.LastArchivedWal, size) is not { } last)
+        {
+            return false;
+        }
+
+        var arrived = own.Max(one => WalSegment.Parse(one.LastSegment, size)?.Number) ?? 0;
+        return last.Number - arrived > (archiver.ObservedAt - archiver.LastArchivedTime > s_reading ? 0 : MostAtOnce);
     }
 
     private static string Unread(DeploymentState state) => RepositoryRules.Names(RepositoryRules.Unread(state));

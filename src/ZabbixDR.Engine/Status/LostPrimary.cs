@@ -2,6 +2,7 @@ using System.Globalization;
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Promotion;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -36,7 +37,7 @@ internal static class LostPrimary
             };
         }
 
-        scenario = scenario with { Loses = candidate.Loss.Text };
+        scenario = scenario with { Loses = candidate.Loss.Text, Cause = Causes.OfAll(now.State, NodeRole.Postgres) };
         return Forgotten(now, scenario) ?? LostQuorum.Alarm(now, scenario)
             ?? WaitsForArchive(now, candidate, scenario) ?? NotStarting(now, candidate, scenario)
             ?? FirstOfAll(now, candidate, scenario) ?? Promotion(now, candidate, scenario);
@@ -171,6 +172,26 @@ internal static class LostPrimary
         if (now.Servers.Any(one => !state.DoesNotStart(one) || LostService.IsNew(state, one.Name, NodeRole.Postgres)))
         {
             return null;
+        }
+
+        // A restore loses what was not archived, and cures neither a setting, nor a program, nor a full disk.
+        var services = now.Servers.Select(one => state.Node(one.Name).Service(NodeRole.Postgres)).ToList();
+        if (now.Servers.FirstOrDefault(one => Causes.RemedyOf(state, one.Name, NodeRole.Postgres) is not null)
+            is { } curable)
+        {
+            var title = $"{scenario.Title}: PostgreSQL on {curable} does not start";
+            return LostService.Of(now, curable.Name, NodeRole.Postgres, scenario with { Title = title });
+        }
+
+        if (services.Exists(one => one is { IsLogRead: true, Error.Value: null or { Kind: FaultKind.Connection } }))
+        {
+            return scenario with
+            {
+                Alone = "PostgreSQL is starting, and logs no error: after a crash, it replays its WAL first",
+                Decision = $"If it does not get further, read its log on {next}.",
+                Next = NextCommand.Watch,
+                Note = $"If it cannot start, run {NextCommand.RecoverLatest(next.Name, now.Fenced)}.",
+            };
         }
 
         var silent = now.SilentServers;

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -19,11 +20,13 @@ internal static class LostQuorum
         var scenario = now.Scenario("etcd has no quorum", alone, now.LossOfRepair) with
         {
             Since = state.Primary is null ? now.LastWrite : null,
+            Cause = Causes.OfAll(state, NodeRole.Etcd),
         };
         var members = state.Readings.Etcd.Select(member => state.Node(member.Name)).ToList();
         var silent = members.Where(now.Silent.Contains).Select(node => node.Name).ToList();
-        var kept = members.Where(node => state.Has(node.Name, NodeRole.Etcd)).ToList();
-        if (kept.Find(node => node.Service(NodeRole.Etcd) is { IsStopped: true }) is { } stopped)
+        var kept = members.Where(node => state.Has(node.Name, NodeRole.Etcd) && !IsDamaged(node)).ToList();
+        if (kept.Find(node => node.Service(NodeRole.Etcd) is { IsStopped: true } or { Error.Value.IsSpecific: true })
+            is { } stopped)
         {
             return LostService.Of(now, stopped.Name, NodeRole.Etcd, scenario);
         }
@@ -46,6 +49,45 @@ internal static class LostQuorum
                 : Found(members),
         };
     }
+
+    /// <summary>
+    /// etcd has not proven its quorum to this machine, but the primary's Patroni has just renewed its lock there. A
+    /// repair would then destroy a cluster that works.
+    /// </summary>
+    public static DrScenario? Late(Situation now)
+    {
+        var state = now.State;
+        if (state.Etcd.HasQuorum is true || state.Readings.Etcd.Count == 0 || state.Primary is not { } primary
+            || state.Patroni is not { FailsafeActive: false, LoopWait: { } loop }
+            || state.MemberOf(primary)?.DcsLastSeen is not { } seen || state.At - seen > loop * 2
+            || state.Readings.Etcd.Any(one => one.Endpoint.State == EtcdEndpointState.Refused
+                || state.Node(one.Name).Service(NodeRole.Etcd) is not { ActiveState: "active" }))
+        {
+            return null;
+        }
+
+        var title = "etcd answers the management host late or not at all, but it serves Patroni";
+        var scenario = now.Scenario(title, "nothing has to happen while Patroni reaches it", now.LossNow());
+        return scenario with
+        {
+            Cause = Causes.OfAll(state, NodeRole.Etcd),
+            Evidence = [.. scenario.Evidence, $"Patroni on {primary} has reached etcd at {seen:u}"],
+            Decision = "If this lasts, check the load of etcd's hosts, and the way to their client port.",
+            Next = NextCommand.AskAgain,
+        };
+    }
+
+    /// <summary>Completes a scenario in which the others have a quorum without this member.</summary>
+    public static DrScenario OfMember(Situation now, EtcdReading member, DrScenario scenario) =>
+        IsDamaged(now.State.Node(member.Name)) && now.State.Etcd.HasQuorum is true
+            ? scenario with
+            {
+                Title = $"etcd on {member} does not start: its data is damaged",
+                Cause = Causes.Of(now.State, member.Name, NodeRole.Etcd),
+                Next = $"Remove-EtcdMember {NextCommand.Names(member.Name)}",
+                Note = "Repair-EtcdQuorum then adds it again, with a copy of the others' data. Its own is moved aside.",
+            }
+            : LostService.Of(now, member.Name, NodeRole.Etcd, scenario);
 
     /// <summary>etcd has its quorum by a repair, and the members that it left out have their old data.</summary>
     public static DrScenario? LeftOut(Situation now)
@@ -85,9 +127,13 @@ internal static class LostQuorum
         {
             Title = $"etcd on {member.Name} has raised an alarm, and refuses writes",
             Alone = "nothing: Patroni cannot fail over",
+            Cause = Causes.Of(now.State, member.Name, NodeRole.Etcd),
             Decision = member.Reason,
             Next = $"Test-EtcdEndpoint {NextCommand.Names(member.Name)}",
         };
+
+    private static bool IsDamaged(NodeReading node) =>
+        node.Service(NodeRole.Etcd)?.Error.Value?.Kind == FaultKind.DataDamaged;
 
     // No member has data: etcd is founded again.
     private static string Found(List<NodeReading> members) =>

@@ -2,7 +2,7 @@ using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Status;
 
-/// <summary>A service does not answer although its host does.</summary>
+/// <summary>A service does not work although its host answers.</summary>
 internal static class LostService
 {
     // After a start, a service finds the others, and PostgreSQL recovers and rewinds.
@@ -13,38 +13,119 @@ internal static class LostService
 
     /// <summary>Whether a service or its host has just started.</summary>
     public static bool IsNew(DeploymentState state, string node, NodeRole role) =>
-        state.Node(node).Uptime < s_joining
-        || (state.Node(node).Service(role) is { IsStopped: false, Restarts: <= UsualRestarts, Age: var age }
-            && age < s_joining);
+        IsNew(state.Node(node), state.Node(node).Service(role));
 
-    /// <summary>Completes a scenario with the way to get the service back.</summary>
+    /// <summary>A process is suspended. Its unit is active, and every request to it waits.</summary>
+    public static DrScenario? Suspended(Situation now)
+    {
+        var state = now.State;
+        var (node, service) = state.Nodes
+            .SelectMany(node => node.Services.Append(node.Pooler.Value), (node, service) => (node, service))
+            .FirstOrDefault(one => one.service?.Suspended is not null);
+        if (service is null)
+        {
+            return null;
+        }
+
+        // A former primary that goes on would accept writes beside the new one, until its Patroni notices.
+        var isReplaced = service == node.Service(NodeRole.Postgres) && state.Primary is { } primary
+            && primary.Name != node.Name;
+        var signal = isReplaced ? "--signal=KILL" : "--signal=CONT";
+        var loses = state.Primary is null ? "nothing" : now.LossNow();
+        var scenario = now.Scenario($"{NameOf(node, service)} on {node} hangs", "nothing", loses) with
+        {
+            Cause = Causes.Of(node.Name, service),
+            Decision = "Make sure that nobody has suspended it on purpose.",
+            Next = NextCommand.Systemctl(state, node.Name, service.Unit, "kill", signal),
+            Note = isReplaced ? $"{state.Primary} is the primary, so this server must not go on where it was." : null,
+        };
+        return state.Primary is null
+            ? scenario with { Title = $"The database has no known primary: {scenario.Title}" }
+            : LostZabbix.NameOutageFirst(now, scenario);
+    }
+
+    /// <summary>Completes a scenario with the cause, and with the way to get the service of a role back.</summary>
     public static DrScenario Of(Situation now, string node, NodeRole role, DrScenario scenario)
     {
         var state = now.State;
-        var start = NextCommand.Systemctl(state, node, "start", role);
-        return state.Node(node).Service(role) switch
+        scenario = scenario with { Cause = Causes.Of(state, node, role) ?? scenario.Cause };
+        if (state.Node(node).Service(role) is { } service)
         {
-            { ActiveState: "inactive" } => scenario with { Next = start },
-            { ActiveState: "failed", Unit: var unit } => scenario with
+            var failure = Causes.RequestFailure(state, node, role);
+            return Of(now, node, service, Causes.RemedyOf(state, node, role), failure, scenario);
+        }
+
+        return IsNew(state, node, role) ? Joining(node, scenario) : scenario with
+        {
+            Decision = $"Get access to {node}, and find out why its service does not answer.",
+            Next = $"Test-DrNode {NextCommand.Names(node)}",
+        };
+    }
+
+    /// <param name="now">The situation.</param>
+    /// <param name="node">The service's node.</param>
+    /// <param name="service">The service.</param>
+    /// <param name="remedy">What cures its cause; null if that is not known.</param>
+    /// <param name="failure">Why this machine's request to it failed; null if there was none.</param>
+    /// <param name="scenario">The scenario so far.</param>
+    public static DrScenario Of(
+        Situation now, string node, ServiceReading service, string? remedy, DrException? failure, DrScenario scenario)
+    {
+        var state = now.State;
+        string Systemctl(string verb) => NextCommand.Systemctl(state, node, service.Unit, verb);
+
+        // A restart of Patroni would stop a PostgreSQL that runs. A reload reads its configuration and certificates.
+        var isServing = service == state.Node(node).Service(NodeRole.Postgres) && service.ActiveState == "active"
+            && state.Servers.Any(one => one.Name == node && one.Facts.Value is not null);
+        var again = Systemctl(isServing ? "reload" : "restart");
+        return service switch
+        {
+            { ActiveState: "inactive" } => scenario with { Decision = remedy, Next = Systemctl("start") },
+            { ActiveState: "failed" } => scenario with
             {
-                Decision = $"If it fails again, find the cause on {node}: journalctl -u {unit}",
-                Next = start,
+                Decision = remedy ?? $"If it fails again, find the cause on {node}: journalctl -u {service.Unit}",
+                Next = Systemctl("start"),
             },
-            _ when IsNew(state, node, role) => scenario with
+            _ when remedy is not null => scenario with { Decision = remedy, Next = again },
+            _ when failure?.Kind is DrErrorKind.Authentication or DrErrorKind.Permission =>
+                scenario with { Decision = failure.Remedy, Next = isServing ? again : "Test-DrTopology" },
+            _ when IsNew(state.Node(node), service) => Joining(node, scenario),
+            { ActiveState: "active" } when failure?.Kind is DrErrorKind.Timeout => scenario with
             {
-                Alone = $"{node} has just started, and joins by itself within about a minute",
-                Next = NextCommand.Watch,
+                Title = $"{scenario.Title}: its answer is late",
+                Decision = $"{service.Unit} on {node} runs. Check the load of the host, and "
+                    + "whether a firewall has closed its port.",
+                Next = NextCommand.AskAgain,
             },
-            null => scenario with
+            _ => scenario with
             {
-                Decision = $"Get access to {node}, and find out why its service does not answer.",
-                Next = $"Test-DrNode {NextCommand.Names(node)}",
-            },
-            var service => scenario with
-            {
-                Decision = $"{service.Unit} on {node} is {service.ActiveState}, but it does not work. Find the cause.",
-                Next = NextCommand.Sudo(state, node, "journalctl", "--no-pager", "-n", "50", "-u", service.Unit),
+                Decision = scenario.Cause is null
+                    ? $"{service.Unit} on {node} is {service.ActiveState}, but it does not work. Find the cause."
+                    : "Correct the cause. If it is a connection, check the port, and the service at its other end.",
+                Next = NextCommand.Log(state, node, service),
             },
         };
     }
+
+    private static bool IsNew(NodeReading node, ServiceReading? service) => node.Uptime < s_joining
+        || (service is { IsStopped: false, Restarts: <= UsualRestarts } && service.Age < s_joining);
+
+    private static DrScenario Joining(string node, DrScenario scenario) => scenario with
+    {
+        Alone = $"{node} has just started, and joins by itself within about a minute",
+        Next = NextCommand.Watch,
+    };
+
+    private static string NameOf(NodeReading node, ServiceReading service) => service.Role switch
+    {
+        _ when service == node.Pooler.Value => "PgBouncer",
+        NodeRole.Etcd => "etcd",
+        NodeRole.ZabbixServer => "The Zabbix server",
+        _ => service.Suspended switch
+        {
+            "postgres" or "postmaster" => "PostgreSQL",
+            "pgbackrest" => "pgBackRest",
+            _ => "Patroni",
+        },
+    };
 }

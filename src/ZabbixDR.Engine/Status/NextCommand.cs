@@ -11,6 +11,11 @@ internal static class NextCommand
 {
     public const string Watch = "Get-DrStatus -Watch";
 
+    /// <summary>Asks again, with time for hosts that are slow.</summary>
+    public const string AskAgain = "Get-DrScenario -Timeout 60s";
+
+    public const string FullBackup = "Invoke-PgBackRestBackup -Type Full";
+
     /// <summary>Lists the archive with more time than a look has.</summary>
     public const string CheckTimeline = "Test-DrReadiness recovery.timeline";
 
@@ -48,19 +53,47 @@ internal static class NextCommand
     public static string Systemctl(DeploymentState state, string node, string verb, NodeRole role)
     {
         var unit = new NodePaths(state.Topology, PlatformLayout.Debian).UnitOf(role)!;
-        return Sudo(state, node, "systemctl", verb, unit.Replace(".service", "", StringComparison.Ordinal));
+        return Systemctl(state, node, unit, verb);
     }
+
+    public static string Systemctl(DeploymentState state, string node, string unit, params string[] arguments) =>
+        Sudo(state, node, ["systemctl", .. arguments, unit.Replace(".service", "", StringComparison.Ordinal)]);
+
+    /// <summary>Shows the end of a service's log.</summary>
+    public static string Log(DeploymentState state, string node, ServiceReading service) =>
+        service is { LogFile: { } file, IsStopped: false }
+            ? Sudo(state, node, "tail", "-n", "50", file)
+            : Sudo(state, node, "journalctl", "--no-pager", "-n", "50", "-u", service.Unit);
 
     /// <summary>Runs sudo on a node. PowerShell removes one level of quotes, and the node's shell the other.</summary>
     public static string Sudo(DeploymentState state, string node, params string[] arguments)
     {
-        var (definition, user) = (state.Node(node).Node, state.Topology.Access.User);
-        string[] port = definition.SshPort is { } number ? ["-p", number.ToString(CultureInfo.InvariantCulture)] : [];
-        var login = user is null ? definition.Address : $"{user}@{definition.Address}";
+        var (definition, access) = (state.Node(node).Node, state.Topology.Access);
+        string[] command = access.BecomeMethod == BecomeMethod.None && arguments is not ["-u", ..]
+            ? arguments
+            : ["sudo", .. arguments];
+        var login = access.User is null ? definition.Address : $"{access.User}@{definition.Address}";
         string[] words = definition.IsLocal
-            ? ["sudo", .. arguments]
-            : ["ssh", .. port, login, "sudo", .. arguments.Select(word => ShellQuoting.Quote([word]))];
+            ? command
+            : ["ssh", .. SshOptions(definition, access), login, .. command.Select(word => ShellQuoting.Quote([word]))];
         return string.Join(' ', words.Select(Word));
+    }
+
+    // ssh must log in as the module does. It expands % in these paths, and splits the value of an option at spaces.
+    private static IEnumerable<string> SshOptions(DrTopologyNode node, AccessSettings access)
+    {
+        var hosts = access.KnownHostsFile?.Replace("%", "%%", StringComparison.Ordinal);
+        (string Option, string? Value)[] options =
+        [
+            ("-F", access.SshConfigFile),
+            ("-i", access.IdentityFile),
+            ("-o", hosts is null ? null : $"UserKnownHostsFile={(hosts.Contains(' ') ? $"\"{hosts}\"" : hosts)}"),
+            ("-p", node.SshPort?.ToString(CultureInfo.InvariantCulture)),
+        ];
+        var words = options.Where(one => one.Value is not null).SelectMany(one => new[] { one.Option, one.Value! });
+
+        // sudo asks for its password only at a terminal.
+        return access.BecomePassword is null ? words : words.Append("-t");
     }
 
     /// <summary>Names as the value of a parameter.</summary>
@@ -74,7 +107,7 @@ internal static class NextCommand
         name is [var first, ..] && char.IsAsciiLetter(first) ? Word(name) : Quoted(name);
 
     private static string Word(string word) =>
-        word.All(letter => char.IsAsciiLetterOrDigit(letter) || "._-@/:".Contains(letter, StringComparison.Ordinal))
+        word.All(letter => char.IsAsciiLetterOrDigit(letter) || "._-@/:=".Contains(letter, StringComparison.Ordinal))
             ? word
             : Quoted(word);
 

@@ -20,9 +20,9 @@ internal sealed record Outcome(CheckStatus Status, string Text, TimeSpan? Outage
     public long? LossBytes { get; init; }
 
     /// <summary>What the operator does.</summary>
-    public string? Command { get; init; }
+    public Advice? Command { get; init; }
 
-    public static Outcome Down(string text, string command) => new(CheckStatus.Fail, text, null) { Command = command };
+    public static Outcome Down(string text, Advice command) => new(CheckStatus.Fail, text, null) { Command = command };
 
     public static Outcome Unknown(string text, string remedy) =>
         new(CheckStatus.Error, text, null) { Command = remedy };

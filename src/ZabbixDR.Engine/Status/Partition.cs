@@ -113,9 +113,11 @@ internal sealed class Partition(DeploymentState state, Func<string, bool> isLeft
             : database.OtherCandidates.Prepend(primary).Select(one => state.Zabbix.PathOf(server, one, isLeft))
                 .MaxBy(path => path.Leads switch { true => 0, null => 1, false => 2 });
 
-    private string StartOrRebuild(List<ZabbixReading> left) => left is [var stopped, ..]
+    private Advice StartOrRebuild(List<ZabbixReading> left) => left is [var stopped, ..]
         ? NextCommand.Systemctl(state, stopped.Name, "start", NodeRole.ZabbixServer)
-        : NextCommand.Rebuild(state, [.. state.Nodes.Where(node => !isLeft(node.Name))]);
+        : new Advice(
+            NextCommand.Rebuild(state, [.. state.Nodes.Where(node => !isLeft(node.Name))]),
+            AdvisedRecovery.HostRebuild);
 
     private Outcome PrimaryLeft()
     {
@@ -161,7 +163,8 @@ internal sealed class Partition(DeploymentState state, Func<string, bool> isLeft
                 $"Name every member of etcd in patroni.yml on {server}, or turn use_proxies off.")
             : null;
 
-    // Any standby that only another one precedes may be ahead by then. In a quorum, each one votes for the newest.
+    // Patroni promotes the standby with the most WAL at the moment of the loss, and that order can change until then.
+    // So a standby counts if it is merely behind another one now. With quorum commit, every standby in the race counts.
     private List<FailoverCandidate> OtherCandidatesOf(ServerReading next) =>
     [
         .. Standbys.Where(one => one != next && state.MemberOf(one) is { } its && PromotionRules.IsInRace(its))
@@ -190,11 +193,12 @@ internal sealed class Partition(DeploymentState state, Func<string, bool> isLeft
     {
         if (FailoverCandidate.Among(state, Standbys) is not { Next: var next, Loss: var loss } candidate)
         {
-            return Outcome.Down("No PostgreSQL server is left.", "Restore-DrCluster");
+            var rebuild = new Advice("Restore-DrCluster", AdvisedRecovery.ClusterRebuild);
+            return Outcome.Down("No PostgreSQL server is left.", rebuild);
         }
 
-        var rivals = OtherCandidatesOf(next);
-        if (rivals.Prepend(candidate).FirstOrDefault(one => one.Unfit is not null) is { Next: var bad } unfit)
+        var others = OtherCandidatesOf(next);
+        if (others.Prepend(candidate).FirstOrDefault(one => one.Unfit is not null) is { Next: var bad } unfit)
         {
             var remedy = $"Install the primary's packages on {bad}.";
             return Outcome.Down($"Zabbix cannot work on {bad}: {unfit.Unfit}.", remedy);
@@ -225,13 +229,13 @@ internal sealed class Partition(DeploymentState state, Func<string, bool> isLeft
         var outcome = new Outcome(status, text, FailoverTime)
         {
             Primary = next,
-            OtherCandidates = [.. rivals.Select(one => one.Next)],
+            OtherCandidates = [.. others.Select(one => one.Next)],
             LossBytes = loss.Bytes,
         };
         var waits = Patroni.SynchronousMode != PatroniSynchronousMode.Off
             || next.Facts.Value?.SynchronousStandbyNames is [_, ..];
         var unknown = candidate.Obstacles.Select(one => one.Reason).FirstOrDefault()
-            ?? rivals.Prepend(candidate).Select(one => one.Unproven?.Finding).OfType<string>().FirstOrDefault()
+            ?? others.Prepend(candidate).Select(one => one.Unproven?.Finding).OfType<string>().FirstOrDefault()
             ?? next.Settings.Unknown?.Finding ?? (loss.IsPossible is null ? loss.Why : null);
         return (waits ? Blocked(outcome) : null) ?? (unknown is null
             ? Storage.OfPromotion(outcome, Failover(candidate))
@@ -267,21 +271,22 @@ internal sealed class Partition(DeploymentState state, Func<string, bool> isLeft
         };
     }
 
-    private string Failover(FailoverCandidate to)
+    private Advice Failover(FailoverCandidate to)
     {
         var sites = state.Servers.Where(server => isLeft(server.Name)).Select(server => server.Node.Site).Distinct();
         if (HasQuorum)
         {
-            return NextCommand.Failover(to, Patroni.Paused ? [LostSite ?? Primary.Name] : []);
+            return new(
+                NextCommand.Failover(to, Patroni.Paused ? [LostSite ?? Primary.Name] : []), AdvisedRecovery.Failover);
         }
 
         if (sites.Count() == 1 && LostSite is not null)
         {
-            return NextCommand.Failover(to, [LostSite, .. state.Etcd.UnknownMembers]);
+            return new(NextCommand.Failover(to, [LostSite, .. state.Etcd.UnknownMembers]), AdvisedRecovery.Failover);
         }
 
         // Only etcd is lost: after its repair, Patroni chooses the right server.
         var gone = state.Readings.Etcd.Select(one => one.Name).Where(name => !isLeft(name) || !state.Answers(name));
-        return NextCommand.RepairQuorum(gone.Concat(state.Etcd.UnknownMembers));
+        return new(NextCommand.RepairQuorum(gone.Concat(state.Etcd.UnknownMembers)), AdvisedRecovery.QuorumRepair);
     }
 }

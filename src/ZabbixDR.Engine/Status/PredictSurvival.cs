@@ -33,15 +33,16 @@ public static class PredictSurvival
         state = await ReadRepositoryViews.AddToAsync(deployment, state, cancellation).ConfigureAwait(false);
         return await Task.WhenAll(Predict(state).Select(TryAsync)).ConfigureAwait(false);
 
-        async Task<DrSurvival> TryAsync((DrSurvival Survival, Partition Left) loss)
+        async Task<DrSurvival> TryAsync(Prediction loss)
         {
-            var (survival, left) = loss;
+            var survival = loss.Survival;
             if (state.Topology.Postgres?.MonitorUser is not null)
             {
                 return survival;
             }
 
-            var (_, refusal) = await DrException.TryAsync(() => PlanAsync(survival, left)).ConfigureAwait(false);
+            var (_, refusal) = await DrException.TryAsync(() => PlanAsync(survival, loss.Left, loss.Recovery))
+                .ConfigureAwait(false);
 
             // A host that is off now says nothing about the command, which runs without it.
             var isSilent = refusal?.Node is { } node && state.Nodes.Any(one => one.Name == node && !one.IsOn);
@@ -52,16 +53,17 @@ public static class PredictSurvival
             };
         }
 
-        async Task<object> PlanAsync(DrSurvival survival, Partition left) => survival.Remediation?.Split(' ')[0] switch
+        async Task<object> PlanAsync(DrSurvival survival, Partition left, AdvisedRecovery recovery) => recovery switch
         {
-            "Invoke-DrFailover" => await AssumedFailover
+            AdvisedRecovery.Failover => await AssumedFailover
                 .MakeAsync(deployment, state, left.LostSite ?? survival.Lost, cancellation).ConfigureAwait(false),
-            "Repair-EtcdQuorum" => await TryRepairAsync(deployment, left.LostSite ?? survival.Lost, cancellation)
-                .ConfigureAwait(false),
-            "Restore-DrSite" => await AssumedRebuild
+            AdvisedRecovery.QuorumRepair =>
+                await TryRepairAsync(deployment, left.LostSite ?? survival.Lost, cancellation).ConfigureAwait(false),
+            AdvisedRecovery.HostRebuild => await AssumedRebuild
                 .TryAsync(deployment, [.. deployment.Nodes.All.Where(node => !left.Has(node.Name))], cancellation)
                 .ConfigureAwait(false),
-            "Restore-DrCluster" => await AssumedRebuild.TryAllAsync(deployment, cancellation).ConfigureAwait(false),
+            AdvisedRecovery.ClusterRebuild =>
+                await AssumedRebuild.TryAllAsync(deployment, cancellation).ConfigureAwait(false),
             _ => survival,
         };
     }
@@ -87,7 +89,7 @@ public static class PredictSurvival
         return plan;
     }
 
-    private static IEnumerable<(DrSurvival Survival, Partition Left)> Predict(DeploymentState state)
+    private static IEnumerable<Prediction> Predict(DeploymentState state)
     {
         var nodes = state.Topology.Nodes;
         var sites = nodes.Select(node => node.Site).Distinct(StringComparer.Ordinal).ToList();
@@ -101,7 +103,7 @@ public static class PredictSurvival
                 WithoutLink(state, link.site, link.other))),
             .. nodes.Select(node => ($"node.{node}", node.Name, new Partition(state, name => name != node.Name))),
         ];
-        return losses.Select(loss => (Judge(state, loss.Id, loss.Lost, loss.Left), loss.Left));
+        return losses.Select(loss => Judge(state, loss.Id, loss.Lost, loss.Left));
     }
 
     private static Partition WithoutSite(DeploymentState state, string site, bool reachesEtcd = false) =>
@@ -123,7 +125,7 @@ public static class PredictSurvival
         return near.HasQuorum || !far.HasQuorum ? near : far;
     }
 
-    private static DrSurvival Judge(DeploymentState state, string id, string lost, Partition left)
+    private static Prediction Judge(DeploymentState state, string id, string lost, Partition left)
     {
         var (database, zabbix) = (Outcome.Untouched, Outcome.Untouched);
         if (WhyUnpredictable(state) is { } why)
@@ -141,7 +143,8 @@ public static class PredictSurvival
             : $"etcd keeps {left.Voters} of {state.Etcd.Voters} members: no quorum.";
         var isKnown = database.Status != CheckStatus.Error;
         string[] sentences = [quorum, database.Text, zabbix.Text, isKnown ? left.Storage.Text : ""];
-        return new DrSurvival
+        var advice = database.Command ?? zabbix.Command;
+        var survival = new DrSurvival
         {
             Id = id,
             Title = $"The service survives the loss of {lost}",
@@ -152,8 +155,9 @@ public static class PredictSurvival
             Primary = database.Primary?.Name,
             Outage = database.Outage is { } one && zabbix.Outage is { } other ? new[] { one, other }.Max() : null,
             LossBytes = database.LossBytes,
-            Remediation = database.Command ?? zabbix.Command,
+            Remediation = advice?.Text,
         };
+        return new(survival, left, advice?.Recovery ?? AdvisedRecovery.None);
     }
 
     private static string? WhyUnpredictable(DeploymentState state) => state switch
@@ -170,4 +174,6 @@ public static class PredictSurvival
             "the archive has a divergent timeline",
         _ => null,
     };
+
+    private sealed record Prediction(DrSurvival Survival, Partition Left, AdvisedRecovery Recovery);
 }

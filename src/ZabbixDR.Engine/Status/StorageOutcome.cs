@@ -55,7 +55,7 @@ internal sealed class StorageOutcome(DeploymentState state, Func<string, bool> i
     /// <summary>Counts the wait for the archive into the promotion of a standby.</summary>
     /// <param name="promoted">The outcome if the archive answers.</param>
     /// <param name="failover">The command that gets past a dead repository.</param>
-    public Outcome OfPromotion(Outcome promoted, string failover)
+    public Outcome OfPromotion(Outcome promoted, Advice failover)
     {
         var next = promoted.Primary!;
         var isSilent = DescribeStatus.BackupFailure(state)?.Kind is DrErrorKind.Timeout or DrErrorKind.Unreachable;

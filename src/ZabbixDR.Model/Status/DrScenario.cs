@@ -12,7 +12,10 @@ public sealed record DrScenario
     /// <summary>What has happened, in a few words.</summary>
     public required string Title { get; init; }
 
-    /// <summary>True if every service runs, each standby follows, WAL is archived and there is a backup.</summary>
+    /// <summary>
+    /// True if one primary can go on writing, each standby follows, Zabbix collects, WAL is archived and there is a
+    /// usable backup.
+    /// </summary>
     public bool IsHealthy { get; init; }
 
     /// <summary>
@@ -22,6 +25,12 @@ public sealed record DrScenario
 
     /// <summary>What was found.</summary>
     public required IReadOnlyList<string> Evidence { get => field.Listed(); init; }
+
+    /// <summary>
+    /// Why a service does not work: its own last error since its last start, or what was measured. Null if no cause is
+    /// known.
+    /// </summary>
+    public string? Cause { get; init; }
 
     /// <summary>What happens by itself, and by when.</summary>
     public required string Alone { get; init; }

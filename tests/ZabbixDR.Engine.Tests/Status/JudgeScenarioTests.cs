@@ -9,6 +9,9 @@ namespace ZabbixDR.Engine.Tests.Status;
 
 public sealed class JudgeScenarioTests
 {
+    private const string WalRemoved =
+        "FATAL:  could not receive data from WAL stream: ERROR:  requested WAL segment 3 has already been removed";
+
     private static readonly SampleDeployment s_healthy = new();
     private static readonly TimeSpan s_soon = TimeSpan.FromSeconds(10);
 
@@ -132,7 +135,7 @@ public sealed class JudgeScenarioTests
         var idle = s_healthy with { StandbyState = "running" };
 
         Assert.Equal("Get-DrStatus -Watch", Next(idle with { Uptime = s_soon }));
-        Assert.Equal("Reset-PatroniMember pg-siteB -Wait", Next(idle));
+        Assert.Equal("Reset-PatroniMember pg-siteB -Wait", Next(idle.Logging(B, WalRemoved)));
         Assert.Equal("ssh pg-siteB.example sudo systemctl start patroni", Next(s_healthy with { Stopped = [B] }));
     }
 
@@ -366,7 +369,7 @@ public sealed class JudgeScenarioTests
     {
         var stuck = s_healthy with { StandbyState = "starting" };
 
-        Assert.Equal("Reset-PatroniMember pg-siteB -Force -Wait", Next(stuck));
+        Assert.Equal("Reset-PatroniMember pg-siteB -Force -Wait", Next(stuck.Logging(B, WalRemoved)));
         Assert.Equal(
             "Test-DrReadiness recovery.timeline",
             Next(stuck.Where(all => all with { Archives = new(null, SampleAnswers.Silence) })));

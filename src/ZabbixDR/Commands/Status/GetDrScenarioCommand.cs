@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Pipeline.Cmdlets;
 
@@ -12,6 +13,9 @@ namespace ZabbixDR.Commands.Status;
 /// <para>Run the command that it names, and then ask again, until everything runs. Decision names what a person must
 /// decide or do before that command: for example, make sure that a site stays off. What could not be read is called
 /// not known, and never lost.</para>
+/// <para>For a service that does not work, Cause has its own last error, from the journal or its log file. The profile
+/// Observe reads no logs. Everything runs only if one primary can go on writing, each standby follows, Zabbix collects,
+/// WAL is archived and there is a usable backup.</para>
 /// <para>It cannot see that data was deleted or changed by mistake: everything runs then. Find-PgRecoveryTarget finds
 /// the point in time before the mistake, and Restore-PgPointInTime recovers to it.</para>
 /// </remarks>
@@ -32,6 +36,9 @@ namespace ZabbixDR.Commands.Status;
 public sealed class GetDrScenarioCommand : StatusCmdlet
 {
     /// <inheritdoc/>
-    protected override async Task EndAsync(CancellationToken cancellation) =>
-        WriteObject(JudgeScenario.Of(await ReadAsync(cancellation)));
+    protected override async Task EndAsync(CancellationToken cancellation)
+    {
+        var state = await ReadAsync(cancellation);
+        WriteObject(JudgeScenario.Of(await ReadDiagnosis.RunAsync(Deployment, state, Timeout, cancellation)));
+    }
 }

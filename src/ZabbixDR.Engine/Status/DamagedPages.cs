@@ -1,0 +1,46 @@
+using ZabbixDR.Engine.Observation.Diagnosis;
+
+namespace ZabbixDR.Engine.Status;
+
+/// <summary>A server has pages with a wrong checksum. Replication copies only WAL, so the others may not.</summary>
+internal static class DamagedPages
+{
+    public static DrScenario? Evaluate(Situation now)
+    {
+        var state = now.State;
+        var damaged = state.Servers.OrderByDescending(one => one == state.Primary)
+            .FirstOrDefault(one => PageDamage.IsOn(state, one));
+        if (damaged is null || state.Primary is null)
+        {
+            return null;
+        }
+
+        var role = damaged == state.Primary ? "primary" : "standby";
+        var scenario = now.Scenario($"PostgreSQL on the {role} {damaged} has damaged pages", "nothing", "nothing") with
+        {
+            Cause = PageDamage.Describe(state, damaged, damaged.DamagedRelations),
+        };
+        if (damaged != state.Primary)
+        {
+            return LostStandby.Rebuild(now, damaged, scenario);
+        }
+
+        const string Repaired = "A damaged index needs only REINDEX. After any repair, take a full backup.";
+        return PageDamage.FindUndamaged(state) is { } standby
+            ? scenario with
+            {
+                Decision = $"Check the storage of {damaged}, and that those tables can be read on {standby}.",
+                Next = $"Invoke-PatroniSwitchover {NextCommand.Names(state.MemberName(standby))}",
+                Note = $"Then take a full backup, and rebuild {damaged} with Reset-PatroniMember. {Repaired}",
+            }
+            : scenario with
+            {
+                Scenario = FailureScenario.DatabaseCorruption,
+                Loses = "nothing that is archived; the old data is kept",
+                Decision = $"Check the storage of {damaged}. No undamaged standby follows, and the service is down "
+                    + "during the recovery.",
+                Next = NextCommand.RecoverLatest(damaged.Name, now.Fenced),
+                Note = $"It starts from the newest backup without damaged pages. {Repaired}",
+            };
+    }
+}

@@ -1,0 +1,72 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Diagnosis;
+using ZabbixDR.Engine.Runs.Waits;
+
+namespace ZabbixDR.Engine.Status;
+
+/// <summary>A file system of a service is full. No restart and no rebuild cures that.</summary>
+internal static class FullDisk
+{
+    /// <summary>The primary cannot go on writing, or no server can start for lack of space.</summary>
+    public static DrScenario? StopsDatabase(Situation now)
+    {
+        var state = now.State;
+        var isOnlyCause = state.Etcd.HasQuorum is true && now.Silent.Count == 0;
+        IEnumerable<ServerReading> servers = state.Primary is { } primary ? [primary] : now.Servers;
+        var full = servers.FirstOrDefault(one => NodeDisks.FindFull(state, one.Name) is { } disk
+            && NodeDisks.HoldsData(state, one.Name, disk));
+        return (full, state.Primary) switch
+        {
+            (null, _) => null,
+            (_, not null) => Of(now, full.Name, $"The primary {full} cannot go on writing: its disk is full") with
+            {
+                Alone = "PostgreSQL stops when it needs the next WAL segment",
+            },
+            _ when isOnlyCause => Of(now, full.Name, $"The database has no primary: the disk of {full} is full") with
+            {
+                Alone = "Patroni starts PostgreSQL again when it has space, or promotes a standby",
+                Loses = "nothing",
+                Since = now.LastWrite,
+                Note = now.Candidate is { } next && next.Next != full
+                    ? $"If that takes long, run {NextCommand.Failover(next, [])}. It loses {next.Loss.Text}."
+                    : null,
+            },
+            _ => null,
+        };
+    }
+
+    public static DrScenario? OnAnyNode(Situation now)
+    {
+        var state = now.State;
+        if (state.Nodes.FirstOrDefault(one => NodeDisks.FindFull(state, one.Name) is not null) is not { } node)
+        {
+            return null;
+        }
+
+        var services = string.Join(", ", node.Node.Roles.Select(role => role switch
+        {
+            NodeRole.Postgres => node.Name == state.Primary?.Name ? "PostgreSQL primary" : "PostgreSQL standby",
+            NodeRole.Etcd => "etcd",
+            NodeRole.ZabbixServer => "Zabbix server",
+            _ => "repository",
+        }));
+        return Of(now, node.Name, $"A disk of {node} ({services}) is full");
+    }
+
+    private static DrScenario Of(Situation now, string node, string title)
+    {
+        var state = now.State;
+        var disk = NodeDisks.FindFull(state, node)!;
+        var facts = state.Servers.FirstOrDefault(one => one.Name == node)?.Facts.Value;
+        var remedy = Causes.RemedyOf(FaultKind.DiskFull, node);
+        var isArchiving = facts?.Archiver.IsFailing is true && NodeDisks.HoldsWal(disk);
+        return now.Scenario(title, "nothing", now.LossNow()) with
+        {
+            Cause = Causes.Join(
+                [Causes.OfDisk(state, node), .. state.Node(node).Services.Select(one => Causes.Of(node, one))]),
+            Decision = NodeDisks.FindRetainingSlot(facts, disk)?.Remedy
+                ?? (isArchiving ? $"Repair the archiving: PostgreSQL keeps all WAL until then. {remedy}" : remedy),
+            Next = isArchiving ? "Debug-DrDeployment" : "Test-DrReadiness node.room",
+        };
+    }
+}

@@ -1,0 +1,146 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Diagnosis;
+using ZabbixDR.Engine.Runs.Waits;
+
+namespace ZabbixDR.Engine.Status;
+
+/// <summary>
+/// A standby's Patroni answers, but the standby does not follow. It may be the only other copy of the database, so its
+/// rebuild is advised only for a cause that new data cures.
+/// </summary>
+internal static class LostStandby
+{
+    public static DrScenario? Evaluate(Situation now, ServerReading server)
+    {
+        var (state, member) = (now.State, now.State.MemberOf(server)!);
+        if (state.IsFollowing(server) && member.Host is not null)
+        {
+            return WhileFollowing(now, server, member);
+        }
+
+        var what = member.Host is null ? "is not registered in etcd by its Patroni" : "does not follow";
+        var scenario = Of(now, $"The standby {server} {what}") with
+        {
+            Cause = Causes.Of(state, server.Name, NodeRole.Postgres),
+            Next = NextCommand.Watch,
+        };
+        if (Causes.RemedyOf(state, server.Name, NodeRole.Postgres) is not null)
+        {
+            return LostService.Of(now, server.Name, NodeRole.Postgres, scenario);
+        }
+
+        if (state.Readings.CutOff.Contains(server.Name) || member.Host is null)
+        {
+            return scenario with { Decision = $"Repair its network link to the ports of {state.Primary} and of etcd." };
+        }
+
+        // Patroni may still rewind a server that has just started. It does not repair one.
+        var isNew = LostService.IsNew(state, server.Name, NodeRole.Postgres);
+        return (isNew && KindOf(state, server) != FaultKind.DataDamaged) || member.State == PatroniState.CreatingReplica
+            ? scenario with { Alone = $"{server} is starting, and joins by itself" }
+            : Stuck(now, server, scenario);
+    }
+
+    /// <summary>Completes a scenario with the rebuild of a standby, or with what must come before it.</summary>
+    public static DrScenario Rebuild(Situation now, ServerReading server, DrScenario scenario)
+    {
+        var member = now.State.MemberOf(server)!;
+        var check = server.Rebuild.Value;
+        if (check?.BackupFault is { } fault)
+        {
+            return scenario with
+            {
+                Cause = Causes.Join(scenario.Cause, fault),
+                Next = NextCommand.FullBackup,
+                Note = $"{server} needs a rebuild, and Patroni would start it from that backup.",
+            };
+        }
+
+        // Without -Wait, the next look would find the new standby starting, and advise the same again.
+        var force = member.State is PatroniState.Running or PatroniState.Streaming ? "" : " -Force";
+        var reset = $"Reset-PatroniMember {NextCommand.Names(member.Name)}{force} -Wait";
+        scenario = scenario with
+        {
+            Loses = $"nothing that {now.State.Primary} has",
+            Next = reset,
+            Note = "The command deletes the standby's data. After a switchover, give it a minute first.",
+        };
+        return check?.UniqueWal is not { } unique ? scenario : scenario with
+        {
+            Loses = $"what only {server} has: {unique}",
+            Decision = $"Copy the data directory of {server} if anybody may need that.",
+            Next = $"{reset} -DiscardWal",
+        };
+    }
+
+    private static DrScenario? WhileFollowing(Situation now, ServerReading server, PatroniMember member)
+    {
+        if (server.Facts.Value is { IsReplayPaused: true })
+        {
+            var postgres = now.State.Topology.Postgres!;
+            string[] resume = ["psql", "-p", $"{postgres.Port}", "-c", "SELECT pg_wal_replay_resume()"];
+            return Of(now, $"The standby {server} does not follow") with
+            {
+                Cause = "its replay of WAL is paused",
+                Decision = "Make sure that the work for which it was paused is over.",
+                Next = NextCommand.Sudo(now.State, server.Name, ["-u", postgres.User, .. resume]),
+            };
+        }
+
+        return FailoverCandidate.Of(now.State, server, [server]).Unfit is not { } unfit
+            ? null
+            : Of(now, $"Zabbix could not work on the standby {server}") with
+            {
+                Decision = $"Install the primary's packages on {server}: {unfit}.",
+                Next = $"Restart-PatroniMember {NextCommand.Names(member.Name)}",
+            };
+    }
+
+    private static DrScenario Stuck(Situation now, ServerReading server, DrScenario scenario)
+    {
+        var state = now.State;
+        var reset = $"Reset-PatroniMember {NextCommand.Names(state.MemberName(server))}";
+        if (state.Primary is { } primary && state.MemberOf(primary) is { NoFailover: true })
+        {
+            return scenario with
+            {
+                Decision = $"Remove the tag nofailover on {primary}, and reload Patroni. With it, Patroni 4 makes no "
+                    + "replication slots there, unless member_slots_ttl is 0.",
+                Note = $"If it still does not follow, run {reset}.",
+            };
+        }
+
+        if (state.Readings.Archives.Unknown is not null)
+        {
+            return scenario with
+            {
+                Decision = $"Read PostgreSQL's log on {server}. No rebuild helps against a divergent timeline.",
+                Next = NextCommand.CheckTimeline,
+                Note = $"If the archive has none, run {reset}.",
+            };
+        }
+
+        var divergence = server.Rebuild.Value?.Divergence;
+        if (divergence is not null || PageDamage.IsOn(state, server)
+            || KindOf(state, server) is FaultKind.WalRemoved or FaultKind.Diverged or FaultKind.DataDamaged)
+        {
+            return Rebuild(now, server, scenario with { Cause = Causes.Join(scenario.Cause, divergence) });
+        }
+
+        var service = state.Node(server.Name).Service(NodeRole.Postgres);
+        return scenario with
+        {
+            Alone = "if it is replaying WAL, it follows when it has caught up",
+            Decision = scenario.Cause is null
+                ? $"Read PostgreSQL's log on {server}: no cause is known."
+                : "Correct the cause. If it is a connection, check the port, and the service at its other end.",
+            Next = service is null ? NextCommand.Watch : NextCommand.Log(state, server.Name, service),
+            Note = $"Only if its data is damaged, or if WAL that it needs is gone, run {reset}.",
+        };
+    }
+
+    private static FaultKind? KindOf(DeploymentState state, ServerReading server) =>
+        state.Node(server.Name).Service(NodeRole.Postgres)?.Error.Value?.Kind;
+
+    private static DrScenario Of(Situation now, string title) => now.Scenario(title, "nothing", now.LossNow());
+}

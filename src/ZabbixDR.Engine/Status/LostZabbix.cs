@@ -1,0 +1,149 @@
+using ZabbixDR.Engine.Observation;
+
+namespace ZabbixDR.Engine.Status;
+
+/// <summary>The database has a primary, but a Zabbix server or the pooler before it does not work.</summary>
+internal static class LostZabbix
+{
+    private const string Outage = "Nothing is monitored";
+
+    // Five values of an item that is measured every minute.
+    private static readonly TimeSpan s_missing = TimeSpan.FromMinutes(5);
+
+    /// <summary>
+    /// No server reports, so none will take over. That is repaired before any host that only gave redundancy. Without
+    /// a quorum the primary is about to stop, and hosts without data or configuration need a rebuild instead.
+    /// </summary>
+    public static DrScenario? StopsMonitoring(Situation now)
+    {
+        var state = now.State;
+        if (!IsOutage(state) || state.Etcd.HasQuorum is false || !state.Zabbix.Reports.All(ZabbixRules.IsDown))
+        {
+            return null;
+        }
+
+        // After a failover, a server that runs reconnects by itself.
+        var isReconnecting = now.FailoverDue + state.Zabbix.FailoverDelay > state.At;
+        var server = Missing(state).FirstOrDefault(one =>
+            state.Node(one.Name).Service(NodeRole.ZabbixServer) is { } unit
+            && !state.Zabbix.IsUnconfigured(one.Name)
+            && (now.Silent.Count == 0 || !isReconnecting || unit.IsStopped));
+        var scenario = OfPooler(now, state.Primary!, isUsed: true) ?? (server is null ? null : OfServer(now, server));
+        return scenario is null ? null : scenario with
+        {
+            Scenario = now.LostSites.Count > 0 ? FailureScenario.SiteLoss : FailureScenario.ServerFailure,
+            Since = now.LastWrite,
+        };
+    }
+
+    /// <summary>Puts an outage of the monitoring at the head of a title.</summary>
+    public static DrScenario NameOutageFirst(Situation now, DrScenario scenario) =>
+        IsOutage(now.State) ? scenario with { Title = $"{Outage}. {scenario.Title}" } : scenario;
+
+    public static DrScenario? Evaluate(Situation now)
+    {
+        var state = now.State;
+        if (state.Primary is not { } primary)
+        {
+            return null;
+        }
+
+        var pooler = state.Servers.OrderByDescending(one => one == primary)
+            .Select(one => OfPooler(now, one, isUsed: false)).FirstOrDefault(found => found is not null);
+        if (pooler is not null || state.Readings.Zabbix.Count == 0)
+        {
+            return pooler;
+        }
+
+        if (primary.HaNodes.Value is null)
+        {
+            return Of(now, $"Zabbix's database on {primary} cannot be read") with
+            {
+                Cause = Causes.Join(
+                    Causes.Of(state, primary.Name, NodeRole.Postgres), primary.HaNodes.Unknown?.Finding),
+                Decision = primary.HaNodes.Unknown?.Remedy,
+                Next = "Get-ZabbixHaNode",
+            };
+        }
+
+        if (Missing(state).FirstOrDefault() is { } server)
+        {
+            return OfServer(now, server) with { Scenario = FailureScenario.ServerFailure };
+        }
+
+        if (state.Zabbix.Active is { } active)
+        {
+            return NotCollecting(now, active);
+        }
+
+        return Of(now, "No Zabbix server is active") with
+        {
+            Scenario = FailureScenario.ServerFailure,
+            Alone = "a standby takes over after the failover delay",
+            Next = NextCommand.Watch,
+        };
+    }
+
+    private static bool IsOutage(DeploymentState state) =>
+        state is { Primary.HaNodes.Value: not null, Readings.Zabbix.Count: > 0, Zabbix.Active: null };
+
+    // A server that only has to be started comes first, and then one that names its cause.
+    private static IEnumerable<ZabbixReading> Missing(DeploymentState state) => state.Zabbix.Unreported
+        .OrderByDescending(one => state.Node(one.Name).Service(NodeRole.ZabbixServer)?.ActiveState == "inactive")
+        .ThenByDescending(one => Causes.RemedyOf(state, one.Name, NodeRole.ZabbixServer) is not null);
+
+    private static DrScenario OfServer(Situation now, ZabbixReading server)
+    {
+        var (state, primary) = (now.State, now.State.Primary!.Name);
+        var title = IsOutage(state) && state.Zabbix.Unreported.Count == state.Readings.Zabbix.Count
+            ? $"No Zabbix server reports; repair the one on {server.Name} first"
+            : $"The Zabbix server on {server.Name} does not report";
+        var scenario = LostService.Of(now, server.Name, NodeRole.ZabbixServer, Of(now, title));
+
+        // The server's log has only what the pooler has answered.
+        return state.Node(primary).Pooler.Value is { Error.Value.IsSpecific: true } pooler
+            ? scenario with { Cause = Causes.Join(scenario.Cause, Causes.Of(primary, pooler)) }
+            : scenario;
+    }
+
+    private static DrScenario? OfPooler(Situation now, ServerReading server, bool isUsed)
+    {
+        if (now.State.Node(server.Name).Pooler.Value is not { Silence: { } silence } pooler
+            || (isUsed && !now.State.Zabbix.UsesPooler))
+        {
+            return null;
+        }
+
+        var scenario = Of(now, $"PgBouncer on {server} does not answer") with
+        {
+            Cause = Causes.Join(
+                Causes.OfDisk(now.State, server.Name),
+                Causes.Of(server.Name, pooler),
+                pooler.IsStopped ? null : silence),
+        };
+        var remedy = Causes.RemedyOf(pooler.Error.Value?.Kind, server.Name);
+        return LostService.Of(now, server.Name, pooler, remedy, failure: null, scenario);
+    }
+
+    private static DrScenario? NotCollecting(Situation now, ZabbixHaNode active)
+    {
+        var (state, node) = (now.State, now.State.Zabbix.NodeOf(active));
+        var service = node is null ? null : state.Node(node).Service(NodeRole.ZabbixServer);
+        if (state.Readings.Collection.Value?.NewestAge is not { } age || age <= s_missing || service?.Age <= s_missing)
+        {
+            return null;
+        }
+
+        return Of(now, $"{Outage}. The active Zabbix server has stored no value for {Ages.Text(age)}") with
+        {
+            Scenario = FailureScenario.ServerFailure,
+            Since = state.At - age,
+            Cause = node is null ? null : Causes.Of(state, node, NodeRole.ZabbixServer),
+            Decision = "Wait a minute if it has just taken over. Otherwise look for a lock on the history tables in "
+                + "pg_stat_activity, and for a missing partition.",
+            Next = service is null ? "Get-ZabbixHaNode" : NextCommand.Log(state, node!, service),
+        };
+    }
+
+    private static DrScenario Of(Situation now, string title) => now.Scenario(title, "nothing", now.LossNow());
+}

@@ -1,0 +1,154 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Diagnosis;
+using ZabbixDR.Engine.Status;
+using ZabbixDR.Engine.Tests.Observation;
+using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
+
+namespace ZabbixDR.Engine.Tests.Status;
+
+/// <summary>The scenario names the cause, and advises only what cures it.</summary>
+public sealed class ScenarioCauseTests
+{
+    private const string LoginRefused = "FATAL:  could not connect to the primary server: connection to server at "
+        + "\"a\", port 5432 failed: FATAL:  password authentication failed for user \"replicator\"";
+
+    private const string Forked = "LOG:  new timeline 3 forked off current database system timeline 2";
+    private const string EtcdDamaged =
+        """{"level":"fatal","ts":"x","msg":"failed to open database","error":"invalid database"}""";
+
+    private static readonly SampleDeployment s_healthy = new();
+    private static readonly SampleDeployment s_idle = s_healthy with { StandbyState = "running" };
+
+    [Theory]
+    [InlineData(LoginRefused, "refused login")]
+    [InlineData("FATAL:  could not write to file \"pg_wal/xlogtemp.7\": No space left on device", "disk space")]
+    [InlineData("FATAL:  configuration file \"/etc/postgresql.conf\" contains errors", "configuration")]
+    [InlineData("FATAL:  could not access file \"timescaledb\": No such file or directory", "Install")]
+    [InlineData("FATAL:  could not connect to the primary server: SSL error: certificate verify failed", "certificate")]
+    [InlineData("FATAL:  could not connect to the primary server: Connection refused", "port")]
+    [InlineData("FATAL:  could not start WAL streaming: ERROR:  replication slot \"b\" does not exist", "cause")]
+    public void A_standby_is_not_rebuilt_for_a_cause_that_new_data_does_not_cure(string line, string remedy)
+    {
+        var scenario = JudgeScenario.Of(s_idle.Logging(B, line));
+
+        Assert.EndsWith(line, scenario.Cause, StringComparison.Ordinal);
+        Assert.Contains(remedy, scenario.Decision, StringComparison.Ordinal);
+        Assert.DoesNotContain("Reset-PatroniMember", scenario.Next, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_standby_is_not_rebuilt_without_a_known_cause() => Assert.Equal(
+        "ssh pg-siteB.example sudo journalctl --no-pager -n 50 -u patroni.service", JudgeScenario.Of(s_idle).Next);
+
+    [Fact]
+    public void A_missing_program_is_not_taken_for_the_damaged_data_that_Patroni_then_reports()
+    {
+        var scenario = JudgeScenario.Of(s_idle.Logging(
+            B,
+            "FileNotFoundError: [Errno 2] No such file or directory: '/usr/lib/postgresql/17/bin/pg_controldata'",
+            "ERROR: data dir for the cluster is not empty, but system ID is invalid; consider doing reinitialize"));
+
+        Assert.StartsWith("Install", scenario.Decision, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(null, null, "Reset-PatroniMember pg-siteB -Wait")]
+    [InlineData("there is a WAL gap", "7 segments", "Invoke-PgBackRestBackup -Type Full")]
+    [InlineData(null, "7 segments", "Reset-PatroniMember pg-siteB -Wait -DiscardWal")]
+    public void A_rebuild_waits_for_a_backup_that_can_follow_and_names_what_it_deletes(
+        string? backupFault, string? uniqueWal, string next)
+    {
+        var state = s_idle.Logging(B, Forked)
+            .WithServer(B, one => one with { Rebuild = new(new RebuildCheck(null, backupFault, uniqueWal)) });
+
+        var scenario = JudgeScenario.Of(state);
+
+        Assert.Equal(next, scenario.Next);
+        Assert.Contains(backupFault ?? uniqueWal ?? "", $"{scenario.Cause} {scenario.Loses}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void No_server_is_restored_for_a_setting_or_during_its_crash_recovery()
+    {
+        var lost = s_healthy.Without(A) with { StandbyState = "start failed" };
+
+        var setting = JudgeScenario.Of(lost.Logging(B, "FATAL:  configuration file \"x\" contains errors"));
+        var damaged = JudgeScenario.Of(lost.Logging(B, "PANIC:  could not locate a valid checkpoint record"));
+
+        Assert.Equal("ssh pg-siteB.example sudo systemctl restart patroni", setting.Next);
+        Assert.Equal("Get-DrStatus -Watch", JudgeScenario.Of(lost.Logging(B, "LOG:  redo starts at 0/3000")).Next);
+        Assert.StartsWith("Restore-PgPointInTime -Latest", damaged.Next, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("etcd-1", "Remove-EtcdMember etcd-1")]
+    [InlineData("etcd-1 etcd-2", "Repair-EtcdQuorum")]
+    [InlineData("etcd-1 etcd-2 etcd-3", "Restore-EtcdSnapshot -Fresh")]
+    public void Members_of_etcd_with_damaged_data_are_replaced_and_not_started(string members, string next)
+    {
+        DeploymentState state = s_healthy with { Stopped = members.Split(' ') };
+
+        state = members.Split(' ').Aggregate(state, (all, one) => all.Logging(one, EtcdDamaged));
+        var scenario = JudgeScenario.Of(state);
+
+        Assert.Equal(next, scenario.Next);
+        Assert.Contains("invalid database", scenario.Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_etcd_that_serves_Patroni_is_late_and_not_lost()
+    {
+        var silent = (s_healthy with { Stopped = ["etcd-1", "etcd-2", "etcd-3"] }).Readings.Etcd;
+        var state = s_healthy.Where(all => all with { Etcd = silent }).WithServer(A, one => one with
+        {
+            Patroni = one.Patroni with { Status = one.Patroni.Status! with { DcsLastSeen = Now.ToUnixTimeSeconds() } },
+        });
+
+        var scenario = JudgeScenario.Of(state);
+
+        Assert.Contains("late", scenario.Title, StringComparison.Ordinal);
+        Assert.Equal("Get-DrScenario -Timeout 60s", scenario.Next);
+    }
+
+    [Theory]
+    [InlineData("zbx-siteA", "zabbix_server", "The Zabbix server on zbx-siteA hangs", "CONT zabbix-server")]
+    [InlineData(A, "postgres", "PostgreSQL on pg-siteA hangs", "CONT patroni")]
+    [InlineData(B, "patroni", "Patroni on pg-siteB hangs", "KILL patroni")]
+    public void A_suspended_process_goes_on_unless_another_server_leads(
+        string node, string process, string title, string signal)
+    {
+        var scenario = JudgeScenario.Of(
+            ((DeploymentState)s_healthy).WithService(node, service => service with { Suspended = process }));
+
+        Assert.Equal(title, scenario.Title);
+        Assert.Equal($"ssh {node}.example sudo systemctl kill --signal={signal}", scenario.Next);
+    }
+
+    [Fact]
+    public void Zabbix_shows_the_refused_login_from_its_own_log()
+    {
+        var state = (s_healthy with { Stopped = ["zbx-siteA", "zbx-siteB"] })
+            .Logging("zbx-siteB", "[Z3001] connection to database failed: FATAL:  password authentication failed")
+            .WithService("zbx-siteA", service => service with { ActiveState = "active" })
+            .WithService("zbx-siteB", service => service with { ActiveState = "active" });
+
+        var scenario = JudgeScenario.Of(state);
+
+        Assert.Contains("zbx-siteB logs: [Z3001]", scenario.Cause, StringComparison.Ordinal);
+        Assert.Contains("refused login", scenario.Decision, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_advised_ssh_logs_in_as_the_topology_says()
+    {
+        var access = new AccessSettings { User = "dr", IdentityFile = "/keys/id", KnownHostsFile = "/my keys/hosts" };
+
+        var state = (s_healthy with { Stopped = [B] })
+            .Where(all => all with { Topology = all.Topology with { Access = access } });
+
+        Assert.Equal(
+            "ssh -i /keys/id -o 'UserKnownHostsFile=\"/my keys/hosts\"' dr@pg-siteB.example "
+                + "sudo systemctl start patroni",
+            JudgeScenario.Of(state).Next);
+    }
+}
