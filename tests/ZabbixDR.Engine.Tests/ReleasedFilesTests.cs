@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Checks;
+using ZabbixDR.Engine.Checks.Management;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
@@ -111,6 +112,16 @@ public sealed class ReleasedFilesTests
     public void The_record_of_a_drill_is_read_with_every_value(string file) => AssertKept(
         JsonNode.Parse(Text(file)),
         JsonSerializer.SerializeToNode(JsonSerializer.Deserialize<ProvenRestore>(Text(file))));
+
+    [Theory]
+    [MemberData(nameof(Files), "records/readiness-lab.json")]
+    public void The_record_of_the_management_host_is_read_with_every_value(string file)
+    {
+        var record = ManagementRecord.Parse("pg-siteA", file, Text(file));
+
+        AssertKept(JsonNode.Parse(Text(file)), JsonNode.Parse(record.ToJson()));
+        Assert.Empty(record.Results.Select(result => result.Id).Except(ReadinessChecks.Ids));
+    }
 
     [Theory]
     [MemberData(nameof(Files), "records/lab-diff-backup")]
