@@ -315,11 +315,23 @@ public class PostgresClient(PostgresSettings settings)
     {
         if (SharedReads.Current is { } shared)
         {
-            var open = await shared
-                .OnceAsync((this, node), stop => OpenAsync(node, MaintenanceDatabase, stop), cancellation)
-                .ConfigureAwait(false);
-            return await shared.InTurnAsync(open, stop => open.QueryAsync(tried, query, read, stop), cancellation)
-                .ConfigureAwait(false);
+            // All checks of a node share one session. If it ends, as with the SSH connection below it, each of them
+            // would fail although the server works. So they share a second one, which shows the server as it is now.
+            var first = await SessionAsync(1).ConfigureAwait(false);
+            try
+            {
+                return await QueryAsync(first).ConfigureAwait(false);
+            }
+            catch (DrException failure) when (PostgresErrors.IsSessionLost(failure))
+            {
+                return await QueryAsync(await SessionAsync(2).ConfigureAwait(false)).ConfigureAwait(false);
+            }
+
+            Task<PostgresSession> SessionAsync(int attempt) => shared.OnceAsync(
+                (this, node, attempt), stop => OpenAsync(node, MaintenanceDatabase, stop), cancellation);
+
+            Task<IReadOnlyList<T>> QueryAsync(PostgresSession open) =>
+                shared.InTurnAsync(open, stop => open.QueryAsync(tried, query, read, stop), cancellation);
         }
 
         var session = await OpenAsync(node, MaintenanceDatabase, cancellation).ConfigureAwait(false);

@@ -12,6 +12,10 @@ internal static class PostgresErrors
     /// <summary>The error id if the server is starting, stopping or recovering.</summary>
     public const string NotAcceptingId = nameof(PostgresNotAccepting);
 
+    /// <summary>Whether the session has ended, so that only a new one can tell the server's state.</summary>
+    public static bool IsSessionLost(DrException failure) =>
+        failure.Id is nameof(PostgresEndedConnection) or nameof(PostgresConnectionLost);
+
     /// <summary>The engine's error for an exception of the driver.</summary>
     /// <param name="node">The node of the server.</param>
     /// <param name="tried">What was tried, as a noun phrase.</param>
