@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.PgBackRest.Wal;
-
 namespace ZabbixDR.Engine.Recovery.Targets;
 
 /// <summary>
