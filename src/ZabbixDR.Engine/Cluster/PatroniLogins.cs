@@ -62,7 +62,8 @@ internal static class PatroniLogins
 
     /// <summary>Reads Patroni's configuration, which must exist.</summary>
     /// <exception cref="DrException"><c>PatroniFileNotFound</c>, and those of <see cref="PatroniOnNode"/>.</exception>
-    public static async Task<PatroniOnNode> ReadAsync(DrTopology topology, INode node, CancellationToken cancellation) =>
+    public static async Task<PatroniOnNode> ReadAsync(
+        DrTopology topology, INode node, CancellationToken cancellation) =>
         await PatroniOnNode.ReadAsync(topology, node, cancellation).ConfigureAwait(false)
         ?? throw PatroniFileNotFound(node);
 

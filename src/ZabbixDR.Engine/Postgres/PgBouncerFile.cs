@@ -34,7 +34,8 @@ internal sealed partial class PgBouncerFile
     public IReadOnlyDictionary<string, string>? Database(string name)
     {
         var text = _values.GetValueOrDefault(("databases", name)) ?? _values.GetValueOrDefault(("databases", "*"));
-        return text is null ? null : Parameter().Matches(text).GroupBy(found => found.Groups["name"].Value).ToDictionary(
+        var parameters = text is null ? null : Parameter().Matches(text).GroupBy(found => found.Groups["name"].Value);
+        return parameters?.ToDictionary(
             same => same.Key, same => same.Last().Groups["value"].Value.Replace("''", "'", StringComparison.Ordinal));
     }
 

@@ -30,7 +30,7 @@ internal sealed class ClusterLogins : LoginCheck
     public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingPatroni(topology) ?? Sections.OnlyObserves(topology);
 
-    /// <summary>pgBackRest refuses a server with another data directory (checkDbConfig, command/check/common.c).</summary>
+    /// <summary>pgBackRest refuses a server with another data directory (command/check/common.c).</summary>
     internal static LoginResult WithPath(LoginResult result, string option, string path) =>
         result.Outcome == LoginOutcome.Accepted && result.Text.TrimEnd('/') != path.TrimEnd('/')
             ? new(LoginOutcome.Refused, $"{option} is {path}, and the server's data directory is {result.Text}")
@@ -149,8 +149,8 @@ internal sealed class ClusterLogins : LoginCheck
                 Psql.Connection(postgres, Option(prefix, "database") ?? Psql.MaintenanceDatabase));
             return (Trial(server.Name) with { Down = NodeTrials.WhyDown(state, server) }).RunAsync(async () =>
             {
-                var result = await login.TryAsync(deployment.Nodes.Get(server.Name), "SHOW data_directory", cancellation)
-                    .ConfigureAwait(false);
+                var host = deployment.Nodes.Get(server.Name);
+                var result = await login.TryAsync(host, "SHOW data_directory", cancellation).ConfigureAwait(false);
 
                 // The server runs, so a socket that is not there means wrong options and no firewall.
                 return result.Outcome == LoginOutcome.Unreachable

@@ -55,7 +55,8 @@ internal sealed class PatroniConnections : LoginCheck
         {
             var file = files.First(one => one.Node == node.Name).Fact;
             var own = file.Value ?? throw file.Unknown!;
-            var others = files.Where(one => one.Node != node.Name).Select(one => ToPatroni(state, own, one, isFailsafe));
+            var others = files.Where(one => one.Node != node.Name)
+                .Select(one => ToPatroni(state, own, one, isFailsafe));
             var etcd = ToEtcd(state, own).ToList();
             var trials = await ServiceConnection.RunAsync(node, own.User, [.. etcd, .. others], cancellation)
                 .ConfigureAwait(false);

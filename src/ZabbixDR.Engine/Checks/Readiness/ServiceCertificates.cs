@@ -25,7 +25,8 @@ internal sealed class ServiceCertificates : CertificateCheck
 
     public override string Id => "service.certificates";
 
-    public override string Title => "No certificate of Patroni, PostgreSQL, PgBouncer, pgBackRest or Zabbix expires soon";
+    public override string Title =>
+        "No certificate of Patroni, PostgreSQL, PgBouncer, pgBackRest or Zabbix expires soon";
 
     public override string Tries => "Reads the certificate that Patroni, PostgreSQL and PgBouncer serve now. As each "
         + "service's account, reads the certificate, key and CA files that its next start loads, including those of "
@@ -127,8 +128,10 @@ internal sealed class ServiceCertificates : CertificateCheck
             ? first
             : "localhost";
         var url = $"postgres://{new DatabaseAddress(host, pooler.Port)}";
-        var served = serves ? ServedAsync(node, account, "PgBouncer", new(ConnectionKind.Certificate, url), stop) : null;
-        return served is null ? read : [.. await served.ConfigureAwait(false), .. read];
+        var client = new ServiceConnection(ConnectionKind.Certificate, url);
+        return serves
+            ? [.. await ServedAsync(node, account, "PgBouncer", client, stop).ConfigureAwait(false), .. read]
+            : read;
 
         CertificateFile[] Side(string prefix, string purpose) =>
         [

@@ -5,7 +5,7 @@ using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
-/// <summary>Each service would start with the files that it has now. A running process does not read them again.</summary>
+/// <summary>Each service would start with the files that it has now. A running one does not read them.</summary>
 internal sealed class ServiceConfiguration : Check<NodeFact<NextStart>[]>
 {
     private const string Expected = "valid";
@@ -15,8 +15,8 @@ internal sealed class ServiceConfiguration : Check<NodeFact<NextStart>[]>
     public override string Title => "The configuration of each service's next start is valid";
 
     public override string Tries => "Asks PostgreSQL (pg_file_settings, pg_hba_file_rules), pgBackRest and "
-        + "zabbix_server -T to read their files. Parses the files of Patroni, etcd and PgBouncer, and checks their main "
-        + "settings.";
+        + "zabbix_server -T to read their files. Parses the files of Patroni, etcd and PgBouncer, and checks their "
+        + "main settings.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.OnlyObserves(topology);
 
@@ -41,7 +41,10 @@ internal sealed class ServiceConfiguration : Check<NodeFact<NextStart>[]>
             IEnumerable<INode> hosts,
             string service,
             Func<DeploymentSession, INode, CancellationToken, Task<NextStart>> validate) => NodeTrials.OnEachAsync(
-            state, hosts, $"{service}'s configuration", node => NextStart.CatchAsync(validate(deployment, node, cancellation)));
+            state,
+            hosts,
+            $"{service}'s configuration",
+            node => NextStart.CatchAsync(validate(deployment, node, cancellation)));
     }
 
     private static DrCheck EvaluateService(string? node, string subject, NextStart start) => start switch

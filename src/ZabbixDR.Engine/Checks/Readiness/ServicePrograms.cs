@@ -27,13 +27,14 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
 
     public override string Tries => "Starts Patroni, PostgreSQL's programs, etcd, PgBouncer, pgBackRest and the Zabbix "
         + "server for their versions, as each service's account. Compares PostgreSQL with its data directory, etcd "
-        + "with the running members, pgBackRest with PostgreSQL, Zabbix with its database, and the nodes with each other.";
+        + "with the running members, pgBackRest with PostgreSQL, Zabbix with its database, and the nodes with "
+        + "each other.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.OnlyObserves(topology);
 
     public override IEnumerable<DrCheck> Evaluate(
         DeploymentState state, NodeFact<InstalledService>[] facts, CheckThresholds limits) => facts
-        .SelectMany(one => one.Evaluate(service => [EvaluateService(state, facts, one, service)]))
+        .SelectMany(one => one.Evaluate(_ => [EvaluateService(state, facts, one)]))
         .DefaultIfEmpty(Verdict.Skipped(null, "the topology file has no service"));
 
     protected override Task<NodeFact<InstalledService>[]> ReadAsync(
@@ -41,9 +42,9 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
         InstalledService.ReadAllAsync(context.Deployment, state, cancellation);
 
     private static DrCheck EvaluateService(
-        DeploymentState state, NodeFact<InstalledService>[] all, NodeFact<InstalledService> one, InstalledService service)
+        DeploymentState state, NodeFact<InstalledService>[] all, NodeFact<InstalledService> one)
     {
-        var (node, name) = (one.Node, one.Service);
+        var (node, name, service) = (one.Node, one.Service, one.Fact.Value!);
         if (service.Programs.FirstOrDefault(program => program.ExitCode != 0) is { } broken)
         {
             var finding = $"{name} cannot start again: its program {broken.Path} is missing or broken ({broken.Text})";
@@ -52,7 +53,7 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
 
         if (service.Programs is not [var main, ..])
         {
-            return Verdict.Skipped(node, $"the unit starts {name} through another program, so its version is not known");
+            return Verdict.Skipped(node, $"{name} is started through another program, so its version is unknown");
         }
 
         if (main.Version is not { } version)
@@ -81,7 +82,8 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
                 node,
                 $"version {data}",
                 other.Text,
-                $"PostgreSQL's program {other.Path} has version {other.Version?.Major}, and the data directory has {data}",
+                $"PostgreSQL's program {other.Path} has version {other.Version?.Major}, and the data "
+                + $"directory has {data}",
                 $"Install PostgreSQL {data} on {node}, or correct postgresql.bin_dir in Patroni's configuration.");
     }
 
@@ -119,7 +121,7 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
             database.ToString(2),
             $"{version}",
             $"the Zabbix server's next start has version {version}, and the database has {database.ToString(2)}",
-            $"Install Zabbix {database.ToString(2)} on {node}, or upgrade all Zabbix servers and the database together.");
+            $"Install Zabbix {database.ToString(2)} on {node}, or upgrade all servers and the database together.");
     }
 
     private static DrCheck? AgainstPostgres(DeploymentState state, string? node, Version version)
@@ -130,8 +132,8 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
                 node,
                 $"{Short(first)} or later",
                 Short(version),
-                $"pgBackRest version {Short(version)} does not know PostgreSQL {postgres}, so it cannot archive, back up "
-                + "or restore",
+                $"pgBackRest version {Short(version)} does not know PostgreSQL {postgres}, so it cannot archive, "
+                + "back up or restore",
                 $"Upgrade pgBackRest on {node} to {Short(first)} or later, the same version on all nodes.")
             : null;
     }

@@ -34,7 +34,8 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
         return NodeTrials.OnEachAsync<UnitEnablement[]>(state, nodes, "the units", async node =>
         {
             var units = UnitsOf(node);
-            var command = new ObservingCommand("systemctl", ["show", "--property=LoadState,UnitFileState", "--", .. units]);
+            var command = new ObservingCommand(
+                "systemctl", ["show", "--property=LoadState,UnitFileState", "--", .. units]);
             var answer = await node.RunAsync(command, cancellation).ConfigureAwait(false);
             return [.. units.Zip(answer.Output.Split("\n\n"), (unit, text) =>
                 new UnitEnablement(unit, Property(text, "LoadState"), Property(text, "UnitFileState")))];

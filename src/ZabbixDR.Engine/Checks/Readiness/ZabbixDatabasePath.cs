@@ -179,7 +179,8 @@ internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
                 return path with { LoginObstacle = "its password is in a vault (VaultDBPath)" };
             }
 
-            var logins = await ZabbixLogins.TryAsync(deployment, state, node, zabbix, cancellation).ConfigureAwait(false);
+            var logins = await ZabbixLogins.TryAsync(deployment, state, node, zabbix, cancellation)
+                .ConfigureAwait(false);
             return path with { Logins = logins };
         }
         catch (DrException failure) when (ServiceFiles.IsForbidden(state.Topology, failure))

@@ -84,7 +84,8 @@ internal abstract class CertificateCheck : Check<NodeFact<CertificateReading[]>[
         if (reading.Fault is not null || life is null)
         {
             const string Correct = "Correct the file, its permissions or the setting, before the service restarts.";
-            return Verdict.Fail(node, expected, "unusable", $"{reading.Name} cannot be loaded: {reading.Fault}", Correct);
+            var finding = $"{reading.Name} cannot be loaded: {reading.Fault}";
+            return Verdict.Fail(node, expected, "unusable", finding, Correct);
         }
 
         var (actual, left) = ($"until {life.Until:u}", life.Until - now);
@@ -94,8 +95,9 @@ internal abstract class CertificateCheck : Check<NodeFact<CertificateReading[]>[
             _ when left <= TimeSpan.Zero => Verdict.Fail(node, expected, actual, $"{name} has expired", Renew),
             _ when life.From > now =>
                 Verdict.Fail(node, expected, actual, $"{name} is not valid before {life.From:u}", Renew),
-            _ when left < validity => Verdict.Fail(node, expected, actual, $"{name} expires in {Ages.Text(left)}", Renew),
-            _ => Verdict.Pass(node, expected, actual) with { Finding = $"{name} is the first to expire: {life.Until:u}" },
+            _ when left < validity =>
+                Verdict.Fail(node, expected, actual, $"{name} expires in {Ages.Text(left)}", Renew),
+            _ => Verdict.Pass(node, expected, actual) with { Finding = $"{name} expires first: {life.Until:u}" },
         };
     }
 }

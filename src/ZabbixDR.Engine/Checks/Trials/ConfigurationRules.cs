@@ -10,7 +10,8 @@ namespace ZabbixDR.Engine.Checks.Trials;
 /// </summary>
 internal static class ConfigurationRules
 {
-    private static readonly string[] s_stores = ["etcd3", "etcd", "consul", "zookeeper", "exhibitor", "kubernetes", "raft"];
+    private static readonly string[] s_stores =
+        ["etcd3", "etcd", "consul", "zookeeper", "exhibitor", "kubernetes", "raft"];
 
     private static readonly string[] s_etcdUrls =
         ["listen-peer-urls", "listen-client-urls", "initial-advertise-peer-urls", "advertise-client-urls"];
@@ -88,8 +89,11 @@ internal static class ConfigurationRules
             yield return $"force-new-cluster is on in {source}, so the next start removes all other members";
         }
 
-        static bool IsUrl(string text) => text.Trim().Split("://") is ["unix" or "unixs", _]
-            || (text.Trim().Split("://") is ["http" or "https", var rest] && ushort.TryParse(rest.Split(':')[^1], out _));
+        static bool IsUrl(string text) => text.Trim().Split("://") switch
+        {
+            ["http" or "https", var address] => ushort.TryParse(address.Split(':')[^1], out _),
+            var parts => parts is ["unix" or "unixs", _],
+        };
     }
 
     public static IEnumerable<string> OfPooler(PoolerSettings topology, PgBouncerFile file) =>

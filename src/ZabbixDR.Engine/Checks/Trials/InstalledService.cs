@@ -62,7 +62,8 @@ internal sealed record InstalledService(IReadOnlyList<ProgramReading> Programs)
             };
     }
 
-    private static async Task<InstalledService> OfUnitAsync(INode node, string name, string program, CancellationToken stop)
+    private static async Task<InstalledService> OfUnitAsync(
+        INode node, string name, string program, CancellationToken stop)
     {
         var unit = await UnitDefinition.ReadAsync(node, name, stop).ConfigureAwait(false);
         if (unit.Command.Count == 0)
@@ -79,7 +80,8 @@ internal sealed record InstalledService(IReadOnlyList<ProgramReading> Programs)
     {
         var own = await PatroniLogins.ReadAsync(topology, node, stop).ConfigureAwait(false);
         var folder = own.Text("postgresql", "bin_dir") is { Length: > 0 } set ? $"{set.TrimEnd('/')}/" : "";
-        var programs = s_ofPostgres.Select(name => folder + (own.Text("postgresql", "bin_name", name) ?? name)).ToList();
+        var programs = s_ofPostgres.Select(name => folder + (own.Text("postgresql", "bin_name", name) ?? name))
+            .ToList();
         var data = own.File.DataDirectory is ['/', ..] directory
             ? await NodeFiles.ReadTextAsync(node, $"{directory}/PG_VERSION", stop, own.User).ConfigureAwait(false)
             : null;

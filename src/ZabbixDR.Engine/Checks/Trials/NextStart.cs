@@ -47,7 +47,8 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
         return new([.. ConfigurationRules.OfPatroni(deployment.Topology.Patroni!, own), .. lost]);
     }
 
-    public static async Task<NextStart> OfPostgresAsync(DeploymentSession deployment, INode node, CancellationToken stop)
+    public static async Task<NextStart> OfPostgresAsync(
+        DeploymentSession deployment, INode node, CancellationToken stop)
     {
         string[] queries =
         [
@@ -97,7 +98,8 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
         return new([.. ConfigurationRules.OfPooler(pooler, file), .. answer.Lines]);
     }
 
-    public static async Task<NextStart> OfPgBackRestAsync(DeploymentSession deployment, INode node, CancellationToken stop)
+    public static async Task<NextStart> OfPgBackRestAsync(
+        DeploymentSession deployment, INode node, CancellationToken stop)
     {
         var settings = deployment.Topology.PgBackRest!;
         string[] config = settings.ConfigFile is { } file ? [$"--config={file}"] : [];
@@ -150,7 +152,8 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
             ? [$"{setting} is {folder}, which has no data"]
             : [];
 
-    private static Task<CommandResult> RunAsync(INode node, UnitDefinition unit, string[] words, CancellationToken stop) =>
+    private static Task<CommandResult> RunAsync(
+        INode node, UnitDefinition unit, string[] words, CancellationToken stop) =>
         node.RunAsync(
             new ObservingCommand(words[0], words[1..])
             {

@@ -20,7 +20,7 @@ internal enum ConnectionKind
     Certificate,
 }
 
-/// <summary>A new HTTP or TLS connection from a node, with the files of a service there. Keys stay on the node.</summary>
+/// <summary>A new HTTP or TLS connection from a node, with the files of a service there. Keys stay there.</summary>
 internal sealed record ServiceConnection(ConnectionKind Kind, string Url)
 {
     private static readonly string s_script = NodeScript.Read("try-connections.py");
@@ -59,7 +59,8 @@ internal sealed record ServiceConnection(ConnectionKind Kind, string Url)
             Input = input,
             Title = "a script that opens new connections (python3)",
         };
-        using var answer = JsonDocument.Parse((await node.RunAsync(command, cancellation).ConfigureAwait(false)).Output);
+        var printed = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+        using var answer = JsonDocument.Parse(printed.Output);
         return
         [
             .. answer.RootElement.EnumerateArray().Select(pair => new LoginResult(
@@ -70,7 +71,10 @@ internal sealed record ServiceConnection(ConnectionKind Kind, string Url)
     /// <summary>Completes the trials whose services are not known to be down.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<LoginTrial[]> RunAsync(
-        INode node, string account, List<(LoginTrial Trial, ServiceConnection Connection)> trials, CancellationToken stop)
+        INode node,
+        string account,
+        List<(LoginTrial Trial, ServiceConnection Connection)> trials,
+        CancellationToken stop)
     {
         var tried = trials.Where(one => one.Trial.Down is null).Select(one => one.Connection).ToList();
         var results = new Queue<LoginResult>(await TryAsync(node, account, tried, stop).ConfigureAwait(false));

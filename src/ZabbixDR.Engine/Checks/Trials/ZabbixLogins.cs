@@ -79,7 +79,7 @@ internal sealed record ZabbixLogins(
     }
 
     private static ServerReading? ServerAt(DeploymentState state, DatabaseAddress? address) =>
-        state.Servers.FirstOrDefault(server => address is not null && state.Node(server.Name).IsCalled(address.Address));
+        state.Servers.FirstOrDefault(one => address is not null && state.Node(one.Name).IsCalled(address.Address));
 
     private static IEnumerable<DatabaseAddress> AddressesOf(DeploymentState state, ServerReading server)
     {
@@ -92,7 +92,8 @@ internal sealed record ZabbixLogins(
     {
         var login = zabbix.Login(address);
         var variables = new Dictionary<string, Secret>(login.Variables);
-        if (zabbix.Databases is [var only] && ServerAt(state, only) is null && IPAddress.TryParse(address.Address, out _))
+        if (zabbix.Databases is [var only] && ServerAt(state, only) is null
+            && IPAddress.TryParse(address.Address, out _))
         {
             variables["PGHOSTADDR"] = new Secret(address.Address);
             return login with { Host = only.Address, Variables = variables };

@@ -6,7 +6,8 @@ WHERE error NOT LIKE '%without restarting%' AND (sourceline IS NOT NULL OR error
     AND NOT EXISTS (SELECT FROM pg_settings WHERE pending_restart AND lower(name) = lower(pg_file_settings.name))
 UNION ALL
 -- A hostssl line on a server without TLS has an error, but does not stop it.
-SELECT concat('line ', line_number, ' of ', coalesce(to_jsonb(rules) ->> 'file_name', current_setting('hba_file'))), error
+SELECT concat('line ', line_number, ' of ', coalesce(to_jsonb(rules) ->> 'file_name', current_setting('hba_file'))),
+    error
 FROM pg_hba_file_rules rules
 WHERE error NOT LIKE '%cannot match because%'
 UNION ALL

@@ -1,0 +1,87 @@
+using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Trials;
+using ZabbixDR.Engine.Etcd.Config;
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Tests.Observation;
+
+namespace ZabbixDR.Engine.Tests.Checks.Trials;
+
+public sealed class ConfigurationTests
+{
+    [Theory]
+    [InlineData("listen-peer-urls: https://10.0.0.1:2380,https://[::1]:2380", null)]
+    [InlineData("quota-backend-bytes: 2147483648\nelection-timeout:", null)]
+    [InlineData("listen-client-urls: 10.0.0.1:2379", "listen-client-urls")]
+    [InlineData("snapshot-count: many", "snapshot-count")]
+    [InlineData("heartbeat-interval: 500", "election-timeout")]
+    [InlineData("force-new-cluster: true", "force-new-cluster")]
+    public async Task A_setting_that_etcd_refuses_is_named(string text, string? setting)
+    {
+        var unit = new UnitDefinition("etcd", null, [], new Dictionary<string, string>(), ["etcd", "--config-file=/e"]);
+        var startup = await EtcdStartup.OfAsync("a", unit, _ => Task.FromResult<string?>(text));
+
+        Assert.Equal(setting, ConfigurationRules.OfEtcd(startup).SingleOrDefault()?.Split(' ')[0]);
+    }
+
+    [Theory]
+    [InlineData("; note\n[pgbouncer]\npool_mode = transaction\n%include /users.ini", null)]
+    [InlineData("[pgbouncer]\npassword topsecret", "line 2 of /p.ini is not a setting in a section")]
+    [InlineData("[pgbouncer]\n%include /gone.ini", "line 2 of /p.ini includes /gone.ini, which cannot be loaded")]
+    [InlineData("[pgbouncer]\nmax_client_conn = many", "max_client_conn in /p.ini is not a number")]
+    [InlineData("[pgbouncer]\nlisten_port = 6433", "listen_port in /p.ini is 6433, and pooler.port is 6432")]
+    public async Task A_line_that_PgBouncer_refuses_is_named_without_its_text(string text, string? fault)
+    {
+        var files = new Dictionary<string, string> { ["/p.ini"] = text, ["/users.ini"] = "[users]" };
+        var file = await PgBouncerFile.ReadAsync("/p.ini", path => Task.FromResult(files.GetValueOrDefault(path)));
+
+        Assert.Equal(fault, ConfigurationRules.OfPooler(new() { ConfigFile = "/p.ini" }, file!).SingleOrDefault());
+    }
+
+    [Fact]
+    public async Task A_database_of_PgBouncer_may_be_the_fallback_with_a_quoted_password()
+    {
+        const string Text = "[databases]\n* = host=::1 password='it''s a secret' port = 5433";
+
+        var entry = (await PgBouncerFile.ReadAsync("/p.ini", _ => Task.FromResult<string?>(Text)))!.Database("zabbix")!;
+
+        Assert.Equal(("::1", "it's a secret", "5433"), (entry["host"], entry["password"], entry["port"]));
+    }
+
+    [Fact]
+    public void The_line_that_a_validator_quotes_is_left_out()
+    {
+        const string Zabbix = "zabbix_server [812]: invalid entry \"DBPassword topsecret\" (not following "
+            + "\"parameter=value\" notation) in config file \"/z.conf\", line 28\n";
+        const string PgBackRest = "ERROR: [029]: missing '=' in key/value at line 4: repo1-cipher-pass topsecret\n";
+
+        Assert.Equal(
+            ["invalid entry (not following \"parameter=value\" notation) in config file \"/z.conf\", line 28"],
+            NextStart.OfZabbixTest(new(1, "Validating configuration file \"/z.conf\"\n", Zabbix)).Faults);
+        Assert.Equal("missing '=' in key/value at line 4", NextStart.PgBackRestFault(new(29, "", PgBackRest)));
+    }
+
+    [Fact]
+    public void A_Zabbix_server_without_a_validator_is_neither_valid_nor_invalid()
+    {
+        var start = NextStart.OfZabbixTest(new(1, "usage:\n", "zabbix_server: invalid option -- 'T'\n"));
+
+        var checks = new ServiceConfiguration().Evaluate(new SampleDeployment(), [new("a", "x", new(start))], new());
+
+        Assert.Equal(CheckStatus.Skipped, Assert.Single(checks).Status);
+    }
+
+    [Theory]
+    [InlineData("loaded", "enabled", CheckStatus.Pass)]
+    [InlineData("loaded", "generated", CheckStatus.Pass)]
+    [InlineData("loaded", "disabled", CheckStatus.Warn)]
+    [InlineData("masked", "masked", CheckStatus.Fail)]
+    public void A_unit_must_start_after_a_reboot(string load, string file, CheckStatus status)
+    {
+        UnitEnablement[] units = [new("patroni.service", load, file)];
+
+        var checks = new ServiceUnits().Evaluate(new SampleDeployment(), [new("a", "x", new(units))], new());
+
+        Assert.Equal(status, Assert.Single(checks).Status);
+    }
+}

@@ -1,0 +1,93 @@
+using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Trials;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Tests.Observation;
+
+namespace ZabbixDR.Engine.Tests.Checks.Trials;
+
+public sealed class LoginTests
+{
+    private const string Psql = "psql: error: connection to server at \"10.0.0.2\", port 5432 failed: ";
+
+    [Theory]
+    [InlineData(Psql + "FATAL:  password authentication failed for user \"replicator\"\n", "Refused")]
+    [InlineData(Psql + "FATAL:  no pg_hba.conf entry for replication connection from host\n", "Refused")]
+    [InlineData(Psql + "fe_sendauth: no password supplied\n", "Refused")]
+    [InlineData(Psql + "SSL error: certificate verify failed\n", "Refused")]
+    [InlineData(Psql + "FATAL:  sorry, too many clients already\n", "Full")]
+    [InlineData(Psql + "FATAL:  the database system is starting up\n", "Unreachable")]
+    [InlineData(Psql + "timeout expired\n", "Unreachable")]
+    [InlineData(Psql + "Connection refused\n\tIs the server running on that host?\n", "Unreachable")]
+    public void Only_an_error_that_waiting_cannot_heal_is_a_refusal(string error, string outcome)
+    {
+        var result = LoginResult.OfError(error);
+
+        Assert.Equal(outcome, $"{result.Outcome}");
+        Assert.Equal(error[Psql.Length..].Split('\n')[0].Split("FATAL:  ")[^1], result.Text);
+    }
+
+    [Fact]
+    public void A_refused_login_fails_with_its_cause_and_what_was_not_tried_is_an_error()
+    {
+        LoginTrial[] trials =
+        [
+            Trial("Accepted"), Trial("Refused"), Trial("Unreachable"), Trial("Full") with { IsOptional = true },
+            new("the login", "Correct it.") { Down = "b does not answer" },
+        ];
+        var unread = new Fact<LoginTrial[]>(null, NodeErrors.AnswerUnreadable("b", new FormatException()));
+
+        var checks = new ClusterLogins()
+            .Evaluate(new SampleDeployment(), [new("a", "x", new(trials)), new("b", "x", unread)], new())
+            .ToList();
+
+        Assert.Equal("Pass Fail Fail Warn Error Error", Statuses(checks));
+        Assert.Equal(("a", "the login is refused: the cause"), (checks[1].Node, checks[1].Finding));
+        Assert.Equal("b", checks[^1].Node);
+    }
+
+    [Theory]
+    [InlineData("Accepted", "Accepted", "Accepted", "Pass Pass Pass")]
+    [InlineData("Accepted", "Accepted", "Refused", "Pass Pass Fail")]
+    [InlineData("Accepted", "Accepted", "Unreachable", "Pass Pass Fail")]
+    [InlineData("Accepted", "Refused", "Refused", "Pass Skipped Skipped")]
+    [InlineData("Refused", "Refused", "Refused", "Fail Fail Fail")]
+    [InlineData("Refused", "Unreachable", "Unreachable", "Fail Skipped Skipped")]
+    public void Each_server_must_accept_Zabbix_unless_all_admit_only_the_load_balancer(
+        string own, string primary, string standby, string expected)
+    {
+        var logins = new ZabbixLogins([Trial(own)], [new(false, Trial(primary)), new(false, Trial(standby))], []);
+
+        Assert.Equal(expected, Statuses(logins.Evaluate("zbx")));
+    }
+
+    [Fact]
+    public void A_password_in_a_vault_is_no_pass()
+    {
+        var path = new DatabasePath([], []) { LoginObstacle = "its password is in a vault" };
+
+        var checks = new ZabbixDatabasePath()
+            .Evaluate(new SampleDeployment(), [new("zbx", "Zabbix", new(path))], new());
+
+        Assert.Equal(CheckStatus.Warn, Assert.Single(checks, check => check.Node == "zbx").Status);
+    }
+
+    [Theory]
+    [InlineData("/data/", "Accepted")]
+    [InlineData("/other", "Refused")]
+    public void PgBackRest_needs_the_data_directory_of_the_server(string path, string outcome) => Assert.Equal(
+        outcome, $"{ClusterLogins.WithPath(new(LoginOutcome.Accepted, "/data"), "pg1-path", path).Outcome}");
+
+    [Theory]
+    [InlineData("0.0.0.0:5432", "localhost")]
+    [InlineData("10.0.0.1,127.0.0.1:5432", "localhost")]
+    [InlineData("10.0.0.1,10.0.0.2:5432", "10.0.0.1")]
+    [InlineData("[fd00::1]:5432", "fd00::1")]
+    public void Patroni_connects_to_its_server_at_a_listen_address(string listen, string host) =>
+        Assert.Equal(host, ClusterLogins.LocalHost(listen));
+
+    private static LoginTrial Trial(string outcome) =>
+        new("the login", "Correct it.") { Result = new(Enum.Parse<LoginOutcome>(outcome), "the cause") };
+
+    private static string Statuses(IEnumerable<DrCheck> checks) => string.Join(' ', checks.Select(one => one.Status));
+}
