@@ -142,7 +142,7 @@ internal sealed class ClusterLogins : LoginCheck
             var usual = !isRemote && config.File.RepositoryHost is not null ? postgres.Port : DefaultPort;
             var port = int.TryParse(Option(prefix, "port"), CultureInfo.InvariantCulture, out var set) ? set : usual;
             var login = new PsqlLogin(
-                Option(prefix, "host-user") ?? postgres.User,
+                postgres.User,
                 Option(prefix, "socket-path"),
                 port,
                 Option(prefix, "user"),
@@ -154,7 +154,7 @@ internal sealed class ClusterLogins : LoginCheck
 
                 // The server runs, so a socket that is not there means wrong options and no firewall.
                 return result.Outcome == LoginOutcome.Unreachable
-                    ? result with { Outcome = LoginOutcome.Refused }
+                    ? new(LoginOutcome.Refused, $"port {port} at {login.Host ?? "the default socket"}: {result.Text}")
                     : WithPath(result, $"{prefix}-path", Option(prefix, "path")!);
             });
         }

@@ -1,7 +1,5 @@
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
@@ -26,7 +24,7 @@ internal sealed class PatroniConnections : LoginCheck
     public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingPatroni(topology) ?? Sections.OnlyObserves(topology);
 
-    /// <summary>The client of the other members. It does not verify them (patroni/request.py).</summary>
+    /// <summary>The client of the other members. It does not verify their certificates (patroni/request.py).</summary>
     internal static ServiceConnection RestClient(PatroniOnNode own, ConnectionKind kind, string url)
     {
         // Without a certificate in ctl, older versions present that of restapi.
@@ -46,17 +44,15 @@ internal sealed class PatroniConnections : LoginCheck
     protected override async Task<NodeFact<LoginTrial[]>[]> ReadAsync(
         CheckContext context, DeploymentState state, CancellationToken cancellation)
     {
-        var (deployment, nodes) = (context.Deployment, NodeTrials.Patronis(context.Deployment));
+        var nodes = NodeTrials.Patronis(context.Deployment);
         var files = await NodeTrials.OnEachAsync(
             state, nodes, "Patroni", node => PatroniLogins.ReadAsync(state.Topology, node, cancellation))
             .ConfigureAwait(false);
-        var isFailsafe = await IsFailsafeAsync(deployment, state, cancellation).ConfigureAwait(false);
         return await NodeTrials.OnEachAsync(state, nodes, "Patroni's connections", async node =>
         {
             var file = files.First(one => one.Node == node.Name).Fact;
             var own = file.Value ?? throw file.Unknown!;
-            var others = files.Where(one => one.Node != node.Name)
-                .Select(one => ToPatroni(state, own, one, isFailsafe));
+            var others = files.Where(one => one.Node != node.Name).Select(one => ToPatroni(state, own, one));
             var etcd = ToEtcd(state, own).ToList();
             var trials = await ServiceConnection.RunAsync(node, own.User, [.. etcd, .. others], cancellation)
                 .ConfigureAwait(false);
@@ -69,23 +65,9 @@ internal sealed class PatroniConnections : LoginCheck
         }).ConfigureAwait(false);
     }
 
-    private static async Task<bool> IsFailsafeAsync(
-        DeploymentSession deployment, DeploymentState state, CancellationToken cancellation)
-    {
-        if (state.Servers.FirstOrDefault(server => server.Patroni.Status is not null) is not { Name: var name })
-        {
-            return false;
-        }
-
-        var (shared, _) = await DrException
-            .TryAsync(() => deployment.Patroni.GetConfigurationAsync(deployment.Nodes.Get(name), cancellation))
-            .ConfigureAwait(false);
-        return PatroniWords.IsTrue(shared?["failsafe_mode"]?.ToString());
-    }
-
     // In failsafe mode, the primary posts to each member, which needs the login.
     private static (LoginTrial, ServiceConnection) ToPatroni(
-        DeploymentState state, PatroniOnNode own, NodeFact<PatroniOnNode> other, bool isFailsafe)
+        DeploymentState state, PatroniOnNode own, NodeFact<PatroniOnNode> other)
     {
         var url = other.Fact.Value is { } file ? RestUrl(file) : "";
         var trial = new LoginTrial(
@@ -96,6 +78,7 @@ internal sealed class PatroniConnections : LoginCheck
             Down = NodeTrials.WhyDown(state, other.Node!, NodeRole.Postgres) ?? other.Fact.Unknown?.Finding,
         };
         var client = RestClient(own, ConnectionKind.Patroni, url);
+        var isFailsafe = state.Patroni?.FailsafeMode is true;
         return (trial, isFailsafe ? client with { Path = "/failsafe", Login = own.RestLogin() } : client);
     }
 

@@ -71,7 +71,7 @@ internal sealed record InstalledService(IReadOnlyList<ProgramReading> Programs)
             return new([new ProgramReading(name, 127, "the unit is missing or masked")]);
         }
 
-        return ProgramReading.Of(unit, program) is { } path
+        return (program == "etcd" ? ProgramReading.OfEtcd(unit) : ProgramReading.Of(unit, program)) is { } path
             ? new(await ProgramReading.ReadAsync(node, unit.User, unit.Variables, [path], stop).ConfigureAwait(false))
             : new([]);
     }

@@ -62,14 +62,15 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
     {
         var own = await ServiceFiles.EtcdAsync(deployment.Topology, node, stop).ConfigureAwait(false);
         List<string> faults = [.. ConfigurationRules.OfEtcd(own)];
-        if (ProgramReading.Of(own.Unit, "etcd") is not { } program)
+        if (ProgramReading.OfEtcd(own.Unit) is not { } program)
         {
+            // In a container, the paths are not those of the node.
             return new(faults);
         }
 
         faults.AddRange(await LostDataAsync(node, "data-dir", own.DataDirectory, "member", own.Unit.User, stop)
             .ConfigureAwait(false));
-        if (own.Unit.Command.Count > 1)
+        if (own.Unit.Command is [var first, _, ..] && first == program)
         {
             // etcd parses all flags before it prints its version.
             var answer = await RunAsync(node, own.Unit, [program, "--version", .. own.Unit.Command.Skip(1)], stop)
@@ -83,7 +84,7 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
     public static async Task<NextStart> OfPoolerAsync(DeploymentSession deployment, INode node, CancellationToken stop)
     {
         var pooler = deployment.Topology.Pooler!;
-        var (file, unit, account) = await ServiceFiles.PoolerAsync(pooler, node, stop).ConfigureAwait(false);
+        var (file, unit, _) = await ServiceFiles.PoolerAsync(pooler, node, stop).ConfigureAwait(false);
         string[] arguments =
         [
             "-c", NodeScript.Read("check-pgbouncer.sh"), "zabbixdr", ProgramReading.Of(unit, "pgbouncer") ?? "",
@@ -91,7 +92,7 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
         ];
         var command = new ObservingCommand("sh", arguments)
         {
-            User = unit.User == "root" ? unit.User : account,
+            User = unit.User,
             Title = "a script that checks PgBouncer's files",
         };
         var answer = await node.RunAsync(command, stop).ConfigureAwait(false);

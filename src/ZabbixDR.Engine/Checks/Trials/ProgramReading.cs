@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
@@ -32,6 +33,10 @@ internal sealed partial record ProgramReading(string Path, int ExitCode, string 
         && !program.StartsWith("/etc/init.d/", StringComparison.Ordinal)
         ? program
         : null;
+
+    /// <summary>The same for etcd, whose packaged units often put a shell around it.</summary>
+    public static string? OfEtcd(UnitDefinition unit) =>
+        EtcdCommandLine.Of(unit).Launcher is [var program] ? Of(unit with { Command = [program] }, "etcd") : null;
 
     /// <summary>Starts programs as an account, with the search paths among its variables.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>

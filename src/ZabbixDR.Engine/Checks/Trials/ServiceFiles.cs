@@ -40,7 +40,7 @@ internal static class ServiceFiles
     {
         var unit = await UnitDefinition.ReadAsync(node, pooler.Unit, cancellation).ConfigureAwait(false);
         var file = await PgBouncerFile
-            .ReadAsync(pooler.ConfigFile, path => NodeFiles.ReadTextAsync(node, path, cancellation))
+            .ReadAsync(pooler.ConfigFile, path => NodeFiles.ReadTextAsync(node, path, cancellation, unit.User))
             .ConfigureAwait(false) ?? throw Missing(node, pooler.ConfigFile);
         return (file, unit, unit.User == "root" ? file["user"] ?? unit.User : unit.User);
     }

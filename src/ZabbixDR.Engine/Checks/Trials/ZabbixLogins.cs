@@ -23,8 +23,7 @@ internal sealed record ZabbixLogins(
         DeploymentSession deployment, DeploymentState state, INode node, ZabbixStartup zabbix, CancellationToken stop)
     {
         var addresses = zabbix.Databases;
-        var own = Task.WhenAll(addresses.DefaultIfEmpty().Select(address => TryAt(
-            address is null ? "its socket" : $"{address}", ServerAt(state, address), zabbix.Login(address))));
+        var own = Task.WhenAll(addresses.DefaultIfEmpty().Select(address => TryAt(address, zabbix.Login(address))));
         var direct = Task.WhenAll(
             from server in state.Servers
             where addresses.Count > 0
@@ -42,21 +41,15 @@ internal sealed record ZabbixLogins(
         async Task<DirectLogin> DirectAsync(ServerReading server, DatabaseAddress address)
         {
             var isPooler = address.Port == state.Topology.Pooler?.Port;
-            var login = PastBalancer(state, zabbix, address);
-            var trial = await TryAt($"{(isPooler ? "PgBouncer" : "PostgreSQL")} on {server} ({address})", server, login)
-                .ConfigureAwait(false);
+            var trial = await TryAt(address, PastBalancer(state, zabbix, address), server).ConfigureAwait(false);
             var usesOther = addresses.All(used => used.Port != address.Port)
                 && AddressesOf(state, server).Any(other => addresses.Any(used => used.Port == other.Port));
             return new DirectLogin(isPooler, trial with { IsOptional = usesOther });
         }
 
-        Task<LoginTrial> TryAt(string place, ServerReading? server, PsqlLogin login) => new LoginTrial(
-            $"Zabbix's database login at {place}",
-            $"Make the role's password (ALTER ROLE on the primary), DBUser, DBPassword and DBName in {zabbix.Path} and "
-            + "a pooler's auth_file agree, or correct pg_hba.conf on that server or the certificate.")
-        {
-            Down = server is null ? null : NodeTrials.WhyDown(state, server),
-        }.RunAsync(() => login.TryAsync(node, Query, stop));
+        Task<LoginTrial> TryAt(DatabaseAddress? address, PsqlLogin login, ServerReading? server = null) =>
+            Trial(state, zabbix, address, server ?? ServerAt(state, address))
+                .RunAsync(() => login.TryAsync(node, Query, stop));
     }
 
     public IEnumerable<DrCheck> Evaluate(string node) =>
@@ -76,6 +69,26 @@ internal sealed record ZabbixLogins(
             ? Verdict.Skipped(
                 node, $"{login.Trial.Subject} cannot be tried: no server admits this host directly ({result.Text})")
             : login.Trial.Evaluate(node);
+    }
+
+    private static LoginTrial Trial(
+        DeploymentState state, ZabbixStartup zabbix, DatabaseAddress? address, ServerReading? server)
+    {
+        var place = address?.Port switch
+        {
+            null => "its socket",
+            var port when server is not null && port == state.Topology.Pooler?.Port =>
+                $"PgBouncer on {server} ({address})",
+            var port when server is not null && port == NodeTrials.AddressOf(state, server).Port =>
+                $"PostgreSQL on {server} ({address})",
+            _ => $"{address}",
+        };
+        var remedy = "Make the role's password (ALTER ROLE on the primary), DBUser, DBPassword and DBName in "
+            + $"{zabbix.Path} and a pooler's auth_file agree, or correct that server's pg_hba.conf or certificate.";
+        return new LoginTrial($"Zabbix's database login at {place}", remedy)
+        {
+            Down = server is null ? null : NodeTrials.WhyDown(state, server),
+        };
     }
 
     private static ServerReading? ServerAt(DeploymentState state, DatabaseAddress? address) =>
