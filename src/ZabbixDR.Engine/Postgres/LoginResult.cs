@@ -49,8 +49,9 @@ internal sealed partial record LoginResult(LoginOutcome Outcome, string Text)
     private static partial Regex NoFreeConnection();
 
     [GeneratedRegex(
-        "pg_hba|authentication|password|not exist|not permitted|denied|must be superuser|certificate|private key"
-        + "|SSL error|SSL (was )?required|no such (user|database)|not allowed|not currently accepting",
+        "pg_hba|authentication|password|not exist|is not permitted|permission denied (for|to)|must be superuser"
+        + "|certificate|private key|SSL error|SSL (was )?required|no such (user|database)|not allowed"
+        + "|not currently accepting",
         RegexOptions.IgnoreCase)]
     private static partial Regex Refusal();
 

@@ -28,6 +28,8 @@ internal sealed class ClusterRewind : Check<NodeFact<RewindFrom[]>[]>
     public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingPatroni(topology) ?? Sections.OnlyObserves(topology);
 
+    public override StateParts Parts => NodeTrials.Parts;
+
     public override IEnumerable<DrCheck> Evaluate(
         DeploymentState state, NodeFact<RewindFrom[]>[] facts, CheckThresholds limits) =>
         facts.SelectMany(one => one.Evaluate(trials => [EvaluateServer(one.Node, trials)]));

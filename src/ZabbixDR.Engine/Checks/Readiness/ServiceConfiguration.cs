@@ -20,6 +20,8 @@ internal sealed class ServiceConfiguration : Check<NodeFact<NextStart>[]>
 
     public override string? NotApplicable(DrTopology topology) => Sections.OnlyObserves(topology);
 
+    public override StateParts Parts => NodeTrials.Parts;
+
     public override IEnumerable<DrCheck> Evaluate(
         DeploymentState state, NodeFact<NextStart>[] facts, CheckThresholds limits) => facts
         .SelectMany(one => one.Evaluate(start => [EvaluateService(one.Node, one.Service, start)]))

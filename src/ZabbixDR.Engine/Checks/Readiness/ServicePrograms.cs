@@ -32,6 +32,8 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
 
     public override string? NotApplicable(DrTopology topology) => Sections.OnlyObserves(topology);
 
+    public override StateParts Parts => NodeTrials.Parts;
+
     public override IEnumerable<DrCheck> Evaluate(
         DeploymentState state, NodeFact<InstalledService>[] facts, CheckThresholds limits) => facts
         .SelectMany(one => one.Evaluate(_ => [EvaluateService(state, facts, one)]))

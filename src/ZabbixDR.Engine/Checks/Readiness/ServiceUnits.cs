@@ -20,6 +20,8 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
     public override string Tries => "Asks systemd on each node whether the units of Patroni, etcd, PgBouncer and the "
         + "Zabbix server can be loaded, and are enabled.";
 
+    public override StateParts Parts => StateParts.Nodes;
+
     public override IEnumerable<DrCheck> Evaluate(
         DeploymentState state, NodeFact<UnitEnablement[]>[] facts, CheckThresholds limits) => facts
         .SelectMany(one => one.Evaluate(units => units.Select(unit => EvaluateUnit(one.Node, unit))))

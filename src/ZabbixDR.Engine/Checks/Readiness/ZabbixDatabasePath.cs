@@ -39,6 +39,8 @@ internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
 
     public override string? NotApplicable(DrTopology topology) => new ZabbixServers().NotApplicable(topology);
 
+    public override StateParts Parts => NodeTrials.Parts;
+
     public override IEnumerable<DrCheck> Evaluate(
         DeploymentState state, NodeFact<DatabasePath>[] facts, CheckThresholds limits)
     {

@@ -9,6 +9,8 @@ namespace ZabbixDR.Engine.Checks.Trials;
 /// </summary>
 internal abstract class CertificateCheck : Check<NodeFact<CertificateReading[]>[]>
 {
+    public override StateParts Parts => NodeTrials.Parts;
+
     public override IEnumerable<DrCheck> Evaluate(
         DeploymentState state, NodeFact<CertificateReading[]>[] facts, CheckThresholds limits)
     {

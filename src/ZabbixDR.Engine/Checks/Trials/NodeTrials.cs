@@ -8,6 +8,9 @@ namespace ZabbixDR.Engine.Checks.Trials;
 /// <summary>Runs trials on many nodes. A node that fails or is down costs no other node its result.</summary>
 internal static class NodeTrials
 {
+    /// <summary>What the trials need of the state. They must not wait for a repository that hangs.</summary>
+    public const StateParts Parts = StateParts.Nodes | StateParts.Etcd | StateParts.ServerDetails;
+
     /// <summary>Reads something of each node, in parallel.</summary>
     public static Task<NodeFact<T>[]> OnEachAsync<T>(
         DeploymentState state, IEnumerable<INode> nodes, string service, Func<INode, Task<T>> read)

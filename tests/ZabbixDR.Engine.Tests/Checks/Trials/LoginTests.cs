@@ -17,6 +17,7 @@ public sealed class LoginTests
     [InlineData(Psql + "SSL error: certificate verify failed\n", "Refused")]
     [InlineData(Psql + "FATAL:  sorry, too many clients already\n", "Full")]
     [InlineData(Psql + "FATAL:  the database system is starting up\n", "Unreachable")]
+    [InlineData(Psql + "Permission denied\n", "Unreachable")]
     [InlineData(Psql + "timeout expired\n", "Unreachable")]
     [InlineData(Psql + "Connection refused\n\tIs the server running on that host?\n", "Unreachable")]
     public void Only_an_error_that_waiting_cannot_heal_is_a_refusal(string error, string outcome)
