@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
 
@@ -12,9 +13,6 @@ namespace ZabbixDR.Engine.Cluster;
 /// </summary>
 internal static class ReadClusterTimeline
 {
-    // For the others, once the primary has answered: a second server that accepts writes must be found.
-    private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(3);
-
     /// <summary>Asks all servers at once. The result names those that do not answer.</summary>
     public static async Task<ClusterTimeline> RunAsync(DeploymentSession deployment, CancellationToken cancellation)
     {
@@ -24,60 +22,51 @@ internal static class ReadClusterTimeline
         }
 
         var fork = ForkAsync(deployment, cancellation);
-        var outcomes = await FirstAnswer.AskAsync(
-            deployment.Nodes.With(NodeRole.Postgres),
-            (node, token) => AskAsync(deployment, node, token),
-            answer => answer.Primary is not null,
-            s_grace,
-            cancellation).ConfigureAwait(false);
-        var primaries = outcomes.Select(outcome => outcome.Value?.Primary).OfType<PrimaryNode>().ToList();
+        var state = await ReadDeployment.ForChangeAsync(deployment, StateParts.ServerRoles, cancellation)
+            .ConfigureAwait(false);
         var timeline = new ClusterTimeline { LastFork = await fork.ConfigureAwait(false) };
-        return primaries switch
+        if (state.Writers.Count > 1)
         {
-            [] => timeline with
-            {
-                Servers = await Task.WhenAll(
-                    outcomes.Where(outcome => outcome.Value?.Server is not null).Select(WithControlAsync))
-                    .ConfigureAwait(false),
-                Why = $"no server accepts writes; {string.Join("; ", outcomes.Select(Describe))}",
-            },
-            [var only] => timeline with { Primary = only },
-            _ => timeline with { IsSplit = true, Why = $"more than one server accepts writes: {Join(primaries)}" },
-        };
-
-        async Task<ServerTimeline> WithControlAsync(NodeOutcome<Answer> outcome)
-        {
-            var server = outcome.Value!.Server!;
-            var reading = () => ControlFileAsync(deployment, outcome.Node, cancellation);
-            return server.Control is not null
-                ? server
-                : server with { Control = (await DrException.TryAsync(reading).ConfigureAwait(false)).Value?.Control };
+            var writers = string.Join(", ", state.Writers.Select(Describe));
+            return timeline with { IsSplit = true, Why = $"more than one server accepts writes: {writers}" };
         }
+
+        if (state.Primary is { AcceptsWrites: true, Postgres.Status: { Lsn: { } lsn } status } primary)
+        {
+            var node = deployment.Nodes.Get(primary.Name);
+            return timeline with { Primary = new PrimaryNode(node, status.Timeline, lsn, status.SystemIdentifier) };
+        }
+
+        var servers = await Task.WhenAll(state.Servers.Select(
+            server => DrException.TryAsync(() => AskAsync(deployment, server, cancellation)))).ConfigureAwait(false);
+        var findings = state.Servers.Zip(servers, (server, read) => Describe(server.Name, read));
+        return timeline with
+        {
+            Servers = [.. servers.Select(read => read.Value?.Server).OfType<ServerTimeline>()],
+            Why = $"no server accepts writes; {string.Join("; ", findings)}",
+        };
     }
 
-    private static string Join(IEnumerable<PrimaryNode> primaries) =>
-        string.Join(", ", primaries.Select(primary => $"{primary.Node.Name} on timeline {primary.Timeline}"));
+    private static string Describe(ServerReading writer) =>
+        writer.AcceptsWrites is true ? $"{writer} on timeline {writer.Postgres.Status!.Timeline}" : writer.Name;
 
-    private static string Describe(NodeOutcome<Answer> outcome) => outcome.Value?.Server is { } server
-        ? $"{server.Node} is on timeline {server.Timeline} at {server.Lsn}"
-        : $"{outcome.Node.Name}: {outcome.Failure?.Finding ?? "it has no readable control file"}";
+    private static string Describe(string node, Fact<Answer> read) => read.Value?.Server is { } server
+        ? $"{node} is on timeline {server.Timeline} at {server.Lsn}"
+        : $"{node}: {read.Unknown?.Finding ?? "it has no readable control file"}";
 
     private static async Task<Answer> AskAsync(
-        DeploymentSession deployment, INode node, CancellationToken cancellation)
+        DeploymentSession deployment, ServerReading server, CancellationToken cancellation)
     {
-        PostgresStatus status;
-        try
+        var node = deployment.Nodes.Get(server.Name);
+        if (server.Postgres.Status is not { } status)
         {
-            status = await deployment.Postgres.GetStatusAsync(node, cancellation).ConfigureAwait(false);
-        }
-        catch (DrException failure) when (failure.Id is PostgresErrors.NotRunningId or PostgresErrors.NotAcceptingId)
-        {
-            return new Answer(null, await ControlFileAsync(deployment, node, cancellation).ConfigureAwait(false));
+            return new Answer(await ControlFileAsync(deployment, node, cancellation).ConfigureAwait(false));
         }
 
-        return status is { IsInRecovery: false, Lsn: { } lsn }
-            ? new Answer(new PrimaryNode(node, status.Timeline, lsn, status.SystemIdentifier), null)
-            : new Answer(null, await StandbyAsync(deployment, node, status, cancellation).ConfigureAwait(false));
+        var standby = await StandbyAsync(deployment, node, status, cancellation).ConfigureAwait(false);
+        var (stored, _) = await DrException.TryAsync(() => ControlFileAsync(deployment, node, cancellation))
+            .ConfigureAwait(false);
+        return new Answer(standby with { Control = stored?.Control });
     }
 
     // The control file has the timeline of the last restart point. The timeline that a standby receives may be newer.
@@ -132,5 +121,5 @@ internal static class ReadClusterTimeline
         }
     }
 
-    private sealed record Answer(PrimaryNode? Primary, ServerTimeline? Server);
+    private sealed record Answer(ServerTimeline? Server);
 }

@@ -47,7 +47,8 @@ public static class ReadZabbixHaNodes
         return new ZabbixHaReading(read.Value!, caveat);
     }
 
-    private static async Task<IReadOnlyList<ZabbixHaNode>> ReadAsync(
+    /// <summary>Reads them from the database on one node.</summary>
+    internal static async Task<IReadOnlyList<ZabbixHaNode>> ReadAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
         var session = await deployment.Postgres.OpenAsync(node, null, cancellation).ConfigureAwait(false);

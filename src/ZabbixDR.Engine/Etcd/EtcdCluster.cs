@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Etcd.Transport;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Etcd;
 
@@ -12,6 +13,7 @@ public sealed class EtcdCluster
 {
     private readonly List<EtcdTarget> _members;
     private readonly EtcdSettings _settings;
+    private readonly string? _patroniFolder;
 
     /// <summary>Prepares the client. Opens no connection yet.</summary>
     public EtcdCluster(DrTopology topology, EtcdSettings settings, NodeSet nodes, SecretReader secrets)
@@ -25,6 +27,7 @@ public sealed class EtcdCluster
         Func<EtcdTarget, EtcdWire> wire)
     {
         _settings = settings;
+        _patroniFolder = topology.Patroni is { } patroni ? PatroniFolder.Of(patroni) : null;
         var isTunneled = settings.Via == AccessRoute.Ssh;
 
         // SSH applies a short limit itself. After it, the relay has still to start and to connect.
@@ -35,7 +38,7 @@ public sealed class EtcdCluster
             Wire = wire,
             Tunnel = isTunneled ? new EtcdTunnel(one, settings) : null,
         })];
-        Membership = new EtcdMembership(_members, Find);
+        Membership = new EtcdMembership(_members, Find, SurveyAsync);
     }
 
     /// <summary>The list of members, and its changes.</summary>
@@ -110,20 +113,6 @@ public sealed class EtcdCluster
     /// <exception cref="DrException">Those of <see cref="EtcdTarget.CompleteAsync"/>.</exception>
     internal async Task<EtcdListener?> ListenerAsync(string member, CancellationToken cancellation) =>
         (await Find(member).CompleteAsync(cancellation).ConfigureAwait(false)).Listener;
-
-    /// <summary>Finds a healthy member: the first one that answers a linearizable read.</summary>
-    /// <exception cref="DrException">
-    /// <c>EtcdHasNoHealthyMember</c>; or the failure, where all members refuse access for the same reason; those of
-    /// <see cref="LookAsync"/>.
-    /// </exception>
-    internal async Task<string> FindHealthyAsync(string tried, CancellationToken cancellation)
-    {
-        var survey = await EtcdSurvey.UntilHealthyAsync(_members, cancellation).ConfigureAwait(false);
-        return survey.Best?.Name ?? throw survey.NoMember(
-            tried,
-            "Check each member with Test-EtcdEndpoint, and start the missing ones. If a majority is permanently lost, "
-            + "run Repair-EtcdQuorum.");
-    }
 
     /// <summary>Logs in to one member, and runs work on the connection.</summary>
     /// <exception cref="DrException">Those of a connection to the member.</exception>
@@ -206,7 +195,7 @@ public sealed class EtcdCluster
             return new EtcdSnapshotSource(Find(member), []);
         }
 
-        var survey = await EtcdSurvey.OfAsync(_members, cancellation).ConfigureAwait(false);
+        var survey = await SurveyAsync(cancellation).ConfigureAwait(false);
         var source = survey.Best ?? survey.Freshest;
         if (source is null
             || (source.Latency is null && !await IsRootAsync(source.Name, cancellation).ConfigureAwait(false)))
@@ -232,6 +221,10 @@ public sealed class EtcdCluster
             yield return $"etcd has no quorum: the snapshot is {source.Name}'s data, which may lack the last writes.";
         }
     }
+
+    private async Task<EtcdSurvey> SurveyAsync(CancellationToken cancellation) => new(
+        await Task.WhenAll(_members.Select(member => ViewAsync(member.Name, _patroniFolder, cancellation)))
+            .ConfigureAwait(false));
 
     private async Task<bool> IsRootAsync(string member, CancellationToken cancellation)
     {

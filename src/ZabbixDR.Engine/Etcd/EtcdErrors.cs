@@ -137,6 +137,14 @@ internal static class EtcdErrors
             DrErrorKind.Unreachable, null, tried, $"no member is healthy: {string.Join("; ", reasons)}", remedy);
     }
 
+    /// <error>Split brain of etcd: there are two clusters, and each can elect a primary.</error>
+    public static DrException EtcdSplit(string tried, IEnumerable<string> second) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        tried,
+        $"there are two etcd clusters, and {string.Join(", ", second)} can elect a primary of their own",
+        "Get-DrScenario says what to stop. Nothing was changed.");
+
     /// <error>The etcd cluster has no member with this id, name or node.</error>
     public static DrException EtcdMemberUnknown(string member, IEnumerable<EtcdMember> members) => DrException.Of(
         DrErrorKind.NotFound,

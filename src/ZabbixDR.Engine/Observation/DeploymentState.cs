@@ -66,6 +66,8 @@ public sealed class DeploymentState
 
     internal NodeReading Node(string name) => Nodes.First(node => node.Name == name);
 
+    internal ServerReading Server(string name) => Servers.First(server => server.Name == name);
+
     /// <summary>Whether a node answered in any way: over SSH, or one of its services did.</summary>
     internal bool Answers(string node) => Node(node).IsOn
         || Readings.Etcd.Any(one => one.Name == node && one.Endpoint.State != EtcdEndpointState.Unreachable)

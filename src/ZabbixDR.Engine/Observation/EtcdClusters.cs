@@ -3,8 +3,8 @@ using ZabbixDR.Engine.Etcd.Members;
 namespace ZabbixDR.Engine.Observation;
 
 /// <summary>
-/// Which etcd clusters there are, and which has a quorum: by each member's own list, alarms and state. After a repair
-/// of the quorum, the members that it left out can meet again as a second cluster with the same id.
+/// Which etcd clusters there are, and which has a quorum: by each member's own list, alarms and state.
+/// <see cref="EtcdClusterChoice"/> tells the deployment's cluster from a second one.
 /// </summary>
 internal sealed class EtcdClusters
 {
@@ -16,21 +16,26 @@ internal sealed class EtcdClusters
     public EtcdClusters(IReadOnlyList<EtcdReading> members, Predicate<string> isDown)
     {
         _all = members;
-        var serving = members.Where(member => QuorumRules.IsProvenBy(member.Endpoint)).ToList();
-
-        // A cluster that Patroni has never used does not count beside one that it has.
-        var used = serving.FindAll(member => member.Keys.Value is not { SystemIdentifier: null });
-        serving = used.Count > 0 ? used : serving;
-        var newest = serving.FindAll(member => !serving.Exists(other => HasReplaced(other, member)));
-        _own = newest.FindAll(member => AreTogether(member, newest[0]));
-        IsDisputed = _own.Count < newest.Count;
-        SecondCluster = [.. serving.Where(member => _own.TrueForAll(one => !AreTogether(one, member)))];
+        var choice = new EtcdClusterChoice(members.Select(member =>
+            new MemberReport(member.Endpoint, member.Members.Value, member.Keys.Value is { SystemIdentifier: null })));
+        _own = [.. members.Where(member => choice.Own.Contains(member.Name))];
+        SecondCluster = [.. members.Where(member => choice.Second.Contains(member.Name))];
+        (IsDisputed, IsUnused) = (choice.IsDisputed, choice.IsUnused);
 
         var mayServe = members.Where(member => member.Endpoint.HasLeader is not false && !isDown(member.Name)).ToList();
         var mayHaveQuorum = members.Count == 0 || mayServe.Count * 2 > members.Count;
-        Unconfirmed = [.. mayServe.Except(serving)];
+        Unconfirmed = [.. mayServe.Except(_own).Except(SecondCluster)];
         HasQuorum = _own.Count == 0 && mayHaveQuorum ? null : _own.Count > 0;
     }
+
+    /// <summary>The topology's members.</summary>
+    public IReadOnlyList<EtcdReading> All => _all;
+
+    /// <summary>The members of the deployment's cluster that prove its quorum, learners included.</summary>
+    public IReadOnlyList<EtcdReading> Own => _own;
+
+    /// <inheritdoc cref="EtcdClusterChoice.IsUnused"/>
+    public bool IsUnused { get; }
 
     /// <summary>Whether the deployment's cluster has a quorum; null if too many members could not be asked.</summary>
     public bool? HasQuorum { get; }
@@ -76,16 +81,4 @@ internal sealed class EtcdClusters
 
     /// <summary>Whether the quorum is kept if only some nodes are left; null if the voters are not known.</summary>
     public bool? KeepsQuorum(Func<string, bool> isLeft) => Voters is { } all ? Healthy.Count(isLeft) * 2 > all : null;
-
-    // force-new-cluster drops the others from the survivor's list. They still list the survivor.
-    private static bool HasReplaced(EtcdReading survivor, EtcdReading other) =>
-        survivor.Endpoint.ClusterId == other.Endpoint.ClusterId
-        && Lists(survivor, other) is false && Lists(other, survivor) is not false;
-
-    private static bool AreTogether(EtcdReading one, EtcdReading other) =>
-        one.Endpoint.ClusterId == other.Endpoint.ClusterId
-        && Lists(one, other) is not false && Lists(other, one) is not false;
-
-    private static bool? Lists(EtcdReading one, EtcdReading other) =>
-        one.Members.Value?.Any(member => member.Id == other.Endpoint.MemberId);
 }

@@ -20,13 +20,11 @@ internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<Etc
     /// Reads all members before a change, each with the client's own time limit. A member that has lost its majority
     /// still knows a leader for an election timeout, so members are read again until that agrees with the quorum.
     /// </summary>
-    /// <exception cref="DrException">A certificate or a secret cannot be read on this machine.</exception>
     public static async Task<EtcdReading[]> ReadSettledAsync(
         DeploymentSession deployment, CancellationToken cancellation)
     {
         var nodes = deployment.Topology.Etcd is null ? [] : deployment.Nodes.With(NodeRole.Etcd);
-        var members = await Task.WhenAll(nodes.Select(node => AskAsync(deployment, node.Name, cancellation)))
-            .ConfigureAwait(false);
+        var members = await Task.WhenAll(nodes.Select(ReadOneAsync)).ConfigureAwait(false);
 
         // The time counts from here: the first answers may be old once the members that are off have timed out.
         for (var clock = ElapsedTimer.StartNew(); IsUnsettled() && clock.Elapsed < s_settling;)
@@ -39,7 +37,14 @@ internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<Etc
 
         Task<EtcdReading> ReadAgainAsync(EtcdReading member) => member.Endpoint.Version is null
             ? Task.FromResult(member)
-            : AskAsync(deployment, member.Name, cancellation);
+            : ReadOneAsync(deployment.Nodes.Get(member.Name));
+
+        async Task<EtcdReading> ReadOneAsync(INode node)
+        {
+            var (reading, failure) = await DrException.TryAsync(() => AskAsync(deployment, node.Name, cancellation))
+                .ConfigureAwait(false);
+            return reading ?? Failed(deployment, node, failure!);
+        }
 
         // A refused login proves no quorum either, and does not heal.
         bool IsUnsettled() => !members.Any(one => QuorumRules.IsProvenBy(one.Endpoint))
@@ -51,12 +56,14 @@ internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<Etc
         var (reading, failure) = await deadline
             .AskTwiceAsync(node.Name, "Asking etcd", stop => AskAsync(deployment, node.Name, stop))
             .ConfigureAwait(false);
-        if (reading is not null)
-        {
-            return reading;
-        }
+        return reading ?? Failed(deployment, node, failure!);
+    }
 
-        var isSilent = failure!.Kind is DrErrorKind.Timeout or DrErrorKind.Unreachable;
+    public override string ToString() => Name;
+
+    private static EtcdReading Failed(DeploymentSession deployment, INode node, DrException failure)
+    {
+        var isSilent = failure.Kind is DrErrorKind.Timeout or DrErrorKind.Unreachable;
         var endpoint = new EtcdEndpoint
         {
             Name = node.Name,
@@ -68,8 +75,6 @@ internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<Etc
         };
         return new EtcdReading(endpoint, new(null, failure), new(null, failure));
     }
-
-    public override string ToString() => Name;
 
     private static async Task<EtcdReading> AskAsync(
         DeploymentSession deployment, string member, CancellationToken cancellation)

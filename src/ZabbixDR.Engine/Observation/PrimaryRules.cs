@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-
 namespace ZabbixDR.Engine.Observation;
 
 /// <summary>
@@ -55,7 +53,7 @@ internal static class PrimaryRules
     }
 
     /// <error>Split brain: more than one server accepts writes, so the recovery does not start.</error>
-    public static DrException SeveralServersWrite(IEnumerable<string> servers) => DrException.Of(
+    private static DrException SeveralServersWrite(IEnumerable<string> servers) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         "Finding the primary",

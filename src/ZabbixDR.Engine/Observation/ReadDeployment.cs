@@ -35,7 +35,6 @@ public static class ReadDeployment
     /// Reads the parts on which a change is decided. etcd, and the servers' roles if they are read without details,
     /// have the time limits of their clients instead of the short one.
     /// </summary>
-    /// <exception cref="DrException">Those of <see cref="EtcdReading.ReadSettledAsync"/>.</exception>
     internal static Task<DeploymentState> ForChangeAsync(
         DeploymentSession deployment, StateParts parts, CancellationToken cancellation)
     {

@@ -54,7 +54,9 @@ internal static class ReadServerRoles
     private static async Task<PatroniView> ReadPatroniAsync(
         DeploymentSession deployment, INode node, StateParts parts, CancellationToken cancellation)
     {
-        if (deployment.Topology.Patroni is null)
+        // A plan that stops the servers rests on PostgreSQL's word alone, and must not wait for a Patroni that hangs.
+        var isUnneeded = parts.HasFlag(StateParts.ServerProcesses) && !parts.HasFlag(StateParts.PatroniCluster);
+        if (deployment.Topology.Patroni is null || isUnneeded)
         {
             return PatroniView.Failed(node.Definition, null);
         }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Patroni.Promotion;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Patroni;
 
@@ -32,7 +33,7 @@ internal sealed record DcsKeys
     public string? LastLeader => Leader ?? Sync?.Leader;
 
     /// <summary>The folder of a cluster's keys.</summary>
-    public static string Folder(PatroniSettings settings) => $"{settings.Namespace.TrimEnd('/')}/{settings.Scope}";
+    public static string Folder(PatroniSettings settings) => PatroniFolder.Of(settings);
 
     /// <summary>Reads the values. As for Patroni, one that is not valid counts as absent.</summary>
     /// <param name="values">The values, by the key's path within the folder.</param>

@@ -75,7 +75,7 @@ public sealed class PatroniClient : IDisposable
         var views = outcomes
             .Select(outcome => outcome.Value ?? PatroniView.Failed(outcome.Node.Definition, outcome.Failure)).ToList();
         return views.TrueForAll(view => view.Status is null && view.Cluster is null)
-            ? throw PatroniSilent(new NodeFailures(views.Select(view => (view.Node.Name, view.Failure!))))
+            ? throw PatroniSilent(Settings.Scope, views)
             : PatroniReading.Cluster(Settings.Scope, views, Clock.Now);
     }
 
@@ -244,12 +244,16 @@ public sealed class PatroniClient : IDisposable
         "Correct the node's address or patroni.scope in the topology file.");
 
     /// <error>No Patroni answered.</error>
-    private DrException PatroniSilent(NodeFailures failures) => DrException.Of(
-        DrErrorKind.Unreachable,
-        null,
-        $"Asking the Patroni cluster {Settings.Scope}",
-        $"no node answered ({failures.Findings})",
-        $"{failures.Remedies} Get-DrScenario tells what has happened and what to do.");
+    internal static DrException PatroniSilent(string scope, IEnumerable<PatroniView> views)
+    {
+        var failures = new NodeFailures(views.Select(view => (view.Node.Name, view.Failure!)));
+        return DrException.Of(
+            DrErrorKind.Unreachable,
+            null,
+            $"Asking the Patroni cluster {scope}",
+            $"no node answered ({failures.Findings})",
+            $"{failures.Remedies} Get-DrScenario tells what has happened and what to do.");
+    }
 
     private sealed record ConfigurationAnswer(
         JsonObject? Document, DrException? Failure, PatroniPendingRestart? Pending);

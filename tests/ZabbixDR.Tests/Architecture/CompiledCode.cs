@@ -20,6 +20,8 @@ internal sealed class CompiledCode
     /// <summary>The names of the assemblies that it needs.</summary>
     public IEnumerable<string> Assemblies => _module.AssemblyReferences.Select(reference => reference.Name);
 
+    public IEnumerable<TypeDefinition> Types => _module.GetTypes();
+
     /// <summary>Its types that others can use.</summary>
     public IEnumerable<TypeDefinition> PublicTypes =>
         _module.GetTypes().Where(type => type.IsPublic || type.IsNestedPublic);

@@ -9,11 +9,16 @@ public sealed class EtcdMembership
 {
     private readonly IReadOnlyList<EtcdTarget> _targets;
     private readonly Func<string, EtcdTarget> _find;
+    private readonly Func<CancellationToken, Task<EtcdSurvey>> _survey;
 
-    internal EtcdMembership(IReadOnlyList<EtcdTarget> targets, Func<string, EtcdTarget> find)
+    internal EtcdMembership(
+        IReadOnlyList<EtcdTarget> targets,
+        Func<string, EtcdTarget> find,
+        Func<CancellationToken, Task<EtcdSurvey>> survey)
     {
         _targets = targets;
         _find = find;
+        _survey = survey;
     }
 
     /// <summary>Lists the cluster's members with their nodes.</summary>
@@ -33,7 +38,7 @@ public sealed class EtcdMembership
             return await ListAsync(_find(member), linearizable: false, cancellation).ConfigureAwait(false);
         }
 
-        var survey = await EtcdSurvey.OfAsync(_targets, cancellation).ConfigureAwait(false);
+        var survey = await _survey(cancellation).ConfigureAwait(false);
         var voice = survey.Best ?? survey.Freshest ?? throw survey.NoMember(
             "Choosing the etcd member to ask for the members",
             "Start the missing members (systemctl status etcd on their nodes).");
@@ -53,9 +58,7 @@ public sealed class EtcdMembership
         var (survey, list) = await SurveyAsync($"Preparing to remove the etcd member {member}", cancellation)
             .ConfigureAwait(false);
         var found = list.Find(member) ?? throw EtcdErrors.EtcdMemberUnknown(member, list.Members);
-        var cluster = survey.Best!.ClusterId;
-        var healthy = survey.Endpoints
-            .Where(endpoint => endpoint.State == EtcdEndpointState.Healthy && endpoint.ClusterId == cluster).ToList();
+        var healthy = survey.Own.Where(endpoint => endpoint.State == EtcdEndpointState.Healthy).ToList();
         var ids = healthy.Select(endpoint => endpoint.MemberId!).ToList();
         if (!found.IsLearner && QuorumRules.AgainstRemoval(list.Members, ids, found) is { } reason)
         {
@@ -114,7 +117,7 @@ public sealed class EtcdMembership
 
         // A follower forwards a promotion to the leader. If the leader refuses it for now, the follower only reports a
         // timeout (3.5.16).
-        var leader = survey.Endpoints.FirstOrDefault(
+        var leader = survey.Own.FirstOrDefault(
             endpoint => endpoint is { IsLeader: true, State: EtcdEndpointState.Healthy });
         var voice = _find((leader ?? survey.Best!).Name);
         return new EtcdAddition(
@@ -131,7 +134,8 @@ public sealed class EtcdMembership
     private async Task<(EtcdSurvey Survey, EtcdMemberList List)> SurveyAsync(
         string tried, CancellationToken cancellation)
     {
-        var survey = await EtcdSurvey.OfAsync(_targets, cancellation).ConfigureAwait(false);
+        var survey = await _survey(cancellation).ConfigureAwait(false);
+        survey.RequireUndisputed(tried);
         var voice = survey.Best ?? throw survey.NoMember(
             tried, "Changes of the members need a quorum: start the missing members.");
         return (survey, await ListAsync(_find(voice.Name), linearizable: true, cancellation).ConfigureAwait(false));

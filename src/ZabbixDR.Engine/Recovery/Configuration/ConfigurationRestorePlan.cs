@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
@@ -17,7 +19,8 @@ public static class ConfigurationRestorePlan
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>ConfigurationArchiveDamaged</c>, <c>ConfigurationOfOtherDeployment</c>, <c>ConfigurationNotArchived</c>,
-    /// <c>ConfigurationPathNotArchived</c>, <c>ConfigurationPathNotCovered</c>, <c>ConfigurationOwnersMissing</c>.
+    /// <c>ConfigurationPathNotArchived</c>, <c>ConfigurationPathNotCovered</c>, <c>ConfigurationOwnersMissing</c>;
+    /// <c>EtcdSplit</c> and <c>PatroniSilent</c> before a restart.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, ConfigurationRestoreRequest request, CancellationToken cancellation) =>
@@ -35,16 +38,33 @@ public static class ConfigurationRestorePlan
             var paths = files.Select(file => file.Path).ToHashSet(StringComparer.Ordinal);
             return NodeToRestore.LookAsync(deployment, node, archived, paths, cancellation);
         });
-        var found = (await Task.WhenAll(looking).ConfigureAwait(false)).OfType<NodeToRestore>().ToList();
-        var nodes = request.RestartService
-            ? await ChooseRestartsAsync(deployment, found, cancellation).ConfigureAwait(false)
-            : found;
-        var steps = Steps(run, nodes);
-        return NewPlan.Of(deployment, run, request, "Restore configuration files", steps) with
+        var nodes = (await Task.WhenAll(looking).ConfigureAwait(false)).OfType<NodeToRestore>().ToList();
+        var state = await ReadDeployment.ForChangeAsync(deployment, PartsFor(nodes, request), cancellation)
+            .ConfigureAwait(false);
+        return Draft(deployment, state, (archives.Observed, nodes), request, run).ToPlan(deployment, run, request);
+    }
+
+    /// <summary>Refuses a restart that is not safe, or lists the steps.</summary>
+    internal static PlanDraft Draft(
+        DeploymentSession deployment,
+        DeploymentState state,
+        (IReadOnlyList<DrObservation> Archives, List<NodeToRestore> Nodes) facts,
+        ConfigurationRestoreRequest request,
+        string run)
+    {
+        var parts = PartsFor(facts.Nodes, request);
+        if (parts.HasFlag(StateParts.Etcd))
+        {
+            state.RequireOneUsedEtcdCluster("Planning the restart of etcd or Patroni");
+        }
+
+        var replicas = parts.HasFlag(StateParts.PatroniCluster) ? Replicas(deployment, state) : [];
+        var nodes = request.RestartService ? facts.Nodes.ConvertAll(node => WithRestarts(node, replicas)) : facts.Nodes;
+        return new PlanDraft("Restore configuration files", Steps(run, nodes))
         {
             Observed =
             [
-                .. archives.Observed,
+                .. facts.Archives,
                 .. nodes.Where(node => node.LeftToRestart.Any())
                     .Select(node => new DrObservation(
                         $"{node.Node.Name} to restart by you", string.Join(", ", node.LeftToRestart))),
@@ -70,29 +90,38 @@ public static class ConfigurationRestorePlan
            select RestartService.Plan(node.Node, service, run),
     ];
 
-    // Patroni's restart stops PostgreSQL. The leader is left to the user, who can switch over first.
-    private static async Task<List<NodeToRestore>> ChooseRestartsAsync(
-        DeploymentSession deployment, List<NodeToRestore> nodes, CancellationToken cancellation)
+    // Files alone are restored in any state, so nothing is read for them.
+    private static StateParts PartsFor(List<NodeToRestore> nodes, ConfigurationRestoreRequest request)
     {
-        if (!nodes.Exists(node => node.Services.Any(service => service.Kind == ServiceKind.Patroni)))
+        var services = request.RestartService ? nodes.SelectMany(node => node.Services) : [];
+        var kinds = services.Select(service => service.Kind).ToList();
+        if (kinds.Contains(ServiceKind.Patroni))
         {
-            return [.. nodes.Select(node => node with { Restarts = node.Services })];
+            return StateParts.Etcd | StateParts.PatroniCluster;
         }
 
-        var cluster = await deployment.Patroni.GetClusterAsync(cancellation).ConfigureAwait(false);
-        var replicas = cluster.Members.Where(member => cluster.Leader is not null)
-            .Select(member => PatroniTarget.Of(deployment, cluster, member.Name))
-            .Where(target => !target.Leads).Select(target => target.Node.Name).ToHashSet(StringComparer.Ordinal);
+        return kinds.Contains(ServiceKind.Etcd) ? StateParts.Etcd : StateParts.None;
+    }
+
+    // Patroni's restart stops PostgreSQL. The leader is left to the user, who can switch over first.
+    private static NodeToRestore WithRestarts(NodeToRestore node, List<string> replicas) => node with
+    {
+        Restarts = replicas.Contains(node.Node.Name)
+            ? node.Services
+            : [.. node.Services.Where(service => service.Kind != ServiceKind.Patroni)],
+    };
+
+    private static List<string> Replicas(DeploymentSession deployment, DeploymentState state)
+    {
+        var scope = deployment.Patroni.Settings.Scope;
+        var cluster = state.Patroni
+            ?? throw PatroniClient.PatroniSilent(scope, state.Servers.Select(server => server.Patroni));
         return
         [
-            .. nodes.Select(node => node with
-            {
-                Restarts =
-                [
-                    .. node.Services.Where(
-                        service => service.Kind != ServiceKind.Patroni || replicas.Contains(node.Node.Name)),
-                ],
-            }),
+            .. cluster.Members.Where(_ => cluster.Leader is not null)
+                .Select(member => PatroniTarget.Of(deployment, cluster, member.Name))
+                .Where(target => !target.Leads).Select(target => target.Node.Name)
+                .Except(state.Writers.Select(server => server.Name)),
         ];
     }
 }

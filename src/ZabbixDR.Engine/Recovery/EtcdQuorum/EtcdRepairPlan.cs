@@ -1,5 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
@@ -27,7 +28,7 @@ public static class EtcdRepairPlan
     /// <c>EtcdStateUnknown</c>, <c>EtcdHasQuorum</c>, <c>EtcdHasLeader</c>, <c>EtcdSurvivorUnclear</c>,
     /// <c>EtcdSurvivorUnknown</c>, <c>EtcdSurvivorNotFreshest</c>, <c>EtcdSurvivorHasNoData</c>,
     /// <c>EtcdRoomMissing</c>, <c>EtcdMemberNotFenced</c>, <c>EtcdMemberAnswers</c>, <c>FencedUnknown</c>,
-    /// <c>EtcdConfigUnsupported</c>, and the errors of a node that refuses our login.
+    /// <c>EtcdConfigUnsupported</c>, <c>EtcdSplit</c>, and the errors of a node that refuses our login.
     /// </exception>
     public static Task<(DrPlan Plan, IReadOnlyList<string> Warnings)> MakeAsync(
         DeploymentSession deployment, EtcdRepairRequest request, CancellationToken cancellation) =>
@@ -37,10 +38,63 @@ public static class EtcdRepairPlan
     internal static async Task<(DrPlan Plan, IReadOnlyList<string> Warnings)> MakeAsync(
         DeploymentSession deployment, EtcdRepairRequest request, string run, CancellationToken cancellation)
     {
-        var found = await EtcdFound.ReadAsync(deployment, run, cancellation).ConfigureAwait(false);
-        return found.HasQuorum
-            ? await EtcdReturnPlan.MakeAsync(deployment, request, run, found, cancellation).ConfigureAwait(false)
-            : await PlanRepairAsync(deployment, request, run, found, cancellation).ConfigureAwait(false);
+        // At the same time, since both wait for the nodes that are off.
+        _ = deployment.Etcd;
+        var finding = EtcdHost.ReadAllAsync(deployment, run, cancellation);
+        var reading = ReadDeployment.ForChangeAsync(deployment, StateParts.Etcd, cancellation);
+        await Task.WhenAll(finding, reading).ConfigureAwait(false);
+        var (hosts, state) = (await finding.ConfigureAwait(false), await reading.ConfigureAwait(false));
+        PlanDraft draft;
+        if (state.Etcd.HasQuorum is true)
+        {
+            var returning = EtcdReturnPlan.Missing(state, hosts).Select(host => host.Member).OfType<MemberToRejoin>();
+            var versions = await JoiningVersion.ReadAsync(returning, cancellation).ConfigureAwait(false);
+            draft = EtcdReturnPlan.Draft(deployment, state, (hosts, versions), request, run);
+        }
+        else
+        {
+            var choice = new QuorumRequest(request.Survivor, request.Fenced);
+            var facts = await QuorumFacts.ReadAsync(deployment, state, hosts, choice, [], cancellation)
+                .ConfigureAwait(false);
+            var survivor = QuorumToRepair.ChooseSurvivor(state, facts, request.Survivor).Node.Name;
+            var sync = await DescribeSyncAsync(deployment, survivor, cancellation).ConfigureAwait(false);
+            draft = Draft(deployment, state, (facts, sync), request, run);
+        }
+
+        return (draft.ToPlan(deployment, run, request), draft.Warnings);
+    }
+
+    /// <summary>
+    /// Refuses a repair that cannot succeed, or lists its steps. The facts include Patroni's key sync, as the survivor
+    /// has it.
+    /// </summary>
+    internal static PlanDraft Draft(
+        DeploymentSession deployment,
+        DeploymentState state,
+        (QuorumFacts Quorum, string? Sync) facts,
+        EtcdRepairRequest request,
+        string run)
+    {
+        var repair = QuorumToRepair.Of(state, facts.Quorum, new QuorumRequest(request.Survivor, request.Fenced));
+        var returning = request.SurvivorOnly ? [] : repair.Returning;
+        var title = $"Make {repair.Name} etcd's only member";
+        title += returning.Count == 0 ? "" : $", and bring {EtcdReturnPlan.Names(returning)} back";
+        var data = $"{repair.Survivor.Config.DataDirectory}, {ByteSize.ToText(repair.Size)}";
+        var left = repair.Others.Where(one => one.Member is null || request.SurvivorOnly);
+        return new PlanDraft(title, Steps(deployment, run, repair, returning))
+        {
+            Observed =
+            [
+                .. state.EtcdEndpoints().Select(one => new DrObservation(one.Name, Describe(one))),
+                new("survivor", $"{repair.Name}, {data}"),
+                .. facts.Sync is { } sync ? [new("Patroni's sync", sync)] : Array.Empty<DrObservation>(),
+                .. repair.Fenced
+                    .Select(one => new DrObservation(one.Name, "fenced by the operator; no node reaches it")),
+                .. repair.Others.Where(one => one.Answers && one.Obstacle is not null)
+                    .Select(one => new DrObservation($"{one.Name} etcd", one.Obstacle!)),
+            ],
+            Warnings = [.. repair.Warnings, .. EtcdReturnPlan.Warnings(state, returning, left)],
+        };
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
@@ -58,54 +112,16 @@ public static class EtcdRepairPlan
             .. repair.FenceOthers(run),
             repair.Fenced.Count == 0 ? null : VerifyMembersFenced.Plan(repair.Fenced),
 
-            // 2. Stop the survivor, and copy its data.
-            repair.FenceSurvivor(run),
-            CopyMember.Plan(alone, repair.Size),
-            CopyMember.PlanWal(alone),
+            // 2. Start the survivor as a new cluster of one member, with its data. From here on, there is no undo.
+            .. repair.KeepSurvivor(run),
 
-            // 3. Start the survivor as a new cluster of one member, with its data. From here on, there is no undo.
-            ForceNewCluster.Plan(alone, limit) with { PointOfNoReturn = true },
-            RemoveDropIn.Unflag(alone, limit),
-            WaitForEtcdVoters.Plan("etcd-alone", [repair.Name], revision, limit),
-
-            // 4. Bring the other members back, one after the other.
+            // 3. Bring the other members back, one after the other.
             .. EtcdReturnPlan.Rejoin([repair.Name], alone.InitialCluster, returning, revision, limit),
 
-            // 5. Wait until PostgreSQL has a primary again.
+            // 4. Wait until PostgreSQL has a primary again.
             WaitForPatroniLeader.Plan(deployment, repair.Name, run),
         ];
         return [.. steps.OfType<DrPlanStep>()];
-    }
-
-    private static async Task<(DrPlan Plan, IReadOnlyList<string> Warnings)> PlanRepairAsync(
-        DeploymentSession deployment,
-        EtcdRepairRequest request,
-        string run,
-        EtcdFound found,
-        CancellationToken cancellation)
-    {
-        var repair = await QuorumToRepair
-            .FindAsync(deployment, found, request.Survivor, request.Fenced, [], cancellation).ConfigureAwait(false);
-        var sync = await DescribeSyncAsync(deployment, repair.Name, cancellation).ConfigureAwait(false);
-        var returning = request.SurvivorOnly ? [] : repair.Returning;
-        var title = $"Make {repair.Name} etcd's only member";
-        title += returning.Count == 0 ? "" : $", and bring {EtcdReturnPlan.Names(returning)} back";
-        var data = $"{repair.Survivor.Config.DataDirectory}, {ByteSize.ToText(repair.Size)}";
-        var plan = NewPlan.Of(deployment, run, request, title, Steps(deployment, run, repair, returning)) with
-        {
-            Observed =
-            [
-                .. found.Endpoints.Select(one => new DrObservation(one.Name, Describe(one))),
-                new("survivor", $"{repair.Name}, {data}"),
-                .. sync is null ? Array.Empty<DrObservation>() : [new("Patroni's sync", sync)],
-                .. repair.Fenced
-                    .Select(one => new DrObservation(one.Name, "fenced by the operator; no node reaches it")),
-                .. repair.Others.Where(one => one.Answers && one.Obstacle is not null)
-                    .Select(one => new DrObservation($"{one.Name} etcd", one.Obstacle!)),
-            ],
-        };
-        var left = repair.Others.Where(one => one.Member is null || request.SurvivorOnly);
-        return (plan, [.. repair.Warnings, .. EtcdReturnPlan.Warnings(found, returning, left)]);
     }
 
     // A login by password needs a quorum. Without one, only a certificate with CN=root can read, or everybody if

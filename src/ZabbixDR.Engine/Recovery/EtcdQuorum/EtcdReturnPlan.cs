@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Members;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -16,48 +17,50 @@ internal static class EtcdReturnPlan
     private const string OldData =
         "It belongs to the old cluster: etcd must not start on it again. Nothing is deleted.";
 
-    /// <summary>Makes the plan. Changes nothing.</summary>
+    /// <summary>Refuses a return that cannot succeed, or lists its steps.</summary>
     /// <exception cref="DrException">
     /// <c>EtcdHasQuorum</c>: no member is missing, none that is can come back, or one must be replaced first.
+    /// <c>EtcdSplit</c>, <c>EtcdTooOldToJoin</c>.
     /// </exception>
-    public static async Task<(DrPlan Plan, IReadOnlyList<string> Warnings)> MakeAsync(
+    public static PlanDraft Draft(
         DeploymentSession deployment,
+        DeploymentState state,
+        (IReadOnlyList<EtcdHost> Hosts, IReadOnlyList<JoiningVersion> Versions) facts,
         EtcdRepairRequest request,
-        string run,
-        EtcdFound found,
-        CancellationToken cancellation)
+        string run)
     {
-        List<string> healthy = [.. found.Endpoints.Where(QuorumRules.IsProvenBy).Select(one => one.Name)];
-        var list = await deployment.Etcd.Membership.ListAsync(member: null, cancellation).ConfigureAwait(false);
-        var sick = list.Members.FirstOrDefault(
-            member => member.IsLearner || member.Node is null || !healthy.Contains(member.Node));
-        if (sick is not null)
+        var missing = Missing(state, facts.Hosts);
+        List<MemberToRejoin> returning = [.. missing.Select(one => one.Member).OfType<MemberToRejoin>()];
+        RequireNoSecondClusterLeft(state, returning);
+        var (members, voters) = (state.RequireEtcdMembers(), state.EtcdVoters());
+        List<string> healthy = [.. voters.Select(voter => voter.Name)];
+        if (members.FirstOrDefault(member => member.IsLearner || !healthy.Contains(member.Node ?? "")) is { } sick)
         {
             throw EtcdRepairErrors.EtcdHasQuorum(healthy, sick);
         }
 
-        List<EtcdNodeFound> missing = [.. found.Nodes.Where(one => list.Absent.Contains(one.Name))];
-        List<MemberToRejoin> returning = [.. missing.Select(one => one.Member).OfType<MemberToRejoin>()];
         if (returning.Count == 0 || request.SurvivorOnly)
         {
             throw EtcdRepairErrors.EtcdHasQuorum(healthy, missing);
         }
 
-        var voters = found.Endpoints.Where(QuorumRules.IsProvenBy);
-        await JoiningVersion.RequireAsync(returning, voters, cancellation).ConfigureAwait(false);
-        var limit = OldMembers.Limit(found.Endpoints.Max(one => one.DbSize ?? 0));
-        var steps = Steps(deployment, run, healthy, list.Members[0].InitialCluster!, returning, limit);
-        var plan = NewPlan.Of(deployment, run, request, $"Bring {Names(returning)} back into etcd", steps) with
+        JoiningVersion.Require(facts.Versions, voters);
+        var limit = OldMembers.Limit(state.EtcdEndpoints().Max(one => one.DbSize ?? 0));
+        var steps = Steps(deployment, run, healthy, members[0].InitialCluster!, returning, limit);
+        return new PlanDraft($"Bring {Names(returning)} back into etcd", steps)
         {
             Observed =
             [
-                .. list.Members.Select(one => new DrObservation($"member {QuorumRules.Show(one)}", "a healthy voter")),
+                .. members.Select(one => new DrObservation($"member {QuorumRules.Show(one)}", "a healthy voter")),
                 .. missing.Select(one => new DrObservation($"{one.Name} etcd", one.Obstacle ?? "not a member")),
             ],
+            Warnings = Warnings(state, returning, missing.Where(one => one.Member is null)),
         };
-        var left = missing.Where(one => one.Member is null);
-        return (plan, Warnings(found, returning, left));
     }
+
+    /// <summary>The hosts that the deployment's cluster does not list.</summary>
+    public static List<EtcdHost> Missing(DeploymentState state, IEnumerable<EtcdHost> hosts) =>
+        [.. hosts.IntersectBy(state.Etcd.LeftOut.Select(member => member.Name), host => host.Name)];
 
     /// <summary>The procedure: all steps, in order.</summary>
     /// <param name="deployment">The deployment.</param>
@@ -120,9 +123,23 @@ internal static class EtcdReturnPlan
 
     /// <summary>What the user must know about the members that come back, and those that stay out.</summary>
     public static IReadOnlyList<string> Warnings(
-        EtcdFound found, List<MemberToRejoin> returning, IEnumerable<EtcdNodeFound> left)
+        DeploymentState state, List<MemberToRejoin> returning, IEnumerable<EtcdHost> left)
     {
-        var note = returning.Count == 0 ? null : LearnerPromotions.Note(found.Endpoints.Select(one => one.Version));
+        var versions = state.EtcdEndpoints().Select(one => one.Version);
+        var note = returning.Count == 0 ? null : LearnerPromotions.Note(versions);
         return [.. note is null ? Array.Empty<string>() : [note], .. left.Select(OldMembers.WarnOfLeftOut)];
+    }
+
+    // The return ends a second cluster, if it stops all of its members. But a leader there is a second primary, which
+    // Patroni would then rewind. The operator must stop that one first, and decide about its data.
+    private static void RequireNoSecondClusterLeft(DeploymentState state, List<MemberToRejoin> returning)
+    {
+        var endsIt = !state.Etcd.IsDisputed && state.Etcd.SecondCluster.All(member =>
+            member.Keys is { Unknown: null, Value: null or { Leader: null } }
+            && returning.Exists(one => one.Node.Name == member.Name));
+        if (!endsIt)
+        {
+            state.RequireOneEtcdCluster("Planning the return of etcd's members");
+        }
     }
 }

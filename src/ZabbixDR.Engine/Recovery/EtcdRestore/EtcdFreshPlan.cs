@@ -1,4 +1,6 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -12,10 +14,6 @@ namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 /// <summary>Plans a new, empty etcd cluster for Patroni. <see cref="Steps"/> has the procedure, in order.</summary>
 public static class EtcdFreshPlan
 {
-    // The work files of the first data need space too. Without a snapshot, they start from an empty database.
-    private const int Copies = 4;
-    private const long LeastSize = 1024 * 1024;
-
     /// <summary>
     /// Reads the state of the deployment and makes the plan. Refuses a run that cannot succeed. Changes nothing.
     /// </summary>
@@ -45,40 +43,44 @@ public static class EtcdFreshPlan
     internal static async Task<DrPlan> MakeAsync(
         DeploymentSession deployment, EtcdFreshRequest request, string run, CancellationToken cancellation)
     {
-        var (snapshot, force) = request;
         if (deployment.Topology.Patroni is null)
         {
             throw EtcdFreshErrors.FreshNeedsPatroni(deployment.Topology.Path);
         }
 
-        var (file, content) = ((SnapshotToRestore?)null, (EtcdSnapshotCheck?)null);
-        if (snapshot is not null)
+        (SnapshotToRestore? File, EtcdSnapshotCheck? Content) snapshot = request.Snapshot is { } path
+            ? await SnapshotToRestore.CheckAsync(path, request.Force, cancellation).ConfigureAwait(false)
+            : default;
+        var state = await EtcdRestorePlan.ReadStateAsync(deployment, cancellation).ConfigureAwait(false);
+        RequireReplaceable(state, snapshot.Content, request.Force);
+        var facts = await EtcdFreshFacts.ReadAsync(deployment, state, snapshot, request.Force, run, cancellation)
+            .ConfigureAwait(false);
+        return Draft(deployment, state, facts, request, run).ToPlan(deployment, run, request);
+    }
+
+    /// <summary>Refuses a run that cannot succeed, or lists its steps.</summary>
+    internal static PlanDraft Draft(
+        DeploymentSession deployment, DeploymentState state, EtcdFreshFacts facts, EtcdFreshRequest request, string run)
+    {
+        var (content, members, force) = (facts.Content, facts.Members, request.Force);
+        RequireReplaceable(state, content, force);
+        if (facts.AreUsersOutdated && !force)
         {
-            (file, content) = await SnapshotToRestore.CheckAsync(snapshot, force, cancellation).ConfigureAwait(false);
+            throw EtcdFreshErrors.SnapshotUsersOld(content!, state.HealthyEtcdMember()!);
         }
 
-        var healthy = await FreshState.HealthyAsync(deployment, cancellation).ConfigureAwait(false);
-        await RequireUsersAsync(deployment, healthy, content, force, cancellation).ConfigureAwait(false);
-        var keys = await FreshState.RequireAloneAsync(deployment, healthy, content, force, cancellation)
-            .ConfigureAwait(false);
-        var size = Copies * Math.Max(LeastSize, file?.Size ?? 0);
-        var members = await MembersToRestore.LookAsync(deployment, size, run, cancellation).ConfigureAwait(false);
-        var patronis = await PatroniToReplace.LookAsync(deployment, cancellation).ConfigureAwait(false);
+        var keys = RequireNoOtherKeys(DcsKeys.Folder(state.Topology.Patroni!), facts, force);
+        var patronis = Array.ConvertAll(facts.Patronis, unit => unit.In(state));
         if (content is not null)
         {
             SnapshotFit.Require(deployment, content, patronis, force);
             SnapshotFit.RequireReadable(content, members[0].Node.Name, members[0].ToolVersion);
         }
 
-        var first = EtcdRestorePlan.First(patronis)!;
-        var seed = await FreshSeed.FindAsync(deployment, healthy, file, content, first, cancellation)
-            .ConfigureAwait(false);
-        var (node, config) = (members[0].Node, members[0].Config);
-        var etcd = await MembersToRestore.FindProgramAsync(node, config, cancellation, "etcd").ConfigureAwait(false);
-        var etcdctl = await MembersToRestore.FindProgramAsync(node, config, cancellation, "etcdctl")
-            .ConfigureAwait(false);
-        var steps = Steps(deployment, run, seed, members, patronis, first, etcd, etcdctl);
-        return NewPlan.Of(deployment, run, request, "Make etcd a fresh cluster for Patroni", steps) with
+        var first = EtcdRestorePlan.First(state, patronis)!;
+        var seed = facts.Seed.Value ?? throw facts.Seed.Unknown!;
+        var steps = Steps(deployment, run, seed, members, patronis, first, facts.Programs.Etcd, facts.Programs.Etcdctl);
+        return new PlanDraft("Make etcd a fresh cluster for Patroni", steps)
         {
             Loses = EtcdRestorePlan.Loss(patronis, first),
             Observed =
@@ -87,7 +89,7 @@ public static class EtcdFreshPlan
                 new("users", seed.Origin),
                 new("grants", string.Join("; ", seed.Grants.DefaultIfEmpty("none: authentication is off"))),
                 new("Patroni's configuration", $"{seed.Configuration.Source}, SHA-256 {seed.Configuration.Digest}"),
-                .. EtcdRestorePlan.ObserveNodes(members, patronis, first),
+                .. EtcdRestorePlan.ObserveNodes(state, members, patronis, first),
             ],
         };
     }
@@ -112,7 +114,7 @@ public static class EtcdFreshPlan
         string etcdctl)
     {
         var nodes = members.Select(member => member.Node.Name).ToList();
-        var snapshot = new SnapshotToRestore(members[0].CopyPath, LeastSize, "", HasChecksum: true);
+        var snapshot = new SnapshotToRestore(members[0].CopyPath, EtcdFreshFacts.LeastSize, "", HasChecksum: true);
         var bumps = Array.TrueForAll(members, member => member.CanBump);
         var standbys = patronis.Where(patroni => patroni != first).ToList();
         var servers = standbys.Prepend(first).Select(patroni => patroni.Node);
@@ -148,28 +150,43 @@ public static class EtcdFreshPlan
         return [.. steps.OfType<DrPlanStep>()];
     }
 
-    // While etcd answers, the snapshot must have its current users.
-    private static async Task RequireUsersAsync(
-        DeploymentSession deployment,
-        string? healthy,
-        EtcdSnapshotCheck? content,
-        bool force,
-        CancellationToken cancellation)
+    // While etcd answers, its users must be kept, and only a snapshot has their passwords.
+    private static void RequireReplaceable(DeploymentState state, EtcdSnapshotCheck? content, bool force)
     {
-        if (content is null && healthy is not null)
+        state.RequireEtcdCredentials();
+        state.RequireOneUsedEtcdCluster("Planning a fresh etcd cluster");
+        if (content is null && state.HealthyEtcdMember() is { } healthy)
         {
             throw EtcdFreshErrors.FreshNeedsSnapshot(healthy);
         }
 
         if (!force)
         {
-            await EtcdAccess.RequireAsync(deployment, key: null, cancellation).ConfigureAwait(false);
+            EtcdAccess.RequireLogin(state);
         }
+    }
 
-        if (!force && content is not null && healthy is not null)
+    // A fresh cluster would lack the keys of other applications. Returns what was found, as the plan shows it.
+    private static string RequireNoOtherKeys(string folder, EtcdFreshFacts facts, bool force)
+    {
+        var others = facts.OtherKeys ?? facts.Content?.Folders.Where(one => !IsIn($"{folder}/", one)).ToList();
+        var place = facts.OtherKeys is null ? "the snapshot" : "etcd";
+        return others switch
         {
-            await FreshState.RequireSameUsersAsync(deployment, healthy, content, cancellation).ConfigureAwait(false);
-        }
+            [] => $"in {place} all under {folder}",
+            null when force => "unknown: no member answers, and there is no snapshot",
+            null => throw EtcdFreshErrors.EtcdKeysUnknown(folder),
+            _ when force => $"in {place} others too, which the new cluster will not have: {Some(others)}",
+            _ => throw EtcdFreshErrors.EtcdServesOthers(place, folder, Some(others)),
+        };
+    }
+
+    private static bool IsIn(string prefix, string folder) => $"{folder}/".StartsWith(prefix, StringComparison.Ordinal);
+
+    private static string Some(IReadOnlyList<string> names)
+    {
+        const int Enough = 3;
+        return string.Join(", ", names.Take(Enough)) + (names.Count > Enough ? " and more" : "");
     }
 
     private static string? FindNewestSnapshot(DeploymentSession deployment) =>

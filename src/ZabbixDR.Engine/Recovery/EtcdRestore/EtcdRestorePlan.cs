@@ -37,8 +37,8 @@ public static class EtcdRestorePlan
     /// <c>SnapshotNotRestorable</c>, <c>SnapshotOfAnotherCluster</c>, <c>SnapshotWithoutAuth</c>,
     /// <c>SnapshotOfNewerEtcd</c>, <c>SnapshotWithoutUser</c>, <c>EtcdRefusesUs</c>, <c>EtcdPermissionDenied</c>,
     /// <c>EtcdMembersDiffer</c>, <c>EtcdToolMissing</c>, <c>EtcdRoomMissing</c>, <c>EtcdDataIsMountPoint</c>,
-    /// <c>WatchdogArmed</c>, <c>SeveralServersWrite</c>, <c>PostgresUnknown</c>, and the errors of nodes and servers
-    /// that do not answer.
+    /// <c>WatchdogArmed</c>, <c>SeveralServersWrite</c>, <c>PostgresUnknown</c>, <c>EtcdSplit</c>, and the errors of
+    /// nodes and servers that do not answer.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, string snapshot, bool force, CancellationToken cancellation)
@@ -51,31 +51,63 @@ public static class EtcdRestorePlan
     internal static async Task<DrPlan> MakeAsync(
         DeploymentSession deployment, EtcdRestoreRequest request, string run, CancellationToken cancellation)
     {
-        var (snapshot, force) = request;
-        var (file, content) = await SnapshotToRestore.CheckAsync(snapshot, force, cancellation).ConfigureAwait(false);
-        _ = deployment.Etcd;
+        var snapshot = await SnapshotToRestore.CheckAsync(request.Snapshot, request.Force, cancellation)
+            .ConfigureAwait(false);
+        var state = await ReadStateAsync(deployment, cancellation).ConfigureAwait(false);
+        var facts = await EtcdRestoreFacts.ReadAsync(deployment, state, snapshot, run, cancellation)
+            .ConfigureAwait(false);
+        return Draft(deployment, state, facts, request, run).ToPlan(deployment, run, request);
+    }
 
-        // The copy of the snapshot and the restored database.
-        var size = 2 * file.Size;
-        var members = await MembersToRestore.LookAsync(deployment, size, run, cancellation).ConfigureAwait(false);
-        var patronis = await PatroniToReplace.LookAsync(deployment, cancellation).ConfigureAwait(false);
-        SnapshotFit.Require(deployment, content, patronis, force);
+    /// <summary>Makes the plan from a state with etcd and the servers' roles that was read already.</summary>
+    internal static async Task<DrPlan> MakeAsync(
+        DeploymentSession deployment, DeploymentState state, EtcdRestoreRequest request, CancellationToken cancellation)
+    {
+        var run = RunIdentity.NewId(Clock.Now);
+        var snapshot = await SnapshotToRestore.CheckAsync(request.Snapshot, request.Force, cancellation)
+            .ConfigureAwait(false);
+        var facts = await EtcdRestoreFacts.ReadAsync(deployment, state, snapshot, run, cancellation)
+            .ConfigureAwait(false);
+        return Draft(deployment, state, facts, request, run).ToPlan(deployment, run, request);
+    }
+
+    /// <summary>Reads the parts of the state that a plan needs to replace etcd's data.</summary>
+    /// <exception cref="DrException"><c>SectionMissing</c>.</exception>
+    internal static Task<DeploymentState> ReadStateAsync(DeploymentSession deployment, CancellationToken cancellation)
+    {
+        _ = deployment.Etcd;
+        var parts = StateParts.Etcd | PatroniUnit.PartsFor(deployment);
+        return ReadDeployment.ForChangeAsync(deployment, parts, cancellation);
+    }
+
+    /// <summary>Refuses a restore that cannot succeed, or lists its steps.</summary>
+    internal static PlanDraft Draft(
+        DeploymentSession deployment,
+        DeploymentState state,
+        EtcdRestoreFacts facts,
+        EtcdRestoreRequest request,
+        string run)
+    {
+        var (file, content, members, units) = facts;
+        state.RequireEtcdCredentials();
+        state.RequireOneUsedEtcdCluster("Planning the restore of etcd");
+        var patronis = Array.ConvertAll(units, unit => unit.In(state));
+        SnapshotFit.Require(deployment, content, patronis, request.Force);
         Array.ForEach(members, member => SnapshotFit.RequireReadable(content, member.Node.Name, member.ToolVersion));
-        if (!force)
+        if (!request.Force)
         {
-            var key = patronis.Length == 0 ? null : LeaderKey(deployment);
-            await EtcdAccess.RequireAsync(deployment, key, cancellation).ConfigureAwait(false);
+            EtcdAccess.RequireLogin(state);
         }
 
-        var first = First(patronis);
-        var others = await OtherClusters.LossAsync(deployment, content, cancellation).ConfigureAwait(false);
-        DrPlanStep[] steps = [.. Steps(deployment, run, file, content, members, patronis, first)];
-        return NewPlan.Of(deployment, run, request, $"Restore etcd from {Path.GetFileName(file.Path)}", steps) with
+        var first = !request.Force && facts.DeletionRefused is { } refusal ? throw refusal : First(state, patronis);
+        var own = state.Topology.Patroni is { } settings ? DcsKeys.Folder(settings) : null;
+        var others = OtherClusters.Loss(own, content.Patroni.Select(scope => scope.Path), facts.Keys);
+        var losses = string.Join("; ", new[] { Loss(patronis, first), others }.OfType<string>());
+        var steps = Steps(deployment, run, file, content, members, patronis, first);
+        return new PlanDraft($"Restore etcd from {Path.GetFileName(file.Path)}", [.. steps])
         {
-            Loses = string.Join("; ", new[] { Loss(patronis, first), others }.OfType<string>()) is [_, ..] all
-                ? all
-                : null,
-            Observed = [.. ObserveSnapshot(deployment, file, content), .. ObserveNodes(members, patronis, first)],
+            Loses = losses.Length > 0 ? losses : null,
+            Observed = [.. ObserveSnapshot(own, file, content), .. ObserveNodes(state, members, patronis, first)],
         };
     }
 
@@ -133,19 +165,16 @@ public static class EtcdRestorePlan
     /// <exception cref="DrException">
     /// <c>SeveralServersWrite</c>, <c>ServerStarting</c>, <c>PostgresUnknown</c>.
     /// </exception>
-    internal static PatroniToReplace? First(PatroniToReplace[] patronis)
+    internal static PatroniToReplace? First(DeploymentState state, PatroniToReplace[] patronis)
     {
         if (patronis.Length == 0)
         {
             return null;
         }
 
-        var writable = patronis.Where(patroni => patroni.IsWritable).ToList();
-        if (writable.Count > 0)
+        if (state.RequireAtMostOnePrimary() is { } primary)
         {
-            return writable.Count == 1
-                ? writable[0]
-                : throw PrimaryRules.SeveralServersWrite(writable.Select(one => one.Node.Name));
+            return patronis.First(patroni => patroni.Node.Name == primary.Name);
         }
 
         if (Array.Find(patronis, patroni => patroni.IsStarting) is { } starting)
@@ -178,12 +207,13 @@ public static class EtcdRestorePlan
 
     /// <summary>The state of the nodes, as the plan shows it.</summary>
     internal static IEnumerable<DrObservation> ObserveNodes(
-        MemberToRestore[] members, PatroniToReplace[] patronis, PatroniToReplace? first)
+        DeploymentState state, MemberToRestore[] members, PatroniToReplace[] patronis, PatroniToReplace? first)
     {
         foreach (var member in members)
         {
             var (config, tool) = (member.Config, $"{member.Tool} {member.ToolVersion}");
-            var found = $"{config.Name}, {config.DataDirectory}, user {config.User}, {tool}, {member.Found}";
+            var running = Describe(state.Etcd.All.First(one => one.Name == member.Node.Name).Endpoint);
+            var found = $"{config.Name}, {config.DataDirectory}, user {config.User}, {tool}, {running}";
             yield return new($"{member.Node.Name} etcd", found);
         }
 
@@ -198,12 +228,18 @@ public static class EtcdRestorePlan
         }
     }
 
+    private static string Describe(EtcdEndpoint endpoint) => endpoint switch
+    {
+        { Version: null } => "etcd does not answer",
+        { ClusterId: null } => $"etcd {endpoint.Version}, which does not name its cluster without a login",
+        _ => $"etcd {endpoint.Version} of cluster {endpoint.ClusterId}",
+    };
+
     private static IEnumerable<DrObservation> ObserveSnapshot(
-        DeploymentSession deployment, SnapshotToRestore file, EtcdSnapshotCheck content)
+        string? folder, SnapshotToRestore file, EtcdSnapshotCheck content)
     {
         var size = $"revision {content.Revision}, {content.TotalKeys} keys";
         yield return new("snapshot", $"{file.Path}, SHA-256 {file.Sha256}, {size}");
-        var folder = deployment.Topology.Patroni is null ? null : DcsKeys.Folder(deployment.Patroni.Settings);
         foreach (var scope in content.Patroni.Where(scope => scope.Path == folder))
         {
             var standbys = string.Join(", ", scope.SyncStandbys.DefaultIfEmpty("none"));

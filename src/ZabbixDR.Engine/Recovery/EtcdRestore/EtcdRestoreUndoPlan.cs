@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Files;
@@ -32,11 +32,13 @@ internal static class EtcdRestoreUndoPlan
         // Until the undo holds the lock, the last command of a dead run may still arrive. A swap that was started
         // counts as done.
         isSwapped = isSwapped || (isComplete && Array.Exists(members, member => member.IsToPutBack));
-        var patronis = await LookAtPatronisAsync(deployment, undone, cancellation).ConfigureAwait(false);
+        var state = await ReadDeployment.ForChangeAsync(deployment, PatroniUnit.PartsFor(deployment), cancellation)
+            .ConfigureAwait(false);
+        var patronis = await ReadPatronisAsync(deployment, state, undone, cancellation).ConfigureAwait(false);
         var isNeeded = isSwapped
             || Array.Exists(patronis, one => one.IsHeld)
             || Array.Exists(members, member => member.WasStopped);
-        var first = isNeeded ? EtcdRestorePlan.First([.. patronis.Select(one => one.Patroni)]) : null;
+        var first = isNeeded ? EtcdRestorePlan.First(state, [.. patronis.Select(one => one.Patroni)]) : null;
         var id = undone.Plan.Id;
         DrPlanStep[] steps =
         [
@@ -165,15 +167,15 @@ internal static class EtcdRestoreUndoPlan
         }
     }
 
-    private static async Task<HeldPatroni[]> LookAtPatronisAsync(
-        DeploymentSession deployment, RunHistory undone, CancellationToken cancellation)
+    private static async Task<HeldPatroni[]> ReadPatronisAsync(
+        DeploymentSession deployment, DeploymentState state, RunHistory undone, CancellationToken cancellation)
     {
-        var nodes = deployment.Topology.Patroni is null ? [] : deployment.Nodes.With(NodeRole.Postgres);
-        return await Task.WhenAll(nodes.Select(LookAsync)).ConfigureAwait(false);
+        var units = await PatroniUnit.ReadAsync(deployment, state, cancellation).ConfigureAwait(false);
+        return await Task.WhenAll(units.Select(unit => ReadAsync(unit.In(state)))).ConfigureAwait(false);
 
-        async Task<HeldPatroni> LookAsync(INode node)
+        async Task<HeldPatroni> ReadAsync(PatroniToReplace patroni)
         {
-            var patroni = await PatroniToReplace.LookAsync(deployment, node, cancellation).ConfigureAwait(false);
+            var node = patroni.Node;
             var unit = await UnitReport.ReadAsync(node, patroni.Unit, cancellation).ConfigureAwait(false);
             var fence = await UnitFence.LookAsync(node, patroni.Unit, cancellation).ConfigureAwait(false);
             return new HeldPatroni(patroni, unit, fence.IsThere, undone.HasTouched<FreezePatroni>(node.Name));

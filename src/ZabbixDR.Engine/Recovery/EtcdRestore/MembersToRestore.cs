@@ -25,12 +25,12 @@ internal static class MembersToRestore
     /// <c>EtcdMembersDiffer</c>, <c>EtcdToolMissing</c>, <c>EtcdRoomMissing</c>, <c>EtcdDataIsMountPoint</c>, and those
     /// of reading how a member is started.
     /// </exception>
-    public static async Task<MemberToRestore[]> LookAsync(
+    public static async Task<MemberToRestore[]> ReadAsync(
         DeploymentSession deployment, long size, string run, CancellationToken cancellation)
     {
         var nodes = deployment.Nodes.With(NodeRole.Etcd);
-        var looking = nodes.Select(node => LookAsync(deployment, node, size + WalSegment, run, cancellation));
-        var members = await Task.WhenAll(looking).ConfigureAwait(false);
+        var reading = nodes.Select(node => ReadAsync(deployment, node, size + WalSegment, run, cancellation));
+        var members = await Task.WhenAll(reading).ConfigureAwait(false);
 
         // etcd ignores initial-cluster once it has data, so it often lacks the members that were added later.
         var all = string.Join(',', members.Select(member => member.Config.OwnEntry));
@@ -65,7 +65,7 @@ internal static class MembersToRestore
         throw EtcdRestoreErrors.EtcdToolMissing(node, programs);
     }
 
-    private static async Task<MemberToRestore> LookAsync(
+    private static async Task<MemberToRestore> ReadAsync(
         DeploymentSession deployment, INode node, long needed, string run, CancellationToken cancellation)
     {
         var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
@@ -77,7 +77,6 @@ internal static class MembersToRestore
         {
             ToolVersion = await VersionAsync(node, tool, cancellation).ConfigureAwait(false),
             CanBump = await CanBumpAsync(node, tool, cancellation).ConfigureAwait(false),
-            Found = Describe(await deployment.Etcd.LookAsync(node.Name, cancellation).ConfigureAwait(false)),
         };
         string[] data = ["-q", "--", $"{config.DataDirectory}/member"];
         var mountpoint = new ObservingCommand("mountpoint", data) { User = "root", AcceptedExitCodes = [0, 1, 32] };
@@ -93,13 +92,6 @@ internal static class MembersToRestore
             ? member
             : throw EtcdRestoreErrors.EtcdRoomMissing(member.Node.Name, directory, needed, free, Purpose);
     }
-
-    private static string Describe(EtcdEndpoint endpoint) => endpoint switch
-    {
-        { Version: null } => "etcd does not answer",
-        { ClusterId: null } => $"etcd {endpoint.Version}, which does not name its cluster without a login",
-        _ => $"etcd {endpoint.Version} of cluster {endpoint.ClusterId}",
-    };
 
     // The first line is "etcdctl version: 3.5.16". The others are about the API.
     private static async Task<string> VersionAsync(INode node, string tool, CancellationToken cancellation)

@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
@@ -66,53 +68,68 @@ public static class ClusterRestorePlan
         DeploymentSession deployment, ClusterRestoreRequest request, string run, CancellationToken cancellation)
     {
         Check(deployment, request);
-        var found = await ClusterToRestore.FindAsync(deployment, request, run, cancellation).ConfigureAwait(false);
-        var set = found.Path.Set;
-        var steps = Steps(deployment, run, found);
-        return NewPlan.Of(deployment, run, request, "Rebuild the whole deployment from backups", steps) with
+        var archives = request.Archives is { } paths
+            ? await ArchivesToRestore.CheckAsync(deployment, paths, cancellation).ConfigureAwait(false)
+            : null;
+        var hosts = await RebuildRules.ReadHostsAsync(deployment, archives?.Nodes, cancellation).ConfigureAwait(false);
+        var state = await ReadDeployment.ForChangeAsync(deployment, RebuildRules.Parts, cancellation)
+            .ConfigureAwait(false);
+        RebuildRules.RequireLost(state);
+        var facts = await ClusterToRestore.ReadAsync(deployment, state, hosts, request, run, cancellation)
+            .ConfigureAwait(false);
+        return Draft(deployment, state, facts, run).ToPlan(deployment, run, request);
+    }
+
+    /// <summary>Refuses a deployment that is not lost, or lists the steps.</summary>
+    internal static PlanDraft Draft(
+        DeploymentSession deployment, DeploymentState state, ClusterToRestore facts, string run)
+    {
+        RebuildRules.RequireLost(state);
+        var set = facts.Path.Set;
+        return new PlanDraft("Rebuild the whole deployment from backups", Steps(deployment, run, facts))
         {
-            Loses = found.Loss,
+            Loses = facts.Loss,
             Observed =
             [
                 new("set", $"{set.Label} in repository {set.Repository}, of database {set.SystemIdentifier}"),
-                new("timeline", $"{found.Path.Timeline}"),
-                new("recovered on", $"{found.Target.Node.Name}, {found.Target.DataDirectory}"),
-                new("Patroni's settings", $"from {found.Settings?.Source ?? set.Label}"),
-                .. RebuildNotices.For("etcd cluster", [.. LeftOfEtcd(found)]),
+                new("timeline", $"{facts.Path.Timeline}"),
+                new("recovered on", $"{facts.Target.Node.Name}, {facts.Target.DataDirectory}"),
+                new("Patroni's settings", $"from {facts.Settings?.Source ?? set.Label}"),
+                .. RebuildNotices.For("etcd cluster", [.. LeftOfEtcd(facts)]),
             ],
         };
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
-    internal static DrPlanStep[] Steps(DeploymentSession deployment, string run, ClusterToRestore found)
+    internal static DrPlanStep[] Steps(DeploymentSession deployment, string run, ClusterToRestore facts)
     {
-        var (target, replicas, set) = (found.Target, found.Replicas, found.Path.Set);
+        var (target, replicas, set) = (facts.Target, facts.Replicas, facts.Path.Set);
         var postgres = deployment.Topology.Postgres!;
-        var (latest, timeline) = (RecoveryTarget.Latest, found.Path.Timeline);
+        var (latest, timeline) = (RecoveryTarget.Latest, facts.Path.Timeline);
         var server = target.Standalone(deployment, set, target.DataDirectory);
         var restore = deployment.PgBackRest.RestoreOn(target.Node)
             .RestoreSet(set, latest, timeline, target.DataDirectory);
         var backupNode = RepositoryHost.Of(deployment, set.Repository) ?? target.Node;
-        var cluster = string.Join(',', found.Members.Select(member => member.InitialCluster));
-        var etcd = found.Members.Select(member => member.Node.Name).ToList();
+        var cluster = string.Join(',', facts.Members.Select(member => member.InitialCluster));
+        var etcd = facts.Members.Select(member => member.Node.Name).ToList();
         IEnumerable<DrPlanStep?> steps =
         [
             // 1. Stop what the packages have started, move old data aside, and found a new etcd cluster. All members
             //    start together: each waits for a majority.
             .. PlanSteps.InParallel([
-                .. found.Units.Select(service => HostFilesPlan.Fence(service.Node, service.Unit, run)),
-                .. found.Members.SelectMany(DataOnNewHost.MoveAside),
+                .. facts.Units.Select(service => HostFilesPlan.Fence(service.Node, service.Unit, run)),
+                .. facts.Members.SelectMany(DataOnNewHost.MoveAside),
                 .. Start(node => !node.Definition.Roles.Contains(NodeRole.Postgres)),
-                .. found.Members.Select(member => JoinMember.Found(member, cluster)),
-                .. found.Replicas.Prepend(target).SelectMany(server => ClearData(server, found, postgres.User)),
+                .. facts.Members.Select(member => JoinMember.Found(member, cluster)),
+                .. facts.Replicas.Prepend(target).SelectMany(server => ClearData(server, facts, postgres.User)),
             ]),
 
             // 2. Create etcd's users. Meanwhile, restore PostgreSQL on one node, and recover it to the end of the
             //    archive, without Patroni.
             .. PlanSteps.InParallel([
                 WaitForEtcd.Plan(etcd),
-                found.Users is { } users ? CreateEtcdUsers.Plan(etcd[0], users) : null,
-                found.Settings is { } settings
+                facts.Users is { } users ? CreateEtcdUsers.Plan(etcd[0], users) : null,
+                facts.Settings is { } settings
                     ? PutPatroniConfiguration.Plan(etcd[0], ConfigurationToKeep.Key(deployment), settings)
                     : null,
                 RestoreBackupSet.Plan(target, target.DataDirectory, postgres.User, restore, set),
@@ -127,7 +144,7 @@ public static class ClusterRestorePlan
             WaitForPrimary.Plan(target.Node, "its new timeline", timeline, NoUndo),
             .. Start(node => node.Name == target.Node.Name),
             .. PlanSteps.InParallel(
-                found.Zabbix.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp))),
+                facts.Zabbix.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp))),
 
             // 4. Take a full backup on the new timeline. Then Patroni builds the replicas from it.
             FinalSteps.BackUp(deployment, backupNode, set.Repository, set.DatabaseSize, run),
@@ -137,12 +154,12 @@ public static class ClusterRestorePlan
                 .. replicas.Select(server => WaitForReplica.Plan(server.Node, target.Node, set.DatabaseSize)),
             ]),
             .. PlanSteps.InParallel([
-                found.Zabbix.Count == 0 ? null : WaitForZabbix.Plan(),
+                facts.Zabbix.Count == 0 ? null : WaitForZabbix.Plan(),
 
                 // 5. Start all services at each boot from now on, and clean up.
-                .. found.Units.GroupBy(service => service.Node, service => service.Unit)
+                .. facts.Units.GroupBy(service => service.Node, service => service.Unit)
                     .Select(units => EnableUnits.Plan("enable", units.Key, [.. units])),
-                .. found.Members.Select(RemoveDropIn.Tidy),
+                .. facts.Members.Select(RemoveDropIn.Tidy),
                 .. FinalSteps.DeleteWorkFiles(target, backupNode),
             ]),
             CommitTestMessage.Plan([target.Node, .. replicas.Select(server => server.Node)], postgres, run),
@@ -150,30 +167,30 @@ public static class ClusterRestorePlan
         return [.. steps.OfType<DrPlanStep>()];
 
         // The unit of a pooler may require that of Patroni.
-        IEnumerable<DrPlanStep?> Start(Func<INode, bool> isNow) => found.Services.Where(host => isNow(host.Node))
+        IEnumerable<DrPlanStep?> Start(Func<INode, bool> isNow) => facts.Services.Where(host => isNow(host.Node))
             .Select(host => StartServices.Plan(host.Node, host.Units, run));
     }
 
-    private static IEnumerable<string> LeftOfEtcd(ClusterToRestore found)
+    private static IEnumerable<string> LeftOfEtcd(ClusterToRestore facts)
     {
-        if (found.Settings is null)
+        if (facts.Settings is null)
         {
-            yield return $"any change of Patroni's settings since backup {found.Path.Set.Label} "
+            yield return $"any change of Patroni's settings since backup {facts.Path.Set.Label} "
                 + "(etcd.snapshots.directory has no newer snapshot)";
         }
 
-        var users = found.Snapshot?.Content.Users ?? [];
-        foreach (var user in users.Where(user => user != found.Users?.Root && user != found.Users?.Patroni))
+        var users = facts.Snapshot?.Content.Users ?? [];
+        foreach (var user in users.Where(user => user != facts.Users?.Root && user != facts.Users?.Patroni))
         {
             yield return $"the user {user}";
         }
     }
 
     // pgBackRest restores only into an existing, empty directory.
-    private static IEnumerable<DrPlanStep> ClearData(ServerToRecover server, ClusterToRestore found, string user)
+    private static IEnumerable<DrPlanStep> ClearData(ServerToRecover server, ClusterToRestore facts, string user)
     {
         yield return StopLeftoverServer.Plan(server.Node, server.DataDirectory, server.BinDirectory, user, NotYet);
-        if (found.OldData.Contains(server))
+        if (facts.OldData.Contains(server))
         {
             yield return DataOnNewHost.MoveAside(server, user);
         }

@@ -1,7 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Steps.Configuration;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -44,15 +44,18 @@ internal sealed record ClusterToRestore(
     /// <summary>Patroni's dynamic configuration; null if none is newer than that in the backup set.</summary>
     public ConfigurationToKeep? Settings => Snapshot?.CreatedAt >= Path.Set.StartedAt ? Snapshot.Settings : null;
 
-    /// <summary>Reads the state of the hosts, and refuses a rebuild that cannot succeed. Changes nothing.</summary>
+    /// <summary>Reads what the rebuild needs to know beyond the state, in which nothing works.</summary>
     /// <exception cref="DrException">Those of <see cref="ClusterRestorePlan"/>.</exception>
-    public static async Task<ClusterToRestore> FindAsync(
-        DeploymentSession deployment, ClusterRestoreRequest request, string run, CancellationToken cancellation)
+    public static async Task<ClusterToRestore> ReadAsync(
+        DeploymentSession deployment,
+        DeploymentState state,
+        IReadOnlyList<NewHost> hosts,
+        ClusterRestoreRequest request,
+        string run,
+        CancellationToken cancellation)
     {
-        var archives = request.Archives is { } paths
-            ? await ArchivesToRestore.CheckAsync(deployment, paths, cancellation).ConfigureAwait(false)
-            : null;
-        var (hosts, servers) = await LostDeployment.FindAsync(deployment, archives?.Nodes, run, cancellation)
+        var servers = await Task.WhenAll(deployment.Nodes.With(NodeRole.Postgres).Select(node =>
+            ServerToRecover.ReadPathsAsync(deployment, node, state.Server(node.Name).Postgres, run, cancellation)))
             .ConfigureAwait(false);
         var target = servers.First(server => request.Node is null || server.Node.Name == request.Node);
         var (path, loss) = await FindPathAsync(deployment, request, cancellation).ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
@@ -40,18 +41,35 @@ public static class HostFilesPlan
     {
         var archives = await ArchivesToRestore.CheckAsync(deployment, request.Archives, cancellation)
             .ConfigureAwait(false);
-        var lost = await LostDeployment.FindAsync(deployment, archives.Nodes, run, cancellation).ConfigureAwait(false);
-        var files = await Task.WhenAll(lost.Hosts.Select(host => HostToRebuild.FindFilesAsync(
-            deployment, archives.Nodes[host.Node.Name], host, cancellation))).ConfigureAwait(false);
-        var steps = Array.TrueForAll(files, node => node is null)
-            ? []
-            : Steps(run, [.. lost.Hosts.Zip(files, (host, node) => (host, node, host.OwnUnits))]);
-        var left = await Task.WhenAll(lost.Hosts.Select(host => HostToRebuild.FindLeftAsync(
-            deployment, archives.Nodes[host.Node.Name], host, cancellation))).ConfigureAwait(false);
-        var notices = lost.Hosts.Zip(left).SelectMany(host => RebuildNotices.For(host.First.Node.Name, host.Second));
-        return NewPlan.Of(deployment, run, request, "Put the configuration on the new hosts", steps) with
+        var hosts = await RebuildRules.ReadHostsAsync(deployment, archives.Nodes, cancellation).ConfigureAwait(false);
+        var state = await ReadDeployment.ForChangeAsync(deployment, RebuildRules.Parts, cancellation)
+            .ConfigureAwait(false);
+        RebuildRules.RequireLost(state);
+        var files = await Task.WhenAll(hosts.Select(ReadFilesAsync)).ConfigureAwait(false);
+        return Draft(state, (archives.Observed, files), run).ToPlan(deployment, run, request);
+
+        async Task<HostFiles> ReadFilesAsync(NewHost host)
         {
-            Observed = [.. archives.Observed, .. notices],
+            var archived = archives.Nodes[host.Node.Name];
+            return new HostFiles(
+                host,
+                await HostToRebuild.FindFilesAsync(deployment, archived, host, cancellation).ConfigureAwait(false),
+                await HostToRebuild.FindLeftAsync(deployment, archived, host, cancellation).ConfigureAwait(false));
+        }
+    }
+
+    /// <summary>Refuses a deployment that is not lost, or lists the steps.</summary>
+    internal static PlanDraft Draft(
+        DeploymentState state, (IReadOnlyList<DrObservation> Archives, HostFiles[] Hosts) facts, string run)
+    {
+        RebuildRules.RequireLost(state);
+        var steps = Array.TrueForAll(facts.Hosts, one => one.Files is null)
+            ? []
+            : Steps(run, [.. facts.Hosts.Select(one => (one.Host, one.Files, one.Host.OwnUnits))]);
+        var notices = facts.Hosts.SelectMany(one => RebuildNotices.For(one.Host.Node.Name, one.Left));
+        return new PlanDraft("Put the configuration on the new hosts", steps)
+        {
+            Observed = [.. facts.Archives, .. notices],
         };
     }
 
@@ -89,4 +107,7 @@ public static class HostFilesPlan
         "Its package may have started it. With its configuration, Patroni would create a new, empty database.",
         "the whole deployment is being rebuilt. Restore-DrCluster and Resume-DrRun continue, and remove this file.",
         "start it only if you abandon the rebuild");
+
+    /// <summary>A new host, the files that differ from its archive, and what the rebuild does not bring back.</summary>
+    internal sealed record HostFiles(NewHost Host, NodeToRestore? Files, IReadOnlyList<string> Left);
 }

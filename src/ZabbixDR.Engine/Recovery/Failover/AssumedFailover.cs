@@ -25,35 +25,51 @@ public static class AssumedFailover
         DeploymentSession deployment, DeploymentState state, string lost, CancellationToken cancellation)
     {
         var run = RunIdentity.NewId(Clock.Now);
-        var left = state.Servers.Where(server => IsLeft(server.Name) && state.Answers(server.Name)).ToList();
-        if (FailoverCandidate.Among(state, left) is not { } candidate)
-        {
-            var sites = string.Join(", ", state.Topology.Sites.Select(site => site.Name).Where(site => site != lost));
-            var others = state.Servers.Where(server => IsLeft(server.Name)).Select(server => state.Node(server.Name));
-            throw FailoverErrors.SiteHasNoServer(sites, others.Select(node => node.Reason ?? node.Name));
-        }
-
-        var to = candidate.Next.Node.Site;
-        FailoverPlan.RequirePromotable(to, candidate, force: true);
-        var repair = state.Etcd.KeepsQuorum(IsLeft) is true
+        var (_, candidate) = RequireCandidate(state, lost);
+        var repair = state.Etcd.KeepsQuorum(node => IsLeft(state, node, lost)) is true
             ? null
             : await QuorumToRepair.AssumeAsync(deployment, lost, run, cancellation).ConfigureAwait(false);
-        var voter = repair?.Name ?? state.Etcd.Healthy.First(IsLeft);
-        var off = deployment.Nodes.All.Where(node => !IsLeft(node.Name)).ToList();
+        var request = new FailoverRequest(candidate.Next.Node.Site, [lost], candidate.NeedsForce);
+        var plan = Draft(deployment, state, repair, lost, run).ToPlan(deployment, run, request);
+        await PlanPrerequisites.TryAsync(deployment, plan, null, cancellation).ConfigureAwait(false);
+        return plan;
+    }
+
+    /// <summary>Lists the steps. The repair is null if etcd would keep its quorum.</summary>
+    internal static PlanDraft Draft(
+        DeploymentSession deployment, DeploymentState state, QuorumToRepair? repair, string lost, string run)
+    {
+        var (left, candidate) = RequireCandidate(state, lost);
+        var to = candidate.Next.Node.Site;
+        var voter = repair?.Name ?? state.Etcd.Healthy.First(node => IsLeft(state, node, lost));
+        var off = deployment.Nodes.All.Where(node => !IsLeft(state, node.Name, lost)).ToList();
         var servers = SurvivingServer.Of(deployment, state, left, candidate.Next);
-        var found = new FailoverFound(to, servers, voter, repair is null ? [] : [lost], off, AreOthersOff: true, repair)
+        var failover = new SiteFailover(to, servers, voter, repair is null ? [] : [lost], off, true, repair)
             .With(state, candidate, left);
-        var steps = FailoverPlan.Steps(deployment, run, found with { IsForced = candidate.NeedsForce });
-        var request = new FailoverRequest(to, [lost], candidate.NeedsForce);
+        var steps = FailoverPlan.Steps(deployment, run, failover with { IsForced = candidate.NeedsForce });
         var assumed = $"{AssumedLoss.Describe(state.Topology, lost)} is lost, and you keep its hosts off";
-        var plan = NewPlan.Of(deployment, run, request, $"Fail over to site {to}", [.. steps]) with
+        return new PlanDraft($"Fail over to site {to}", [.. steps])
         {
             Loses = candidate.Loss.Text,
             Observed = [new("assumed", assumed)],
         };
-        await PlanPrerequisites.TryAsync(deployment, plan, null, cancellation).ConfigureAwait(false);
-        return plan;
-
-        bool IsLeft(string node) => !AssumedLoss.IsLost(state.Node(node).Node, lost);
     }
+
+    private static (List<ServerReading> Left, FailoverCandidate Next) RequireCandidate(
+        DeploymentState state, string lost)
+    {
+        state.RequireOneEtcdCluster($"Planning for the loss of {AssumedLoss.Describe(state.Topology, lost)}");
+        var others = state.Servers.Where(server => IsLeft(state, server.Name, lost)).ToList();
+        var left = others.FindAll(server => state.Answers(server.Name));
+        if (FailoverCandidate.Among(state, left) is not { } candidate)
+        {
+            var sites = string.Join(", ", state.Topology.Sites.Select(site => site.Name).Where(site => site != lost));
+            throw FailoverErrors.SiteHasNoServer(sites, others.Select(one => state.Node(one.Name).Reason ?? one.Name));
+        }
+
+        return (left, FailoverPlan.RequirePromotable(candidate.Next.Node.Site, candidate, force: true));
+    }
+
+    private static bool IsLeft(DeploymentState state, string node, string lost) =>
+        !AssumedLoss.IsLost(state.Node(node).Node, lost);
 }

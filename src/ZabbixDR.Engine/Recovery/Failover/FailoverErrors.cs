@@ -79,14 +79,6 @@ internal static class FailoverErrors
         "it does not answer, and Patroni is paused. A paused primary that is only cut off keeps accepting writes",
         $"Make sure that it stays off, and confirm this with -Fenced {server}. {NothingChanged}");
 
-    /// <error>Split brain of etcd: there are two clusters, and each can elect a primary.</error>
-    public static DrException EtcdSplit(string site, IEnumerable<EtcdReading> rivals) => DrException.Of(
-        DrErrorKind.Precondition,
-        null,
-        Tried(site),
-        $"there are two etcd clusters, and {string.Join(", ", rivals)} can elect a primary of their own",
-        $"Get-DrScenario says what to stop. {NothingChanged}");
-
     /// <error>Patroni promoted no server in time.</error>
     public static DrException SurvivorNotPromoted(string servers, TimeSpan waited) => DrException.Of(
         DrErrorKind.Precondition,
@@ -96,5 +88,5 @@ internal static class FailoverErrors
         "If they may lack commits, abandon this run with Remove-DrLock: Get-DrScenario then says what would be lost, "
             + $"and has the command with -Force. {WaitForPatroniLeader.WhyNoLeader}");
 
-    private static string Tried(string site) => $"Planning the failover to site {site}";
+    public static string Tried(string site) => $"Planning the failover to site {site}";
 }

@@ -1,10 +1,8 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Promotion;
-using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
@@ -20,6 +18,8 @@ namespace ZabbixDR.Engine.Recovery.Failover;
 /// </summary>
 public static class FailoverPlan
 {
+    internal const StateParts Parts = StateParts.Etcd | StateParts.Zabbix;
+
     /// <summary>
     /// Reads the state of the deployment and makes the plan. Refuses a failover that cannot succeed. Changes nothing.
     /// </summary>
@@ -41,121 +41,127 @@ public static class FailoverPlan
     internal static async Task<(DrPlan Plan, IReadOnlyList<string> Warnings)> MakeAsync(
         DeploymentSession deployment, FailoverRequest request, string run, CancellationToken cancellation)
     {
-        var site = SiteNames.Require(deployment.Topology, request.To);
+        SiteNames.Require(deployment.Topology, request.To);
+        _ = deployment.Etcd;
 
         // All at the same time, since each waits for the nodes that are off.
         string[] known = [.. request.Fenced.Where(name => FencedNodes.IsKnown(deployment.Topology, name))];
         var fencing = FencedNodes.RequireOffAsync(deployment, known, cancellation);
-        var reading = ReadDeployment.RunAsync(deployment, ReadDeployment.DefaultTimeLimit, cancellation);
-        var looking = EtcdFound.ReadAsync(deployment, run, cancellation);
-        await Task.WhenAll(fencing, reading, looking).ConfigureAwait(false);
-        var off = await fencing.ConfigureAwait(false);
-        var state = await reading.ConfigureAwait(false);
-        var found = await looking.ConfigureAwait(false);
-
-        var healthy = found.Endpoints.Where(QuorumRules.IsProvenBy).MinBy(one => one.Name, StringComparer.Ordinal);
-
-        // A repair also takes the names of members that are not in the topology.
-        FencedNodes.RequireKnown(deployment.Topology, healthy is null ? [] : request.Fenced);
-        var left = RequireLeft(site, state, hasQuorum: healthy is not null);
-        var candidate = RequirePromotable(site, FailoverCandidate.Among(state, left)!, request.Force);
-        string[] lost = healthy is null ? [.. LostSites(site, state, found.Nodes)] : [];
-        if (deployment.Topology.Hooks?.Fence is not null)
+        var reading = ReadDeployment.ForChangeAsync(deployment, Parts, cancellation);
+        var finding = EtcdHost.ReadAllAsync(deployment, run, cancellation);
+        await Task.WhenAll(fencing, reading, finding).ConfigureAwait(false);
+        var (state, hosts) = (await reading.ConfigureAwait(false), await finding.ConfigureAwait(false));
+        var facts = new FailoverFacts(await fencing.ConfigureAwait(false), new QuorumFacts(hosts));
+        if (state.Etcd.HasQuorum is not true)
         {
-            // The run verifies them once the hook has fenced them.
-            off = [.. off.Union(deployment.Nodes.All.Where(node => lost.Contains(node.Definition.Site)))];
+            var (_, _, lost, off) = Decide(deployment, state, facts, request);
+            var choice = RepairRequest(state.Topology, request, lost);
+            var quorum = await QuorumFacts.ReadAsync(deployment, state, hosts, choice, off, cancellation)
+                .ConfigureAwait(false);
+            facts = facts with { Quorum = quorum };
         }
 
-        var unfenced = state.Servers.Where(one => !state.Answers(one.Name) && off.All(node => node.Name != one.Name));
-        if (state.Patroni is { Paused: true } && unfenced.FirstOrDefault() is { } paused)
-        {
-            throw FailoverErrors.PausedServerNotFenced(site, paused.Name);
-        }
+        var draft = Draft(deployment, state, facts, request, run);
+        return (draft.ToPlan(deployment, run, request), draft.Warnings);
+    }
 
-        var repair = healthy is null
-            ? await FindSurvivorAsync(deployment, request, lost, found, off, cancellation).ConfigureAwait(false)
-            : null;
-        var voter = healthy?.Name ?? repair!.Name;
+    /// <summary>Refuses a failover that cannot succeed, or lists its steps.</summary>
+    internal static PlanDraft Draft(
+        DeploymentSession deployment, DeploymentState state, FailoverFacts facts, FailoverRequest request, string run)
+    {
+        var (left, candidate, lost, off) = Decide(deployment, state, facts, request);
+        var site = candidate.Next.Node.Site;
+        var repair = state.Etcd.HasQuorum is true
+            ? null
+            : QuorumToRepair.Of(state, facts.Quorum, RepairRequest(state.Topology, request, lost));
+        var voter = repair?.Name ?? state.Etcd.Own.OrderBy(member => member.Endpoint.IsLearner is true).First().Name;
         var areOthersOff = state.Servers.Except(left).All(server => off.Any(node => node.Name == server.Name));
         var servers = SurvivingServer.Of(deployment, state, left, candidate.Next);
-        var facts = new FailoverFound(site, servers, voter, lost, off, areOthersOff, repair)
+        var failover = new SiteFailover(site, servers, voter, lost, off, areOthersOff, repair)
             .With(state, candidate, state.Servers.Where(server => state.Answers(server.Name)));
-        var steps = Steps(deployment, run, facts with { IsForced = request.Force });
-        var plan = NewPlan.Of(deployment, run, request, $"Fail over to site {site}", [.. steps]) with
+        var steps = Steps(deployment, run, failover with { IsForced = request.Force });
+        return new PlanDraft($"Fail over to site {site}", [.. steps])
         {
             Loses = candidate.Loss.Text,
             Observed =
             [
-                new("etcd", healthy is null ? "no quorum" : "has a quorum"),
+                new("etcd", repair is null ? "has a quorum" : "no quorum"),
                 new("servers left", string.Join(", ", left)),
                 .. off.Select(node => new DrObservation(node.Name, "fenced; no node may reach it")),
             ],
+            Warnings = [.. Warnings(state, candidate, failover)],
         };
-        return (plan, [.. Warnings(state, candidate, facts)]);
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
-    internal static IEnumerable<DrPlanStep> Steps(DeploymentSession deployment, string run, FailoverFound found)
+    internal static IEnumerable<DrPlanStep> Steps(DeploymentSession deployment, string run, SiteFailover failover)
     {
         var (hooks, postgres) = (deployment.Topology.Hooks, deployment.Topology.Postgres!);
         var leaderKey = $"{DcsKeys.Folder(deployment.Patroni.Settings)}/leader";
-        var lostServers = found.Off.Where(node => node.Definition.Roles.Contains(NodeRole.Postgres)).ToList();
-        var fenced = Fenced(deployment, found);
+        var lostServers = failover.Off.Where(node => node.Definition.Roles.Contains(NodeRole.Postgres)).ToList();
+        var fenced = Fenced(deployment, failover);
         IEnumerable<DrPlanStep?> steps =
         [
             // 1. Fence the lost site.
-            .. found.Lost.Select(lost => RunHook.Fence(hooks, lost, run)),
+            .. failover.Lost.Select(lost => RunHook.Fence(hooks, lost, run)),
             fenced.Count == 0 ? null : VerifyMembersFenced.Plan(fenced),
 
             // 2. Without a quorum, make the etcd member that is left the only one. The others return later, so that
             //    writes return soonest.
-            .. found.Repair is null || lostServers.Count == 0
+            .. failover.Repair is null || lostServers.Count == 0
                 ? []
-                : found.Left.Select(server => CloseLostConnections.Plan(server.Node, lostServers)),
-            .. found.Repair is { } repair ? KeepSurvivor(repair, run) : [],
+                : failover.Left.Select(server => CloseLostConnections.Plan(server.Node, lostServers)),
+            .. failover.Repair?.FenceOthers(run) ?? [],
+            .. failover.Repair?.KeepSurvivor(run) ?? [],
 
             // 3. Let Patroni promote a server that is left.
-            found.MayBlockCommits ? TurnPatroniModeOff.AcceptCommits(found.Left[0], found.Voter) : null,
-            found.NamesLostStandbys ? TurnPatroniModeOff.ForgetStandbys(found.Left[0], found.Voter) : null,
-            found.IsBarred ? TurnPatroniModeOff.AllowStandbys(found.Left[0], found.Voter) : null,
-            found.IsPaused ? TurnPatroniModeOff.Resume(found.Left[0], found.Voter) : null,
-            found.AreOthersOff ? FreeLeaderKey.Plan(found.Voter, leaderKey, found.Left) : null,
-            PromoteSurvivor.Plan(found, leaderKey, postgres, run) with { PointOfNoReturn = true },
+            failover.MayBlockCommits ? TurnPatroniModeOff.AcceptCommits(failover.Left[0], failover.Voter) : null,
+            failover.NamesLostStandbys ? TurnPatroniModeOff.ForgetStandbys(failover.Left[0], failover.Voter) : null,
+            failover.IsBarred ? TurnPatroniModeOff.AllowStandbys(failover.Left[0], failover.Voter) : null,
+            failover.IsPaused ? TurnPatroniModeOff.Resume(failover.Left[0], failover.Voter) : null,
+            failover.AreOthersOff ? FreeLeaderKey.Plan(failover.Voter, leaderKey, failover.Left) : null,
+            PromoteSurvivor.Plan(failover, leaderKey, postgres, run) with { PointOfNoReturn = true },
 
             // 4. Redirect the users, and wait for Zabbix, which follows the database by itself.
-            RunHook.DnsUpdate(hooks, found.Site, run),
+            RunHook.DnsUpdate(hooks, failover.Site, run),
             deployment.Topology.NodesWith(NodeRole.ZabbixServer).Any() ? WaitForZabbix.Plan() : null,
-            RunHook.Notify(hooks, found.Site, run),
+            RunHook.Notify(hooks, failover.Site, run),
         ];
         return steps.OfType<DrPlanStep>();
     }
 
-    // The other members stay stopped. The survivor's data is copied, and it starts as a new cluster of one member.
-    private static IEnumerable<DrPlanStep?> KeepSurvivor(QuorumToRepair repair, string run) =>
-    [
-        .. repair.FenceOthers(run),
-        repair.FenceSurvivor(run),
-        CopyMember.Plan(repair.Survivor, repair.Size),
-        CopyMember.PlanWal(repair.Survivor),
-        ForceNewCluster.Plan(repair.Survivor, repair.Limit) with { PointOfNoReturn = true },
-        RemoveDropIn.Unflag(repair.Survivor, repair.Limit),
-        WaitForEtcdVoters.Plan("etcd-alone", [repair.Name], repair.Revision, repair.Limit),
-    ];
+    // The refusals that come before those of the quorum's repair, which needs the lost sites and the fenced nodes.
+    private static (List<ServerReading> Left, FailoverCandidate Next, string[] Lost, IReadOnlyList<INode> Off) Decide(
+        DeploymentSession deployment, DeploymentState state, FailoverFacts facts, FailoverRequest request)
+    {
+        var (site, hasQuorum) = (SiteNames.Require(state.Topology, request.To), state.Etcd.HasQuorum is true);
+
+        // A repair also takes the names of members that are not in the topology.
+        FencedNodes.RequireKnown(state.Topology, hasQuorum ? request.Fenced : []);
+        state.RequireEtcdCredentials();
+        var left = RequireLeft(site, state, hasQuorum);
+        var candidate = RequirePromotable(site, FailoverCandidate.Among(state, left)!, request.Force);
+        string[] lost = hasQuorum ? [] : [.. LostSites(site, state, facts.Quorum.Hosts)];
+
+        // The run verifies them once the hook has fenced them.
+        var hooked = state.Topology.Hooks?.Fence is null ? [] : lost;
+        var off = facts.Off.Union(deployment.Nodes.All.Where(node => hooked.Contains(node.Definition.Site))).ToList();
+        var unfenced = state.Servers.Where(one => !state.Answers(one.Name) && off.All(node => node.Name != one.Name));
+        return state.Patroni is { Paused: true } && unfenced.FirstOrDefault() is { } paused
+            ? throw FailoverErrors.PausedServerNotFenced(site, paused.Name)
+            : (left, candidate, lost, off);
+    }
 
     // The repair also knows members that are not in the topology, and further addresses of the others.
-    private static List<FencedMember> Fenced(DeploymentSession deployment, FailoverFound found)
+    private static List<FencedMember> Fenced(DeploymentSession deployment, SiteFailover failover)
     {
-        var members = found.Repair?.Fenced ?? [];
-        return [.. members.Concat(FencedNodes.Members(deployment, found.Off)).DistinctBy(member => member.Name)];
+        var members = failover.Repair?.Fenced ?? [];
+        return [.. members.Concat(FencedNodes.Members(deployment, failover.Off)).DistinctBy(member => member.Name)];
     }
 
     private static List<ServerReading> RequireLeft(string site, DeploymentState state, bool hasQuorum)
     {
-        if (state.Etcd.SecondCluster.Count > 0)
-        {
-            throw FailoverErrors.EtcdSplit(site, state.Etcd.SecondCluster);
-        }
-
+        state.RequireOneEtcdCluster(FailoverErrors.Tried(site));
         if (state.Writers.FirstOrDefault(server => server.Node.Site != site) is { } primary)
         {
             throw FailoverErrors.SiteNotLost(site, primary.Node);
@@ -190,17 +196,18 @@ public static class FailoverPlan
         };
     }
 
-    private static IEnumerable<string> Warnings(DeploymentState state, FailoverCandidate candidate, FailoverFound found)
+    private static IEnumerable<string> Warnings(
+        DeploymentState state, FailoverCandidate candidate, SiteFailover failover)
     {
         var next = candidate.Next;
         string?[] warnings =
         [
-            .. found.Repair?.Warnings ?? [],
-            .. found.Repair?.Others.Select(OldMembers.WarnOfLeftOut) ?? [],
-            found.MayBlockCommits && state.Patroni?.SynchronousModeStrict is true
+            .. failover.Repair?.Warnings ?? [],
+            .. failover.Repair?.Others.Select(OldMembers.WarnOfLeftOut) ?? [],
+            failover.MayBlockCommits && state.Patroni?.SynchronousModeStrict is true
                 ? "synchronous_mode_strict is on, and no standby is left. The run turns it off."
                 : null,
-            found.IsPaused ? "Patroni is paused. The run resumes it." : null,
+            failover.IsPaused ? "Patroni is paused. The run resumes it." : null,
             candidate.Forced is { Kind: ObstacleKind.Barred } bar
                 ? $"{next} is promoted although {bar.Reason}. The next failover skips it again. {bar.Remedy}"
                 : null,
@@ -212,25 +219,19 @@ public static class FailoverPlan
         return warnings.OfType<string>();
     }
 
-    private static IEnumerable<string> LostSites(string site, DeploymentState state, EtcdNodeFound[] found)
+    private static IEnumerable<string> LostSites(string site, DeploymentState state, IEnumerable<EtcdHost> hosts)
     {
         var answering = state.Servers.Where(server => state.Answers(server.Name)).Select(server => server.Node)
-            .Concat(found.Where(member => member.Answers).Select(member => member.Node.Definition));
+            .Concat(hosts.Where(member => member.Answers).Select(member => member.Node.Definition));
         return state.Topology.Sites.Select(one => one.Name).Except(answering.Select(node => node.Site).Append(site));
     }
 
     // The hook fences the lost sites, if there is one.
-    private static Task<QuorumToRepair> FindSurvivorAsync(
-        DeploymentSession deployment,
-        FailoverRequest request,
-        IEnumerable<string> lost,
-        EtcdFound found,
-        IReadOnlyList<INode> off,
-        CancellationToken cancellation)
+    private static QuorumRequest RepairRequest(DrTopology topology, FailoverRequest request, string[] lost)
     {
-        var hooked = deployment.Topology.Hooks?.Fence is null ? [] : lost;
-        var others = deployment.Topology.Nodes.Where(node => !node.Roles.Contains(NodeRole.Etcd));
+        var hooked = topology.Hooks?.Fence is null ? [] : lost;
+        var others = topology.Nodes.Where(node => !node.Roles.Contains(NodeRole.Etcd));
         var members = request.Fenced.Except(others.Select(node => node.Name), StringComparer.OrdinalIgnoreCase);
-        return QuorumToRepair.FindAsync(deployment, found, null, [.. members, .. hooked], off, cancellation);
+        return new QuorumRequest(null, [.. members, .. hooked]);
     }
 }

@@ -50,7 +50,7 @@ internal sealed record PromoteSurvivor : RunStep
     /// <param name="leaderKey">Patroni's leader key.</param>
     /// <param name="postgres">The connection settings.</param>
     /// <param name="run">The run's id, which is the test message.</param>
-    public static PromoteSurvivor Plan(FailoverFound found, string leaderKey, PostgresSettings postgres, string run)
+    public static PromoteSurvivor Plan(SiteFailover found, string leaderKey, PostgresSettings postgres, string run)
     {
         var (servers, isBarLifted) = (found.Left, found.IsBarred && found.IsForced);
 

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Topology;
@@ -23,7 +24,8 @@ public static class ForeignTimelinePlan
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">
     /// <c>ForeignTimelineMissing</c>, <c>TimelineUnknown</c>, <c>TimelineInUse</c>, <c>PrimariesDisagree</c>,
-    /// <c>TimelineNotProvenForeign</c>, <c>ArchiveOfAnotherDatabase</c>, and those of reading the repositories.
+    /// <c>TimelineNotProvenForeign</c>, <c>ArchiveOfAnotherDatabase</c>, <c>EtcdSplit</c>, and those of reading the
+    /// repositories.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, ForeignTimelineRequest request, CancellationToken cancellation) =>
@@ -33,15 +35,33 @@ public static class ForeignTimelinePlan
     internal static async Task<DrPlan> MakeAsync(
         DeploymentSession deployment, ForeignTimelineRequest request, string run, CancellationToken cancellation)
     {
-        var limit = ReadRepositories.DefaultTimeLimit;
-        var read = await ReadRepositories.RunAsync(deployment, null, limit, cancellation).ConfigureAwait(false);
+        // At the same time, since each waits for the nodes that are off.
+        var repositories = ReadRepositories.RunAsync(deployment, null, ReadRepositories.DefaultTimeLimit, cancellation);
+        var servers = FindServersAsync(deployment, cancellation);
+        var reading = ReadDeployment.ForChangeAsync(deployment, StateParts.Etcd, cancellation);
+        await Task.WhenAll(repositories, servers, reading).ConfigureAwait(false);
+        var facts = (await repositories.ConfigureAwait(false), await servers.ConfigureAwait(false));
+        var state = await reading.ConfigureAwait(false);
+        return Draft(deployment, state, facts, request, run).ToPlan(deployment, run, request);
+    }
+
+    /// <summary>Refuses a timeline that is not proven to be foreign, or lists the steps.</summary>
+    internal static PlanDraft Draft(
+        DeploymentSession deployment,
+        DeploymentState state,
+        (RepositoriesRead Read, List<(INode Node, string Data)> Servers) facts,
+        ForeignTimelineRequest request,
+        string run)
+    {
+        // With two etcd clusters, the only primary may be that of the abandoned one.
+        state.RequireOneEtcdCluster(Tried);
+        var (read, servers) = facts;
         if (read.Failures.Count > 0)
         {
             throw read.Failures[0];
         }
 
         var foreign = FindForeign(read, request.Timelines, deployment.PgBackRest.Stanza);
-        var servers = await FindServersAsync(deployment, cancellation).ConfigureAwait(false);
         var numbers = foreign.Select(timeline => timeline.Number).Distinct().ToList();
         var title = $"Remove timeline {string.Join(", ", numbers)} from the archive";
         if (servers.Count == 0)
@@ -51,7 +71,7 @@ public static class ForeignTimelinePlan
 
         var work = servers.FirstOrDefault(server => server.Node == read.Cluster.Primary?.Node, servers[0]);
         var steps = Steps(deployment, run, work, foreign, servers);
-        return NewPlan.Of(deployment, run, request, title, [.. steps]) with
+        return new PlanDraft(title, [.. steps])
         {
             Loses = $"what was written on that timeline only; its WAL is copied aside{SetsOn(read, numbers)}",
             Observed =

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Files;
@@ -37,7 +38,8 @@ public static class SiteRestorePlan
     /// <c>HostsNotPrepared</c>, <c>NothingToRebuild</c>, <c>EtcdHasNoHealthyMember</c>, <c>EtcdRemovalCostsQuorum</c>,
     /// <c>EtcdConfigUnsupported</c>, <c>NoPrimary</c>, <c>ConfigurationArchiveDamaged</c>,
     /// <c>ConfigurationNotArchived</c>, <c>ConfigurationOwnersMissing</c>, <c>DataDirectoryUnfit</c>,
-    /// <c>DataRoomMissing</c>, and those of a host that does not answer or is another one than the topology names.
+    /// <c>DataRoomMissing</c>, <c>EtcdSplit</c>, and those of a host that does not answer or is another one than the
+    /// topology names.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, SiteRestoreRequest request, CancellationToken cancellation) =>
@@ -56,10 +58,28 @@ public static class SiteRestorePlan
     internal static async Task<DrPlan> MakeAsync(
         DeploymentSession deployment, SiteRestoreRequest request, string run, CancellationToken cancellation)
     {
-        var site = await SiteToRebuild.FindAsync(deployment, request, run, cancellation).ConfigureAwait(false);
+        var nodes = request.Archives.Keys.Select(deployment.Nodes.Get).ToList();
+        var servers = deployment.Topology is { Patroni: not null, Postgres: not null }
+            ? StateParts.PatroniCluster | StateParts.ServerProcesses
+            : StateParts.None;
+
+        // If several of them fail, the error of the first is thrown.
+        var hosts = NewHost.LookAsync(deployment, nodes, cancellation);
+        var archives = ArchivesToRestore.CheckAsync(deployment, request.Archives, cancellation);
+        var reading = ReadDeployment.ForChangeAsync(deployment, StateParts.Etcd | servers, cancellation);
+        await Task.WhenAll(hosts, archives, reading).ConfigureAwait(false);
+        var state = await reading.ConfigureAwait(false);
+        var targets = (await hosts.ConfigureAwait(false), await archives.ConfigureAwait(false));
+        var facts = await SiteFacts.ReadAsync(deployment, state, targets, run, cancellation).ConfigureAwait(false);
+        return Draft(deployment, state, facts, run).ToPlan(deployment, run, request);
+    }
+
+    /// <summary>Refuses a rebuild that cannot succeed, or lists its steps.</summary>
+    internal static PlanDraft Draft(DeploymentSession deployment, DeploymentState state, SiteFacts facts, string run)
+    {
+        var site = SiteToRebuild.Of(deployment, state, facts);
         var names = string.Join(", ", site.Hosts.Select(host => host.Node.Name));
-        var steps = Steps(deployment, run, site);
-        return NewPlan.Of(deployment, run, request, $"Rebuild {names} on new hosts", steps) with
+        return new PlanDraft($"Rebuild {names} on new hosts", Steps(deployment, run, site))
         {
             Observed =
             [

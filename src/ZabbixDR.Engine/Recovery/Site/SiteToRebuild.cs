@@ -1,7 +1,8 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Steps.Configuration;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -41,72 +42,67 @@ internal sealed record SiteToRebuild(IReadOnlyList<HostToRebuild> Hosts)
     /// </summary>
     public PgBackRestBackup? UnfitBackup { get; init; }
 
-    /// <summary>
-    /// Reads the state of the deployment, and refuses a rebuild that cannot succeed. Changes nothing.
-    /// </summary>
+    /// <summary>Refuses a rebuild that cannot succeed.</summary>
     /// <exception cref="DrException">Those of <see cref="SiteRestorePlan"/>.</exception>
-    public static async Task<SiteToRebuild> FindAsync(
-        DeploymentSession deployment, SiteRestoreRequest request, string run, CancellationToken cancellation)
+    public static SiteToRebuild Of(DeploymentSession deployment, DeploymentState state, SiteFacts facts)
     {
-        var nodes = request.Archives.Keys.Select(deployment.Nodes.Get).ToList();
-        var looking = NewHost.LookAsync(deployment, nodes, cancellation);
-        var checking = ArchivesToRestore.CheckAsync(deployment, request.Archives, cancellation);
-        var surviving = SurvivingServices.FindAsync(deployment, cancellation);
-        var found = await looking.ConfigureAwait(false);
-        var archives = await checking.ConfigureAwait(false);
-        var services = await surviving.ConfigureAwait(false);
-        var libraries = services.Primary is { } primary
-            ? await UsedLibraries.ReadAsync(deployment.Postgres, primary.Node, cancellation).ConfigureAwait(false)
-            : null;
-        found = await Task.WhenAll(found.Select(host => HostSoftware.CompareAsync(
-            deployment, host, archives.Nodes[host.Node.Name], libraries, cancellation))).ConfigureAwait(false);
-        SiteErrors.RequirePrepared(found, archives.Nodes);
-
-        var rebuilding = await Task.WhenAll(found.Select(FindLostAsync)).ConfigureAwait(false);
-        var hosts = rebuilding.OfType<HostToRebuild>().ToList();
-        if (hosts.Count == 0)
+        var primary = RequireServices(state);
+        if (facts.Hosts.Count == 0)
         {
-            throw SiteErrors.NothingToRebuild(nodes);
+            throw SiteErrors.NothingToRebuild(facts.Named);
         }
 
-        if (services.IsPaused && hosts.Exists(host => host.Server is not null))
+        // A paused Patroni builds no replica.
+        var patroni = primary is null ? null : state.Patroni;
+        if (patroni is { Paused: true } && facts.Hosts.Any(host => host.Server is not null))
         {
             throw PointInTimeErrors.ClusterPaused();
         }
 
-        var site = new SiteToRebuild(hosts)
+        var site = new SiteToRebuild(facts.Hosts)
         {
-            Archives = archives.Observed,
-            Primary = services.Primary?.Node,
-            DatabaseSize = services.DatabaseSize,
-            IsSynchronous = services.IsSynchronous,
-            UnfitBackup = hosts.Exists(host => host.Server is not null)
-                ? await ReplicaBackup.FindUnfitAsync(deployment, services.Primary!, cancellation).ConfigureAwait(false)
-                : null,
+            Archives = facts.Archives,
+            Primary = primary is null ? null : deployment.Nodes.Get(primary.Name),
+            DatabaseSize = facts.DatabaseSize,
+            IsSynchronous = patroni?.SynchronousMode is not (null or PatroniSynchronousMode.Off),
+            UnfitBackup = facts.UnfitBackup,
         };
-        return hosts.Exists(host => host.Member is not null)
-            ? await site.WithEtcdAsync(deployment, services, cancellation).ConfigureAwait(false)
-            : site;
-
-        Task<HostToRebuild?> FindLostAsync(NewHost host)
-        {
-            var archived = archives.Nodes[host.Node.Name];
-            return HostToRebuild.FindAsync(deployment, archived, host, services, run, cancellation);
-        }
+        return facts.Hosts.Any(host => host.Member is not null) ? site.WithEtcd(state, facts) : site;
     }
 
-    private async Task<SiteToRebuild> WithEtcdAsync(
-        DeploymentSession deployment, SurvivingServices services, CancellationToken cancellation)
+    /// <summary>Refuses a deployment that new hosts cannot join.</summary>
+    /// <returns>The primary; null if the topology has no PostgreSQL.</returns>
+    /// <exception cref="DrException">
+    /// <c>EtcdSplit</c>, <c>NoPrimary</c>, <c>SeveralPrimaries</c>, <c>EtcdHasNoHealthyMember</c>.
+    /// </exception>
+    public static ServerReading? RequireServices(DeploymentState state)
     {
-        var joining = Hosts.Where(host => host.Member is not null).Select(host => host.Node.Name).ToList();
-        var voters = services.Voters.Where(voter => !joining.Contains(voter.Name)).ToList();
-        var members = Hosts.Select(host => host.Member).OfType<MemberToRejoin>();
-        await JoiningVersion.RequireAsync(members, voters, cancellation).ConfigureAwait(false);
-        var list = await deployment.Etcd.Membership.ListAsync(voters[0].Name, cancellation).ConfigureAwait(false);
-        var lost = list.Members.Where(member => member.Node is { } node && joining.Contains(node)).ToList();
-        await deployment.Etcd.Membership.RemovableAsync(lost.Select(member => member.Id), cancellation)
-            .ConfigureAwait(false);
-        var entries = list.Members.Except(lost).SelectMany(
+        state.RequireOneEtcdCluster("Planning the rebuild");
+        var primary = state.Topology is { Patroni: not null, Postgres: not null } ? state.RequireProvenPrimary() : null;
+        if (state.Etcd.All.Count > 0)
+        {
+            state.RequireEtcdVoters("Looking for a healthy etcd member, which the new ones join");
+        }
+
+        return primary;
+    }
+
+    private SiteToRebuild WithEtcd(DeploymentState state, SiteFacts facts)
+    {
+        var (voters, members) = (state.EtcdVoters(), state.RequireEtcdMembers());
+        JoiningVersion.Require(facts.EtcdVersions, voters);
+        var lost = members.Where(member => Hosts.Any(host => host.Member?.Node.Name == (member.Node ?? ""))).ToList();
+        var healthy = voters.Where(voter => voter.State == EtcdEndpointState.Healthy)
+            .Select(voter => voter.MemberId!).ToList();
+        foreach (var member in lost.Where(member => !member.IsLearner))
+        {
+            if (QuorumRules.AgainstRemoval(members, healthy, member) is { } reason)
+            {
+                throw EtcdErrors.EtcdRemovalCostsQuorum(member, reason);
+            }
+        }
+
+        var entries = members.Except(lost).SelectMany(
             member => member.PeerUrls, (member, url) => $"{QuorumRules.Show(member)}={url.OriginalString}");
         return this with
         {

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
@@ -14,6 +15,8 @@ namespace ZabbixDR.Engine.Recovery.Switchback;
 /// </summary>
 public static class SwitchbackPlan
 {
+    internal const StateParts Parts = StateParts.Etcd | StateParts.ServerRoles;
+
     // The new primary must replay this before it takes writes: one WAL segment of the usual size.
     private const long MostLag = 16 * 1024 * 1024;
 
@@ -23,7 +26,7 @@ public static class SwitchbackPlan
     /// <param name="cancellation">Cancels the check.</param>
     /// <exception cref="DrException">
     /// <c>SiteUnknown</c>, <c>SiteNotSynchronous</c>, <c>StandbyBehind</c>, <c>ArchivingFails</c>, <c>LockHeld</c>
-    /// while a backup runs, and those of <see cref="SwitchPatroniOver"/>.
+    /// while a backup runs, <c>EtcdSplit</c>, and those of <see cref="SwitchPatroniOver"/>.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, SwitchbackRequest request, CancellationToken cancellation) =>
@@ -34,12 +37,35 @@ public static class SwitchbackPlan
         DeploymentSession deployment, SwitchbackRequest request, string run, CancellationToken cancellation)
     {
         var site = SiteNames.Require(deployment.Topology, request.To);
-        var primary = await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
-        var switchover = primary.Node.Definition.Site == site
+        _ = (deployment.Patroni, deployment.Postgres);
+        var state = await ReadDeployment.ForChangeAsync(deployment, Parts, cancellation).ConfigureAwait(false);
+        var primary = RequirePrimary(deployment, state, site).Node;
+        var facts = primary.Definition.Site == site
             ? null
-            : await PrepareAsync(deployment, site, primary.Node, cancellation).ConfigureAwait(false);
+            : await ReadFactsAsync(deployment, site, primary, cancellation).ConfigureAwait(false);
+        return Draft(deployment, state, facts, request).ToPlan(deployment, run, request);
+    }
+
+    /// <summary>
+    /// Refuses a failback that could lose a commit, or lists its steps. There are no facts if the primary is at the
+    /// site already.
+    /// </summary>
+    internal static PlanDraft Draft(
+        DeploymentSession deployment, DeploymentState state, SwitchbackFacts? facts, SwitchbackRequest request)
+    {
+        var site = SiteNames.Require(state.Topology, request.To);
+        var primary = RequirePrimary(deployment, state, site);
+        SwitchPatroniOver? switchover = null;
+        if (facts is not null)
+        {
+            ChooseStandby(state.Topology, facts.Standbys, site);
+            switchover = facts.IsArchivingFailing
+                ? throw ArchivingFails(primary.Node, site)
+                : facts.Switchover.Value ?? throw facts.Switchover.Unknown!;
+        }
+
         var steps = Steps(deployment, site, switchover, request.TimeLimit);
-        return NewPlan.Of(deployment, run, request, $"Move the service to site {site}", [.. steps]) with
+        return new PlanDraft($"Move the service to site {site}", [.. steps])
         {
             Observed = [new("primary", $"{primary.Node.Name}, timeline {primary.Timeline}")],
         };
@@ -66,32 +92,37 @@ public static class SwitchbackPlan
         }
     }
 
-    private static async Task<SwitchPatroniOver> PrepareAsync(
-        DeploymentSession deployment, string site, INode primary, CancellationToken cancellation)
+    private static PrimaryNode RequirePrimary(DeploymentSession deployment, DeploymentState state, string site)
     {
-        var standby = await FindStandbyAsync(deployment, site, cancellation).ConfigureAwait(false);
-        var archiver = await deployment.Postgres.GetArchiverAsync(primary, cancellation).ConfigureAwait(false);
-        if (archiver.IsFailing)
-        {
-            throw ArchivingFails(primary, site);
-        }
-
-        if (deployment.Topology.PgBackRest is not null)
-        {
-            var backups = await ConcurrentBackupCheck.ReadAsync(deployment, cancellation).ConfigureAwait(false);
-            backups.RequireNone($"Failing back to site {site}");
-        }
-
-        // It checks the standby's state and timeline, as Patroni reports them.
-        return await SwitchPatroniOver.PrepareAsync(deployment, standby.Name, cancellation).ConfigureAwait(false);
+        state.RequireOneEtcdCluster($"Failing back to site {site}");
+        return FindPrimary.In(deployment, state);
     }
 
-    private static async Task<PgStandby> FindStandbyAsync(
-        DeploymentSession deployment, string site, CancellationToken cancellation)
+    private static async Task<SwitchbackFacts> ReadFactsAsync(
+        DeploymentSession deployment, string site, INode primary, CancellationToken cancellation)
     {
         var standbys = await ReadReplication.RunAsync(deployment, cancellation).ConfigureAwait(false);
+        var standby = ChooseStandby(deployment.Topology, standbys, site);
+        var archiver = await deployment.Postgres.GetArchiverAsync(primary, cancellation).ConfigureAwait(false);
+        return new(standbys, archiver.IsFailing, await DrException.TryAsync(PrepareAsync).ConfigureAwait(false));
+
+        async Task<SwitchPatroniOver> PrepareAsync()
+        {
+            if (deployment.Topology.PgBackRest is not null)
+            {
+                var backups = await ConcurrentBackupCheck.ReadAsync(deployment, cancellation).ConfigureAwait(false);
+                backups.RequireNone($"Failing back to site {site}");
+            }
+
+            // It checks the standby's state and timeline, as Patroni reports them.
+            return await SwitchPatroniOver.PrepareAsync(deployment, standby.Name, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private static PgStandby ChooseStandby(DrTopology topology, IEnumerable<PgStandby> standbys, string site)
+    {
         var there = standbys
-            .Where(standby => standby.Node is { } node && deployment.Nodes.Get(node).Definition.Site == site).ToList();
+            .Where(standby => topology.Nodes.Any(node => node.Name == standby.Node && node.Site == site)).ToList();
         var best = there.Where(IsSynchronous).MinBy(standby => standby.ReplayLagBytes)
             ?? throw SiteNotSynchronous(site, there);
         return best.ReplayLagBytes > MostLag ? throw StandbyBehind(best) : best;

@@ -37,7 +37,7 @@ public sealed class FailoverRefusalTests
             .WhereFacts(B, facts => facts with { SynchronousStandbyNames = names });
         var next = Successor(state);
 
-        var found = new FailoverFound("B", [], "etcd-2", [], [], true, null).With(state, next, [next.Next]);
+        var found = new SiteFailover("B", [], "etcd-2", [], [], true, null).With(state, next, [next.Next]);
 
         Assert.Equal(isForgotten, found.NamesLostStandbys);
     }

@@ -97,9 +97,9 @@ internal static class SimulatedPlans
     public static DrPlan Repair(SimulatedDeployment world, string run)
     {
         var session = world.Session;
-        List<EtcdNodeFound> members =
+        List<EtcdHost> members =
         [
-            .. session.Nodes.With(NodeRole.Etcd).Select(node => new EtcdNodeFound(
+            .. session.Nodes.With(NodeRole.Etcd).Select(node => new EtcdHost(
                 node,
                 Answers: true,
                 SimulatedEtcd.Unit,
@@ -129,7 +129,7 @@ internal static class SimulatedPlans
     public static DrPlan Failover(SimulatedDeployment world, string run)
     {
         var session = world.Session;
-        var members = session.Nodes.With(NodeRole.Etcd).Select(node => new EtcdNodeFound(
+        var members = session.Nodes.With(NodeRole.Etcd).Select(node => new EtcdHost(
             node,
             Answers: true,
             SimulatedEtcd.Unit,
@@ -139,7 +139,7 @@ internal static class SimulatedPlans
         var left = new SurvivingServer(server, server.Name);
         var request = new FailoverRequest("A", [], Force: false);
         var repair = new QuorumToRepair(members[^1].Member!, 1, 100, members[..^1], []);
-        var found = new FailoverFound("A", [left], members[^1].Name, [], [], AreOthersOff: true, repair);
+        var found = new SiteFailover("A", [left], members[^1].Name, [], [], AreOthersOff: true, repair);
         return Plan(
             session,
             run,
@@ -167,7 +167,7 @@ internal static class SimulatedPlans
         ];
         var request = new PointInTimeRequest(
             RecoveryTarget.To(DateTimeOffset.UnixEpoch, exclusive: false), set.Label, null, null, null);
-        var found = new PointInTimeFound(
+        var found = new PointInTimeRecovery(
             request,
             new RecoveryPath(set, 1, "", NeedsMoreWal: false),
             servers,
@@ -176,7 +176,7 @@ internal static class SimulatedPlans
             "etcd-1",
             new ConfigurationToKeep("etcd", SimulatedPatroni.Configuration),
             []);
-        var steps = PointInTimePlan.Steps(session, run, found)
+        var steps = PointInTimePlan.Steps(session, found)
             .Where(step => step is not (VerifyTargetReachable
                 or TakeFullBackup
                 or SavePasswords

@@ -2,6 +2,7 @@ using System.Globalization;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -145,7 +146,9 @@ internal sealed record MakeSeed : NodeStep
     // The configuration may change until Patroni is frozen. The plan that the user has seen is then outdated.
     private async Task<string> ConfigurationAsync(CancellationToken cancellation)
     {
-        var healthy = await FreshState.HealthyAsync(Deployment, cancellation).ConfigureAwait(false);
+        var state = await ReadDeployment.ForChangeAsync(Deployment, StateParts.Etcd, cancellation)
+            .ConfigureAwait(false);
+        var healthy = state.HealthyEtcdMember();
         var first = Deployment.Nodes.Get(First);
         Func<Task<EtcdSnapshotCheck>>? snapshot = Snapshot.Length > 0 ? ReadSnapshotAsync : null;
         var found = await ConfigurationToKeep.FindAsync(Deployment, healthy, first, snapshot, cancellation)

@@ -1,42 +1,48 @@
-using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Etcd.Transport;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 
-/// <summary>
-/// Checks that etcd will accept our login after the restore. Otherwise the run would stop there, with Patroni frozen.
-/// </summary>
+/// <summary>Refuses a plan or a step if a member of etcd answers and refuses our login.</summary>
 internal static class EtcdAccess
 {
-    /// <summary>Checks the login at all members that answer now. If none answers, nothing can be checked.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="key">A key that the run will delete; null for none.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
-    /// <exception cref="DrException">
-    /// <c>EtcdRefusesUs</c>, <c>EtcdPermissionDenied</c>; <c>EtcdCertificateUnreadable</c> for a file on this machine.
-    /// </exception>
-    public static async Task RequireAsync(DeploymentSession deployment, string? key, CancellationToken cancellation)
+    /// <summary>
+    /// Before a restore: the run would stop at that login, with Patroni frozen. If no member answers, nothing can be
+    /// checked.
+    /// </summary>
+    /// <exception cref="DrException"><c>EtcdRefusesUs</c>.</exception>
+    public static void RequireLogin(DeploymentState state)
     {
-        var nodes = deployment.Nodes.With(NodeRole.Etcd);
-        var looking = nodes.Select(node => deployment.Etcd.LookAsync(node.Name, cancellation));
-        var found = await Task.WhenAll(looking).ConfigureAwait(false);
-        if (Array.Find(found, member => member.State == EtcdEndpointState.Refused) is { } refusing)
+        if (Array.Find(state.EtcdEndpoints(), member => member.State == EtcdEndpointState.Refused) is { } refusing)
         {
             throw EtcdRefusesUs(refusing);
         }
+    }
 
-        if (key is not null && Array.Find(found, member => member.State == EtcdEndpointState.Healthy) is { } healthy)
-        {
-            await deployment.Etcd.WithAsync(healthy.Name, RequireDeletableAsync, cancellation).ConfigureAwait(false);
-        }
+    /// <summary>Before etcd is given up for lost: that member may have a quorum with the others.</summary>
+    /// <exception cref="DrException"><c>EtcdStateUnknown</c>; a certificate or a secret cannot be read.</exception>
+    public static void RequireKnown(DeploymentState state)
+    {
+        state.RequireEtcdCredentials();
+        Array.ForEach(state.EtcdEndpoints(), RequireKnown);
+    }
 
-        async Task<bool> RequireDeletableAsync(EtcdConnection connection)
+    /// <exception cref="DrException"><c>EtcdStateUnknown</c>.</exception>
+    public static void RequireKnown(EtcdEndpoint member)
+    {
+        if (member.State == EtcdEndpointState.Refused)
         {
-            await EtcdKeys.RequireDeletableAsync(connection, key, cancellation).ConfigureAwait(false);
-            return true;
+            throw EtcdStateUnknown(member);
         }
     }
+
+    /// <error>etcd refuses the login, so it is unknown whether it works.</error>
+    private static DrException EtcdStateUnknown(EtcdEndpoint member) => DrException.Of(
+        DrErrorKind.Authentication,
+        member.Name,
+        "Checking whether etcd works",
+        $"it answers and refuses our login, so it may work: {member.Reason ?? "no reason was given"}",
+        "Correct the login first: etcd.user, etcd.password or the certificate in the topology file. "
+            + "Do not repair or restore etcd because of this. Nothing was changed.");
 
     /// <error>etcd refuses the topology's login, which the recovery needs.</error>
     private static DrException EtcdRefusesUs(EtcdEndpoint member) => DrException.Of(

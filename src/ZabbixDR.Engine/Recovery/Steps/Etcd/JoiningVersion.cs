@@ -7,19 +7,29 @@ namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 /// A member whose minor version is below the cluster's does not start (etcdserver/cluster_util.go,
 /// isCompatibleWithCluster). The cluster has the version of its oldest member.
 /// </summary>
-internal static class JoiningVersion
+/// <param name="Node">The joining member's node.</param>
+/// <param name="Installed">The output of <c>etcd --version</c> there; null if that failed.</param>
+internal sealed record JoiningVersion(string Node, string? Installed)
 {
-    /// <summary>Throws if the etcd of a joining member is known to be too old.</summary>
-    /// <exception cref="DrException"><c>EtcdTooOldToJoin</c>.</exception>
-    public static Task RequireAsync(
-        IEnumerable<MemberToRejoin> joining, IEnumerable<EtcdEndpoint> voters, CancellationToken cancellation) =>
+    public static Task<JoiningVersion[]> ReadAsync(
+        IEnumerable<MemberToRejoin> joining, CancellationToken cancellation) =>
         Task.WhenAll(joining.Select(async member =>
         {
             var command = new ObservingCommand(member.Config.Program, "--version");
             var (said, _) = await DrException.TryAsync(() => member.Node.RunAsync(command, cancellation))
                 .ConfigureAwait(false);
-            Require(member.Node.Name, said?.Output, voters.Select(voter => voter.Version));
+            return new JoiningVersion(member.Node.Name, said?.Output);
         }));
+
+    /// <summary>Throws if the etcd of a joining member is known to be too old.</summary>
+    /// <exception cref="DrException"><c>EtcdTooOldToJoin</c>.</exception>
+    public static void Require(IEnumerable<JoiningVersion> joining, IReadOnlyList<EtcdEndpoint> voters)
+    {
+        foreach (var (node, installed) in joining)
+        {
+            Require(node, installed, voters.Select(voter => voter.Version));
+        }
+    }
 
     /// <summary>Throws if the output of <c>etcd --version</c> shows a version below those that run.</summary>
     internal static void Require(string node, string? installed, IEnumerable<string?> running)

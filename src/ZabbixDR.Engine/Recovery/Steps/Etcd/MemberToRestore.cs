@@ -20,9 +20,6 @@ internal sealed record MemberToRestore(INode Node, string Unit, EtcdMemberConfig
     /// <summary>Whether the tool can raise the revision above all that the old cluster has used.</summary>
     public bool CanBump { get; init; }
 
-    /// <summary>The state of etcd: its version and cluster, or that it does not answer.</summary>
-    public string Found { get; init; } = "";
-
     /// <summary>The copy of the snapshot.</summary>
     public string CopyPath => $"{Config.DataDirectory}/zabbixdr-{Run}.db";
 

@@ -66,19 +66,21 @@ internal sealed record HostToRebuild(INode Node)
     /// </exception>
     public static async Task<HostToRebuild?> FindAsync(
         DeploymentSession deployment,
+        DeploymentState state,
         ArchivedNode archived,
         NewHost host,
-        SurvivingServices services,
+        ServingDatabase? database,
         string run,
         CancellationToken cancellation)
     {
         var (node, roles) = (host.Node, host.Node.Definition.Roles);
-        var hasMember = roles.Contains(NodeRole.Etcd) && !services.Voters.Any(voter => voter.Name == node.Name);
+        var hasMember = roles.Contains(NodeRole.Etcd) && !state.EtcdVoters().Any(voter => voter.Name == node.Name);
         var server = roles.Contains(NodeRole.Postgres)
-            ? await FindLostServerAsync(deployment, node, services.Primary!, run, cancellation).ConfigureAwait(false)
+            ? await FindLostServerAsync(deployment, state, node, run, cancellation).ConfigureAwait(false)
             : null;
+        var reports = database?.Zabbix ?? [];
         var hasZabbix = roles.Contains(NodeRole.ZabbixServer)
-            && !await RunsZabbixAsync(host, services, cancellation).ConfigureAwait(false);
+            && !await RunsZabbixAsync(host, reports, cancellation).ConfigureAwait(false);
         if (host.Units.Count > 0 && !hasMember && server is null && !hasZabbix)
         {
             return null;
@@ -86,7 +88,7 @@ internal sealed record HostToRebuild(INode Node)
 
         var files = await FindFilesAsync(deployment, archived, host, cancellation).ConfigureAwait(false);
         var hasOldData = server is not null
-            && await server.RequireFillableAsync(services.DatabaseSize, cancellation).ConfigureAwait(false);
+            && await server.RequireFillableAsync(database!.Size, cancellation).ConfigureAwait(false);
         var source = new RestoredFiles(deployment.Configuration, archived, node);
         var rebuilt = new HostToRebuild(node)
         {
@@ -97,7 +99,7 @@ internal sealed record HostToRebuild(INode Node)
             HasOldData = hasOldData,
             ZabbixUnit = hasZabbix ? host.Paths.ZabbixServerUnit : null,
             Zabbix = hasZabbix
-                ? await FindZabbixAsync(source, host, services, cancellation).ConfigureAwait(false)
+                ? await FindZabbixAsync(source, host, reports, cancellation).ConfigureAwait(false)
                 : null,
             OwnUnits = host.OwnUnits,
             Left = await FindLeftAsync(deployment, archived, host, cancellation).ConfigureAwait(false),
@@ -159,12 +161,14 @@ internal sealed record HostToRebuild(INode Node)
 
     // A server that is starting may belong to the cluster. Its data must not be moved then.
     private static async Task<ServerToRecover?> FindLostServerAsync(
-        DeploymentSession deployment, INode node, PrimaryNode primary, string run, CancellationToken cancellation)
+        DeploymentSession deployment, DeploymentState state, INode node, string run, CancellationToken cancellation)
     {
-        var server = await ServerToRecover.LookAsync(deployment, node, run, cancellation).ConfigureAwait(false);
+        var (primary, postgres) = (FindPrimary.In(deployment, state), state.Server(node.Name).Postgres);
+        var server = await ServerToRecover.ReadPathsAsync(deployment, node, postgres, run, cancellation)
+            .ConfigureAwait(false);
 
         // A former primary that Patroni cannot rewind runs, or starts forever, and never follows.
-        var hasDiverged = server is { IsWritable: false, State.IsStopped: false }
+        var hasDiverged = node.Name != primary.Node.Name && !postgres.IsStopped
             && await StandbyDivergence.FindAsync(deployment, node, primary.Node, cancellation).ConfigureAwait(false)
                 is not null;
         return server switch
@@ -178,25 +182,25 @@ internal sealed record HostToRebuild(INode Node)
 
     // The package may have started the server with its own configuration. It then runs, but reports to no database.
     private static async Task<bool> RunsZabbixAsync(
-        NewHost host, SurvivingServices services, CancellationToken cancellation)
+        NewHost host, IEnumerable<ZabbixHaNode> reports, CancellationToken cancellation)
     {
         var report = await UnitReport.ReadAsync(host.Node, host.Paths.ZabbixServerUnit, cancellation)
             .ConfigureAwait(false);
         var file = await ZabbixServerFile.ReadAsync(host.Node, host.Paths.ZabbixServerConfigFile, cancellation)
             .ConfigureAwait(false);
         var name = file?.HaName ?? "";
-        return report.IsUp && services.Zabbix.Any(server => server.Name == name && WaitForZabbix.IsRunning(server));
+        return report.IsUp && reports.Any(server => server.Name == name && WaitForZabbix.IsRunning(server));
     }
 
     private static async Task<StartedZabbix> FindZabbixAsync(
-        RestoredFiles source, NewHost host, SurvivingServices services, CancellationToken cancellation)
+        RestoredFiles source, NewHost host, IEnumerable<ZabbixHaNode> reports, CancellationToken cancellation)
     {
         var file = await ZabbixServerFile.ReadAsync(
             host.Paths.ZabbixServerConfigFile,
             path => source.ReadAsync(path, cancellation),
             folder => source.ListAsync(folder, cancellation)).ConfigureAwait(false);
         var name = file?.HaName ?? "";
-        var before = services.Zabbix.FirstOrDefault(server => server.Name == name);
+        var before = reports.FirstOrDefault(server => server.Name == name);
         return new StartedZabbix(host.Node.Name, name, before?.LastAccess ?? default);
     }
 }

@@ -75,21 +75,8 @@ internal sealed record ConfigurationToKeep(string Source, string Json)
 
     /// <summary>Reads the configuration from etcd; null if the key does not exist.</summary>
     public static Task<string?> ReadAsync(
-        DeploymentSession deployment, string member, CancellationToken cancellation) =>
-        ReadAsync(deployment, member, Key(deployment), cancellation);
-
-    /// <summary>
-    /// Reads the system identifier of the database that the Patroni cluster was initialized with; null if etcd has
-    /// none.
-    /// </summary>
-    public static Task<string?> ReadDatabaseAsync(
-        DeploymentSession deployment, string member, CancellationToken cancellation) =>
-        ReadAsync(deployment, member, $"{DcsKeys.Folder(deployment.Patroni.Settings)}/initialize", cancellation);
-
-    private static Task<string?> ReadAsync(
-        DeploymentSession deployment, string member, string key, CancellationToken cancellation) =>
-        deployment.Etcd.WithAsync(
-            member, connection => EtcdKeys.ReadAsync(connection, key, linearizable: true, cancellation), cancellation);
+        DeploymentSession deployment, string member, CancellationToken cancellation) => deployment.Etcd.WithAsync(
+        member, etcd => EtcdKeys.ReadAsync(etcd, Key(deployment), linearizable: true, cancellation), cancellation);
 
     private static ConfigurationToKeep? Of(string source, string? json) =>
         json is not null && DynamicConfiguration.Normalize(json) is { } normal

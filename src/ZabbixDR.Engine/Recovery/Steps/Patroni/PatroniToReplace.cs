@@ -1,10 +1,5 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery.Steps.Etcd;
-using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 
@@ -26,52 +21,30 @@ internal sealed record PatroniToReplace(
     /// <summary>Whether the server is starting or recovering. It may take writes soon.</summary>
     public bool IsStarting { get; init; }
 
-    /// <summary>
-    /// The server's state, as the plan shows it. A standby's timeline is left out: it is that of the last restart
-    /// point, and changes some time after a promotion.
-    /// </summary>
-    public string Found => (SystemIdentifier, IsWritable) switch
-    {
-        (null, _) => Evidence,
-        (_, true) => $"database {SystemIdentifier}, takes writes, timeline {Timeline}",
-        _ => $"database {SystemIdentifier}, takes no writes",
-    };
+    /// <summary>The server's state, as the plan shows it.</summary>
+    public string Found => Describe(SystemIdentifier, IsWritable, Timeline, Evidence);
 
-    /// <summary>Reads the state of every Patroni; none if the topology has no Patroni.</summary>
-    /// <exception cref="DrException"><c>WatchdogArmed</c>, and those of the nodes.</exception>
-    public static async Task<PatroniToReplace[]> LookAsync(DeploymentSession deployment, CancellationToken cancellation)
-    {
-        var nodes = deployment.Topology.Patroni is null ? [] : deployment.Nodes.With(NodeRole.Postgres);
-        var states = nodes.Select(node => LookAsync(deployment, node, cancellation));
-        return await Task.WhenAll(states).ConfigureAwait(false);
-    }
+    /// <inheritdoc cref="Found"/>
+    public static string Describe(ServerState state) =>
+        Describe(state.Status?.SystemIdentifier, state.IsWritable, state.Status?.Timeline ?? 0, state.Evidence);
 
-    /// <summary>Reads the state of the Patroni on a node.</summary>
-    /// <exception cref="DrException"><c>WatchdogArmed</c>, and those of the node.</exception>
-    public static async Task<PatroniToReplace> LookAsync(
-        DeploymentSession deployment, INode node, CancellationToken cancellation)
+    /// <exception cref="DrException">The server's state is unknown.</exception>
+    public static PatroniToReplace Of(INode node, string unit, ServerState state)
     {
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var paths = new Topology.NodePaths(deployment.Topology, platform);
-        await RequireNoWatchdogAsync(node, paths.PatroniUnit, cancellation).ConfigureAwait(false);
-        var data = paths.PostgresDataDirectory!;
-        var state = await ServerState.ReadAsync(deployment.Postgres, node, data, cancellation).ConfigureAwait(false);
         var (timeline, position) = (state.Status?.Timeline ?? 0, state.Status?.Lsn?.Position ?? 0);
-        return new(node, paths.PatroniUnit, state.IsWritable, timeline, position, state.Status?.SystemIdentifier)
+        return new(node, unit, state.IsWritable, timeline, position, state.Status?.SystemIdentifier)
         {
             Evidence = state.Evidence,
             IsStarting = state.IsStarting,
         };
     }
 
-    // A frozen Patroni does not feed the watchdog, which would then reset the node.
-    private static async Task RequireNoWatchdogAsync(INode node, string unit, CancellationToken cancellation)
-    {
-        var report = await UnitReport.ReadAsync(node, unit, cancellation).ConfigureAwait(false);
-        if (report.MainPid > 0
-            && await PatroniWatchdog.FindAsync(node, report.MainPid, cancellation).ConfigureAwait(false) is { } device)
+    // A standby's timeline is left out: it is that of the last restart point, and changes some time after a promotion.
+    private static string Describe(string? database, bool isWritable, int timeline, string evidence) =>
+        (database, isWritable) switch
         {
-            throw EtcdRestoreErrors.WatchdogArmed(node, device);
-        }
-    }
+            (null, _) => evidence,
+            (_, true) => $"database {database}, takes writes, timeline {timeline}",
+            _ => $"database {database}, takes no writes",
+        };
 }

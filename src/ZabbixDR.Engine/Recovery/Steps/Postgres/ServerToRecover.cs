@@ -50,18 +50,11 @@ internal sealed record ServerToRecover(
     /// <summary>PostgreSQL's status; null if it is stopped or does not accept connections yet.</summary>
     public PostgresStatus? Status => State.Status;
 
-    /// <summary>Whether PostgreSQL takes writes.</summary>
-    public bool IsWritable => State.IsWritable;
-
     /// <summary>The server's state, as the plan shows it.</summary>
     public string Found => ToReplace().Found;
 
     /// <summary>The server, for the steps that check which server is the primary.</summary>
-    public PatroniToReplace ToReplace()
-    {
-        var (timeline, position) = (Status?.Timeline ?? 0, Status?.Lsn?.Position ?? 0);
-        return new(Node, Unit, IsWritable, timeline, position, Status?.SystemIdentifier) { Evidence = State.Evidence };
-    }
+    public PatroniToReplace ToReplace() => PatroniToReplace.Of(Node, Unit, State);
 
     /// <summary>The server that recovers a restored set on this node, without Patroni.</summary>
     /// <param name="deployment">The deployment.</param>
@@ -86,7 +79,7 @@ internal sealed record ServerToRecover(
         };
     }
 
-    /// <summary>Reads the state of the server.</summary>
+    /// <summary>Reads the state of one server and its paths, for work that concerns no other.</summary>
     /// <exception cref="DrException">
     /// <c>DataDirectoryForeign</c>; the node or the server did not answer, and the server may take writes.
     /// </exception>
@@ -94,14 +87,24 @@ internal sealed record ServerToRecover(
         DeploymentSession deployment, INode node, string run, CancellationToken cancellation)
     {
         var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var paths = new Topology.NodePaths(deployment.Topology, platform);
-        var (data, bin) = (paths.PostgresDataDirectory!, paths.PostgresBinDirectory!);
+        var data = new Topology.NodePaths(deployment.Topology, platform).PostgresDataDirectory!;
         var state = await ServerState.ReadAsync(deployment.Postgres, node, data, cancellation).ConfigureAwait(false);
+        return await ReadPathsAsync(deployment, node, state, run, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Reads the paths of a server whose state was read already.</summary>
+    /// <exception cref="DrException">As <see cref="LookAsync"/>.</exception>
+    public static async Task<ServerToRecover> ReadPathsAsync(
+        DeploymentSession deployment, INode node, ServerState state, string run, CancellationToken cancellation)
+    {
         if (state.Unknown is { } why)
         {
             throw why;
         }
 
+        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+        var paths = new Topology.NodePaths(deployment.Topology, platform);
+        var (data, bin) = (paths.PostgresDataDirectory!, paths.PostgresBinDirectory!);
         var user = deployment.Topology.Postgres!.User;
         var real = await FollowAsync(node, data, user, cancellation).ConfigureAwait(false);
         var config = await PostgresConfigDirectory.FindAsync(deployment.Topology, node, cancellation)

@@ -20,7 +20,7 @@ internal static class EtcdRepairErrors
             $"Replace that member: first Remove-EtcdMember {name}, then this command again, which brings it back.");
     }
 
-    public static DrException EtcdHasQuorum(IEnumerable<string> healthy, IReadOnlyCollection<EtcdNodeFound> missing)
+    public static DrException EtcdHasQuorum(IEnumerable<string> healthy, IReadOnlyCollection<EtcdHost> missing)
     {
         if (missing.Count == 0)
         {
@@ -86,7 +86,7 @@ internal static class EtcdRepairErrors
         $"It has: {string.Join(", ", known)}.");
 
     /// <error>It is unknown how etcd is started on the survivor.</error>
-    public static DrException EtcdSurvivorUnreadable(EtcdNodeFound survivor) => DrException.Of(
+    public static DrException EtcdSurvivorUnreadable(EtcdHost survivor) => DrException.Of(
         DrErrorKind.Precondition,
         survivor.Name,
         Tried,

@@ -1,6 +1,5 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Members;
-using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
@@ -12,34 +11,27 @@ namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 internal static class EtcdRepairFences
 {
     /// <summary>Checks all lost members.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="fenced">The members and sites that the operator has fenced.</param>
+    /// <param name="state">The state.</param>
+    /// <param name="facts">The further facts.</param>
     /// <param name="lost">The topology's nodes without the survivor.</param>
-    /// <param name="list">The survivor's list of members; null if it does not answer.</param>
-    /// <param name="endpoints">The state of the members, as seen from this machine.</param>
-    /// <param name="known">Nodes that are known to be off. They are not tried again.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
+    /// <param name="fenced">The members and sites that the operator has fenced.</param>
     /// <returns>The members that the operator has fenced.</returns>
     /// <exception cref="DrException">
     /// <c>FencedUnknown</c>, <c>EtcdMemberNotFenced</c>, <c>EtcdMemberAnswers</c>.
     /// </exception>
-    public static async Task<IReadOnlyCollection<FencedMember>> RequireAsync(
-        DeploymentSession deployment,
-        IReadOnlyCollection<string> fenced,
-        IReadOnlyCollection<EtcdNodeFound> lost,
-        EtcdMemberList? list,
-        EtcdEndpoint[] endpoints,
-        IReadOnlyCollection<INode> known,
-        CancellationToken cancellation)
+    public static IReadOnlyList<FencedMember> Require(
+        DeploymentState state, QuorumFacts facts, IReadOnlyList<EtcdHost> lost, IReadOnlyCollection<string> fenced)
     {
+        var (topology, members) = (state.Topology, facts.Members ?? []);
+
         // The run cannot stop a member that is not in the topology either.
-        List<EtcdMember> strangers = [.. list?.Members.Where(member => member.Node is null) ?? []];
-        List<EtcdNodeFound> silent = [.. lost.Where(one => !one.Answers)];
+        List<EtcdMember> unknownMembers = [.. members.Where(member => member.Node is null)];
+        List<EtcdHost> silent = [.. lost.Where(one => !one.Answers)];
         string[] names =
         [
             .. lost.Select(one => one.Name),
-            .. strangers.Select(QuorumRules.Show),
-            .. deployment.Topology.Sites.Select(site => site.Name),
+            .. unknownMembers.Select(QuorumRules.Show),
+            .. topology.Sites.Select(site => site.Name),
         ];
         if (fenced.FirstOrDefault(name => !names.Any(known => IsSame(known, name))) is { } unknown)
         {
@@ -51,28 +43,30 @@ internal static class EtcdRepairFences
             throw EtcdRepairErrors.EtcdMemberNotFenced(open.Name, "it does not answer");
         }
 
-        if (strangers.Find(member => !IsFenced(QuorumRules.Show(member))) is { } stranger)
+        if (unknownMembers.Find(member => !IsFenced(QuorumRules.Show(member))) is { } unnamed)
         {
-            throw EtcdRepairErrors.EtcdMemberNotFenced(QuorumRules.Show(stranger), "the topology has no such node");
+            throw EtcdRepairErrors.EtcdMemberNotFenced(QuorumRules.Show(unnamed), "the topology has no such node");
         }
 
-        var reached = endpoints.Where(one => one.State != EtcdEndpointState.Unreachable);
+        var reached = state.EtcdEndpoints().Where(one => one.State != EtcdEndpointState.Unreachable);
         if (reached.FirstOrDefault(one => silent.Exists(node => node.Name == one.Name)) is { } running)
         {
             var seen = $"the management host reaches {running.Endpoint.Authority}";
             throw EtcdRepairErrors.EtcdMemberAnswers(running.Name, seen);
         }
 
-        FencedMember[] off =
+        if (facts.FencedAnswer is var (answering, evidence))
+        {
+            throw EtcdRepairErrors.EtcdMemberAnswers(answering, evidence);
+        }
+
+        return
         [
-            .. silent.Select(one => FencedMember.Of(deployment.Topology, one.Node.Definition, list?.Find(one.Name))),
-            .. strangers.Select(member => FencedMember.Of(deployment.Topology, null, member)),
+            .. silent.Select(host => FencedMember.Of(topology, host.Node.Definition, MemberOn(host))),
+            .. unknownMembers.Select(member => FencedMember.Of(topology, null, member)),
         ];
-        FencedMember[] unproven = [.. off.Where(member => !known.Any(node => node.Name == member.Name))];
-        var answer = unproven.Length == 0
-            ? null
-            : await FencedMember.FindAnswerAsync(deployment, unproven, cancellation).ConfigureAwait(false);
-        return answer is var (name, evidence) ? throw EtcdRepairErrors.EtcdMemberAnswers(name, evidence) : off;
+
+        EtcdMember? MemberOn(EtcdHost host) => members.FirstOrDefault(member => member.Node == host.Name);
 
         bool IsFenced(string name) => fenced.Any(one => IsSame(one, name));
     }

@@ -76,7 +76,7 @@ internal sealed record ForceNewCluster : NodeStep
     {
         // If the cluster has a majority again, for whatever reason, it must not lose its members.
         var found = await Deployment.Etcd.LookAsync(Node!, cancellation).ConfigureAwait(false);
-        FreshState.RequireKnown([found]);
+        EtcdAccess.RequireKnown(found);
         if (QuorumRules.IsProvenBy(found))
         {
             throw EtcdRepairErrors.EtcdHasQuorum([Node!]);

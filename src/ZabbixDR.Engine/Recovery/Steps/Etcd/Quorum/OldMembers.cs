@@ -23,7 +23,7 @@ internal static class OldMembers
     public static TimeSpan Limit(long size) => TimeSpan.FromMinutes(10) + TimeSpan.FromSeconds(size >> 20);
 
     /// <summary>The warning about a member that does not come back in this run.</summary>
-    public static string WarnOfLeftOut(EtcdNodeFound node)
+    public static string WarnOfLeftOut(EtcdHost node)
     {
         var reason = node.Obstacle is null ? "" : $" ({node.Obstacle})";
         return node.Answers

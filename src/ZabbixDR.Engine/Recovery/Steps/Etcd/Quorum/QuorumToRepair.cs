@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Etcd.Members;
-using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Runs.Fences;
 
@@ -17,7 +16,7 @@ internal sealed record QuorumToRepair(
     MemberToRejoin Survivor,
     long Size,
     long Revision,
-    IReadOnlyList<EtcdNodeFound> Others,
+    IReadOnlyList<EtcdHost> Others,
     IReadOnlyList<FencedMember> Fenced)
 {
     private const string CopyNeedsStop =
@@ -38,73 +37,46 @@ internal sealed record QuorumToRepair(
     /// <summary>The other members that can come back.</summary>
     public List<MemberToRejoin> Returning => [.. Others.Select(one => one.Member).OfType<MemberToRejoin>()];
 
-    /// <summary>Chooses the survivor, and refuses a repair that cannot succeed. Changes nothing.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="found">The state of etcd.</param>
-    /// <param name="named">The survivor that the operator has named; null for the one with the newest data.</param>
-    /// <param name="fenced">The members and sites that the operator has fenced.</param>
-    /// <param name="off">Nodes that are known to be off.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
+    /// <summary>Chooses the survivor, and refuses a repair that cannot succeed.</summary>
     /// <exception cref="DrException">
     /// <c>EtcdStateUnknown</c>, and those of <see cref="EtcdRepairErrors"/>.
     /// </exception>
-    public static async Task<QuorumToRepair> FindAsync(
-        DeploymentSession deployment,
-        EtcdFound found,
-        string? named,
-        IReadOnlyCollection<string> fenced,
-        IReadOnlyCollection<INode> off,
-        CancellationToken cancellation)
+    public static QuorumToRepair Of(DeploymentState state, QuorumFacts facts, QuorumRequest request)
     {
-        var (nodes, endpoints) = found;
-        FreshState.RequireKnown(endpoints);
-        if (Array.Find(endpoints, one => one.HasLeader is true) is { } led)
-        {
-            throw EtcdRepairErrors.EtcdHasLeader(led);
-        }
-
-        var survivor = ChooseSurvivor(endpoints, named)
-            ?? await FindOnlyDataAsync(found, cancellation).ConfigureAwait(false);
-        var list = await ListMembersAsync(deployment, survivor, cancellation).ConfigureAwait(false);
-        var node = nodes.First(one => one.Name == survivor.Name);
-        var alone = node.Member ?? throw EtcdRepairErrors.EtcdSurvivorUnreadable(node);
-        var size = await alone.RequireRoomAsync(cancellation).ConfigureAwait(false);
-        List<EtcdNodeFound> others = [.. nodes.Where(one => one.Name != survivor.Name)];
-        var members = await EtcdRepairFences
-            .RequireAsync(deployment, fenced, others, list, endpoints, off, cancellation).ConfigureAwait(false);
-        string[] unlisted = survivor.RaftIndex is not null && list is null ? [Unlisted] : [];
+        var alone = ChooseSurvivor(state, facts, request.Survivor);
+        var survivor = state.EtcdEndpoints().First(member => member.Name == alone.Node.Name);
+        List<EtcdHost> others = [.. facts.Hosts.Where(host => host.Name != survivor.Name)];
+        var fenced = EtcdRepairFences.Require(state, facts, others, request.Fenced);
+        string[] unlisted = survivor.RaftIndex is not null && facts.Members is null ? [Unlisted] : [];
         string[] old = EtcdVersions.LeavesMembers([survivor.Version]) is { } risk ? [$"{survivor.Name}: {risk}."] : [];
-        return new QuorumToRepair(alone, size, survivor.Revision ?? 0, others, [.. members])
+        return new QuorumToRepair(alone, facts.Size, survivor.Revision ?? 0, others, fenced)
         {
             Warnings = [.. unlisted, .. old],
         };
     }
 
-    /// <summary>The cluster after the loss of a site or node that is still there. Changes nothing.</summary>
-    /// <exception cref="DrException"><c>NoSurvivor</c>, <c>EtcdRoomMissing</c>.</exception>
-    public static async Task<QuorumToRepair> AssumeAsync(
-        DeploymentSession deployment, string lost, string run, CancellationToken cancellation)
+    /// <exception cref="DrException">As <see cref="Of"/>.</exception>
+    public static MemberToRejoin ChooseSurvivor(DeploymentState state, QuorumFacts facts, string? named)
     {
-        var topology = deployment.Topology;
-        var isLost = deployment.Nodes.With(NodeRole.Etcd).ToLookup(node => AssumedLoss.IsLost(node.Definition, lost));
-        var looking = isLost[false].Select(node => EtcdNodeFound.LookAsync(deployment, node, run, cancellation));
-        List<EtcdNodeFound> left = [.. await Task.WhenAll(looking).ConfigureAwait(false)];
-        var survivor = left.Find(one => one.Member is not null)
-            ?? throw NoSurvivor(AssumedLoss.Describe(topology, lost), left);
-        var size = await survivor.Member!.RequireRoomAsync(cancellation).ConfigureAwait(false);
-        var fenced = isLost[true].Select(node => FencedMember.Of(topology, node.Definition, member: null));
-        return new QuorumToRepair(survivor.Member, size, 0, [.. left.Where(one => one != survivor)], [.. fenced]);
+        // A member that was started again without a quorum answers nobody. If no other has data, it is the survivor.
+        var name = ChooseByRaftIndex(state, named)?.Name ?? (facts.HostsWithData is [var only]
+            ? only
+            : throw EtcdRepairErrors.EtcdSurvivorUnclear(state.EtcdEndpoints()));
+        var host = facts.Hosts.First(one => one.Name == name);
+        return host.Member ?? throw EtcdRepairErrors.EtcdSurvivorUnreadable(host);
     }
 
-    /// <summary>Stops the other members that can be reached, and keeps them stopped.</summary>
-    public IEnumerable<FenceUnit> FenceOthers(string run) =>
-        Others.Where(one => one.Unit is not null).Select(one => OldMembers.Fence(one.Node, one.Unit!, run));
-
-    /// <summary>Stops the survivor, so that its data can be copied.</summary>
-    public FenceUnit FenceSurvivor(string run) => OldMembers.Fence(Survivor.Node, Survivor.Unit, run, CopyNeedsStop);
-
-    private static EtcdEndpoint? ChooseSurvivor(EtcdEndpoint[] endpoints, string? survivor)
+    /// <summary>The named member, or the voter with the newest log; null if none is named or shows its log.</summary>
+    /// <exception cref="DrException">As <see cref="Of"/>.</exception>
+    public static EtcdEndpoint? ChooseByRaftIndex(DeploymentState state, string? survivor)
     {
+        EtcdAccess.RequireKnown(state);
+        var endpoints = state.EtcdEndpoints();
+        if (Array.Find(endpoints, one => one.HasLeader is true) is { } led)
+        {
+            throw EtcdRepairErrors.EtcdHasLeader(led);
+        }
+
         var voters = endpoints.Where(one => one.RaftIndex is not null && one.IsLearner is not true);
         var freshest = voters.MaxBy(one => one.RaftIndex);
         if (survivor is null)
@@ -119,31 +91,41 @@ internal sealed record QuorumToRepair(
             : named;
     }
 
-    // A member that was started again without a quorum answers nobody. If no other node has data, it is the survivor.
-    private static async Task<EtcdEndpoint> FindOnlyDataAsync(EtcdFound found, CancellationToken cancellation)
+    /// <summary>The cluster after the loss of a site or node that is still there. Changes nothing.</summary>
+    /// <exception cref="DrException"><c>NoSurvivor</c>, <c>EtcdRoomMissing</c>.</exception>
+    public static async Task<QuorumToRepair> AssumeAsync(
+        DeploymentSession deployment, string lost, string run, CancellationToken cancellation)
     {
-        var members = found.Nodes.Select(one => one.Member).OfType<MemberToRejoin>().ToList();
-        var sizes = await Task.WhenAll(members.Select(member => member.ReadSizeAsync(cancellation)))
-            .ConfigureAwait(false);
-        return members.Where((_, index) => sizes[index] > 0).ToList() is [var only]
-            ? found.Endpoints.First(one => one.Name == only.Node.Name)
-            : throw EtcdRepairErrors.EtcdSurvivorUnclear(found.Endpoints);
+        var topology = deployment.Topology;
+        var isLost = deployment.Nodes.With(NodeRole.Etcd).ToLookup(node => AssumedLoss.IsLost(node.Definition, lost));
+        var reading = isLost[false].Select(node => EtcdHost.ReadAsync(deployment, node, run, cancellation));
+        List<EtcdHost> left = [.. await Task.WhenAll(reading).ConfigureAwait(false)];
+        var survivor = left.Find(one => one.Member is not null)
+            ?? throw NoSurvivor(AssumedLoss.Describe(topology, lost), left);
+        var size = await survivor.Member!.RequireRoomAsync(cancellation).ConfigureAwait(false);
+        var fenced = isLost[true].Select(node => FencedMember.Of(topology, node.Definition, member: null));
+        return new QuorumToRepair(survivor.Member, size, 0, [.. left.Where(one => one != survivor)], [.. fenced]);
     }
 
-    private static async Task<EtcdMemberList?> ListMembersAsync(
-        DeploymentSession deployment, EtcdEndpoint survivor, CancellationToken cancellation)
-    {
-        if (survivor.RaftIndex is null)
-        {
-            return null;
-        }
+    /// <summary>Stops the other members that can be reached, and keeps them stopped.</summary>
+    public IEnumerable<FenceUnit> FenceOthers(string run) =>
+        Others.Where(one => one.Unit is not null).Select(one => OldMembers.Fence(one.Node, one.Unit!, run));
 
-        var listing = () => deployment.Etcd.Membership.ListAsync(survivor.Name, cancellation);
-        return (await DrException.TryAsync(listing).ConfigureAwait(false)).Value;
-    }
+    /// <summary>
+    /// Stops the survivor, copies its data, and starts it as a new cluster of one member: the point of no return.
+    /// </summary>
+    public IEnumerable<DrPlanStep?> KeepSurvivor(string run) =>
+    [
+        OldMembers.Fence(Survivor.Node, Survivor.Unit, run, CopyNeedsStop),
+        CopyMember.Plan(Survivor, Size),
+        CopyMember.PlanWal(Survivor),
+        ForceNewCluster.Plan(Survivor, Limit) with { PointOfNoReturn = true },
+        RemoveDropIn.Unflag(Survivor, Limit),
+        WaitForEtcdVoters.Plan("etcd-alone", [Name], Revision, Limit),
+    ];
 
     /// <error>No usable etcd member would be left after the loss of the site.</error>
-    private static DrException NoSurvivor(string lost, List<EtcdNodeFound> left) => DrException.Of(
+    private static DrException NoSurvivor(string lost, List<EtcdHost> left) => DrException.Of(
         DrErrorKind.Precondition,
         null,
         $"Planning for the loss of {lost}",

@@ -6,7 +6,7 @@ using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 
 namespace ZabbixDR.Engine.Recovery.Failover;
 
-/// <summary>The state of the deployment that a failover is planned from.</summary>
+/// <summary>A failover that can succeed: what its steps are planned from.</summary>
 /// <param name="Site">The site that is left.</param>
 /// <param name="Left">Its servers that answer, the successor first.</param>
 /// <param name="Voter">An etcd member that works, or will work once the quorum is repaired.</param>
@@ -14,7 +14,7 @@ namespace ZabbixDR.Engine.Recovery.Failover;
 /// <param name="Off">The nodes that the operator has fenced.</param>
 /// <param name="AreOthersOff">Whether all other servers are among them.</param>
 /// <param name="Repair">etcd's members and their survivor; null if etcd has a quorum.</param>
-internal sealed record FailoverFound(
+internal sealed record SiteFailover(
     string Site,
     IReadOnlyList<SurvivingServer> Left,
     string Voter,
@@ -42,7 +42,7 @@ internal sealed record FailoverFound(
     public bool NamesLostStandbys { get; init; }
 
     /// <summary>Adds what the rules say of the successor.</summary>
-    public FailoverFound With(DeploymentState state, FailoverCandidate next, IEnumerable<ServerReading> left)
+    public SiteFailover With(DeploymentState state, FailoverCandidate next, IEnumerable<ServerReading> left)
     {
         // Without a quorum, no member has an entry in etcd.
         var standbys = left.Where(one => one != next.Next).Select(state.MemberOf).OfType<PatroniMember>()

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 
@@ -10,18 +11,30 @@ namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 /// <param name="Unit">etcd's unit; null if the node has none or does not answer.</param>
 /// <param name="Member">How etcd is started there; null if that cannot be read.</param>
 /// <param name="Obstacle">Why the member cannot be brought back; null if it can.</param>
-internal sealed record EtcdNodeFound(INode Node, bool Answers, string? Unit, MemberToRejoin? Member, string? Obstacle)
+internal sealed record EtcdHost(INode Node, bool Answers, string? Unit, MemberToRejoin? Member, string? Obstacle)
 {
     private const string NoUnit = "LoadState=not-found";
 
     /// <summary>The node's name.</summary>
     public string Name => Node.Name;
 
+    /// <summary>Reads all nodes with the role etcd.</summary>
+    /// <exception cref="DrException"><c>LockHeld</c> by an unfinished run, and as for one node.</exception>
+    public static async Task<EtcdHost[]> ReadAllAsync(
+        DeploymentSession deployment, string run, CancellationToken cancellation)
+    {
+        // At the same time, since both wait for the nodes that are off.
+        var nodes = deployment.Nodes.With(NodeRole.Etcd);
+        var hosts = Task.WhenAll(nodes.Select(node => ReadAsync(deployment, node, run, cancellation)));
+        await Task.WhenAll(NodeLock.RequireFreeAsync(nodes, cancellation), hosts).ConfigureAwait(false);
+        return await hosts.ConfigureAwait(false);
+    }
+
     /// <summary>
     /// Reads the state of a node. A node that cannot be reached is a result. A node that refuses our login is an error.
     /// </summary>
     /// <exception cref="DrException">The node refuses our login, or a command there failed.</exception>
-    public static async Task<EtcdNodeFound> LookAsync(
+    public static async Task<EtcdHost> ReadAsync(
         DeploymentSession deployment, INode node, string run, CancellationToken cancellation)
     {
         Topology.PlatformLayout layout;
@@ -31,25 +44,25 @@ internal sealed record EtcdNodeFound(INode Node, bool Answers, string? Unit, Mem
         }
         catch (DrException failure) when (failure.Kind is DrErrorKind.Unreachable or DrErrorKind.Timeout)
         {
-            return new EtcdNodeFound(node, Answers: false, null, null, "it does not answer");
+            return new EtcdHost(node, Answers: false, null, null, "it does not answer");
         }
 
         var unit = new Topology.NodePaths(deployment.Topology, layout).EtcdUnit;
         var show = new ObservingCommand("systemctl", "show", "--property=LoadState", unit);
         if ((await node.RunAsync(show, cancellation).ConfigureAwait(false)).Lines.Contains(NoUnit))
         {
-            return new EtcdNodeFound(node, Answers: true, null, null, $"it has no unit {unit}");
+            return new EtcdHost(node, Answers: true, null, null, $"it has no unit {unit}");
         }
 
         var reading = () => MemberToRejoin.ReadAsync(node, unit, run, cancellation);
         var (member, unread) = await DrException.TryAsync(reading).ConfigureAwait(false);
         if (member is not null)
         {
-            return new EtcdNodeFound(node, Answers: true, unit, member, null);
+            return new EtcdHost(node, Answers: true, unit, member, null);
         }
 
         return unread!.Kind == DrErrorKind.Precondition
-            ? new EtcdNodeFound(node, Answers: true, unit, null, unread.Message)
+            ? new EtcdHost(node, Answers: true, unit, null, unread.Message)
             : throw unread;
     }
 }

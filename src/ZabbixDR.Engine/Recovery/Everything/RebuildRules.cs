@@ -1,0 +1,71 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
+using ZabbixDR.Engine.Runs.Locks;
+
+namespace ZabbixDR.Engine.Recovery.Everything;
+
+/// <summary>The preconditions that both parts of the rebuild of a whole deployment share.</summary>
+internal static class RebuildRules
+{
+    public const StateParts Parts = StateParts.Etcd | StateParts.ServerProcesses;
+
+    /// <summary>Reads all hosts, and refuses those that lack their packages.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="archived">The old hosts by name; null if not known.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    /// <exception cref="DrException">
+    /// <c>HostsNotPrepared</c>, <c>LockHeld</c>, and those of a host that does not answer or is another one than the
+    /// topology names.
+    /// </exception>
+    public static async Task<IReadOnlyList<NewHost>> ReadHostsAsync(
+        DeploymentSession deployment,
+        IReadOnlyDictionary<string, ArchivedNode>? archived,
+        CancellationToken cancellation)
+    {
+        var hosts = await NewHost.LookAsync(deployment, deployment.Nodes.All, cancellation).ConfigureAwait(false);
+
+        // An interrupted rebuild has started parts of the deployment. It must be resumed.
+        await NodeLock.RequireFreeAsync(hosts.Select(host => host.Node), cancellation).ConfigureAwait(false);
+        hosts = await Task.WhenAll(hosts.Select(host => HostSoftware.CompareAsync(
+            deployment, host, archived?[host.Node.Name], libraries: null, cancellation))).ConfigureAwait(false);
+        SiteErrors.RequirePrepared(hosts, archived);
+        return hosts;
+    }
+
+    /// <summary>Refuses a deployment of which anything works, or may work.</summary>
+    /// <exception cref="DrException">
+    /// <c>DeploymentNotLost</c>, <c>EtcdStateUnknown</c>, <c>EtcdSplit</c>, and the failure of a server.
+    /// </exception>
+    public static void RequireLost(DeploymentState state)
+    {
+        if (state.Servers.Select(server => server.Postgres.Unknown).OfType<DrException>().FirstOrDefault() is { } why)
+        {
+            throw why;
+        }
+
+        // A package may have started etcd on a new host. Only a cluster that Patroni has used is worth something.
+        EtcdAccess.RequireKnown(state);
+        state.RequireOneUsedEtcdCluster("Preparing to rebuild the whole deployment from backups");
+        if (state.HealthyEtcdMember() is { } healthy && state.RequireDatabaseInEtcd() is not null)
+        {
+            throw DeploymentNotLost(healthy, "etcd there works, and has Patroni's keys");
+        }
+
+        if (state.Servers.FirstOrDefault(server => !server.Postgres.IsStopped) is { } running)
+        {
+            throw DeploymentNotLost(running.Name, $"PostgreSQL there {running.Postgres.Evidence}");
+        }
+    }
+
+    /// <error>A part of the deployment still works, so a full restore is refused.</error>
+    private static DrException DeploymentNotLost(string node, string found) => DrException.Of(
+        DrErrorKind.Precondition,
+        node,
+        "Preparing to rebuild the whole deployment from backups",
+        found,
+        "Nothing was changed. If a part of the deployment works, rebuild the rest with Restore-DrSite. To recover the "
+            + "database alone, use Restore-PgPointInTime.");
+}

@@ -1,0 +1,120 @@
+using System.Text.Json.Nodes;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Documents;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Targets;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime;
+
+/// <summary>A point-in-time recovery that can succeed, and the rules that refuse any other.</summary>
+/// <param name="Request">The user's request, with the target as PostgreSQL needs it.</param>
+/// <param name="Path">The backup set and the timeline that lead to the target.</param>
+/// <param name="Servers">All servers that are not fenced.</param>
+/// <param name="Primary">The server that accepts writes; null if there is none.</param>
+/// <param name="Target">The server to recover.</param>
+/// <param name="EtcdMember">A voter of the deployment's etcd cluster.</param>
+/// <param name="Configuration">Patroni's dynamic configuration.</param>
+/// <param name="Zabbix">The nodes and units of the Zabbix servers.</param>
+internal sealed record PointInTimeRecovery(
+    PointInTimeRequest Request,
+    RecoveryPath Path,
+    ServerToRecover[] Servers,
+    ServerToRecover? Primary,
+    ServerToRecover Target,
+    string EtcdMember,
+    ConfigurationToKeep Configuration,
+    IReadOnlyList<(INode Node, string Unit)> Zabbix)
+{
+    /// <summary>The nodes that the operator has fenced. The recovery leaves them out.</summary>
+    public IReadOnlyList<INode> Off { get; init; } = [];
+
+    /// <summary>
+    /// Whether the service stops before the restore. Without a primary it is down anyway, and the latest state is known
+    /// only when nothing is written any more.
+    /// </summary>
+    public bool StopsFirst =>
+        Request.StopFirst || Request.InPlace || Primary is null || Request.Target.Kind == RecoveryTargetKind.Latest;
+
+    /// <summary>Whether Zabbix can write only once a standby streams.</summary>
+    public bool CommitsNeedStandby =>
+        PatroniWords.IsTrue(JsonNode.Parse(Configuration.Json)?["synchronous_mode_strict"]?.ToString());
+
+    /// <summary>The disk space that the recovery must leave to the running service; null if it stops first.</summary>
+    public FreeSpace? Leaves { get; init; }
+
+    /// <summary>Whether the primary fails to archive its WAL, so that no backup can complete.</summary>
+    public bool IsArchivingBroken { get; init; }
+
+    /// <exception cref="DrException">Those of <see cref="PointInTimePlan"/>.</exception>
+    public static PointInTimeRecovery Of(DeploymentState state, RecoveryFacts facts, PointInTimeRequest request)
+    {
+        var (primary, target, member) = ChooseNodes(state, facts.Off, request);
+        var configuration = facts.Configuration
+            ?? throw EtcdFreshErrors.PatroniConfigurationUnknown(DcsKeys.Folder(state.Topology.Patroni!));
+        if (configuration.IsPaused)
+        {
+            throw PointInTimeErrors.ClusterPaused();
+        }
+
+        RequireSameDatabase(state, facts);
+        var leaves = facts.DiskSpace.Unknown is { } lack ? throw lack : facts.DiskSpace.Value;
+        var recovery = new PointInTimeRecovery(
+            request with { Target = facts.Path.TargetFor(request.Target) },
+            facts.Path,
+            facts.Servers,
+            Array.Find(facts.Servers, server => server.Node.Name == primary),
+            facts.Servers.First(server => server.Node.Name == target),
+            member,
+            configuration,
+            facts.Zabbix);
+        return recovery with
+        {
+            Off = facts.Off,
+            Leaves = recovery.StopsFirst ? null : leaves,
+            IsArchivingBroken = facts.Archiver is { IsFailing: true } or { OldestWaiting.TotalMinutes: > 1 },
+        };
+    }
+
+    /// <summary>The primary, the server to recover and the etcd member to ask: what the state alone decides.</summary>
+    /// <exception cref="DrException">
+    /// <c>EtcdSplit</c>, <c>ServerNotFenced</c>, <c>SeveralServersWrite</c>, <c>NotAServer</c>, <c>PrimaryUnknown</c>,
+    /// <c>EtcdHasNoHealthyMember</c>.
+    /// </exception>
+    public static (string? Primary, string Target, string EtcdMember) ChooseNodes(
+        DeploymentState state, IReadOnlyList<INode> off, PointInTimeRequest request)
+    {
+        state.RequireOneEtcdCluster("Planning the point-in-time recovery");
+        var fenced = off.Select(node => node.Name).ToList();
+        var servers = state.Servers.ExceptBy(fenced, server => server.Name).ToList();
+        var silent = servers.Select(server => server.Postgres.Unknown)
+            .FirstOrDefault(failure => failure?.Kind is DrErrorKind.Unreachable or DrErrorKind.Timeout);
+        var primary = silent is null
+            ? state.RequireAtMostOnePrimary(fenced)?.Name
+            : throw PointInTimeErrors.ServerNotFenced(silent);
+        var target = request.Node ?? primary ?? throw PointInTimeErrors.PrimaryUnknown(
+            servers.Select(server => $"{server.Name}: {PatroniToReplace.Describe(server.Postgres)}"));
+        if (!servers.Exists(server => server.Name == target))
+        {
+            throw PointInTimeErrors.NotAServer(target);
+        }
+
+        const string Tried = "Looking for a healthy etcd member, which Patroni needs to promote a server";
+        return (primary, target, state.RequireEtcdVoters(Tried)[0].Name);
+    }
+
+    private static void RequireSameDatabase(DeploymentState state, RecoveryFacts facts)
+    {
+        var (source, database) = Array.Find(facts.Servers, server => server.Status is not null) is { } running
+            ? (running.Node.Name, running.Status!.SystemIdentifier)
+            : ("Patroni's keys", state.RequireDatabaseInEtcd());
+        if (database is not null && database != facts.Path.Set.SystemIdentifier)
+        {
+            throw PointInTimeErrors.OtherDatabase(facts.Path.Set, source, database);
+        }
+    }
+}

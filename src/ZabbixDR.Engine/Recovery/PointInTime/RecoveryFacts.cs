@@ -1,0 +1,73 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Runs.Locks;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime;
+
+/// <summary>What a point-in-time recovery needs to know beyond the state.</summary>
+/// <param name="Path">The backup set and the timeline that lead to the target.</param>
+/// <param name="Loss">What the recovery will lose, in words.</param>
+/// <param name="Servers">The paths of all servers that are not fenced.</param>
+/// <param name="Configuration">Patroni's dynamic configuration; null if no source has it.</param>
+internal sealed record RecoveryFacts(
+    RecoveryPath Path, string Loss, ServerToRecover[] Servers, ConfigurationToKeep? Configuration)
+{
+    /// <summary>The nodes that the operator has fenced, and that are proven to be off.</summary>
+    public IReadOnlyList<INode> Off { get; init; } = [];
+
+    /// <summary>The nodes and units of the Zabbix servers that are not fenced.</summary>
+    public IReadOnlyList<(INode Node, string Unit)> Zabbix { get; init; } = [];
+
+    /// <summary>What a copy must leave free, or why no copy fits. A recovery in place does not ask.</summary>
+    public Fact<FreeSpace> DiskSpace { get; init; }
+
+    /// <summary>The primary's archiver; null without a primary.</summary>
+    public PgArchiver? Archiver { get; init; }
+
+    /// <exception cref="DrException">Those of <see cref="PointInTimePlan"/>.</exception>
+    public static async Task<RecoveryFacts> ReadAsync(
+        DeploymentSession deployment,
+        DeploymentState state,
+        IReadOnlyList<INode> off,
+        PointInTimeRequest request,
+        string run,
+        CancellationToken cancellation)
+    {
+        // An unfinished run explains stopped servers, so its lock is reported first.
+        var nodes = deployment.Nodes.With(NodeRole.Postgres).Except(off).ToList();
+        var answering = nodes.Where(node => state.Server(node.Name).Postgres.Unknown?.Kind != DrErrorKind.Unreachable);
+        await NodeLock.RequireFreeAsync(answering, cancellation).ConfigureAwait(false);
+        var (primary, name, member) = PointInTimeRecovery.ChooseNodes(state, off, request);
+        var servers = await Task.WhenAll(nodes.Select(node => ServerToRecover.ReadPathsAsync(
+            deployment, node, state.Server(node.Name).Postgres, run, cancellation))).ConfigureAwait(false);
+        var target = servers.First(server => server.Node.Name == name);
+
+        // If several of them fail, the error of the first is thrown.
+        var search = FindRecoveryPath.RunAsync(deployment, request.Search, primary is not null, cancellation);
+        var configuration = ConfigurationToKeep.FindAsync(deployment, member, target.Node, null, cancellation);
+        var zabbix = Task.WhenAll(deployment.Nodes.With(NodeRole.ZabbixServer).Except(off).Select(ReadZabbixAsync));
+        await Task.WhenAll(search, configuration, zabbix).ConfigureAwait(false);
+        var (path, loss) = await search.ConfigureAwait(false);
+        var diskSpace = () => target.RequireReplaceableAsync(RoomToRecover.Of(path.Set), cancellation);
+        var archiver = () => deployment.Postgres.GetArchiverAsync(deployment.Nodes.Get(primary!), cancellation);
+        return new RecoveryFacts(path, loss, servers, await configuration.ConfigureAwait(false))
+        {
+            Off = off,
+            Zabbix = await zabbix.ConfigureAwait(false),
+            DiskSpace = request.InPlace ? default : await DrException.TryAsync(diskSpace).ConfigureAwait(false),
+            Archiver = primary is null ? null : await archiver().ConfigureAwait(false),
+        };
+
+        async Task<(INode Node, string Unit)> ReadZabbixAsync(INode node)
+        {
+            var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+            return (node, new Topology.NodePaths(deployment.Topology, platform).ZabbixServerUnit);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
+
+namespace ZabbixDR.Engine.Recovery.Site;
+
+/// <summary>What the rebuild of lost nodes needs to know beyond the state.</summary>
+/// <param name="Named">The nodes that the user has named.</param>
+/// <param name="Hosts">Those of them with something to rebuild.</param>
+internal sealed record SiteFacts(IReadOnlyList<INode> Named, IReadOnlyList<HostToRebuild> Hosts)
+{
+    /// <summary>The configuration archives, as the plan shows them.</summary>
+    public IReadOnlyList<DrObservation> Archives { get; init; } = [];
+
+    /// <summary>The size of all databases, in bytes.</summary>
+    public long DatabaseSize { get; init; }
+
+    /// <summary>The newest backup set, if no replica can be built from it. See <see cref="ReplicaBackup"/>.</summary>
+    public PgBackRestBackup? UnfitBackup { get; init; }
+
+    /// <summary>The installed etcd of the members that join.</summary>
+    public IReadOnlyList<JoiningVersion> EtcdVersions { get; init; } = [];
+
+    /// <exception cref="DrException">Those of <see cref="SiteRestorePlan"/>.</exception>
+    public static async Task<SiteFacts> ReadAsync(
+        DeploymentSession deployment,
+        DeploymentState state,
+        (IReadOnlyList<NewHost> Hosts, ArchivesToRestore Archives) targets,
+        string run,
+        CancellationToken cancellation)
+    {
+        var (named, archives) = targets;
+        var database = SiteToRebuild.RequireServices(state) is null
+            ? null
+            : await ServingDatabase.ReadAsync(deployment, state, cancellation).ConfigureAwait(false);
+        var libraries = database is null
+            ? null
+            : await UsedLibraries.ReadAsync(deployment.Postgres, database.Primary.Node, cancellation)
+                .ConfigureAwait(false);
+        named = await Task.WhenAll(named.Select(host => HostSoftware.CompareAsync(
+            deployment, host, archives.Nodes[host.Node.Name], libraries, cancellation))).ConfigureAwait(false);
+        SiteErrors.RequirePrepared(named, archives.Nodes);
+
+        var lost = await Task.WhenAll(named.Select(host => HostToRebuild.FindAsync(
+            deployment, state, archives.Nodes[host.Node.Name], host, database, run, cancellation)))
+            .ConfigureAwait(false);
+        var hosts = lost.OfType<HostToRebuild>().ToList();
+        var joining = hosts.Select(host => host.Member).OfType<MemberToRejoin>();
+        return new SiteFacts([.. named.Select(host => host.Node)], hosts)
+        {
+            Archives = archives.Observed,
+            DatabaseSize = database?.Size ?? 0,
+            UnfitBackup = hosts.Exists(host => host.Server is not null)
+                ? await ReplicaBackup.FindUnfitAsync(deployment, database!.Primary, cancellation).ConfigureAwait(false)
+                : null,
+            EtcdVersions = await JoiningVersion.ReadAsync(joining, cancellation).ConfigureAwait(false),
+        };
+    }
+}

@@ -1,0 +1,20 @@
+using ZabbixDR.Engine.Deployment;
+
+namespace ZabbixDR.Engine.Runs.Plans;
+
+/// <summary>
+/// What a plan decides from the state, its further facts and the request. A function that returns it reads nothing: it
+/// uses the session only for the topology, the nodes' names and command lines. An architecture test keeps it so.
+/// </summary>
+internal sealed record PlanDraft(string Title, IReadOnlyList<DrPlanStep> Steps)
+{
+    public string? Loses { get; init; }
+
+    public IReadOnlyList<DrObservation> Observed { get; init; } = [];
+
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Adds the time, the operator, and the durations of earlier runs.</summary>
+    public DrPlan ToPlan(DeploymentSession deployment, string run, RecoveryRequest request) =>
+        NewPlan.Of(deployment, run, request, Title, Steps) with { Loses = Loses, Observed = Observed };
+}

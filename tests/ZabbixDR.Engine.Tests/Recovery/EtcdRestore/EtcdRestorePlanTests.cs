@@ -1,0 +1,131 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.EtcdRestore;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Tests.Observation;
+using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
+using static ZabbixDR.Engine.Tests.Recovery.SamplePlanning;
+
+namespace ZabbixDR.Engine.Tests.Recovery.EtcdRestore;
+
+public sealed class EtcdRestorePlanTests
+{
+    private const string Swap = "FreezePatroni VerifyPrimaryUnchanged StopUnit SwapMember StartUnit WaitForEtcd "
+        + "VerifyPrimaryUnchanged";
+    private const StateParts Parts = StateParts.Etcd | StateParts.ServerProcesses;
+
+    private static readonly SampleDeployment s_etcdDown = Healthy with { Stopped = ["etcd-1", "etcd-2", "etcd-3"] };
+    private static readonly SampleDeployment s_split = TwoEtcdClusters with { Off = [], Stopped = [A] };
+    private static readonly SnapshotToRestore s_file = new("/snapshot.db", 1, "00", HasChecksum: true);
+    private static readonly PatroniUnit[] s_units = [new(Node(A), "patroni.service"), new(Node(B), "patroni.service")];
+
+    private static readonly MemberToRestore[] s_members =
+    [
+        .. Session.Nodes.With(NodeRole.Etcd)
+            .Select(node => new MemberToRestore(node, "etcd.service", EtcdConfig(node.Name), "etcdutl", Run)),
+    ];
+
+    [Fact]
+    public void A_restore_freezes_Patroni_before_etcd_stops() => Assert.Equal(
+        $"CopySnapshot RestoreBeside {Swap} DeleteLeaderKey ReplacePatroni CommitTestMessage DeleteWorkFiles",
+        Restore(Healthy).Outline());
+
+    [Fact]
+    public void A_fresh_cluster_freezes_Patroni_before_etcd_stops() => Assert.Equal(
+        $"MakeSeed CopySeed RestoreBeside {Swap} ReplacePatroni CommitTestMessage VerifyPatroniConfiguration "
+            + "DeleteWorkFiles",
+        Fresh(s_etcdDown, force: true).Outline());
+
+    [Fact]
+    public void A_second_etcd_cluster_is_refused_even_with_force()
+    {
+        Assert.Equal("EtcdSplit", Refusal(() => Restore(s_split, force: true)));
+        Assert.Equal("EtcdSplit", Refusal(() => Fresh(s_split, force: true)));
+    }
+
+    [Fact]
+    public void Clusters_that_Patroni_never_used_are_replaced()
+    {
+        var state = s_split.Where(all => all with
+        {
+            Etcd = [.. all.Etcd.Select(member => member with { Keys = new(new()) })],
+        });
+
+        Assert.NotEmpty(state.Etcd.SecondCluster);
+        Assert.Equal(B, First(Restore(state)));
+    }
+
+    [Fact]
+    public void Without_a_primary_the_server_with_the_most_WAL_leads() => Assert.Equal(
+        B,
+        First(Restore(s_etcdDown.WhereFacts(
+            B, facts => facts with { Status = facts.Status with { Lsn = new PgLsn(Position + 1) } }))));
+
+    [Fact]
+    public void A_starting_server_may_be_the_primary_unless_another_one_is()
+    {
+        var starting = DrException.Of(DrErrorKind.Busy, A, "Asking", "starting", "", id: PostgresErrors.NotAcceptingId);
+        ServerReading Start(ServerReading server) => server with { Facts = new(null, starting) };
+
+        Assert.Equal("ServerStarting", Refusal(() => Restore(s_etcdDown.Where(A, Start))));
+        Assert.Equal(B, First(Restore((Healthy with { Leader = B }).Where(A, Start))));
+    }
+
+    [Fact]
+    public void Servers_whose_roles_are_not_clear_are_refused()
+    {
+        Assert.Equal("SeveralServersWrite", Refusal(() => Restore(Healthy with { IsSplit = true })));
+        Assert.Equal("PostgresUnknown", Refusal(() => Restore(Healthy with { Stopped = [A, B] })));
+        Assert.Same(SampleAnswers.Silence, Record.Exception(() => Restore(Healthy.Without(B))));
+    }
+
+    [Fact]
+    public void A_refused_login_needs_force()
+    {
+        var state = SamplePlanning.WhereEtcd(Healthy, "etcd-3", one => one with { State = EtcdEndpointState.Refused });
+
+        Assert.Equal("EtcdRefusesUs", Refusal(() => Restore(state)));
+        Assert.Equal(A, First(Restore(state, force: true)));
+    }
+
+    [Fact]
+    public void The_snapshot_of_another_database_is_refused() =>
+        Assert.Equal("SnapshotOfAnotherCluster", Refusal(() => Restore(Healthy, database: "8")));
+
+    [Fact]
+    public void A_fresh_cluster_loses_no_users_and_no_foreign_keys_unasked()
+    {
+        Assert.Equal("FreshNeedsSnapshot", Refusal(() => Fresh(Healthy, force: true)));
+        Assert.Equal("EtcdKeysUnknown", Refusal(() => Fresh(s_etcdDown)));
+        Assert.Equal(
+            "EtcdServesOthers",
+            Refusal(() => Fresh(Healthy, change: facts => facts with { Content = Content(), OtherKeys = ["/app"] })));
+        Assert.Equal(
+            "SnapshotUsersOld",
+            Refusal(() => Fresh(Healthy, change: all => all with { Content = Content(), AreUsersOutdated = true })));
+    }
+
+    private static string First(PlanDraft draft) => draft.Observed.Single(fact => fact.Name == "first").Value;
+
+    private static EtcdSnapshotCheck Content(string database = Database) => new()
+    {
+        Path = s_file.Path,
+        Status = EtcdSnapshotStatus.Valid,
+        Size = s_file.Size,
+        Patroni = [new() { Path = "/service/sample", SystemIdentifier = database }],
+        Elapsed = TimeSpan.Zero,
+    };
+
+    private static PlanDraft Restore(DeploymentState state, bool force = false, string database = Database) =>
+        EtcdRestorePlan.Draft(
+            Session, state.Only(Parts), new(s_file, Content(database), s_members, s_units), new("", force), Run);
+
+    private static PlanDraft Fresh(
+        DeploymentState state, bool force = false, Func<EtcdFreshFacts, EtcdFreshFacts>? change = null)
+    {
+        var seed = new FreshSeed(null, "/service/sample", Database, new("etcd", "{}"), null, null, "/p.yml", [], []);
+        var facts = new EtcdFreshFacts(null, s_members, s_units, new(seed), ("etcd", "etcdctl"));
+        return EtcdFreshPlan.Draft(Session, state.Only(Parts), change?.Invoke(facts) ?? facts, new(null, force), Run);
+    }
+}

@@ -1,0 +1,52 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.Failover;
+using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
+using ZabbixDR.Engine.Runs.Plans;
+using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
+using static ZabbixDR.Engine.Tests.Recovery.SamplePlanning;
+
+namespace ZabbixDR.Engine.Tests.Recovery.Failover;
+
+public sealed class FailoverPlanTests
+{
+    [Fact]
+    public void Without_a_quorum_etcd_is_repaired_before_the_promotion()
+    {
+        var outline = Draft(Healthy.WithoutSite("A"), "A").Outline();
+
+        Assert.StartsWith(
+            "VerifyMembersFenced CloseLostConnections FenceUnit CopyMember ForceNewCluster RemoveDropIn "
+                + "WaitForEtcdVoters ",
+            outline);
+        Assert.EndsWith("FreeLeaderKey PromoteSurvivor WaitForZabbix", outline);
+    }
+
+    [Fact]
+    public void With_a_quorum_the_leader_key_of_a_server_that_is_not_fenced_is_left_to_expire() =>
+        Assert.Equal("PromoteSurvivor WaitForZabbix", Draft(Healthy.Without(A)).Outline());
+
+    [Fact]
+    public void A_second_etcd_cluster_is_refused()
+    {
+        Assert.Equal("EtcdSplit", Refusal(() => Draft(TwoEtcdClusters)));
+        Assert.Equal("EtcdSplit", Refusal(() => AssumedFailover.Draft(Session, TwoEtcdClusters, null, "A", Run)));
+    }
+
+    [Fact]
+    public void A_site_that_may_still_get_a_primary_is_refused()
+    {
+        Assert.Equal("SiteNotLost", Refusal(() => Draft(Healthy)));
+        Assert.Equal("SiteStillAnswers", Refusal(() => Draft(Healthy.Without("etcd-1", "etcd-3"))));
+        Assert.Equal("EtcdMemberNotFenced", Refusal(() => Draft(Healthy.WithoutSite("A"))));
+        Assert.Equal(
+            "PausedServerNotFenced", Refusal(() => Draft(Healthy.Without(A) with { Config = """ "pause": true """ })));
+    }
+
+    private static PlanDraft Draft(DeploymentState state, params string[] fenced)
+    {
+        var facts = new FailoverFacts(
+            [.. Session.Nodes.All.Where(node => fenced.Contains(node.Definition.Site))],
+            new QuorumFacts(EtcdHosts(state)) { HostsWithData = ["etcd-2"], Size = 1 });
+        return FailoverPlan.Draft(Session, state.Only(FailoverPlan.Parts), facts, new("B", fenced, Force: false), Run);
+    }
+}

@@ -1,0 +1,137 @@
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.PointInTime;
+using ZabbixDR.Engine.Recovery.PointInTime.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Tests.Observation;
+using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
+using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
+using static ZabbixDR.Engine.Tests.Recovery.SamplePlanning;
+
+namespace ZabbixDR.Engine.Tests.Recovery.PointInTime;
+
+public sealed class PointInTimePlanTests
+{
+    private const string Prepare = "ArchiveCurrentWal VerifyTargetReachable SavePatroniConfiguration";
+    private const string Recover = "RestoreBackupSet RecoverToTarget CheckRecoveredData";
+    private const string Finish = "EndRecovery CarryPasswordsOver PrepareRecoveredData AdvanceIds StopStandaloneServer";
+    private const string StopServers = "VerifyPrimaryUnchanged FenceUnit StopLeftoverServer";
+    private const string StopFirst =
+        $"{Prepare} SavePasswords FenceUnit SaveDataInUse {StopServers} {Recover} ExamineRecoveredData {Finish}";
+    private const string Start = "VerifyServersStopped UnfenceUnit WaitForPrimary VerifyPatroniConfiguration "
+        + "UnfenceUnit WaitForZabbix TakeFullBackup WaitForReplica VerifyRecoveredData CommitTestMessage EndUnits";
+
+    private static readonly PointInTimeRequest s_request =
+        new(RecoveryTarget.To(Now, exclusive: false), null, null, null, null);
+
+    [Fact]
+    public void Side_by_side_stops_nothing_before_the_copy_is_confirmed() => Assert.Equal(
+        $"{Prepare} {Recover} ConfirmExchange VerifyPrimaryUnchanged SavePasswords {Finish} "
+            + $"FenceUnit AdvanceIds {StopServers} MoveDataAside PutCopyInPlace {Start}",
+        Draft(Healthy).Outline());
+
+    [Fact]
+    public void Stop_first_restores_after_the_stop_and_keeps_the_old_data() => Assert.Equal(
+        $"{StopFirst} MoveDataAside PutCopyInPlace {Start}",
+        Draft(Healthy, s_request with { StopFirst = true }).Outline());
+
+    [Fact]
+    public void In_place_overwrites_the_old_data()
+    {
+        var draft = Draft(Healthy, s_request with { InPlace = true });
+
+        Assert.Equal($"{StopFirst} {Start}", draft.Outline());
+        Assert.True(draft.Steps.Single(step => step.Id == $"restore-{A}").Destructive);
+    }
+
+    [Theory]
+    [InlineData(A)]
+    [InlineData(B)]
+    public void The_primary_stops_last(string primary) =>
+        Assert.Equal(primary, Draft(Healthy with { Leader = primary }).Steps.OfType<FenceUnit>().Last().Node);
+
+    [Fact]
+    public void A_second_etcd_cluster_is_refused() =>
+        Assert.Equal("EtcdSplit", Refusal(() => Draft(TwoEtcdClusters, off: A)));
+
+    [Fact]
+    public void A_member_that_a_repair_left_out_is_not_asked()
+    {
+        var draft = Draft(TwoEtcdClusters.Without("etcd-3"), off: A);
+
+        Assert.Equal("etcd-2", draft.Steps.OfType<SavePatroniConfiguration>().Single().Member);
+    }
+
+    [Fact]
+    public void A_silent_server_must_be_fenced()
+    {
+        Assert.Equal("ServerNotFenced", Refusal(() => Draft(Healthy.Without(B))));
+        Assert.Contains("VerifyMembersFenced", Draft(Healthy.Without(B), off: B).Outline());
+    }
+
+    [Fact]
+    public void Without_a_primary_the_server_must_be_named_and_the_service_stops_first()
+    {
+        var stopped = Healthy with { Stopped = [A, B] };
+
+        Assert.Equal("PrimaryUnknown", Refusal(() => Draft(stopped)));
+        Assert.Equal("NotAServer", Refusal(() => Draft(stopped, s_request with { Node = "etcd-1" })));
+        Assert.Contains(
+            "FenceUnit StopLeftoverServer RestoreBackupSet", Draft(stopped, s_request with { Node = B }).Outline());
+    }
+
+    [Fact]
+    public void Two_writing_servers_are_refused() =>
+        Assert.Equal("SeveralServersWrite", Refusal(() => Draft(Healthy with { IsSplit = true })));
+
+    [Fact]
+    public void An_etcd_without_a_quorum_is_refused() => Assert.Equal(
+        "EtcdHasNoHealthyMember",
+        Refusal(() => Draft(Healthy.Without("etcd-1", "etcd-3"), s_request with { Node = A })));
+
+    [Fact]
+    public void A_paused_Patroni_is_refused() => Assert.Equal(
+        "ClusterPaused",
+        Refusal(() => Draft(Healthy, change: all => all with { Configuration = new("etcd", """{"pause":true}""") })));
+
+    [Theory]
+    [InlineData]
+    [InlineData(A, B)]
+    public void The_backup_of_another_database_is_refused(params string[] stopped)
+    {
+        var other = new RecoveryPath(DrillSamples.Set("set", Now) with { SystemIdentifier = "8" }, 2, "", false);
+        var (state, request) = (Healthy with { Stopped = stopped }, s_request with { Node = A });
+
+        Assert.Equal("OtherDatabase", Refusal(() => Draft(state, request, facts => facts with { Path = other })));
+    }
+
+    [Fact]
+    public void A_copy_that_does_not_fit_is_refused() => Assert.Same(
+        SampleAnswers.Silence,
+        Record.Exception(
+            () => Draft(Healthy, change: facts => facts with { DiskSpace = new(null, SampleAnswers.Silence) })));
+
+    private static PlanDraft Draft(
+        DeploymentState state,
+        PointInTimeRequest? request = null,
+        Func<RecoveryFacts, RecoveryFacts>? change = null,
+        string? off = null)
+    {
+        var set = DrillSamples.Set("set", Now) with { SystemIdentifier = Database };
+        var facts = new RecoveryFacts(
+            new RecoveryPath(set, 2, "", NeedsMoreWal: false),
+            "nothing",
+            [.. state.Servers.Where(server => server.Name != off).Select(Server)],
+            new ConfigurationToKeep("etcd", "{}"))
+        {
+            Off = off is null ? [] : [Node(off)],
+            Zabbix = [(Node("zbx-siteB"), "zabbix-server.service")],
+            DiskSpace = new(new FreeSpace("/", 1)),
+        };
+        return PointInTimePlan.Draft(
+            Session, state.Only(PointInTimePlan.Parts), change?.Invoke(facts) ?? facts, request ?? s_request);
+    }
+}
