@@ -40,6 +40,43 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
+    public async Task A_stanza_on_the_own_disk_of_a_standby_is_not_the_shared_repository()
+    {
+        const string Separate =
+            """
+            mkdir /var/tmp/own
+            cd /mnt/backup/pgbackrest
+            cp -a --parents archive/*/archive.info* backup/*/backup.info* /var/tmp/own
+            chown -R postgres: /var/tmp/own
+            mount --bind /var/tmp/own /mnt/backup/pgbackrest
+            """;
+        const string Join = "umount /mnt/backup/pgbackrest; rm -r /var/tmp/own";
+        var standby = await fixture.Lab.LeaderAsync() == "pg-siteA" ? "pg-siteB" : "pg-siteA";
+        Assert.Equal(CheckStatus.Pass, One("repository.shared").Status);
+        await fixture.Lab.ExecCheckedAsync(standby, "sh", "-ec", Separate);
+        try
+        {
+            var check = One("repository.shared");
+
+            Assert.Equal(CheckStatus.Fail, check.Status);
+            Assert.Contains($"and {standby} none", check.Finding, StringComparison.Ordinal);
+        }
+        finally
+        {
+            await fixture.Lab.ExecCheckedAsync(standby, "sh", "-ec", Join);
+        }
+    }
+
+    [Fact]
+    public void The_quota_the_ages_and_the_replay_delay_are_read_from_each_service()
+    {
+        var checks = Run("etcd.quota, cluster.wraparound, cluster.apply-delay");
+
+        Assert.Equal(6, checks.Count);
+        Assert.All(checks, check => Assert.True(check.Status == CheckStatus.Pass, $"{check.Id}: {check.Finding}"));
+    }
+
+    [Fact]
     public async Task What_a_recovery_would_refuse_fails_beforehand_with_its_remedy()
     {
         var folder = fixture.Lab.HostPaths.PostgresHome + "/space";

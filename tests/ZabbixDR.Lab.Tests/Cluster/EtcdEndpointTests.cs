@@ -229,7 +229,7 @@ public sealed class EtcdEndpointTests(LabFixture fixture) : IDisposable
             Enumerable.Repeat<(string?, string, long?)>((null, "https", 2L << 30), 3),
             endpoints.Select(one => (one.Reason, one.Endpoint.Scheme, one.Quota)));
         Assert.Equal(EtcdSnapshotStatus.Valid, Assert.Single(snapshot).Status);
-        Assert.Equal(6, checks.Count(check => check.Status is CheckStatus.Pass or CheckStatus.Warn));
+        Assert.Equal(8, checks.Count(check => check.Status is CheckStatus.Pass or CheckStatus.Warn));
     }
 
     [Fact]
