@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Status;
+using ZabbixDR.Engine.Tests.Checks.Readiness;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
 
 namespace ZabbixDR.Engine.Tests.Observation;
@@ -112,7 +113,7 @@ public sealed class RulePropertyTests
     private static IEnumerable<string> Good(DeploymentState state) =>
     [
         .. PredictSurvival.Of(state).Where(one => one.Status == CheckStatus.Pass).Select(one => one.Id),
-        .. s_checks.Where(check => check.Judge(state).Status == CheckStatus.Pass).Select(check => check.Id),
+        .. s_checks.Where(check => check.First(state).Status == CheckStatus.Pass).Select(check => check.Id),
         .. JudgeScenario.Of(state).IsHealthy ? ["healthy"] : Array.Empty<string>(),
     ];
 
@@ -121,6 +122,6 @@ public sealed class RulePropertyTests
     [
         JsonSerializer.Serialize(JudgeScenario.Of(state)),
         .. PredictSurvival.Of(state).Select(one => $"{one.Status} {one.Finding} {one.Remediation}").Order(),
-        .. s_checks.Select(check => check.Judge(state)).Select(check => $"{check.Status} {check.Finding}"),
+        .. s_checks.Select(check => check.First(state)).Select(check => $"{check.Status} {check.Finding}"),
     ];
 }
