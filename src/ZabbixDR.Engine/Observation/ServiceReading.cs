@@ -48,6 +48,9 @@ internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveS
     /// <summary>Why a pooler did not answer a new connection; null if it did.</summary>
     public string? Silence { get; init; }
 
+    /// <summary>Why other hosts cannot connect to its port; null if that is not known.</summary>
+    public string? ClosedPort { get; init; }
+
     public bool IsStopped => ActiveState is "inactive" or "failed";
 
     /// <summary>Reads the units of all roles of a node.</summary>

@@ -38,7 +38,12 @@ internal static class StandbyDivergence
             User = deployment.Topology.Postgres!.User,
             AcceptedExitCodes = [0, 1],
         };
-        return ControlFile.Parse((await node.RunAsync(read, cancellation).ConfigureAwait(false)).Lines);
+
+        // Of a damaged file, it prints a warning about the CRC, and then whatever the bytes say.
+        var printed = await node.RunAsync(read, cancellation).ConfigureAwait(false);
+        return $"{printed.Output}{printed.Error}".Contains(" CRC ", StringComparison.Ordinal)
+            ? null
+            : ControlFile.Parse(printed.Lines);
     }
 
     /// <summary>Reads the history of a server's timeline; null if it has no such file.</summary>

@@ -39,8 +39,9 @@ internal static class LostPrimary
 
         scenario = scenario with { Loses = candidate.Loss.Text, Cause = Causes.OfAll(now.State, NodeRole.Postgres) };
         return Forgotten(now, scenario) ?? LostQuorum.Alarm(now, scenario)
-            ?? WaitsForArchive(now, candidate, scenario) ?? NotStarting(now, candidate, scenario)
-            ?? FirstOfAll(now, candidate, scenario) ?? Promotion(now, candidate, scenario);
+            ?? WaitsForArchive(now, candidate, scenario) ?? LeaderDoesNotStart(now, candidate, scenario)
+            ?? NotStarting(now, candidate, scenario) ?? FirstOfAll(now, candidate, scenario)
+            ?? Promotion(now, candidate, scenario);
     }
 
     /// <summary>What must happen before any command can promote the successor; null if nothing must.</summary>
@@ -164,6 +165,24 @@ internal static class LostPrimary
                 Next = "Restore-EtcdSnapshot -Fresh",
             }
             : null;
+
+    // Patroni keeps the leader lock for primary_start_timeout while it tries to start the server again.
+    private static DrScenario? LeaderDoesNotStart(Situation now, FailoverCandidate candidate, DrScenario scenario)
+    {
+        var state = now.State;
+        var leader = now.Servers.FirstOrDefault(server => state.MemberName(server) == state.Keys?.Leader);
+        return leader is null || Causes.RemedyOf(state, leader.Name, NodeRole.Postgres) is null
+            ? null
+            : LostService.Of(now, leader.Name, NodeRole.Postgres, scenario with
+            {
+                Title = $"{scenario.Title}: PostgreSQL on {leader} does not start",
+                Alone = "Patroni tries to start it, and gives the leader lock up after primary_start_timeout",
+                Loses = "nothing",
+                Note = candidate.Next == leader
+                    ? null
+                    : $"Or run {NextCommand.Failover(candidate, [])}. It loses {candidate.Loss.Text}.",
+            });
+    }
 
     // After a power cut, PostgreSQL recovers first.
     private static DrScenario? NotStarting(Situation now, FailoverCandidate candidate, DrScenario scenario)

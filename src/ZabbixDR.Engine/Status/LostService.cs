@@ -113,6 +113,7 @@ internal static class LostService
     private static DrScenario Joining(string node, DrScenario scenario) => scenario with
     {
         Alone = $"{node} has just started, and joins by itself within about a minute",
+        Decision = scenario.Cause is null ? scenario.Decision : "If it does not, correct the cause.",
         Next = NextCommand.Watch,
     };
 

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -73,7 +74,7 @@ internal static class LostZabbix
 
         if (state.Zabbix.Active is { } active)
         {
-            return NotCollecting(now, active);
+            return NotCollecting(now, active) ?? PortClosed(now);
         }
 
         return Of(now, "No Zabbix server is active") with
@@ -100,11 +101,27 @@ internal static class LostZabbix
             : $"The Zabbix server on {server.Name} does not report";
         var scenario = LostService.Of(now, server.Name, NodeRole.ZabbixServer, Of(now, title));
 
-        // The server's log has only what the pooler has answered.
-        return state.Node(primary).Pooler.Value is { Error.Value.IsSpecific: true } pooler
-            ? scenario with { Cause = Causes.Join(scenario.Cause, Causes.Of(primary, pooler)) }
-            : scenario;
+        // The server's log has only what the pooler, or a load balancer before it, has answered.
+        var kind = state.Node(server.Name).Service(NodeRole.ZabbixServer)?.Error.Value?.Kind;
+        var behind = state.Node(primary).Pooler.Value switch
+        {
+            { ClosedPort: { } why } when kind == FaultKind.Connection =>
+                $"the port of PgBouncer on {primary} is closed: {why}",
+            { Error.Value.IsSpecific: true } pooler when kind is not null => Causes.Of(primary, pooler),
+            _ => null,
+        };
+        return scenario with { Cause = Causes.Join(scenario.Cause, behind) };
     }
+
+    private static DrScenario? PortClosed(Situation now) =>
+        now.State.Nodes.FirstOrDefault(one => one.Service(NodeRole.ZabbixServer)?.ClosedPort is not null) is { } node
+            ? Of(now, $"No other host reaches the port of the active Zabbix server on {node}") with
+            {
+                Cause = node.Service(NodeRole.ZabbixServer)!.ClosedPort,
+                Decision = "Open the port, or correct ListenIP: active agents, proxies and frontends need it.",
+                Next = NextCommand.Watch,
+            }
+            : null;
 
     private static DrScenario? OfPooler(Situation now, ServerReading server, bool isUsed)
     {

@@ -7,7 +7,7 @@ using ZabbixDR.Engine.Runs.Waits;
 namespace ZabbixDR.Engine.Observation.Diagnosis;
 
 /// <summary>Reads a node's disk space, its pooler, and the last error of each service that does not work.</summary>
-internal sealed class NodeDiagnosis(DeploymentState state, INode node, Deadline deadline)
+internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode node, Deadline deadline)
 {
     // The log of a service that has run for long may be large. One that fails logs that again and again.
     private static readonly TimeSpan s_longest = TimeSpan.FromDays(7);
@@ -20,7 +20,8 @@ internal sealed class NodeDiagnosis(DeploymentState state, INode node, Deadline 
     public static Task<NodeReading> ReadAsync(
         DeploymentSession deployment, DeploymentState state, NodeReading reading, Deadline deadline) =>
         reading.State == NodeState.Reachable
-            ? new NodeDiagnosis(state, deployment.Nodes.Get(reading.Name), deadline).ReadAsync(reading)
+            ? new NodeDiagnosis(state, deployment.Nodes, deployment.Nodes.Get(reading.Name), deadline)
+                .ReadAsync(reading)
             : Task.FromResult(reading);
 
     private async Task<NodeReading> ReadAsync(NodeReading reading)
@@ -30,8 +31,17 @@ internal sealed class NodeDiagnosis(DeploymentState state, INode node, Deadline 
             node.Name, "Reading the disk space", stop => NodeDisks.ReadAsync(state.Topology, node, folders, stop));
         var suspended = deadline.AskAsync(node.Name, "Listing processes", stop => ListSuspendedAsync(reading, stop));
         var pooler = ReadPoolerAsync();
+
+        // With HA, each frontend and every active agent must reach whichever server is active.
+        var zabbix = state.Zabbix;
+        var port = zabbix.Active is { } active && zabbix.NodeOf(active) == node.Name && state.Readings.Zabbix.Count > 1
+            ? TryPortAsync(active.Port, other => other.Name != node.Name)
+            : Task.FromResult<string?>(null);
         var services = await Task.WhenAll(reading.Services.Select(WithErrorAsync)).ConfigureAwait(false);
         var processes = (await suspended.ConfigureAwait(false)).Value;
+        var closed = await port.ConfigureAwait(false);
+        services = Array.ConvertAll(
+            services, one => one.Role == NodeRole.ZabbixServer ? one with { ClosedPort = closed } : one);
         var (unit, unread) = await pooler.ConfigureAwait(false);
         return reading with
         {
@@ -90,11 +100,17 @@ internal sealed class NodeDiagnosis(DeploymentState state, INode node, Deadline 
         }
 
         var read = await deadline.AskAsync(node.Name, "Asking the pooler", AskAsync).ConfigureAwait(false);
-        var isSuspected = read.Value?.Silence is not null
-            || (node.Name == state.Primary?.Name && state.Zabbix is { UsesPooler: true, Unreported: [_, ..] });
-        return read.Value is { } unit && isSuspected
-            ? new(await WithErrorAsync(unit, stop => ServiceLog.FindAsync(pooler, node, stop)).ConfigureAwait(false))
-            : read;
+        var isMissed = node.Name == state.Primary?.Name && state.Zabbix is { UsesPooler: true, Unreported: [_, ..] };
+        if (read.Value is not { } unit || (unit.Silence is null && !isMissed))
+        {
+            return read;
+        }
+
+        var closed = unit.Silence is null
+            ? TryPortAsync(pooler.Port, other => state.Zabbix.Unreported.Any(one => one.Name == other.Name))
+            : Task.FromResult<string?>(null);
+        unit = await WithErrorAsync(unit, stop => ServiceLog.FindAsync(pooler, node, stop)).ConfigureAwait(false);
+        return new(unit with { ClosedPort = await closed.ConfigureAwait(false) });
 
         async Task<ServiceReading> AskAsync(CancellationToken stop)
         {
@@ -113,6 +129,21 @@ internal sealed class NodeDiagnosis(DeploymentState state, INode node, Deadline 
             async Task<string> ProbeAsync(CancellationToken probe) =>
                 await DatabaseProbe.WhySilentAsync(node, at, probe).ConfigureAwait(false) ?? "";
         }
+    }
+
+    private async Task<string?> TryPortAsync(int port, Func<NodeReading, bool> isClient)
+    {
+        List<INode> clients =
+        [
+            .. state.Nodes.Where(other => other.State == NodeState.Reachable && isClient(other))
+                .Where(other => other.Node.Roles.Any(role => role is NodeRole.Postgres or NodeRole.ZabbixServer))
+                .Select(other => nodes.Get(other.Name)),
+        ];
+        var (why, _) = await deadline.AskAsync(node.Name, "Trying its port", AskAsync).ConfigureAwait(false);
+        return why is "" ? null : why;
+
+        async Task<string> AskAsync(CancellationToken stop) =>
+            await PortTrial.WhyClosedAsync(clients, node.Definition.Address, port, stop).ConfigureAwait(false) ?? "";
     }
 
     private async Task<ILookup<string, string>> ListSuspendedAsync(NodeReading reading, CancellationToken cancellation)

@@ -63,6 +63,7 @@ internal static partial class FaultPatterns
     [GeneratedRegex(
         "(FATAL|PANIC): .*(invalid page in block|could not (read block|locate .*checkpoint)|control file|pg_control"
         + "|relation mapping file|is not a valid data directory)|system ID is invalid"
+        + "|has already been bootstrapped"
         + "|(FATAL|PANIC|panic): .*(crc mismatch|invalid database|checksum error|corrupt|snap|WAL|wal|[Bb]ackend|page)"
         + "(?<!(FATAL|PANIC):  .*)")]
     private static partial Regex DataDamaged();

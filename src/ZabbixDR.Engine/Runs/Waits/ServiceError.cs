@@ -37,6 +37,7 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         var found = errors.Find(Permanent().IsMatch)
             ?? errors.Where(IsOfKnownCause).MinBy(FaultPatterns.KindOf)
             ?? errors.Find(Cause().IsMatch)
+            ?? errors.Find(line => line.Contains("dial tcp", StringComparison.Ordinal))
             ?? errors.FirstOrDefault();
         return found is null ? null : Of(found, Permanent().IsMatch(found));
     }
