@@ -1,6 +1,8 @@
+using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
@@ -54,9 +56,24 @@ internal sealed record SiteFacts(IReadOnlyList<INode> Named, IReadOnlyList<HostT
             Archives = archives.Observed,
             DatabaseSize = database?.Size ?? 0,
             UnfitBackup = hosts.Exists(host => host.Server is not null)
-                ? await ReplicaBackup.FindUnfitAsync(deployment, database!.Primary, cancellation).ConfigureAwait(false)
+                ? await FindUnfitBackupAsync(deployment, database!.Primary, cancellation).ConfigureAwait(false)
                 : null,
             EtcdVersions = await JoiningVersion.ReadAsync(joining, cancellation).ConfigureAwait(false),
         };
+    }
+
+    private static async Task<PgBackRestBackup?> FindUnfitBackupAsync(
+        DeploymentSession deployment, PrimaryNode primary, CancellationToken cancellation)
+    {
+        if (deployment.Topology.PgBackRest is null)
+        {
+            return null;
+        }
+
+        var content = await deployment.PgBackRest.ReadAsync(primary.Node, null, cancellation).ConfigureAwait(false);
+        var set = ReplicaBackup.Among(content.Backups.Where(one => one.SystemIdentifier == primary.SystemIdentifier));
+        var path = await StandbyDivergence.ReadHistoryAsync(deployment, primary.Node, primary.Timeline, cancellation)
+            .ConfigureAwait(false) ?? TimelinePath.Alone(primary.Timeline);
+        return set is null || ReplicaBackup.WhyUnfit(set, path) is null ? null : set;
     }
 }

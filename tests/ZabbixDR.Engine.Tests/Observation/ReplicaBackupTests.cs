@@ -1,7 +1,8 @@
-using ZabbixDR.Engine.Recovery.Site;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
 
-namespace ZabbixDR.Engine.Tests.Recovery.Site;
+namespace ZabbixDR.Engine.Tests.Observation;
 
 public sealed class ReplicaBackupTests
 {
@@ -25,10 +26,10 @@ public sealed class ReplicaBackupTests
     {
         var set = s_set with { Timeline = timeline, LsnStop = stop };
 
-        Assert.Equal(isFit, ReplicaBackup.IsFit(set, History, 3));
+        Assert.Equal(isFit, ReplicaBackup.WhyUnfit(set, TimelinePath.Parse(History, 3)!) is null);
     }
 
     [Fact]
     public void Without_the_history_an_older_timeline_is_not_trusted() =>
-        Assert.False(ReplicaBackup.IsFit(s_set with { Timeline = 2 }, null, 3));
+        Assert.NotNull(ReplicaBackup.WhyUnfit(s_set with { Timeline = 2 }, TimelinePath.Alone(3)));
 }
