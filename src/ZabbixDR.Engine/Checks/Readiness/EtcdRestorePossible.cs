@@ -16,7 +16,7 @@ internal sealed class EtcdRestorePossible : Check<Fact<string>?>
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingSnapshots(topology);
 
-    public override StateParts Parts => StateParts.None;
+    public override StateParts Parts => StateParts.Etcd | StateParts.ServerRoles;
 
     public override IEnumerable<DrCheck> Evaluate(DeploymentState state, Fact<string>? facts, CheckThresholds limits) =>
         facts is { } attempt
@@ -31,8 +31,9 @@ internal sealed class EtcdRestorePossible : Check<Fact<string>?>
             return null;
         }
 
+        var request = new EtcdRestoreRequest(newest.FullName, Force: false);
         var (plan, failure) = await DrException
-            .TryAsync(() => EtcdRestorePlan.MakeAsync(context.Deployment, newest.FullName, force: false, cancellation))
+            .TryAsync(() => EtcdRestorePlan.MakeAsync(context.Deployment, state, request, cancellation))
             .ConfigureAwait(false);
         return new Fact<string>(plan is null ? null : newest.Name, failure);
     }

@@ -21,22 +21,23 @@ internal sealed class PointInTimePossible : Check<Fact<string>>
     public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingPgBackRest(topology) ?? Sections.MissingEtcd(topology);
 
-    public override StateParts Parts => StateParts.None;
+    public override StateParts Parts => StateParts.Etcd | StateParts.ServerRoles;
 
     public override IEnumerable<DrCheck> Evaluate(DeploymentState state, Fact<string> facts, CheckThresholds limits) =>
         [PlanRefusals.Evaluate(null, Expected, facts)];
 
     protected override async Task<Fact<string>> ReadAsync(
         CheckContext context, DeploymentState state, CancellationToken cancellation) =>
-        await DrException.TryAsync(() => PlanAsync(context.Deployment, cancellation)).ConfigureAwait(false);
+        await DrException.TryAsync(() => PlanAsync(context.Deployment, state, cancellation)).ConfigureAwait(false);
 
-    private static async Task<string> PlanAsync(DeploymentSession deployment, CancellationToken cancellation)
+    private static async Task<string> PlanAsync(
+        DeploymentSession deployment, DeploymentState state, CancellationToken cancellation)
     {
         var latest = new RecoveryTarget(RecoveryTargetKind.Latest, null, IsExclusive: false);
 
         // Whether there is disk space for a copy beside the data in use is ServersReplaceable's question.
         var request = new PointInTimeRequest(latest, null, null, null, null) { InPlace = true };
-        var plan = await PointInTimePlan.MakeAsync(deployment, request, cancellation).ConfigureAwait(false);
+        var plan = await PointInTimePlan.MakeAsync(deployment, state, request, cancellation).ConfigureAwait(false);
         if (Sections.OnlyObserves(deployment.Topology) is null)
         {
             await PlanPrerequisites.TryAsync(deployment, plan, null, cancellation).ConfigureAwait(false);
