@@ -16,7 +16,7 @@ internal sealed class ClusterCandidate : StateCheck
     public override string Tries =>
         "Applies Patroni's rules of promotion to each standby, and queries Zabbix's database there.";
 
-    public override StateParts Parts => StateParts.ServerDetails | StateParts.Nodes | StateParts.Etcd;
+    public override StateParts Parts => StateParts.Zabbix | StateParts.Etcd;
 
     public override IEnumerable<DrCheck> Evaluate(DeploymentState state, CheckThresholds limits) =>
         Unexamined.Hosts(state, Expected).Prepend(OfCandidate(state));
