@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
@@ -17,7 +18,7 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
     private static readonly string[] s_invalid =
     [
         "PatroniFileUnreadable", "PatroniFileNotFound", "EtcdConfigFileUnreadable", "NodeFileMissing",
-        "NodeFileForbidden",
+        "NodeFileForbidden", "ConfigurationMissing",
     ];
 
     // These have options of their own. help reads and checks a command's options, and touches no repository.
@@ -42,9 +43,14 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
     public static async Task<NextStart> OfPatroniAsync(DeploymentSession deployment, INode node, CancellationToken stop)
     {
         var own = await PatroniLogins.ReadAsync(deployment.Topology, node, stop).ConfigureAwait(false);
-        var lost = await LostDataAsync(node, "data_dir", own.File.DataDirectory, "PG_VERSION", own.User, stop)
-            .ConfigureAwait(false);
-        return new([.. ConfigurationRules.OfPatroni(deployment.Topology.Patroni!, own), .. lost]);
+        List<string> faults = [.. ConfigurationRules.OfPatroni(deployment.Topology.Patroni!, own)];
+        if (own.File.DataDirectory is ['/', ..] data
+            && await NodeFiles.StatAsync(node, $"{data}/PG_VERSION", stop, own.User).ConfigureAwait(false) is null)
+        {
+            faults.Add($"data_dir is {data}, which has no database");
+        }
+
+        return new(faults);
     }
 
     public static async Task<NextStart> OfPostgresAsync(
@@ -68,8 +74,17 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
             return new(faults);
         }
 
-        faults.AddRange(await LostDataAsync(node, "data-dir", own.DataDirectory, "member", own.Unit.User, stop)
-            .ConfigureAwait(false));
+        // A member without its WAL files takes itself for a new one, and the cluster refuses it.
+        var wal = own.PathOf("wal-dir") ?? $"{own.DataDirectory}/member/wal";
+        if (own.DataDirectory is not null && !wal.AsSpan().ContainsAny('$', '`', '%'))
+        {
+            var names = await NodeFiles.NamesAsync(node, wal, stop, own.Unit.User).ConfigureAwait(false);
+            if (!names.Any(name => name.EndsWith(".wal", StringComparison.Ordinal)))
+            {
+                faults.Add($"its data directory is wrong or damaged: {wal} has no WAL file");
+            }
+        }
+
         if (own.Unit.Command is [var first, _, ..] && first == program)
         {
             // etcd parses all flags before it prints its version.
@@ -111,7 +126,8 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
                 AcceptedExitCodes = [.. Enumerable.Range(0, 126)],
             },
             stop))).ConfigureAwait(false);
-        return new([.. answers.Where(answer => answer.ExitCode != 0).Select(PgBackRestFault).Distinct()]);
+        var faults = answers.Where(answer => answer.ExitCode != 0).Select(PgBackRestFault).Distinct().ToList();
+        return new(faults.Count > 0 ? faults : await StopFilesAsync(deployment, node, stop).ConfigureAwait(false));
     }
 
     public static async Task<NextStart> OfZabbixAsync(DeploymentSession deployment, INode node, CancellationToken stop)
@@ -146,12 +162,17 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
         return PgBackRestNoise().Replace(line ?? $"pgBackRest ends with {answer.ExitCode}", "");
     }
 
-    private static async Task<string[]> LostDataAsync(
-        INode node, string setting, string? folder, string mark, string account, CancellationToken stop) =>
-        folder is ['/', ..] && !folder.AsSpan().ContainsAny('$', '`', '%')
-        && await NodeFiles.StatAsync(node, $"{folder}/{mark}", stop, account).ConfigureAwait(false) is null
-            ? [$"{setting} is {folder}, which has no data"]
-            : [];
+    // On a standby, nothing else shows such a file before it has to archive.
+    private static async Task<List<string>> StopFilesAsync(
+        DeploymentSession deployment, INode node, CancellationToken stop)
+    {
+        var own = await PgBackRestOnNode.ReadAsync(deployment, node, stop).ConfigureAwait(false);
+        var folder = own.Text.Find("global", "lock-path") ?? "/tmp/pgbackrest";
+        var account = deployment.PgBackRest.UserOn(node.Definition);
+        var names = await NodeFiles.NamesAsync(node, folder, stop, account).ConfigureAwait(false);
+        return [.. names.Intersect(["all.stop", $"{deployment.PgBackRest.Stanza}.stop"]).Select(
+            name => $"the stop file {folder}/{name} blocks archiving and backups until you run pgbackrest start")];
+    }
 
     private static Task<CommandResult> RunAsync(
         INode node, UnitDefinition unit, string[] words, CancellationToken stop) =>

@@ -11,7 +11,7 @@ namespace ZabbixDR.Engine.Checks.Trials;
 /// <summary>The logins of one Zabbix server to its database.</summary>
 /// <param name="Own">At each address in DBHost.</param>
 /// <param name="Direct">At each server and pooler, past the load balancer.</param>
-/// <param name="BehindPoolers">From each pooler to its server. A pooler keeps its connections for minutes.</param>
+/// <param name="BehindPoolers">From each pooler to its server.</param>
 internal sealed record ZabbixLogins(
     IReadOnlyList<LoginTrial> Own, IReadOnlyList<DirectLogin> Direct, IReadOnlyList<LoginTrial> BehindPoolers)
 {
@@ -31,7 +31,7 @@ internal sealed record ZabbixLogins(
             where !addresses.Any(used => used.Port == address.Port && ServerAt(state, used) == server)
             select DirectAsync(server, address));
         var behind = Task.WhenAll(state.Servers.Where(server => state.Topology.Pooler is not null)
-            .Select(server => BehindPoolerAsync(state, deployment.Nodes.Get(server.Name), server, zabbix, stop)));
+            .Select(server => PoolerLogins.TryAsync(state, deployment.Nodes.Get(server.Name), server, zabbix, stop)));
         await Task.WhenAll(own, direct, behind).ConfigureAwait(false);
         return new ZabbixLogins(
             await own.ConfigureAwait(false),
@@ -118,66 +118,6 @@ internal sealed record ZabbixLogins(
         }
 
         return login with { Variables = variables };
-    }
-
-    // Null where the pooler's password for the server is not known to be Zabbix's.
-    private static async Task<LoginTrial?> BehindPoolerAsync(
-        DeploymentState state, INode node, ServerReading server, ZabbixStartup zabbix, CancellationToken stop)
-    {
-        var trial = new LoginTrial(
-            $"PgBouncer's login for Zabbix to PostgreSQL on {node.Name}",
-            $"Correct the role's password, [databases] in {state.Topology.Pooler!.ConfigFile}, or pg_hba.conf there.")
-        {
-            Down = NodeTrials.WhyDown(state, server),
-        };
-        try
-        {
-            if (trial.Down is not null)
-            {
-                return trial;
-            }
-
-            var (file, _, account) = await ServiceFiles.PoolerAsync(state.Topology.Pooler, node, stop)
-                .ConfigureAwait(false);
-            return PoolerLogin(file, account, zabbix) is { } login
-                ? await trial.RunAsync(() => login.TryAsync(node, Query, stop)).ConfigureAwait(false)
-                : null;
-        }
-        catch (DrException failure)
-        {
-            return trial with { Down = failure.Finding };
-        }
-    }
-
-    private static PsqlLogin? PoolerLogin(PgBouncerFile file, string account, ZabbixStartup zabbix)
-    {
-        if (zabbix["DBName"] is not { } name || file.Database(name) is not { } entry)
-        {
-            return null;
-        }
-
-        var passesOn = !entry.ContainsKey("user") && file["auth_type"] is null or "md5" or "scram-sha-256" or "plain";
-        if ((entry.GetValueOrDefault("password") ?? (passesOn ? zabbix["DBPassword"] : null)) is not { } password)
-        {
-            return null;
-        }
-
-        var variables = new Dictionary<string, string?>
-        {
-            ["PGPASSWORD"] = password,
-            ["PGDATABASE"] = entry.GetValueOrDefault("dbname", name),
-            ["PGSSLMODE"] = file["server_tls_sslmode"],
-            ["PGSSLROOTCERT"] = file["server_tls_ca_file"],
-            ["PGSSLCERT"] = file["server_tls_cert_file"],
-            ["PGSSLKEY"] = file["server_tls_key_file"],
-        };
-        var port = ushort.TryParse(entry.GetValueOrDefault("port"), out var set) ? set : 5432;
-        var user = entry.GetValueOrDefault("user") ?? zabbix["DBUser"];
-        return new PsqlLogin(account, entry.GetValueOrDefault("host"), port, user, "")
-        {
-            Variables = variables.Where(one => one.Value is not null)
-                .ToDictionary(one => one.Key, one => new Secret(one.Value!)),
-        };
     }
 }
 

@@ -87,6 +87,25 @@ public sealed class LoginTests
     public void Patroni_connects_to_its_server_at_a_listen_address(string listen, string host) =>
         Assert.Equal(host, ClusterLogins.LocalHost(listen));
 
+    [Theory]
+    [InlineData("pw")]
+    [InlineData("md5810fbf2fc44bf43f46539bbd74d04c15")]
+    [InlineData("SCRAM-SHA-256$4096:MDEyMzQ1Njc4OWFiY2RlZg==$5ZYEbgx2oIM3fZnh8TduMjqml9cWqbXQbEZWmn915Ik="
+        + ":6sv9J26dRZ6UzzzrfUNYjbMnEf5W9S+QtAvKkuddjcI=")]
+    public async Task The_auth_file_of_the_next_start_must_have_the_password_of_Zabbix(string secret)
+    {
+        const string Text = "[databases]\nzabbix = port=5432\n[pgbouncer]\nauth_file = /users";
+        var file = (await PgBouncerFile.ReadAsync("/p.ini", _ => Task.FromResult<string?>(Text)))!;
+        var users = $"\"zabbix\" \"{secret}\"\n";
+
+        Assert.Null(PoolerLogins.Obstacle(file, users, "zabbix", "zabbix", "pw"));
+        Assert.Equal(
+            "/users has another password for zabbix than DBPassword",
+            PoolerLogins.Obstacle(file, users, "zabbix", "zabbix", "other"));
+        Assert.Equal("/users has no password for web", PoolerLogins.Obstacle(file, users, "zabbix", "web", "pw"));
+        Assert.Equal("[databases] has no entry for db", PoolerLogins.Obstacle(file, users, "db", "zabbix", "pw"));
+    }
+
     private static LoginTrial Trial(string outcome) =>
         new("the login", "Correct it.") { Result = new(Enum.Parse<LoginOutcome>(outcome), "the cause") };
 
