@@ -23,8 +23,8 @@ internal sealed class ClusterPrimary : StateCheck
             var actual = $"{primary}, timeline {primary.Postgres.Status!.Timeline}";
 
             // A node that could not be asked may be a second primary.
-            var unknown = state.Servers.Select(server => server.Postgres.Unknown).OfType<DrException>()
-                .Select(failure => Verdict.Unknown(failure, Expected));
+            var unknown = state.Servers.Where(server => server.Postgres.Unknown is not null)
+                .Select(server => Verdict.Unknown(server.Postgres.Unknown!, Expected) with { Node = server.Name });
             return [Verdict.Pass(primary.Name, Expected, actual), .. unknown];
         }
         catch (DrException failure)

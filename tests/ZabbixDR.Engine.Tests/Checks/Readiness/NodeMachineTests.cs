@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Tests.Nodes;
 
@@ -18,6 +19,7 @@ public sealed class NodeMachineTests
     {
         var definition = new DrTopologyNode(name, "A", "local", null, [NodeRole.Postgres]) { MachineId = machineId };
         var node = new TextNode(definition, ("/etc/machine-id", "2e\n"));
-        return (await check.AskAsync(null!, node, CancellationToken.None)).Finding;
+        var context = new CheckContext(null!, new CheckThresholds(), CancellationToken.None);
+        return (await check.AskAsync(context, node, CancellationToken.None)).Finding;
     }
 }

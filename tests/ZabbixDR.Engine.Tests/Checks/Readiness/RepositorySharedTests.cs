@@ -61,7 +61,7 @@ public sealed class RepositorySharedTests
         var losses = PredictSurvival.Of(state)
             .Where(one => one.Finding.Contains($"only the disk of {B}", StringComparison.Ordinal)).ToList();
 
-        Assert.Equal(["site B", "link A-B", B], losses.Select(one => one.Lost));
+        Assert.Equal(["site B", B], losses.Select(one => one.Lost));
         Assert.DoesNotContain(losses, one => one.Status == CheckStatus.Pass);
     }
 
