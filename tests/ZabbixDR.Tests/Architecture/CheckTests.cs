@@ -40,7 +40,7 @@ public sealed class CheckTests
     {
         var impure =
             from method in Types.Where(IsInTwoParts).SelectMany(type => type.Methods)
-            where method.Name == "Evaluate"
+            where method is { Name: "Evaluate", HasBody: true }
             from called in Reached(method).Where(IsImpure)
             select $"{method.DeclaringType.Name}: {called.DeclaringType.Name}.{called.Name}";
 
