@@ -85,7 +85,11 @@ public sealed class CheckTests
             var machines = open[at].CustomAttributes
                 .Where(one => one.AttributeType.Name.EndsWith("StateMachineAttribute", StringComparison.Ordinal))
                 .SelectMany(one => ((TypeReference)one.ConstructorArguments[0].Value).Resolve().Methods);
-            var own = called.Where(one => one.DeclaringType.Scope == start.Module).Select(one => one.Resolve());
+
+            // ByHand names the folder of a job's log, which depends on the user. It decides no status.
+            var own = called.Where(one => one.DeclaringType.Scope == start.Module)
+                .Where(one => (one.DeclaringType.Name, one.Name) != ("ScheduledHost", "ByHand"))
+                .Select(one => one.Resolve());
             calls.AddRange(called);
             open.AddRange(own.Concat(machines).Where(one => one is { HasBody: true } && seen.Add(one)).ToList());
         }

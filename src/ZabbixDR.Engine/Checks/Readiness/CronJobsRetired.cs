@@ -32,7 +32,7 @@ internal sealed class CronJobsRetired : Check<CronAndSchedule>
 
             if (cron.Jobs.Count > 0)
             {
-                yield return Evaluate(state.Topology, cron.Jobs, facts.Schedule);
+                yield return OfJobs(cron.Jobs, facts);
             }
 
             // On a management host, a check does not try sudo: only the files that its user may read count.
@@ -53,21 +53,24 @@ internal sealed class CronJobsRetired : Check<CronAndSchedule>
             nodes.Union([deployment.Nodes.Here]),
             (node, stop) => HostCron.ReadAsync(deployment, node, nodes.Contains(node), stop),
             cancellation).ConfigureAwait(false);
-        return new CronAndSchedule(hosts, (await schedules.ConfigureAwait(false)).Jobs);
+        var (schedule, _) = await schedules.ConfigureAwait(false);
+        var whyNeeded = hosts.SelectMany(host => host.Value?.Jobs ?? [])
+            .ToLookup(job => job, job => job.WhyNeeded(state.Topology, schedule));
+        return new CronAndSchedule(hosts, schedule, whyNeeded);
     }
 
     /// <summary>The result for the jobs of one host.</summary>
-    internal static DrCheck Evaluate(
-        DrTopology topology, IReadOnlyList<OldCronJob> jobs, IReadOnlyList<DrSchedule> schedule)
+    private static DrCheck OfJobs(IReadOnlyList<OldCronJob> jobs, CronAndSchedule facts)
     {
-        var installed = schedule.Where(one => one.State is DrScheduleState.Installed or DrScheduleState.Changed);
+        var installed = facts.Schedule
+            .Where(one => one.State is DrScheduleState.Installed or DrScheduleState.Changed);
         var doubled = jobs.Where(job => installed.Any(one => job.Jobs.Contains(one.Job))).ToList();
         if (doubled.Count == 0)
         {
             return Verdict.Pass(jobs[0].Node, Expected, $"only cron runs {string.Join(", ", jobs)}");
         }
 
-        var remedies = doubled.Select(job => job.WhyNeeded(topology, schedule) is { } reason
+        var remedies = doubled.Select(job => facts.WhyNeeded[job].FirstOrDefault() is { } reason
             ? $"Check {job.Path} yourself: {reason}."
             : "Run Install-DrSchedule -RetireCronJob. It keeps a copy of each file.");
         return Verdict.Warn(
@@ -79,4 +82,7 @@ internal sealed class CronJobsRetired : Check<CronAndSchedule>
     }
 }
 
-internal sealed record CronAndSchedule(IReadOnlyList<NodeAnswer<HostCron>> Hosts, IReadOnlyList<DrSchedule> Schedule);
+internal sealed record CronAndSchedule(
+    IReadOnlyList<NodeAnswer<HostCron>> Hosts,
+    IReadOnlyList<DrSchedule> Schedule,
+    ILookup<OldCronJob, string?> WhyNeeded);
