@@ -36,6 +36,9 @@ internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveS
     /// <summary>Its own last error since its last start. It is read where the service may not work.</summary>
     public Fact<ServiceError> Error { get; init; }
 
+    /// <summary>The last error of a service that runs and has logged none lately. It may be of another fault.</summary>
+    public ServiceError? EarlierError { get; init; }
+
     /// <summary>Whether its log was read: only then does a missing <see cref="Error"/> mean none.</summary>
     public bool IsLogRead { get; init; }
 

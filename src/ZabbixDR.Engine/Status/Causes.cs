@@ -15,7 +15,7 @@ internal static class Causes
 
         // A service that is down refuses every request. That adds nothing to its own error.
         var isDown = service is { ActiveState: not "active" } or { Error.Value.IsSpecific: true };
-        return Join(OfDisk(state, node), own, isDown ? null : RequestFailure(state, node, role)?.Finding);
+        return Join(OfDisk(state, node), isDown ? null : RequestFailure(state, node, role)?.Finding, own);
     }
 
     /// <summary>The causes on all nodes of a role that answer; null if none is known.</summary>
@@ -30,6 +30,7 @@ internal static class Causes
         { Suspended: { } process } => $"the process {process} of {service.Unit} on {node} is suspended by a signal",
         { ActiveState: "inactive", Error.Value: not { IsSpecific: true } } => $"{service.Unit} on {node} is stopped",
         { Error.Value: { } error } => $"{service.Unit} on {node} logs: {error.Line}",
+        { EarlierError: { } error } => $"{service.Unit} on {node} has logged earlier: {error.Line}",
         { ActiveState: "failed" } => $"{service.Unit} on {node} has failed",
         _ => service.Error.Unknown?.Finding,
     };

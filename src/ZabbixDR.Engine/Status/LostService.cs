@@ -8,6 +8,8 @@ internal static class LostService
     // After a start, a service finds the others, and PostgreSQL recovers and rewinds.
     private static readonly TimeSpan s_joining = TimeSpan.FromMinutes(1);
 
+    private static readonly TimeSpan s_starting = TimeSpan.FromSeconds(20);
+
     // With more automatic restarts than these, it is not just starting.
     private const int UsualRestarts = 2;
 
@@ -74,9 +76,11 @@ internal static class LostService
         var state = now.State;
         string Systemctl(string verb) => NextCommand.Systemctl(state, node, service.Unit, verb);
 
-        // A restart of Patroni would stop a PostgreSQL that runs. A reload reads its configuration and certificates.
+        // A restart of Patroni would stop its PostgreSQL. One that answers retries by itself, and a reload reads its
+        // configuration and certificates.
         var isServing = service == state.Node(node).Service(NodeRole.Postgres) && service.ActiveState == "active"
-            && state.Servers.Any(one => one.Name == node && one.Facts.Value is not null);
+            && state.Servers.Any(
+                one => one.Name == node && (one.Facts.Value is not null || one.Patroni.Status is not null));
         var again = Systemctl(isServing ? "reload" : "restart");
         return service switch
         {
@@ -86,6 +90,10 @@ internal static class LostService
                 Decision = remedy ?? $"If it fails again, find the cause on {node}: journalctl -u {service.Unit}",
                 Next = Systemctl("start"),
             },
+
+            // Its log may still have the errors of its start, which another restart would only repeat.
+            _ when remedy is not null && service.Age < s_starting && service.Restarts == 0 =>
+                Joining(node, scenario) with { Decision = $"If it does not: {remedy}" },
             _ when remedy is not null => scenario with { Decision = remedy, Next = again },
             _ when failure?.Kind is DrErrorKind.Authentication or DrErrorKind.Permission =>
                 scenario with { Decision = failure.Remedy, Next = isServing ? again : "Test-DrTopology" },

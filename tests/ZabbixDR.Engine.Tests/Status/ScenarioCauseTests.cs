@@ -75,7 +75,7 @@ public sealed class ScenarioCauseTests
         var setting = JudgeScenario.Of(lost.Logging(B, "FATAL:  configuration file \"x\" contains errors"));
         var damaged = JudgeScenario.Of(lost.Logging(B, "PANIC:  could not locate a valid checkpoint record"));
 
-        Assert.Equal("ssh pg-siteB.example sudo systemctl restart patroni", setting.Next);
+        Assert.Equal("ssh pg-siteB.example sudo systemctl reload patroni", setting.Next);
         Assert.Equal("Get-DrStatus -Watch", JudgeScenario.Of(lost.Logging(B, "LOG:  redo starts at 0/3000")).Next);
         Assert.StartsWith("Restore-PgPointInTime -Latest", damaged.Next, StringComparison.Ordinal);
     }
@@ -93,6 +93,18 @@ public sealed class ScenarioCauseTests
 
         Assert.Equal(next, scenario.Next);
         Assert.Contains("invalid database", scenario.Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_earlier_error_is_shown_and_decides_no_remedy()
+    {
+        var state = ((DeploymentState)s_idle)
+            .WithService(B, service => service with { EarlierError = new(Forked, IsPermanent: false) });
+
+        var scenario = JudgeScenario.Of(state);
+
+        Assert.Contains("has logged earlier", scenario.Cause, StringComparison.Ordinal);
+        Assert.Contains("journalctl", scenario.Next, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -9,9 +9,9 @@ namespace ZabbixDR.Engine.Observation.Diagnosis;
 /// <summary>Reads a node's disk space, its pooler, and the last error of each service that does not work.</summary>
 internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode node, Deadline deadline)
 {
-    // The log of a service that has run for long may be large. One that fails logs that again and again.
+    // A service that runs and keeps failing logs that again and again. An older error must not decide the remedy.
+    private static readonly TimeSpan s_recent = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_longest = TimeSpan.FromDays(7);
-    private static readonly TimeSpan s_margin = TimeSpan.FromMinutes(2);
     private static readonly string s_suspended = NodeScript.Read("suspended.sh");
 
     private PoolerSettings? Pooler =>
@@ -74,9 +74,17 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
         async Task<ServiceReading> ReadAsync(CancellationToken stop)
         {
             var log = await find(stop).ConfigureAwait(false);
-            var within = (service.Age < s_longest ? service.Age : s_longest) + s_margin;
-            var error = await log.ReadErrorAsync(node, within, service.Restarts > 0, stop).ConfigureAwait(false);
-            return service with { Error = new(error), LogFile = log.File, IsLogRead = true };
+            var sinceStart = (service.Age < s_longest ? service.Age : s_longest) + s_recent;
+            var isRunning = service.ActiveState == "active";
+            var error = await WithinAsync(isRunning ? s_recent : sinceStart).ConfigureAwait(false);
+            var isReporting = service.Role == NodeRole.ZabbixServer && state.Zabbix.Unreported.Count == 0;
+            var earlier = isRunning && error is null && !isReporting
+                ? await WithinAsync(sinceStart).ConfigureAwait(false)
+                : null;
+            return service with { Error = new(error), EarlierError = earlier, LogFile = log.File, IsLogRead = true };
+
+            Task<ServiceError?> WithinAsync(TimeSpan time) =>
+                log.ReadErrorAsync(node, time, isRestarting: service.Restarts > 0, stop);
         }
     }
 

@@ -29,7 +29,7 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     /// <param name="log">The lines of one log, oldest first.</param>
     public static ServiceError? In(IReadOnlyList<string> log)
     {
-        var lines = log.Select(AsText).Where(line => !Harmless().IsMatch(line)).ToList();
+        var lines = WithoutRewindTrials(log).Select(AsText).Where(line => !Harmless().IsMatch(line)).ToList();
         var errors = lines[(lines.FindLastIndex(Recovered().IsMatch) + 1)..].FindAll(IsError);
         var newest = errors.Max(TimeOf);
         errors.RemoveAll(line => newest - TimeOf(line) > s_episode);
@@ -47,6 +47,23 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     {
         var text = SafeText.Of(Password().Replace(line.Trim(), "$1***"));
         return new(text.Length > Longest ? $"{text[..Longest]}…" : text, isPermanent);
+    }
+
+    // Before it starts a standby, Patroni tries whether it could rewind it (rewind.py). It starts it all the same if
+    // that login fails, so the traceback is no cause.
+    private static IEnumerable<string> WithoutRewindTrials(IEnumerable<string> log)
+    {
+        var isOfTrial = false;
+        foreach (var line in log)
+        {
+            isOfTrial = OfPatroni().IsMatch(line)
+                ? line.Contains("Exception when working with", StringComparison.Ordinal)
+                : isOfTrial && !OfServer().IsMatch(line);
+            if (!isOfTrial)
+            {
+                yield return line;
+            }
+        }
     }
 
     private static bool IsError(string line) =>
@@ -93,6 +110,12 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex OfEtcd();
 
+    [GeneratedRegex(@"\b(INFO|WARNING|ERROR|CRITICAL): \S")]
+    private static partial Regex OfPatroni();
+
+    [GeneratedRegex(@"LOG:  |(?<!failed: )(FATAL|PANIC):  |systemd\[1\]: ")]
+    private static partial Regex OfServer();
+
     [GeneratedRegex(@"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d")]
     private static partial Regex Timestamp();
 
@@ -100,6 +123,7 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     // passes them on as the cause of its own failure.
     [GeneratedRegex(
         "the database system is (starting|shutting|not yet|in recovery)|due to administrator command"
+        + "|invalid authentication was requested|cannot find a user for permission check|failed to write status"
         + "|(?<!(FATAL|PANIC):  .*)(ERROR|STATEMENT|DETAIL|CONTEXT):  |statement: |execute [^ ]+: ")]
     private static partial Regex Harmless();
 

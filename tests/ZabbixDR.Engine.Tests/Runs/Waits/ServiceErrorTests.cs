@@ -26,6 +26,18 @@ public sealed class ServiceErrorTests
         Assert.Null(ServiceError.In([Refused, "LOG:  started streaming WAL from primary at 0/3000000 on timeline 1"]));
 
     [Fact]
+    public void A_failed_trial_of_pg_rewind_does_not_hide_why_the_server_does_not_start() => Assert.Equal(
+        FaultKind.Diverged,
+        ServiceError.In(
+        [
+            "ERROR: Exception when working with leader",
+            "Traceback (most recent call last):",
+            "psycopg2.OperationalError: connection to server at \"a\", port 5432 failed: FATAL:  no pg_hba.conf entry",
+            "INFO: starting as a secondary",
+            "LOG:  new timeline 3 forked off current database system timeline 2",
+        ])?.Kind);
+
+    [Fact]
     public void An_old_cause_does_not_hide_a_new_error() => Assert.Equal(
         FaultKind.Connection,
         ServiceError.In(
