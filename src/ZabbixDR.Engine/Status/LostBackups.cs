@@ -56,13 +56,17 @@ internal static class LostBackups
                 $"Repository {repository.Number} is not mounted on {node}",
                 Replace(state, [repository]),
                 NextCommand.Mount(state, node, repository)),
+            _ when failure is { Id: "ProgramMissing" } =>
+                Of($"pgBackRest cannot be run on {failure.Node}", "Install pgBackRest there.", Diagnose),
             _ when failure is { Kind: DrErrorKind.NotFound } => Of(
                 $"There is no stanza in {Unread(state)}",
                 "Make sure that this is new storage. If it should have backups, mount the right one instead.",
                 "Initialize-PgBackRestStanza"),
             _ when failure is { Kind: DrErrorKind.Timeout or DrErrorKind.Unreachable } =>
                 Of($"There is no answer from {Unread(state)}", Replace(state), Diagnose),
-            { IsFailing: true } => Of($"{primary} fails to archive its WAL", "Correct the cause.", Diagnose),
+            var archiver when archiver.IsFailing
+                || state.Node(primary.Name).Service(NodeRole.Postgres)?.Error.Value is { IsOfArchiver: true } =>
+                Of($"{primary} fails to archive its WAL", "Correct the cause.", Diagnose),
             { ArchiveLibrary: null, ArchiveCommand: null or "true" or "/bin/true" or "/usr/bin/true" or ":" } => Of(
                 "WAL is not archived: archive_command does nothing",
                 "Make sure that the work for which it was turned off is over.",

@@ -97,8 +97,12 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
             state.Zabbix.ReportOf(node.Name) is { Status: ZabbixHaStatus.Standby } own && !ZabbixRules.IsDown(own),
         _ => state.Servers.FirstOrDefault(one => one.Name == node.Name) is { Facts.Value: { } facts } server
             && state.MemberOf(server) is { IsAnswering: true, Host: not null }
-            && (server == state.Primary ? !facts.Archiver.IsFailing : state.IsFollowing(server)),
+            && (server == state.Primary ? Archives(facts.Archiver) : state.IsFollowing(server)),
     };
+
+    // PostgreSQL does not count a command that the shell cannot run: its archiver ends instead (shell_archive.c).
+    private static bool Archives(PgArchiver archiver) =>
+        !archiver.IsFailing && (archiver.OldestWaiting ?? TimeSpan.Zero) < TimeSpan.FromSeconds(3);
 
     private async Task<Fact<ServiceReading>> ReadPoolerAsync()
     {

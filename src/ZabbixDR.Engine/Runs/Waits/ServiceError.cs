@@ -18,6 +18,10 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     /// <summary>Whether it names a cause, and not only an effect.</summary>
     public bool IsSpecific => IsPermanent || Kind < FaultKind.Connection;
 
+    /// <summary>Whether archive_command has failed, or could not be run.</summary>
+    public bool IsOfArchiver =>
+        Kind == FaultKind.Program || Line.Contains("archive command failed", StringComparison.Ordinal);
+
     /// <summary>Whether a standby has replayed all of the archive, and cannot stream.</summary>
     public bool IsOfStream => Line.Contains("to the primary server", StringComparison.Ordinal)
         || Line.Contains("WAL stream", StringComparison.Ordinal);
@@ -29,7 +33,7 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     /// <param name="log">The lines of one log, oldest first.</param>
     public static ServiceError? In(IReadOnlyList<string> log)
     {
-        var lines = WithoutRewindTrials(log).Select(AsText).Where(line => !Harmless().IsMatch(line)).ToList();
+        var lines = WithoutOptionalLogins(log).Select(AsText).Where(line => !Harmless().IsMatch(line)).ToList();
         var errors = lines[(lines.FindLastIndex(Recovered().IsMatch) + 1)..].FindAll(IsError);
         var newest = errors.Max(TimeOf);
         errors.RemoveAll(line => newest - TimeOf(line) > s_episode);
@@ -49,15 +53,15 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         return new(text.Length > Longest ? $"{text[..Longest]}…" : text, isPermanent);
     }
 
-    // Before it starts a standby, Patroni tries whether it could rewind it (rewind.py). It starts it all the same if
-    // that login fails, so the traceback is no cause.
-    private static IEnumerable<string> WithoutRewindTrials(IEnumerable<string> log)
+    // Patroni asks the leader whether it could rewind a standby (rewind.py), and the standby itself for its timeline.
+    // It goes on if these logins fail, so their tracebacks are no cause.
+    private static IEnumerable<string> WithoutOptionalLogins(IEnumerable<string> log)
     {
         var isOfTrial = false;
         foreach (var line in log)
         {
             isOfTrial = OfPatroni().IsMatch(line)
-                ? line.Contains("Exception when working with", StringComparison.Ordinal)
+                ? OptionalLogin().IsMatch(line)
                 : isOfTrial && !OfServer().IsMatch(line);
             if (!isOfTrial)
             {
@@ -112,6 +116,9 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
 
     [GeneratedRegex(@"\b(INFO|WARNING|ERROR|CRITICAL): \S")]
     private static partial Regex OfPatroni();
+
+    [GeneratedRegex("Exception when working with|Can not fetch local timeline")]
+    private static partial Regex OptionalLogin();
 
     [GeneratedRegex(@"LOG:  |(?<!failed: )(FATAL|PANIC):  |systemd\[1\]: ")]
     private static partial Regex OfServer();
