@@ -50,7 +50,8 @@ await_log() { await has_logged "$1"; }
 
 notable_logs() {
     local usual='no action\. I am|connection (received|auth)|"level":"info"|request stats|P00   INFO|confirmed_rows'
-    logs | grep -avE "$usual|replication connection from host \"127" | tail -n 40 | cut -c -400
+    usual+='|replication connection from host "127|login attempt|client close request|cannot be changed without'
+    logs | grep -avE "$usual" | tail -n 40 | cut -c -400
 }
 
 # --- Files
