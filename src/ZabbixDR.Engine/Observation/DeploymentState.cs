@@ -25,7 +25,7 @@ public sealed class DeploymentState
         var keys = etcd.Authoritative.Select(member => member.Keys.Value).FirstOrDefault(found => found is not null);
         var patroni = Patroni = WasRead(StateParts.PatroniCluster) ? ReadPatroni(keys?.Leader) : null;
         Keys = keys ?? (etcd.HasQuorum is false ? null : DcsKeys.ShownBy(patroni));
-        Writers = [.. readings.Servers.Where(server => AcceptsWrites(server) is true)];
+        Writers = [.. readings.Servers.Where(server => server.IsWriter is true)];
     }
 
     internal Readings Readings { get; }
@@ -60,7 +60,7 @@ public sealed class DeploymentState
 
     /// <summary>The servers whose hosts are on, and of which nobody knows whether they accept writes.</summary>
     internal IEnumerable<ServerReading> UnknownServers =>
-        Servers.Where(server => AcceptsWrites(server) is null && Answers(server.Name));
+        Servers.Where(server => server.IsWriter is null && Answers(server.Name));
 
     internal bool WasRead(StateParts parts) => Readings.Parts.HasFlag(parts);
 
@@ -82,9 +82,6 @@ public sealed class DeploymentState
 
     /// <summary>A server's name in Patroni.</summary>
     internal string MemberName(ServerReading server) => MemberOf(server)?.Name ?? server.Name;
-
-    /// <summary>By the word of PostgreSQL, or of Patroni if PostgreSQL did not answer; null if neither did.</summary>
-    internal bool? AcceptsWrites(ServerReading server) => server.AcceptsWrites ?? server.IsPrimaryByPatroni;
 
     /// <summary>Whether a standby streams, or reads the archive as its tag nostream demands.</summary>
     internal bool IsFollowing(ServerReading server) => MemberOf(server) switch

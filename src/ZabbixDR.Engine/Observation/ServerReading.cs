@@ -34,6 +34,9 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
     public bool? IsPrimaryByPatroni =>
         Patroni.Status is { } status ? PatroniReading.Status(status).IsRunningPrimary : null;
 
+    /// <summary>By the word of PostgreSQL, or of Patroni if PostgreSQL did not answer; null if neither did.</summary>
+    public bool? IsWriter => AcceptsWrites ?? IsPrimaryByPatroni;
+
     public bool IsProvenPrimary => AcceptsWrites is true && IsPrimaryByPatroni is true;
 
     public Fact<DatabaseSoftware> Software { get; init; }

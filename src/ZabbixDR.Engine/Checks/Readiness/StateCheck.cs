@@ -17,7 +17,7 @@ internal abstract class StateCheck : Check<ValueTuple>
     protected static DrCheck WithoutPrimary(DeploymentState state, string expected)
     {
         const string Remedy = "Get-DrScenario tells what has happened.";
-        var unread = state.Servers.Where(server => state.AcceptsWrites(server) is null)
+        var unread = state.Servers.Where(server => server.IsWriter is null)
             .Select(server => server.Facts.Unknown).FirstOrDefault();
         return state.Writers.Count == 0 && unread is not null
             ? Verdict.Unknown(unread, expected)
