@@ -24,19 +24,6 @@ internal sealed class PatroniConnections : LoginCheck
     public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingPatroni(topology) ?? Sections.OnlyObserves(topology);
 
-    /// <summary>The client of the other members. It does not verify their certificates (patroni/request.py).</summary>
-    internal static ServiceConnection RestClient(PatroniOnNode own, ConnectionKind kind, string url)
-    {
-        // Without a certificate in ctl, older versions present that of restapi.
-        var section = own.Has("ctl", "certfile") ? "ctl" : "restapi";
-        return new ServiceConnection(kind, url)
-        {
-            CertFile = own.Text(section, "certfile"),
-            KeyFile = own.Text(section, "keyfile"),
-            KeyPassword = own.Text(section, "keyfile_password") is { } password ? new Secret(password) : null,
-        };
-    }
-
     /// <summary>The URL that a member publishes for its REST API.</summary>
     internal static string RestUrl(PatroniOnNode member) => (member.File.RestUsesTls ? "https://" : "http://")
         + (member.Text("restapi", "connect_address") ?? member.Text("restapi", "listen"));
@@ -52,7 +39,8 @@ internal sealed class PatroniConnections : LoginCheck
         {
             var file = files.First(one => one.Node == node.Name).Fact;
             var own = file.Value ?? throw file.Unknown!;
-            var others = files.Where(one => one.Node != node.Name).Select(one => ToPatroni(state, own, one));
+            var others = files.Where(one => one.Node != node.Name)
+                .Select(one => ToPatroni(state, node.Name, own, one));
             var etcd = ToEtcd(state, own).ToList();
             var trials = await ServiceConnection.RunAsync(node, own.User, [.. etcd, .. others], cancellation)
                 .ConfigureAwait(false);
@@ -67,19 +55,20 @@ internal sealed class PatroniConnections : LoginCheck
 
     // In failsafe mode, the primary posts to each member, which needs the login.
     private static (LoginTrial, ServiceConnection) ToPatroni(
-        DeploymentState state, PatroniOnNode own, NodeFact<PatroniOnNode> other)
+        DeploymentState state, string node, PatroniOnNode own, NodeFact<PatroniOnNode> other)
     {
         var url = other.Fact.Value is { } file ? RestUrl(file) : "";
         var trial = new LoginTrial(
             $"Patroni's request to the REST API of Patroni on {other.Node}{(url.Length > 0 ? $" ({url})" : "")}",
-            "Make restapi.authentication, restapi.allowlist and the certificates agree on all members. Then reload "
-            + "Patroni.")
+            "Make restapi.authentication, restapi.allowlist and the certificates agree on all members. With "
+            + "restapi.verify_client, Patroni needs ctl.certfile and ctl.keyfile. Then reload Patroni.")
         {
             Down = NodeTrials.WhyDown(state, other.Node!, NodeRole.Postgres) ?? other.Fact.Unknown?.Finding,
         };
-        var client = RestClient(own, ConnectionKind.Patroni, url);
-        var isFailsafe = state.Patroni?.FailsafeMode is true;
-        return (trial, isFailsafe ? client with { Path = "/failsafe", Login = own.RestLogin() } : client);
+        var version = state.MemberOf(state.Server(node))?.PatroniVersion
+            ?? state.Members.Select(member => member.PatroniVersion).OfType<string>().FirstOrDefault();
+        var client = PatroniPeerClient.Of(own.Text, ProgramReading.Parse(version), url);
+        return (trial, state.Patroni?.FailsafeMode is true ? client with { Path = "/failsafe" } : client);
     }
 
     private static IEnumerable<(LoginTrial, ServiceConnection)> ToEtcd(DeploymentState state, PatroniOnNode own)

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.PgBackRest.Config;
@@ -73,10 +74,19 @@ internal sealed class ServiceCertificates : CertificateCheck
             .. s_users.Select(user => CertificateFile.Authority(PatroniLogins.Setting(own, user, "sslrootcert"))),
         ];
         var read = await CertificateReading.ReadAsync(node, "Patroni", own.User, files, stop).ConfigureAwait(false);
-        var client = PatroniConnections.RestClient(own, ConnectionKind.Certificate, PatroniConnections.RestUrl(own));
+        var client = new ServiceConnection(ConnectionKind.Certificate, PatroniConnections.RestUrl(own));
+        if (own.Text("restapi", "verify_client") == "required")
+        {
+            // The handshake then needs a client certificate. The server's own comes from the same CA as a rule.
+            var section = own.Has("ctl", "certfile") ? "ctl" : "restapi";
+            client = client with
+            {
+                CertFile = own.Text(section, "certfile"),
+                KeyFile = own.Text(section, "keyfile"),
+                KeyPassword = own.Text(section, "keyfile_password") is { } password ? new Secret(password) : null,
+            };
+        }
 
-        // The handshake needs a client certificate only if Patroni asks for one.
-        client = own.Text("restapi", "verify_client") == "required" ? client : new(client.Kind, client.Url);
         return own.File.RestUsesTls
             ? [.. await ServedAsync(node, own.User, "Patroni", client, stop).ConfigureAwait(false), .. read]
             : read;

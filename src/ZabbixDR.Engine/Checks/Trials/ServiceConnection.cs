@@ -27,6 +27,9 @@ internal sealed record ServiceConnection(ConnectionKind Kind, string Url)
 
     public bool Verifies { get; init; }
 
+    /// <summary>Whether a verified certificate may be that of any host.</summary>
+    public bool IgnoresHostName { get; init; }
+
     public string? CaFile { get; init; }
 
     public string? CertFile { get; init; }
@@ -86,6 +89,7 @@ internal sealed record ServiceConnection(ConnectionKind Kind, string Url)
         [nameof(Kind)] = $"{Kind}",
         [nameof(Url)] = Url,
         [nameof(Verifies)] = Verifies,
+        [nameof(IgnoresHostName)] = IgnoresHostName,
         [nameof(CaFile)] = CaFile,
         [nameof(CertFile)] = CertFile,
         [nameof(KeyFile)] = KeyFile,

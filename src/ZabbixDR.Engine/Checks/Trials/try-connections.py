@@ -11,6 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import urlsplit
 
 TIMEOUT = int(sys.argv[1])
+PARTIAL_CHAIN = 0x80000  # OpenSSL's X509_V_FLAG_PARTIAL_CHAIN
 
 
 class Refused(Exception):
@@ -19,9 +20,12 @@ class Refused(Exception):
 
 def tls_context(trial):
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname = trial["Verifies"] and not trial["IgnoresHostName"]
+    # etcd trusts an intermediate CA without its root. So does Patroni with Python 3.13 and urllib3 2.4.
+    if trial["Kind"] == "EtcdPeer" or sys.version_info >= (3, 13):
+        context.verify_flags |= PARTIAL_CHAIN
     try:
         if not trial["Verifies"]:
-            context.check_hostname = False
             context.verify_mode = ssl.CERT_NONE
         elif trial["CaFile"]:
             context.load_verify_locations(trial["CaFile"])
