@@ -10,10 +10,16 @@ namespace ZabbixDR.Engine.Postgres;
 internal static partial class PgBouncerUsers
 {
     /// <summary>Whether the file has this password for a user, plain or hashed; null without the user.</summary>
-    public static bool? HasPassword(string text, string user, string password)
+    public static bool? HasPassword(string text, string user, string password) =>
+        SecretOf(text, user) is { } secret ? Matches(secret, user, password) : null;
+
+    /// <summary>Whether the file has only an MD5 hash for a user.</summary>
+    public static bool HasMd5Hash(string text, string user) => Md5().IsMatch(SecretOf(text, user) ?? "");
+
+    private static string? SecretOf(string text, string user)
     {
         var entry = Entry().Matches(text).LastOrDefault(found => Field(found, 1) == user);
-        return entry is null ? null : Matches(Field(entry, 2), user, password);
+        return entry is null ? null : Field(entry, 2);
 
         static string Field(Match found, int number) =>
             found.Groups[number].Value.Replace("\"\"", "\"", StringComparison.Ordinal);
@@ -40,6 +46,9 @@ internal static partial class PgBouncerUsers
 
     [GeneratedRegex("""^[ \t]*"((?:[^"\n]|"")*)"[ \t]+"((?:[^"\n]|"")*)["]""", RegexOptions.Multiline)]
     private static partial Regex Entry();
+
+    [GeneratedRegex("^md5[0-9a-f]{32}$")]
+    private static partial Regex Md5();
 
     [GeneratedRegex(@"^SCRAM-SHA-256\$(?<rounds>[1-9][0-9]{0,5}):(?<salt>[A-Za-z0-9+/=]+)\$[^:]+:(?<key>.+)$")]
     private static partial Regex Scram();

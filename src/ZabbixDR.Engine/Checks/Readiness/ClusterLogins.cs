@@ -116,21 +116,23 @@ internal sealed class ClusterLogins : LoginCheck
     {
         var config = await PgBackRestOnNode.ReadAsync(deployment, node, cancellation).ConfigureAwait(false);
         var (stanza, postgres) = (deployment.PgBackRest.Stanza, state.Topology.Postgres!);
-        var prefixes = config.Text.Options.Where(one => one.Section == stanza).Select(one => one.Name.Split('-', 2))
-            .Where(name => name is [['p', 'g', ..], "path"]).Select(name => name[0]).Distinct();
+        var options = PgBackRestServers.Options(config.Text, stanza);
         var trials =
-            from prefix in prefixes
+            from name in options.Keys
+            where name.Split('-') is [_, "path"]
+            let prefix = name.Split('-')[0]
             let host = Option(prefix, "host")
-            from server in state.Servers
-            where host is null ? server.Name == node.Name : state.Node(server.Name).IsCalled(host)
-            select TryAsync(prefix, server, isRemote: host is not null);
+            where host is not null || node.Definition.Roles.Contains(NodeRole.Postgres)
+            let server = host is null ? state.Server(node.Name) : PgBackRestServers.At(state, host)
+            select server is null
+                ? Task.FromResult(Trial(host!) with { Down = $"{prefix}-host names no server of the topology file" })
+                : TryAsync(prefix, server, isRemote: host is not null);
         var results = await Task.WhenAll(trials).ConfigureAwait(false);
         return results.Length > 0 || !node.Definition.Roles.Contains(NodeRole.Postgres)
             ? results
             : [Trial(node.Name) with { Result = new(LoginOutcome.Refused, $"[{stanza}] has no pg1-path") }];
 
-        string? Option(string prefix, string name) =>
-            config.Text.Find(stanza, $"{prefix}-{name}") ?? config.Text.Find("global", $"{prefix}-{name}");
+        string? Option(string prefix, string name) => options.GetValueOrDefault($"{prefix}-{name}");
 
         LoginTrial Trial(string server) => new(
             $"pgBackRest's login to PostgreSQL on {server}",

@@ -17,6 +17,9 @@ internal sealed record DatabasePath(
     /// <summary>Why the login was not tried, although the configuration could be read.</summary>
     public string? LoginObstacle { get; init; }
 
+    /// <summary>Whether the host has no program with which to try the login.</summary>
+    public bool LacksClient { get; init; }
+
     /// <summary>Whether the login user may not read the configuration, which has the password.</summary>
     public bool IsForbidden { get; init; }
 }
@@ -130,6 +133,14 @@ internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
             yield return Verdict.Skipped(node, "the login user cannot read Zabbix's database login");
         }
 
+        if (path.LacksClient)
+        {
+            yield return Verdict.Unknown(
+                node,
+                "Zabbix's database login was not tried: the host has neither psql nor python3 with libpq",
+                $"Install PostgreSQL's client or python3 on {node}.");
+        }
+
         if (path.LoginObstacle is { } obstacle)
         {
             const string Remedy = "Try the login by hand after each change of a password or of pg_hba.conf.";
@@ -191,7 +202,7 @@ internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
         }
         catch (DrException failure) when (failure.Id == "ProgramMissing")
         {
-            return path with { LoginObstacle = "the host has neither psql nor python3 with libpq" };
+            return path with { LacksClient = true };
         }
     }
 }

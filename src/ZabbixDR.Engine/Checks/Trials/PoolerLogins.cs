@@ -66,6 +66,11 @@ internal static class PoolerLogins
             return null;
         }
 
+        if (file["auth_type"] == "scram-sha-256" && PgBouncerUsers.HasMd5Hash(users, user))
+        {
+            return $"{file["auth_file"]} has an MD5 hash for {user}, which auth_type scram-sha-256 cannot use";
+        }
+
         var asksServer = file["auth_user"] is not null || entry?.ContainsKey("auth_user") is true;
         return PgBouncerUsers.HasPassword(users, user, password) switch
         {

@@ -1,6 +1,8 @@
 using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Tests.Observation;
 
@@ -105,6 +107,65 @@ public sealed class LoginTests
         Assert.Equal("/users has no password for web", PoolerLogins.Obstacle(file, users, "zabbix", "web", "pw"));
         Assert.Equal("[databases] has no entry for db", PoolerLogins.Obstacle(file, users, "db", "zabbix", "pw"));
     }
+
+    [Fact]
+    public async Task PgBouncer_cannot_use_an_MD5_hash_for_SCRAM()
+    {
+        const string Text = "[databases]\n* =\n[pgbouncer]\nauth_file = /users\nauth_type = scram-sha-256";
+        const string Hashed = "\"zabbix\" \"md5810fbf2fc44bf43f46539bbd74d04c15\"";
+        var file = (await PgBouncerFile.ReadAsync("/p.ini", _ => Task.FromResult<string?>(Text)))!;
+
+        Assert.Null(PoolerLogins.Obstacle(file, "\"zabbix\" \"pw\"", "zabbix", "zabbix", "pw"));
+        Assert.Equal(
+            "/users has an MD5 hash for zabbix, which auth_type scram-sha-256 cannot use",
+            PoolerLogins.Obstacle(file, Hashed, "zabbix", "zabbix", "pw"));
+    }
+
+    [Fact]
+    public void A_login_that_no_program_on_the_host_can_try_is_an_error()
+    {
+        var path = new DatabasePath([], []) { LacksClient = true };
+
+        var checks = new ZabbixDatabasePath()
+            .Evaluate(new SampleDeployment(), [new("zbx", "Zabbix", new(path))], new());
+
+        Assert.Equal(CheckStatus.Error, Assert.Single(checks, check => check.Node == "zbx").Status);
+    }
+
+    [Theory]
+    [InlineData("3.0.2", "", "/server.crt", "rest:a")]
+    [InlineData("3.1.0", "", null, "rest:a")]
+    [InlineData(null, "ctl: {certfile: /ctl.crt, authentication: {username: ctl, password: b}}", "/ctl.crt", "ctl:b")]
+    public void Patroni_asks_other_members_with_the_certificate_and_login_of_its_version(
+        string? version, string ctl, string? certificate, string login)
+    {
+        const string Rest =
+            "restapi: {certfile: /server.crt, cafile: /ca.crt, authentication: {username: rest, password: a}}\n";
+        var settings = PatroniLayers.Of("a", [("/p.yml", Rest + ctl)], []);
+
+        var client = PatroniPeerClient.Of(settings.Text, ProgramReading.Parse(version), "https://b:8008");
+
+        Assert.Equal((certificate, login), (client.CertFile, client.Login?.Reveal()));
+        Assert.Equal((certificate is not null, "/ca.crt"), (client.Verifies, client.CaFile));
+    }
+
+    [Fact]
+    public void PgBackRest_takes_the_options_of_a_server_only_from_the_stanza_under_old_and_new_names()
+    {
+        var text = ConfigurationText.Parse(
+            "[global]\npg1-port=5433\n[main]\ndb-path=/data\npg-socket-path=/run\ndb-user=ssh\npg2-host=b");
+
+        var options = PgBackRestServers.Options(text, "main").Select(option => $"{option.Key}={option.Value}");
+
+        Assert.Equal("pg1-path=/data pg1-socket-path=/run pg2-host=b", string.Join(' ', options));
+    }
+
+    [Theory]
+    [InlineData(SampleDeployment.B, SampleDeployment.B)]
+    [InlineData(SampleDeployment.B + ".example.org", SampleDeployment.B)]
+    [InlineData("other.example.org", null)]
+    public void A_pg_host_may_name_a_server_with_its_domain(string host, string? server) =>
+        Assert.Equal(server, PgBackRestServers.At(new SampleDeployment(), host)?.Name);
 
     private static LoginTrial Trial(string outcome) =>
         new("the login", "Correct it.") { Result = new(Enum.Parse<LoginOutcome>(outcome), "the cause") };
