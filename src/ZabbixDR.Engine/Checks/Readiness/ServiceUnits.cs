@@ -63,7 +63,7 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
             unit.LoadState,
             $"{unit.Unit} cannot be started: systemd says {unit.LoadState}",
             $"Restore or unmask the unit. On {node}, systemctl status {unit.Unit} shows the cause."),
-        { FileState: "disabled" or "enabled-runtime" } => Verdict.Warn(
+        { FileState: "disabled" or "enabled-runtime" or "linked" or "linked-runtime" } => Verdict.Warn(
             node,
             Expected,
             unit.FileState,

@@ -190,7 +190,9 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
     [GeneratedRegex("^[A-Za-z_][A-Za-z0-9_]*$")]
     private static partial Regex VariableName();
 
-    [GeneratedRegex("""^\S+ \[\d+\]: |(?<=entry|character at line \d+) ".*"(?= \(| in config)""")]
+    // In a line without its own equals sign, one in the password makes the rest a part of the parameter's name.
+    [GeneratedRegex("""^\S+ \[\d+\]: |(?<=entry|character at line \d+) ".*"(?= \(| in config)"""
+        + """|(?<=unknown parameter "\w+)\W.*(?=" in config)""")]
     private static partial Regex ZabbixNoise();
 
     [GeneratedRegex(@"^.*ERROR: (\[\d+\]: )?|(?<=at line \d+):.*")]

@@ -39,11 +39,24 @@ internal static class ServiceFiles
         PoolerSettings pooler, INode node, CancellationToken cancellation)
     {
         var unit = await UnitDefinition.ReadAsync(node, pooler.Unit, cancellation).ConfigureAwait(false);
+        unit = unit with
+        {
+            User = await ReaderOfAsync(node, unit.User, pooler.ConfigFile, cancellation).ConfigureAwait(false),
+        };
         var file = await PgBouncerFile
             .ReadAsync(pooler.ConfigFile, path => NodeFiles.ReadTextAsync(node, path, cancellation, unit.User))
             .ConfigureAwait(false) ?? throw Missing(node, pooler.ConfigFile);
         return (file, unit, unit.User == "root" ? file["user"] ?? unit.User : unit.User);
     }
+
+    /// <summary>
+    /// The account that reads a service's file. An init script, or a unit that is missing, names no user. The file's
+    /// owner chooses further paths and addresses in it, so root must not act on them.
+    /// </summary>
+    public static async Task<string> ReaderOfAsync(
+        INode node, string unitUser, string path, CancellationToken cancellation) => unitUser == "root"
+        ? (await NodeFiles.StatAsync(node, path, cancellation).ConfigureAwait(false))?.Owner ?? unitUser
+        : unitUser;
 
     /// <summary>Runs queries in one session, in their order. Each returns two texts a row.</summary>
     public static async Task<List<(string Name, string Value)>> AskPostgresAsync(

@@ -61,6 +61,18 @@ public sealed class ConfigurationTests
         Assert.Equal("missing '=' in key/value at line 4", NextStart.PgBackRestFault(new(29, "", PgBackRest)));
     }
 
+    [Theory]
+    [InlineData("DBPassword")]
+    [InlineData("DBPassword: topsecret")]
+    public void Of_an_unknown_parameter_only_the_first_word_is_shown(string name)
+    {
+        var error = $"zabbix_server [812]: unknown parameter \"{name}\" in config file \"/z.conf\", line 28\n";
+
+        Assert.Equal(
+            ["unknown parameter \"DBPassword\" in config file \"/z.conf\", line 28"],
+            NextStart.OfZabbixTest(new(1, "Validating configuration file \"/z.conf\"\n", error)).Faults);
+    }
+
     [Fact]
     public void A_Zabbix_server_without_a_validator_is_neither_valid_nor_invalid()
     {
@@ -75,6 +87,7 @@ public sealed class ConfigurationTests
     [InlineData("loaded", "enabled", CheckStatus.Pass)]
     [InlineData("loaded", "generated", CheckStatus.Pass)]
     [InlineData("loaded", "disabled", CheckStatus.Warn)]
+    [InlineData("loaded", "linked", CheckStatus.Warn)]
     [InlineData("masked", "masked", CheckStatus.Fail)]
     public void A_unit_must_start_after_a_reboot(string load, string file, CheckStatus status)
     {
