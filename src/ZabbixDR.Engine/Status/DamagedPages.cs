@@ -18,7 +18,7 @@ internal static class DamagedPages
         var role = damaged == state.Primary ? "primary" : "standby";
         var scenario = now.Scenario($"PostgreSQL on the {role} {damaged} has damaged pages", "nothing", "nothing") with
         {
-            Cause = PageDamage.Describe(state, damaged, damaged.DamagedRelations),
+            Cause = PageDamage.Describe(state, damaged),
         };
         if (damaged != state.Primary)
         {

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -101,7 +102,12 @@ internal static class LostPart
         ? null
         : Of(now, "Patroni is paused") with
         {
-            Alone = "nothing: no standby takes over if the primary is lost",
+            Cause = Causes.Join(
+        [
+            .. now.State.Servers.Where(server => server.Facts.Unknown?.Id == PostgresErrors.NotRunningId)
+                .Select(server => $"PostgreSQL on the standby {server} is stopped, and Patroni does not start it"),
+        ]),
+        Alone = "nothing: no standby takes over if the primary is lost",
             Decision = "Make sure that the maintenance is over.",
             Next = "Resume-PatroniCluster",
         };

@@ -2,7 +2,6 @@ using System.Globalization;
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Promotion;
-using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -202,14 +201,15 @@ internal static class LostPrimary
             return LostService.Of(now, curable.Name, NodeRole.Postgres, scenario with { Title = title });
         }
 
-        if (services.Exists(one => one is { IsLogRead: true, Error.Value: null or { Kind: FaultKind.Connection } }))
+        if (!services.TrueForAll(one => one?.Error.Value is { NeedsNewData: true }))
         {
             return scenario with
             {
-                Alone = "PostgreSQL is starting, and logs no error: after a crash, it replays its WAL first",
-                Decision = $"If it does not get further, read its log on {next}.",
+                Alone = "after a crash, PostgreSQL replays its WAL first, and then Patroni chooses a primary",
+                Decision = $"If it does not get further, correct the cause. PostgreSQL's log on {next} has it.",
                 Next = NextCommand.Watch,
-                Note = $"If it cannot start, run {NextCommand.RecoverLatest(next.Name, now.Fenced)}.",
+                Note = "Only if the data of every server is damaged, run "
+                    + $"{NextCommand.RecoverLatest(next.Name, now.Fenced)}.",
             };
         }
 

@@ -25,13 +25,17 @@ internal static class LostQuorum
         var members = state.Readings.Etcd.Select(member => state.Node(member.Name)).ToList();
         var silent = members.Where(now.Silent.Contains).Select(node => node.Name).ToList();
         var kept = members.Where(node => state.Has(node.Name, NodeRole.Etcd) && !IsDamaged(node)).ToList();
-        if (kept.Find(node => node.Service(NodeRole.Etcd) is { IsStopped: true } or { Error.Value.IsSpecific: true })
-            is { } stopped)
+
+        // A member that runs also logs the faults of its clients. They must not hide that the majority is gone.
+        var isMajority = kept.Count * 2 > (state.Etcd.Voters ?? members.Count);
+        bool Fails(ServiceReading? unit) => unit is { IsStopped: true }
+            || (unit is { Error.Value.IsSpecific: true } && (isMajority || unit.ActiveState != "active"));
+        if (kept.Find(node => Fails(node.Service(NodeRole.Etcd))) is { } stopped)
         {
             return LostService.Of(now, stopped.Name, NodeRole.Etcd, scenario);
         }
 
-        if (kept.Count * 2 > (state.Etcd.Voters ?? members.Count))
+        if (isMajority)
         {
             return scenario with
             {

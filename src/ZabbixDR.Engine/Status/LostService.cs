@@ -30,8 +30,8 @@ internal static class LostService
         }
 
         // A former primary that goes on would accept writes beside the new one, until its Patroni notices.
-        var isReplaced = service == node.Service(NodeRole.Postgres) && state.Primary is { } primary
-            && primary.Name != node.Name;
+        var leader = state.Primary ?? state.Servers.FirstOrDefault(one => state.MemberName(one) == state.Keys?.Leader);
+        var isReplaced = service == node.Service(NodeRole.Postgres) && leader is not null && leader.Name != node.Name;
         var signal = isReplaced ? "--signal=KILL" : "--signal=CONT";
         var loses = state.Primary is null ? "nothing" : now.LossNow();
         var scenario = now.Scenario($"{NameOf(node, service)} on {node} hangs", "nothing", loses) with
@@ -39,7 +39,7 @@ internal static class LostService
             Cause = Causes.Of(node.Name, service),
             Decision = "Make sure that nobody has suspended it on purpose.",
             Next = NextCommand.Systemctl(state, node.Name, service.Unit, "kill", signal),
-            Note = isReplaced ? $"{state.Primary} is the primary, so this server must not go on where it was." : null,
+            Note = isReplaced ? $"{leader} leads, so this server must not go on where it was." : null,
         };
         return state.Primary is null
             ? scenario with { Title = $"The database has no known primary: {scenario.Title}" }

@@ -44,6 +44,12 @@ internal static class LostStandby
     /// <summary>Completes a scenario with the rebuild of a standby, or with what must come before it.</summary>
     public static DrScenario Rebuild(Situation now, ServerReading server, DrScenario scenario)
     {
+        // Every backup and every copy of a damaged primary would have its damage.
+        if (PageDamage.IsOn(now.State, now.State.Primary!))
+        {
+            return DamagedPages.Evaluate(now)!;
+        }
+
         var member = now.State.MemberOf(server)!;
         var check = server.Rebuild.Value;
         if (check?.BackupFault is { } fault)
@@ -51,6 +57,9 @@ internal static class LostStandby
             return scenario with
             {
                 Cause = Causes.Join(scenario.Cause, fault),
+                Decision = PageDamage.SetsFrom(now.State, server) is [.., { HasPageErrors: true }]
+                    ? "Turn backup-standby off for this backup, or it reads the damaged pages again."
+                    : null,
                 Next = NextCommand.FullBackup,
                 Note = $"{server} needs a rebuild, and Patroni would start it from that backup.",
             };
@@ -122,7 +131,7 @@ internal static class LostStandby
 
         var divergence = server.Rebuild.Value?.Divergence;
         if (divergence is not null || PageDamage.IsOn(state, server)
-            || KindOf(state, server) is FaultKind.WalRemoved or FaultKind.Diverged or FaultKind.DataDamaged)
+            || state.Node(server.Name).Service(NodeRole.Postgres)?.Error.Value is { NeedsNewData: true })
         {
             return Rebuild(now, server, scenario with { Cause = Causes.Join(scenario.Cause, divergence) });
         }

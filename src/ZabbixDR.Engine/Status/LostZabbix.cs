@@ -107,7 +107,9 @@ internal static class LostZabbix
         {
             { ClosedPort: { } why } when kind == FaultKind.Connection =>
                 $"the port of PgBouncer on {primary} is closed: {why}",
-            { Error.Value.IsSpecific: true } pooler when kind is not null => Causes.Of(primary, pooler),
+            { Error.Value.IsSpecific: true } pooler
+                when kind is not (null or FaultKind.Program or FaultKind.Configuration) =>
+                Causes.Of(primary, pooler),
             _ => null,
         };
         return scenario with { Cause = Causes.Join(scenario.Cause, behind) };

@@ -57,6 +57,19 @@ public sealed class ResetGuardTests
         Assert.Equal((isUnique, isUnique), (check.Divergence is not null, check.UniqueWal is not null));
     }
 
+    [Theory]
+    [InlineData("in production", "7")]
+    [InlineData("shut down", "8")]
+    public void A_crashed_primary_and_another_database_are_not_deleted_unasked(string state, string database)
+    {
+        var control = new ControlFile(state, 1, PgLsn.Parse("0/7000000"), 0, default, Size)
+        {
+            SystemIdentifier = database,
+        };
+
+        Assert.Equal("ReplicaHasUniqueWal", Refusal(s_accepted, Check(9, control: control), discardWal: false));
+    }
+
     [Fact]
     public void A_backup_with_damaged_pages_is_no_source() => Assert.EndsWith(
         "has damaged pages", Check(archivedUpTo: 9, hasPageErrors: true).BackupFault, StringComparison.Ordinal);

@@ -109,7 +109,9 @@ public sealed class JudgeScenarioTests
     {
         var lost = (s_healthy with { Third = "A", Leader = B, StandbyState = "starting" }).WithoutSite("B");
 
-        Assert.Equal("4: Restore-PgPointInTime -Latest -Node pg-siteA -Fenced B", Short(JudgeScenario.Of(lost)));
+        var state = lost.Logging(A, "FATAL:  requested timeline 3 is not a child of this server's history");
+
+        Assert.Equal("4: Restore-PgPointInTime -Latest -Node pg-siteA -Fenced B", Short(JudgeScenario.Of(state)));
         Assert.Equal("Get-DrStatus -Watch", Next(lost with { Uptime = s_soon }));
     }
 
@@ -170,7 +172,9 @@ public sealed class JudgeScenarioTests
         Assert.Equal("Restore-EtcdSnapshot -Fresh", Next(forgotten));
         Assert.Equal(
             "6: Restore-PgPointInTime -Latest -Node pg-siteB -Fenced pg-siteA",
-            Short(JudgeScenario.Of(lost with { StandbyState = "start failed" })));
+            Short(JudgeScenario.Of(
+                (lost with { StandbyState = "start failed" })
+                .Logging(B, "FATAL:  incorrect checksum in control file"))));
     }
 
     [Fact]

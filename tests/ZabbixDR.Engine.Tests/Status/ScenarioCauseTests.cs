@@ -77,6 +77,7 @@ public sealed class ScenarioCauseTests
 
         Assert.Equal("ssh pg-siteB.example sudo systemctl reload patroni", setting.Next);
         Assert.Equal("Get-DrStatus -Watch", JudgeScenario.Of(lost.Logging(B, "LOG:  redo starts at 0/3000")).Next);
+        Assert.Equal("Get-DrStatus -Watch", JudgeScenario.Of(lost.Logging(B, "FATAL:  lock file is empty")).Next);
         Assert.StartsWith("Restore-PgPointInTime -Latest", damaged.Next, StringComparison.Ordinal);
     }
 
@@ -93,6 +94,16 @@ public sealed class ScenarioCauseTests
 
         Assert.Equal(next, scenario.Next);
         Assert.Contains("invalid database", scenario.Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_certificate_of_a_client_does_not_hide_that_the_quorum_is_lost()
+    {
+        const string Rejected = """{"level":"warn","ts":"x","msg":"rejected connection","error":"bad certificate"}""";
+
+        var scenario = JudgeScenario.Of(s_healthy.Without("etcd-1", "etcd-2").Logging("etcd-3", Rejected));
+
+        Assert.Equal("Repair-EtcdQuorum -Fenced etcd-1,etcd-2", scenario.Next);
     }
 
     [Fact]

@@ -126,6 +126,18 @@ public sealed class ScenarioEvidenceTests
         Assert.Equal(next, JudgeScenario.Of(WithSet(s_healthy, timeline, hasPageErrors: true)).Next);
 
     [Fact]
+    public void With_backup_standby_page_errors_accuse_the_standby()
+    {
+        var readings = WithSet(s_healthy, 2, hasPageErrors: true).Readings;
+        var content = readings.Backups.Value!;
+        var set = content.Backups[0] with { Options = new Dictionary<string, string> { ["backup-standby"] = "true" } };
+
+        var scenario = JudgeScenario.Of(new(readings with { Backups = new(content with { Backups = [set] }) }));
+
+        Assert.Equal("PostgreSQL on the standby pg-siteB has damaged pages", scenario.Title);
+    }
+
+    [Fact]
     public void A_later_full_backup_without_page_errors_clears_the_primary() => Assert.True(
         JudgeScenario.Of(WithSet(s_healthy.WhereFacts(A, Damaged), 2, hasPageErrors: false)).IsHealthy);
 

@@ -4,7 +4,7 @@ using ZabbixDR.Engine.Observation.Diagnosis;
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>No server has read a page with a wrong checksum.</summary>
-internal sealed class ChecksumFailures : Check<IReadOnlyList<NodeAnswer<IReadOnlyList<string>>>>
+internal sealed class ChecksumFailures : Check<DeploymentState>
 {
     private const string Expected = "no damaged page";
 
@@ -13,35 +13,28 @@ internal sealed class ChecksumFailures : Check<IReadOnlyList<NodeAnswer<IReadOnl
     public override string Title => "No server has damaged pages";
 
     public override string Tries => "Reads the checksum failures that each server has counted, and those of the "
-        + "primary's newest backup. It reads no page itself: a full backup and a drill do.";
+        + "newest backup. It reads no page itself: a full backup and a drill do.";
 
     public override StateParts Parts => StateParts.ServerDetails | StateParts.Backups;
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology);
 
     public override IEnumerable<DrCheck> Evaluate(
-        DeploymentState state, IReadOnlyList<NodeAnswer<IReadOnlyList<string>>> facts, CheckThresholds limits) =>
-        state.Servers.Where(server => server.Facts.Value is not null).Select(server => server switch
+        DeploymentState state, DeploymentState facts, CheckThresholds limits) =>
+        facts.Servers.Where(server => server.Facts.Value is not null).Select(server => server switch
         {
-            _ when PageDamage.IsOn(state, server) => Verdict.Fail(
-                server.Name,
-                Expected,
-                "damaged pages",
-                PageDamage.Describe(state, server, facts.FirstOrDefault(one => one.Node == server.Name)?.Value ?? []),
-                RemedyFor(state, server)),
+            _ when PageDamage.IsOn(facts, server) => Verdict.Fail(
+                server.Name, Expected, "damaged pages", PageDamage.Describe(facts, server), RemedyFor(facts, server)),
             { Facts.Value.HasChecksums: false } =>
                 Verdict.Skipped(server.Name, "the database has no checksums: see backup.checksums"),
             _ => Verdict.Pass(server.Name, Expected, "none"),
-        }).Concat(Unexamined.Servers(state.Servers, Expected));
+        }).Concat(Unexamined.Servers(facts.Servers, Expected));
 
-    protected override Task<IReadOnlyList<NodeAnswer<IReadOnlyList<string>>>> ReadAsync(
+    protected override async Task<DeploymentState> ReadAsync(
         CheckContext context, DeploymentState state, CancellationToken cancellation)
     {
-        var damaged = state.Servers.Where(server => PageDamage.IsOn(state, server)).ToDictionary(one => one.Name);
-        return context.ReadEachAsync(
-            damaged.Keys.Select(context.Deployment.Nodes.Get),
-            (node, stop) => PageDamage.NameAsync(context.Deployment, state, damaged[node.Name], stop),
-            cancellation);
+        using var deadline = new Deadline(context.StateTimeLimit / 2, cancellation);
+        return await ReadPageDamage.RunAsync(context.Deployment, state, deadline).ConfigureAwait(false);
     }
 
     private static string RemedyFor(DeploymentState state, ServerReading server)

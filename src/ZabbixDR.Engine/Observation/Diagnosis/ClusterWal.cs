@@ -12,6 +12,9 @@ internal sealed record ClusterWal(
 {
     private readonly long _oldestOnPrimary = OnPrimary.Min(segment => (long?)segment.Number) ?? long.MaxValue;
 
+    /// <summary>Whether every repository was listed. Otherwise no WAL gap is proven.</summary>
+    public bool IsComplete { get; init; } = true;
+
     /// <summary>Whether a segment is in the primary's history, and neither it nor the archive has it.</summary>
     public bool Lacks(WalSegment segment) =>
         segment.Number < _oldestOnPrimary && segment == Path.At(segment.Number, SegmentSize) && !IsArchived(segment);
@@ -35,7 +38,7 @@ internal sealed record ClusterWal(
             return $"the newest backup, {set.Label}, {fault}";
         }
 
-        for (var number = FirstOf(set) ?? long.MaxValue; number < _oldestOnPrimary; number++)
+        for (var number = FirstOf(set) ?? long.MaxValue; IsComplete && number < _oldestOnPrimary; number++)
         {
             if (Path.At(number, SegmentSize) is var segment && !IsArchived(segment))
             {

@@ -35,7 +35,7 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
         // With HA, each frontend and every active agent must reach whichever server is active.
         var zabbix = state.Zabbix;
         var port = zabbix.Active is { } active && zabbix.NodeOf(active) == node.Name && state.Readings.Zabbix.Count > 1
-            ? TryPortAsync(active.Port, other => other.Name != node.Name)
+            ? TryPortAsync(active.Port, other => other.Name != node.Name, active.Address)
             : Task.FromResult<string?>(null);
         var services = await Task.WhenAll(reading.Services.Select(WithErrorAsync)).ConfigureAwait(false);
         var processes = (await suspended.ConfigureAwait(false)).Value;
@@ -143,7 +143,7 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
         }
     }
 
-    private async Task<string?> TryPortAsync(int port, Func<NodeReading, bool> isClient)
+    private async Task<string?> TryPortAsync(int port, Func<NodeReading, bool> isClient, string? published = null)
     {
         List<INode> clients =
         [
@@ -154,8 +154,16 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
         var (why, _) = await deadline.AskAsync(node.Name, "Trying its port", AskAsync).ConfigureAwait(false);
         return why is "" ? null : why;
 
-        async Task<string> AskAsync(CancellationToken stop) =>
-            await PortTrial.WhyClosedAsync(clients, node.Definition.Address, port, stop).ConfigureAwait(false) ?? "";
+        // A service may listen on another network than SSH does.
+        async Task<string> AskAsync(CancellationToken stop)
+        {
+            var own = node.Definition.Address;
+            var addresses = published is null or "" or "localhost" or "127.0.0.1" ? [own] : new[] { own, published };
+            var closed = await Task.WhenAll(
+                addresses.Distinct().Select(address => PortTrial.WhyClosedAsync(clients, address, port, stop)))
+                .ConfigureAwait(false);
+            return closed.Contains(null) ? "" : closed[^1]!;
+        }
     }
 
     private async Task<ILookup<string, string>> ListSuspendedAsync(NodeReading reading, CancellationToken cancellation)

@@ -18,6 +18,7 @@ public static class ReadDiagnosis
             : await ReadDeployment.WithLateBackupsAsync(deployment, state, cancellation).ConfigureAwait(false);
         var limit = timeLimit > ReadDeployment.LongerTimeLimit ? timeLimit : ReadDeployment.LongerTimeLimit;
         using var deadline = new Deadline(limit, cancellation);
+        state = await ReadPageDamage.RunAsync(deployment, state, deadline).ConfigureAwait(false);
         var nodes = Task.WhenAll(state.Nodes.Select(one => NodeDiagnosis.ReadAsync(deployment, state, one, deadline)));
         var servers = Task.WhenAll(state.Servers.Select(one => ReadServerAsync(deployment, state, one, deadline)));
         var values = ReadValuesAsync(deployment, state, deadline);
@@ -33,18 +34,9 @@ public static class ReadDiagnosis
     private static async Task<ServerReading> ReadServerAsync(
         DeploymentSession deployment, DeploymentState state, ServerReading server, Deadline deadline)
     {
-        var isDamaged = PageDamage.IsOn(state, server);
-        if (isDamaged)
-        {
-            var (names, _) = await deadline.AskAsync(
-                server.Name, "Finding damaged tables", stop => PageDamage.NameAsync(deployment, state, server, stop))
-                .ConfigureAwait(false);
-            server = server with { DamagedRelations = names ?? [] };
-        }
-
         var mayBeRebuilt = state.Primary is { Facts.Value: not null } primary && primary.Name != server.Name
             && state.Topology.Postgres!.MonitorUser is null && state.MemberOf(server) is { IsAnswering: true }
-            && (isDamaged || !state.IsFollowing(server));
+            && (PageDamage.IsOn(state, server) || !state.IsFollowing(server));
         return !mayBeRebuilt ? server : server with
         {
             Rebuild = await deadline.AskAsync(

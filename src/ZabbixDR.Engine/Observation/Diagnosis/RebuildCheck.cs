@@ -30,9 +30,20 @@ internal sealed record RebuildCheck(string? Divergence, string? BackupFault, str
         var archives = await ListArchivesAsync(deployment, state, primary, cancellation).ConfigureAwait(false);
         var path = await StandbyDivergence.ReadHistoryAsync(deployment, primary, facts.Status.Timeline, cancellation)
             .ConfigureAwait(false);
-        var wal = new ClusterWal(facts.SegmentSize, path ?? TimelinePath.Alone(facts.Status.Timeline), kept, archives);
+        var wal = new ClusterWal(facts.SegmentSize, path ?? TimelinePath.Alone(facts.Status.Timeline), kept, archives)
+        {
+            IsComplete = archives.Count == RepositoryRules.In(state.Topology).Count,
+        };
         var control = await StandbyDivergence.ReadControlAsync(deployment, standby, cancellation).ConfigureAwait(false);
         var isFromBackup = await UsesBackupAsync(deployment, standby, primary, cancellation).ConfigureAwait(false);
+
+        // A standby notes its position in the control file only when it writes a page.
+        if (control is not null && server.Facts.Value?.Status is { IsInRecovery: true, Lsn: { } replayed }
+            && replayed > control.End.Lsn && own.TrueForAll(one => one.Timeline <= control.End.Timeline))
+        {
+            control = control with { MinimumTimeline = control.End.Timeline, Minimum = replayed };
+        }
+
         return Of(state, wal, own, control, isFromBackup);
 
         async Task<List<WalSegment>> ListWalAsync(INode node)
@@ -59,7 +70,8 @@ internal sealed record RebuildCheck(string? Divergence, string? BackupFault, str
     internal static RebuildCheck Of(
         DeploymentState state, ClusterWal wal, IEnumerable<WalSegment> own, ControlFile? control, bool isFromBackup)
     {
-        var sets = state.Backups.Value?.BackupsOf(state.Primary!.Facts.Value!.Status.SystemIdentifier).ToList() ?? [];
+        var database = state.Primary!.Facts.Value!.Status.SystemIdentifier;
+        var sets = state.Backups.Value?.BackupsOf(database).ToList() ?? [];
         var divergence = control is null || control.End.Timeline == wal.Path.Timeline
             ? null
             : StandbyDivergence.Between(control, wal.Path);
@@ -67,14 +79,19 @@ internal sealed record RebuildCheck(string? Divergence, string? BackupFault, str
         // WAL from before the oldest backup has expired in the archive, and no recovery can use it.
         var needed = RepositoryRules.Unread(state).Any() ? 0 : sets.Min(wal.FirstOf) ?? long.MaxValue;
         var lacking = own.Where(one => one.Number >= needed && wal.Lacks(one)).Order().ToList();
-        var unique = lacking.Count == 0
-            ? null
-            : $"{lacking.Count} WAL segments from {lacking[0].Name(wal.SegmentSize)} on, which the archive lacks";
-        if (divergence is not null && !wal.IsArchived(control!.End.Timeline, control.End.Lsn))
+        var unique = control switch
         {
-            unique = $"WAL that was never archived: {divergence}";
-        }
+            { SystemIdentifier: { } other } when other != database => $"another database, {other}",
+            not null when divergence is not null && !wal.IsArchived(control.End.Timeline, control.End.Lsn) =>
+                $"WAL that was never archived: {divergence}",
 
+            // After a crash, the control file has only the last checkpoint. The WAL goes on behind it.
+            { State: "in production" or "in crash recovery" } when control.Timeline != wal.Path.Timeline =>
+                $"the WAL that it may have written last as the primary of timeline {control.Timeline}",
+            _ when lacking is [var first, ..] =>
+                $"{lacking.Count} WAL segments from {first.Name(wal.SegmentSize)} on, which the archive lacks",
+            _ => null,
+        };
         return new(divergence, isFromBackup ? wal.WhyNoStandby(sets) : null, unique);
     }
 

@@ -51,18 +51,20 @@ internal static partial class FaultPatterns
         @"contains errors|could not load .*pg_(hba|ident)|yaml\.\w+\.\w+Error|ConfigParseError|invalid entry "
         + "|unknown parameter|wrong value of|cannot (open|load) config|flag provided but|failed to verify flags"
         + "|invalid value .* for ETCD|invalid permissions|wrong ownership|[Aa]ddress already in use"
+        + "|(FATAL|PANIC|panic): .*: ([Pp]ermission denied|[Rr]ead-only file system|[Tt]oo many open files)"
         + @"|ERROR: \[0(29|31|32|37)\]|unmet condition|failed condition check")]
     private static partial Regex Configuration();
 
     [GeneratedRegex("requested WAL segment .* has already been removed")]
     private static partial Regex WalRemoved();
 
-    [GeneratedRegex("forked off|is not a child of this server|is not in this server's history")]
+    [GeneratedRegex(
+        "forked off|is not a child of this server|is not in this server's history|does not contain minimum recovery")]
     private static partial Regex Diverged();
 
     [GeneratedRegex(
         "(FATAL|PANIC): .*(invalid page in block|could not (read block|locate .*checkpoint)|control file|pg_control"
-        + "|relation mapping file|is not a valid data directory)|system ID is invalid"
+        + "|could not find redo location|relation mapping file|is not a valid data directory)|system ID is invalid"
         + "|has already been bootstrapped"
         + "|(FATAL|PANIC|panic): .*(crc mismatch|invalid database|checksum error|corrupt|snap|WAL|wal|[Bb]ackend|page)"
         + "(?<!(FATAL|PANIC):  .*)")]

@@ -18,6 +18,9 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     /// <summary>Whether it names a cause, and not only an effect.</summary>
     public bool IsSpecific => IsPermanent || Kind < FaultKind.Connection;
 
+    /// <summary>Whether only a rebuild or a restore cures it.</summary>
+    public bool NeedsNewData => Kind is FaultKind.WalRemoved or FaultKind.Diverged or FaultKind.DataDamaged;
+
     /// <summary>Whether archive_command has failed, or could not be run.</summary>
     public bool IsOfArchiver =>
         Kind == FaultKind.Program || Line.Contains("archive command failed", StringComparison.Ordinal);
@@ -31,10 +34,13 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     /// worked.
     /// </summary>
     /// <param name="log">The lines of one log, oldest first.</param>
-    public static ServiceError? In(IReadOnlyList<string> log)
+    /// <param name="within">How far to look back from its last line; null for all lines.</param>
+    public static ServiceError? In(IReadOnlyList<string> log, TimeSpan? within = null)
     {
-        var lines = WithoutOptionalLogins(log).Select(AsText).Where(line => !Harmless().IsMatch(line)).ToList();
-        var errors = lines[(lines.FindLastIndex(Recovered().IsMatch) + 1)..].FindAll(IsError);
+        var lines = WithoutHarmless(WithoutOptionalLogins(log).Select(AsText)).ToList();
+        var last = lines.Max(TimeOf);
+        var over = lines.FindLastIndex(line => Recovered().IsMatch(line) || last - TimeOf(line) > within);
+        var errors = lines[(over + 1)..].FindAll(IsError);
         var newest = errors.Max(TimeOf);
         errors.RemoveAll(line => newest - TimeOf(line) > s_episode);
         errors.Reverse();
@@ -49,8 +55,22 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     /// <summary>A line of a log as it may be shown.</summary>
     public static ServiceError Of(string line, bool isPermanent)
     {
-        var text = SafeText.Of(Password().Replace(line.Trim(), "$1***"));
+        var text = SafeText.Of(Password().Replace(QuotedLine().Replace(line.Trim(), "$1***"), "$1***"));
         return new(text.Length > Longest ? $"{text[..Longest]}…" : text, isPermanent);
+    }
+
+    // PostgreSQL begins each further line of a statement with a tab.
+    private static IEnumerable<string> WithoutHarmless(IEnumerable<string> log)
+    {
+        var isHarmless = false;
+        foreach (var line in log)
+        {
+            isHarmless = Harmless().IsMatch(line) || (isHarmless && Continuation().IsMatch(line));
+            if (!isHarmless)
+            {
+                yield return line;
+            }
+        }
     }
 
     // Patroni asks the leader whether it could rewind a standby (rewind.py), and the standby itself for its timeline.
@@ -130,6 +150,7 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     // passes them on as the cause of its own failure.
     [GeneratedRegex(
         "the database system is (starting|shutting|not yet|in recovery)|due to administrator command"
+        + "|connection to client lost"
         + "|invalid authentication was requested|cannot find a user for permission check|failed to write status"
         + "|(?<!(FATAL|PANIC):  .*)(ERROR|STATEMENT|DETAIL|CONTEXT):  |statement: |execute [^ ]+: ")]
     private static partial Regex Harmless();
@@ -152,6 +173,13 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     [GeneratedRegex(
         @"ERROR:? |command failed|Failed with result|Assertion failed|WARN: .*: error: |pooler error|WARNING .*failed")]
     private static partial Regex Symptom();
+
+    [GeneratedRegex(@"^(\S+ \S+\[\d+\]: )?(\t| {8})")]
+    private static partial Regex Continuation();
+
+    // pgBackRest quotes a line of its configuration that it cannot parse (common/ini.c).
+    [GeneratedRegex(@"( at line \d+: ).*")]
+    private static partial Regex QuotedLine();
 
     // Zabbix quotes a line of its configuration that it cannot parse.
     [GeneratedRegex(

@@ -34,7 +34,9 @@ internal static partial class ZabbixServerLog
     [GeneratedRegex(@"Starting Zabbix Server|database connection re-established|Got signal \[signal:15")]
     private static partial Regex Recovered();
 
-    [GeneratedRegex(@" on host ""| item ""|active checks|agent data|proxy """)]
+    // These are about one monitored object, and quote its values.
+    [GeneratedRegex(
+        @" on host ""| item ""|active checks|agent data|proxy ""|slow query: |error reason for |discovery rule """)]
     private static partial Regex OfMonitoredHost();
 
     [GeneratedRegex("authentication failed|no pg_hba.conf entry|does not match|database upgrade (failed|in HA mode)")]

@@ -46,15 +46,16 @@ public sealed class ServerResourceChecksTests
     [Fact]
     public void A_checksum_failure_names_the_table_and_the_way_out_and_a_silent_server_is_an_error()
     {
-        var state = s_healthy.WhereFacts(A, facts => facts with { ChecksumFailures = 1, LastChecksumFailure = Now });
+        var state = s_healthy.WhereFacts(A, facts => facts with { ChecksumFailures = 1, LastChecksumFailure = Now })
+            .WithServer(A, server => server with { DamagedRelations = ["table zbx.history_uint"] });
         var check = new ChecksumFailures();
 
-        var results = check.Evaluate(state, [new(A, ["table zbx.history_uint"])], new()).ToList();
+        var results = check.Evaluate(state, state, new()).ToList();
 
         Assert.Equal([CheckStatus.Fail, CheckStatus.Pass], results.Select(result => result.Status));
         Assert.Contains("table zbx.history_uint", results[0].Finding, StringComparison.Ordinal);
         Assert.Contains("Invoke-PatroniSwitchover pg-siteB", results[0].Remediation, StringComparison.Ordinal);
-        Assert.Equal(CheckStatus.Error, check.Evaluate(s_healthy.Without(B), [], new()).Last().Status);
+        Assert.Equal(CheckStatus.Error, check.Evaluate(state, s_healthy.Without(B), new()).Last().Status);
     }
 
     private static DrCheck OfSlot(ReplicationSlot slot)

@@ -15,6 +15,7 @@ public sealed class ServiceErrorTests
     [InlineData("FATAL:  WAL stream: ERROR:  requested WAL segment 0003 has already been removed", "WalRemoved")]
     [InlineData("FATAL:  invalid page in block 5 of relation base/5/1259", "DataDamaged")]
     [InlineData("""{"level":"fatal","ts":"x","msg":"cannot read","error":"walpb: crc mismatch"}""", "DataDamaged")]
+    [InlineData("""{"level":"fatal","ts":"x","msg":"no WAL","error":"open x: permission denied"}""", "Configuration")]
     [InlineData("FATAL:  terminating walreceiver due to timeout", "Connection")]
     [InlineData("FATAL:  could not start WAL streaming: ERROR:  replication slot \"b\" does not exist", "Unknown")]
     [InlineData("FATAL:  password authentication failed for user \"somebody\"", "Unknown")]
@@ -36,6 +37,21 @@ public sealed class ServiceErrorTests
             "INFO: starting as a secondary",
             "LOG:  new timeline 3 forked off current database system timeline 2",
         ])?.Kind);
+
+    [Fact]
+    public void An_error_of_a_log_file_is_over_when_the_log_goes_on_without_it() => Assert.Null(ServiceError.In(
+        ["2026-03-14 02:00:00 ERROR: system ID is invalid", "2026-03-14 02:45:00 INFO: no action"],
+        within: TimeSpan.FromMinutes(1)));
+
+    [Fact]
+    public void The_further_lines_of_a_statement_are_not_shown() => Assert.Null(
+        ServiceError.In(["STATEMENT:  begin;", "\tupdate item_rtdata set error='x: command not found'"]));
+
+    [Fact]
+    public void A_line_of_a_configuration_that_pgBackRest_quotes_is_not_shown() => Assert.EndsWith(
+        "at line 5: ***",
+        ServiceError.In(["ERROR: [029]: missing '=' in key/value at line 5: repo1-cipher-pass s3cret"])?.Line,
+        StringComparison.Ordinal);
 
     [Fact]
     public void An_old_cause_does_not_hide_a_new_error() => Assert.Equal(
