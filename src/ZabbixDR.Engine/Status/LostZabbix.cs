@@ -112,7 +112,11 @@ internal static class LostZabbix
                 Causes.Of(primary, pooler),
             _ => null,
         };
-        return scenario with { Cause = Causes.Join(scenario.Cause, behind) };
+        var patroni = state.Node(primary).Service(NodeRole.Postgres);
+        var rest = kind == FaultKind.Connection && patroni?.ClosedPort is { } shut
+            ? $"no load balancer can ask Patroni on {primary} whether it leads: {shut}"
+            : null;
+        return scenario with { Cause = Causes.Join(scenario.Cause, rest ?? behind) };
     }
 
     private static DrScenario? PortClosed(Situation now) =>

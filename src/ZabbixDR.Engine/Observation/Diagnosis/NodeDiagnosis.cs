@@ -31,17 +31,8 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
             node.Name, "Reading the disk space", stop => NodeDisks.ReadAsync(state.Topology, node, folders, stop));
         var suspended = deadline.AskAsync(node.Name, "Listing processes", stop => ListSuspendedAsync(reading, stop));
         var pooler = ReadPoolerAsync();
-
-        // With HA, each frontend and every active agent must reach whichever server is active.
-        var zabbix = state.Zabbix;
-        var port = zabbix.Active is { } active && zabbix.NodeOf(active) == node.Name && state.Readings.Zabbix.Count > 1
-            ? TryPortAsync(active.Port, other => other.Name != node.Name, active.Address)
-            : Task.FromResult<string?>(null);
-        var services = await Task.WhenAll(reading.Services.Select(WithErrorAsync)).ConfigureAwait(false);
+        var services = await Task.WhenAll(reading.Services.Select(DiagnoseAsync)).ConfigureAwait(false);
         var processes = (await suspended.ConfigureAwait(false)).Value;
-        var closed = await port.ConfigureAwait(false);
-        services = Array.ConvertAll(
-            services, one => one.Role == NodeRole.ZabbixServer ? one with { ClosedPort = closed } : one);
         var (unit, unread) = await pooler.ConfigureAwait(false);
         return reading with
         {
@@ -54,9 +45,31 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
             service with { Suspended = processes?[service.Unit].FirstOrDefault() };
     }
 
-    private Task<ServiceReading> WithErrorAsync(ServiceReading service) => Works(service.Role)
-        ? Task.FromResult(service)
-        : WithErrorAsync(service, stop => ServiceLog.FindAsync(state.Topology, node, service.Role, stop));
+    private async Task<ServiceReading> DiagnoseAsync(ServiceReading service)
+    {
+        var zabbix = state.Zabbix;
+        var port = service.Role switch
+        {
+            // With HA, each frontend and every active agent must reach whichever server is active.
+            NodeRole.ZabbixServer when zabbix.Active is { } active && zabbix.NodeOf(active) == node.Name
+                && state.Readings.Zabbix.Count > 1 => TryPortAsync(active.Port, IsOther, active.Address),
+
+            // A load balancer drops a primary whose Patroni it cannot ask.
+            NodeRole.Postgres when node.Name == state.Primary?.Name && zabbix.Unreported.Count > 0
+                && state.Topology.Patroni is { } patroni => TryPortAsync(patroni.RestPort, IsOther),
+            _ => Task.FromResult<string?>(null),
+        };
+        if (!Works(service.Role))
+        {
+            var role = service.Role;
+            service = await WithErrorAsync(service, stop => ServiceLog.FindAsync(state.Topology, node, role, stop))
+                .ConfigureAwait(false);
+        }
+
+        return service with { ClosedPort = await port.ConfigureAwait(false) };
+
+        bool IsOther(NodeReading other) => other.Name != node.Name;
+    }
 
     private async Task<ServiceReading> WithErrorAsync(
         ServiceReading service, Func<CancellationToken, Task<ServiceLog>> find)

@@ -39,7 +39,6 @@ public static class EtcdRepairPlan
         DeploymentSession deployment, EtcdRepairRequest request, string run, CancellationToken cancellation)
     {
         // At the same time, since both wait for the nodes that are off.
-        _ = deployment.Etcd;
         var finding = EtcdHost.ReadAllAsync(deployment, run, cancellation);
         var reading = ReadDeployment.ForChangeAsync(deployment, StateParts.Etcd, cancellation);
         await Task.WhenAll(finding, reading).ConfigureAwait(false);
