@@ -75,9 +75,10 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
 
     // Patroni asks the leader whether it could rewind a standby (rewind.py), and the standby itself for its timeline.
     // It goes on if these logins fail, so their tracebacks are no cause.
-    private static IEnumerable<string> WithoutOptionalLogins(IEnumerable<string> log)
+    private static IEnumerable<string> WithoutOptionalLogins(IReadOnlyList<string> log)
     {
-        var isOfTrial = false;
+        // The lines that were read may begin within one.
+        var isOfTrial = log.Any(OptionalLogin().IsMatch);
         foreach (var line in log)
         {
             isOfTrial = OfPatroni().IsMatch(line)

@@ -114,7 +114,7 @@ internal sealed partial record ServiceLog(string Unit)
     // What fails before a service opens its log file is in the journal, and the file is then of an earlier start.
     // Otherwise the file has the service's own words, and the journal only their effect.
     private static ServiceError? Choose(ServiceError? journal, List<ServiceError> files) =>
-        files.Find(error => error is { IsSpecific: true, IsOfStream: true })
+        files.Find(error => error is { IsOfStream: true })
         ?? files.Prepend(journal).FirstOrDefault(error => error is { IsSpecific: true })
         ?? files.FirstOrDefault()
         ?? journal;

@@ -31,6 +31,7 @@ public sealed class ServiceErrorTests
         FaultKind.Diverged,
         ServiceError.In(
         [
+            "connection to server at \"a\", port 5432 failed: FATAL:  no pg_hba.conf entry",
             "ERROR: Exception when working with leader",
             "Traceback (most recent call last):",
             "psycopg2.OperationalError: connection to server at \"a\", port 5432 failed: FATAL:  no pg_hba.conf entry",
