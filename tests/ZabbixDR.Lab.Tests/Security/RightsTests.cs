@@ -66,9 +66,11 @@ public sealed class RightsTests(LabFixture fixture, WatcherRights rights) : ICla
                 Assert.NotEmpty(run.Output);
                 // Test-DrTopology says of files that hold passwords that they may not be read.
                 // DBHost stands in such a file, and only the reference deployment's topology has it too.
+                // A check that needs privileges is an Error until the management host has left its record.
                 Assert.All(
                     run.Output.Select(item => item.BaseObject).OfType<DrCheck>().Where(check =>
                         name != "Test-DrTopology"
+                        && !check.Finding.Contains("it has left no record", StringComparison.Ordinal)
                         && !check.Finding.Contains("(the topology has no sites.", StringComparison.Ordinal)),
                     check => Assert.True(check.Status != CheckStatus.Error, $"{check.Id}: {check.Finding}"));
             }

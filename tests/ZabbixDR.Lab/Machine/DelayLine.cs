@@ -27,7 +27,8 @@ internal sealed class DelayLine(TwoSiteLab lab)
 
     /// <summary>How long a packet takes from site to site, each way; zero where nothing holds it up.</summary>
     public TimeSpan Current => _cgroup.IsPopulated && File.Exists(RecordFile)
-        ? TimeSpan.FromMilliseconds(int.Parse(File.ReadAllText(RecordFile), CultureInfo.InvariantCulture))
+        && int.TryParse(File.ReadAllText(RecordFile), CultureInfo.InvariantCulture, out var milliseconds)
+        ? TimeSpan.FromMilliseconds(milliseconds)
         : TimeSpan.Zero;
 
     /// <summary>Sets it, in place of whatever was set before; zero takes it away.</summary>

@@ -7,7 +7,7 @@ login_refused_cause() {
 }
 login_refused_activate() {
     restart patroni
-    await_log 'authentication failed'
+    await_log 'authentication failed|waiting on etcd'
 }
 login_refused_undo() { restore "$PATRONI_FILE"; }
 

@@ -35,8 +35,10 @@ internal sealed class CronJobsRetired : Check<CronAndSchedule>
                 yield return OfJobs(cron.Jobs, facts);
             }
 
-            // On a management host, a check does not try sudo: only the files that its user may read count.
-            if (!cron.IsComplete && state.Topology.Nodes.Any(node => node.Name == host.Node))
+            // On a management host, a check does not try sudo: only the files that its user may read count. It may also
+            // be one of the nodes, and then have been read whole over SSH.
+            if (state.Topology.Nodes.Any(node => node.Name == host.Node)
+                && !facts.Hosts.Any(one => one.Node == host.Node && one.Value is { IsComplete: true }))
             {
                 const string Remedy = "Run the check with the profile Operate.";
                 yield return Verdict.Unknown(host.Node, "the login user may not read all cron files", Remedy);

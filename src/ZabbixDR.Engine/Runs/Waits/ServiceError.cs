@@ -38,6 +38,7 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     public static ServiceError? In(IReadOnlyList<string> log, TimeSpan? within = null)
     {
         var lines = WithoutHarmless(WithoutOptionalLogins(log).Select(AsText)).ToList();
+        lines = [.. lines.Select((line, index) => index > 0 ? WithSilentLogin(lines[index - 1], line) : line)];
         var last = lines.Max(TimeOf);
         var over = lines.FindLastIndex(line => Recovered().IsMatch(line) || last - TimeOf(line) > within);
         var errors = lines[(over + 1)..].FindAll(IsError);
@@ -58,6 +59,13 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         var text = SafeText.Of(Password().Replace(QuotedLine().Replace(line.Trim(), "$1***"), "$1***"));
         return new(text.Length > Longest ? $"{text[..Longest]}…" : text, isPermanent);
     }
+
+    // If etcd refuses Patroni's login while it asks for the members, Patroni logs no error (dcs/etcd.py).
+    private static string WithSilentLogin(string before, string line) =>
+        before.EndsWith("Trying to authenticate on Etcd...", StringComparison.Ordinal)
+        && line.EndsWith("waiting on etcd", StringComparison.Ordinal)
+            ? $"{line} (its authentication failed there)"
+            : line;
 
     // PostgreSQL begins each further line of a statement with a tab.
     private static IEnumerable<string> WithoutHarmless(IEnumerable<string> log)

@@ -55,6 +55,11 @@ public sealed class ServiceErrorTests
         StringComparison.Ordinal);
 
     [Fact]
+    public void A_Patroni_that_waits_after_each_login_to_etcd_is_refused_there() => Assert.Equal(
+        FaultKind.LoginRefused,
+        ServiceError.In(["INFO: Trying to authenticate on Etcd...", "INFO: waiting on etcd"])?.Kind);
+
+    [Fact]
     public void An_old_cause_does_not_hide_a_new_error() => Assert.Equal(
         FaultKind.Connection,
         ServiceError.In(
