@@ -103,11 +103,11 @@ internal static class LostPart
         : Of(now, "Patroni is paused") with
         {
             Cause = Causes.Join(
-        [
-            .. now.State.Servers.Where(server => server.Facts.Unknown?.Id == PostgresErrors.NotRunningId)
-                .Select(server => $"PostgreSQL on the standby {server} is stopped, and Patroni does not start it"),
-        ]),
-        Alone = "nothing: no standby takes over if the primary is lost",
+            [
+                .. now.State.Servers.Where(server => server.Facts.Unknown?.Id == PostgresErrors.NotRunningId)
+                    .Select(server => $"PostgreSQL on the standby {server} is stopped, and Patroni does not start it"),
+            ]),
+            Alone = "nothing: no standby takes over if the primary is lost",
             Decision = "Make sure that the maintenance is over.",
             Next = "Resume-PatroniCluster",
         };
