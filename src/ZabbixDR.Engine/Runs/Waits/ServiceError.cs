@@ -47,6 +47,7 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         errors.Reverse();
         var found = errors.Find(Permanent().IsMatch)
             ?? errors.Where(IsOfKnownCause).MinBy(FaultPatterns.KindOf)
+            ?? errors.Find(line => new ServiceError(line, IsPermanent: false).IsOfStream)
             ?? errors.Find(Cause().IsMatch)
             ?? errors.Find(line => line.Contains("dial tcp", StringComparison.Ordinal))
             ?? errors.FirstOrDefault();

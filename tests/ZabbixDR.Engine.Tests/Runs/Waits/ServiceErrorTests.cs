@@ -60,6 +60,15 @@ public sealed class ServiceErrorTests
         ServiceError.In(["INFO: Trying to authenticate on Etcd...", "INFO: waiting on etcd"])?.Kind);
 
     [Fact]
+    public void The_refused_login_of_a_client_does_not_hide_why_a_standby_cannot_stream() => Assert.Equal(
+        FaultKind.Connection,
+        ServiceError.In(
+        [
+            "FATAL:  could not connect to the primary server: No route to host",
+            "FATAL:  no pg_hba.conf entry for replication connection from host \"127.0.0.1\"",
+        ])?.Kind);
+
+    [Fact]
     public void An_old_cause_does_not_hide_a_new_error() => Assert.Equal(
         FaultKind.Connection,
         ServiceError.In(
