@@ -14,7 +14,7 @@ internal static class Causes
         var own = service is null ? null : Of(node, service);
 
         // A service that is down refuses every request. That adds nothing to its own error.
-        var isDown = service is { ActiveState: not "active" } or { Error.Value.IsSpecific: true };
+        var isDown = service is { ActiveState: not "active" };
         return Join(OfDisk(state, node), isDown ? null : RequestFailure(state, node, role)?.Finding, own);
     }
 

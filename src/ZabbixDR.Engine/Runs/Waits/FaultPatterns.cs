@@ -25,7 +25,8 @@ internal static partial class FaultPatterns
 
     // A server also logs the failed logins of its clients. They say nothing about the server itself.
     [GeneratedRegex(
-        @"^(?!.*(connect|login)).*FATAL:  (\w{5}: )?(\w+ authentication failed|no pg_hba|pg_hba.conf rejects|role )"
+        "^(?!.*(connection to |not connect|login)).*FATAL:  "
+        + @"(\w{5}: )?(\w+ authentication failed|no pg_hba|pg_hba.conf rejects|role )"
         + "|could not accept SSL connection")]
     private static partial Regex OfAnotherClient();
 
