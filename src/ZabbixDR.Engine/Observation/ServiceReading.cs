@@ -39,9 +39,6 @@ internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveS
     /// <summary>The last error of a service that runs and has logged none lately. It may be of another fault.</summary>
     public ServiceError? EarlierError { get; init; }
 
-    /// <summary>Whether its log was read: only then does a missing <see cref="Error"/> mean none.</summary>
-    public bool IsLogRead { get; init; }
-
     /// <summary>The file to which it logs besides the journal; null if none is known.</summary>
     public string? LogFile { get; init; }
 

@@ -13,7 +13,7 @@ internal static class SampleDiagnosis
         ((DeploymentState)sample).Logging(node, log);
 
     public static DeploymentState Logging(this DeploymentState state, string node, params string[] log) =>
-        state.WithService(node, service => service with { Error = new(ServiceError.In(log)), IsLogRead = true });
+        state.WithService(node, service => service with { Error = new(ServiceError.In(log)) });
 
     public static DeploymentState WithService(
         this DeploymentState state, string node, Func<ServiceReading, ServiceReading> change) =>

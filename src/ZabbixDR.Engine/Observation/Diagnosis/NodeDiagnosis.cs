@@ -94,7 +94,7 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
             var earlier = isRunning && error is null && !isReporting
                 ? await WithinAsync(sinceStart).ConfigureAwait(false)
                 : null;
-            return service with { Error = new(error), EarlierError = earlier, LogFile = log.File, IsLogRead = true };
+            return service with { Error = new(error), EarlierError = earlier, LogFile = log.File };
 
             Task<ServiceError?> WithinAsync(TimeSpan time) =>
                 log.ReadErrorAsync(node, time, isRestarting: service.Restarts > 0, stop);

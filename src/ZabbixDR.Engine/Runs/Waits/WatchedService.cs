@@ -56,10 +56,12 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
 
     private async Task<WaitReport> AskAsync(CancellationToken cancellation)
     {
-        // A service may create its log file only during the wait.
-        _log = _log is { File: not null } || (_log is not null && role != NodeRole.ZabbixServer)
-            ? _log
-            : await ServiceLog.FindAsync(deployment.Topology, node, role, cancellation).ConfigureAwait(false);
+        // Zabbix may create its log file only during the wait.
+        if (_log is null || (role == NodeRole.ZabbixServer && _log.File is null))
+        {
+            _log = await ServiceLog.FindAsync(deployment.Topology, node, role, cancellation).ConfigureAwait(false);
+        }
+
         var unit = _log.Unit;
         var error = await _log.ReadErrorAsync(node, s_recent, isRestarting: true, cancellation).ConfigureAwait(false);
         if (role == NodeRole.ZabbixServer && error is not null)
