@@ -21,10 +21,12 @@ public static class ChecksPage
         | Pass | It was tried now, and worked. |
         | Warn | It works now, but something should be better. |
         | Fail | Something is wrong. |
-        | Error | The subject could not be examined, so the answer is unknown. No subject is left out. |
+        | Error | The subject could not be examined, so the answer is unknown. |
         | Skipped | The check does not apply. |
 
-        The tables say what each check verifies, and what it tries. No check changes anything: where the operation itself would, the check reads what decides it. `Debug-DrDeployment` is different: its id names what it found. A word in capitals stands for a name from the topology.
+        The tables say what each check verifies, and what it tries. No check changes anything. If the real operation
+        would make a change, the check reads the facts that it depends on. `Debug-DrDeployment` is different: its id
+        names what it found. A word in capitals stands for a name from the topology.
 
         """;
 
