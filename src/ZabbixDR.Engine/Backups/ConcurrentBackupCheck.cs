@@ -55,16 +55,23 @@ internal sealed record ConcurrentBackupCheck(IReadOnlyList<RunningBackRest> Runn
         CancellationToken cancellation)
     {
         var clock = ElapsedTimer.StartNew();
-        while ((await ReadAsync(deployment, cancellation).ConfigureAwait(false)).Running is [var other, ..])
+        await Poll.UpTo(Interval).UntilAsync(IsFreeAsync, cancellation).ConfigureAwait(false);
+
+        async Task<bool> IsFreeAsync()
         {
-            if (clock.Elapsed >= limit)
+            if ((await ReadAsync(deployment, cancellation).ConfigureAwait(false)).Running is not [var other, ..])
+            {
+                return true;
+            }
+
+            var elapsed = clock.Elapsed;
+            if (elapsed >= limit)
             {
                 throw PgBackRestErrors.LockHeld(tried, other, limit);
             }
 
-            var elapsed = clock.Elapsed;
             progress?.Report(new OperationProgress($"Waiting for {other}", elapsed / limit, limit - elapsed));
-            await Clock.DelayAsync(Interval, cancellation).ConfigureAwait(false);
+            return false;
         }
     }
 }

@@ -43,16 +43,9 @@ public static class CreateRestorePoint
             "SELECT pg_logical_emit_message(true, 'zabbixdr', 'restore point')",
             "SELECT pg_walfile_name(pg_switch_wal())");
         var said = (await node.RunAsync(Psql.Command(postgres.User, psql), cancellation).ConfigureAwait(false)).Lines;
-        var waited = ElapsedTimer.StartNew();
-        while ((await deployment.Postgres.GetWaitingWalAsync(primary, cancellation).ConfigureAwait(false))
-            .Any(file => file.Name == said[^1]))
+        if (!await Poll.UpTo(s_pause).For(limit).UntilAsync(IsArchivedAsync, cancellation).ConfigureAwait(false))
         {
-            if (waited.Elapsed > limit)
-            {
-                throw RestorePointNotArchived(primary, name, $"it was made, and {said[^1]} is not archived yet");
-            }
-
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
+            throw RestorePointNotArchived(primary, name, $"it was made, and {said[^1]} is not archived yet");
         }
 
         return new PgRestorePoint
@@ -62,6 +55,10 @@ public static class CreateRestorePoint
             Time = DateTimeOffset.Parse(said[1], CultureInfo.InvariantCulture),
             Node = primary.Name,
         };
+
+        async Task<bool> IsArchivedAsync() =>
+            (await deployment.Postgres.GetWaitingWalAsync(primary, cancellation).ConfigureAwait(false))
+            .All(file => file.Name != said[^1]);
     }
 
     /// <error>A restore point cannot be recovered to, because its WAL is not archived.</error>

@@ -62,20 +62,14 @@ public sealed class ConfigurePatroni
         {
             await work.Changes.PatchConfigurationAsync(_patch.Patch, cancellation).ConfigureAwait(false);
             // Patroni answers /config with what its last loop read.
-            for (var end = Clock.Now + Found.LoopWait + Found.LoopWait + TimeSpan.FromSeconds(5); ;)
-            {
-                await Clock.DelayAsync(s_settling, cancellation).ConfigureAwait(false);
-                var now = await _deployment.Patroni.GetConfigurationAsync(cancellation).ConfigureAwait(false);
-                if (PatroniPatch.IsIn(now.Document, _desired))
-                {
-                    return now.Configuration;
-                }
-
-                if (Clock.Now > end)
-                {
-                    throw PatroniConfigurationNotKept(PatroniPatch.Between(now.Document, _desired).Lines);
-                }
-            }
+            var limit = (2 * Found.LoopWait) + TimeSpan.FromSeconds(5);
+            var now = await Poll.Every(s_settling).For(limit).UntilAsync(
+                () => _deployment.Patroni.GetConfigurationAsync(cancellation),
+                read => PatroniPatch.IsIn(read.Document, _desired),
+                cancellation).ConfigureAwait(false);
+            return PatroniPatch.IsIn(now.Document, _desired)
+                ? now.Configuration
+                : throw PatroniConfigurationNotKept(PatroniPatch.Between(now.Document, _desired).Lines);
         }
     }
 

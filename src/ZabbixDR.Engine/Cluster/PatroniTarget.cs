@@ -36,8 +36,10 @@ public sealed record PatroniTarget(PatroniMember Member, INode Node)
         Action<string> report,
         CancellationToken cancellation)
     {
-        var clock = ElapsedTimer.StartNew();
-        for (; clock.Elapsed < limit; await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false))
+        return await Poll.UpTo(s_pause).For(limit).UntilAsync(ReadAsync, status => status is not null, cancellation)
+            .ConfigureAwait(false);
+
+        async Task<PatroniStatus?> ReadAsync()
         {
             var (status, failure) = await DrException.TryAsync(() => patroni.GetStatusAsync(node, cancellation))
                 .ConfigureAwait(false);
@@ -47,9 +49,8 @@ public sealed record PatroniTarget(PatroniMember Member, INode Node)
             }
 
             report(status is null ? failure!.Message : $"{node.Name}: {status.RoleWord}, {status.StateWord}");
+            return null;
         }
-
-        return null;
     }
 
     /// <summary>True where PostgreSQL on the node itself reports that it receives a stream.</summary>

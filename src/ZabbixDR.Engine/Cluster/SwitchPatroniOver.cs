@@ -2,7 +2,6 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Promotion;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Cluster;
@@ -158,54 +157,37 @@ public sealed class SwitchPatroniOver
     // Takes the time before each question, not after its answer, so that the outage is never reported too short.
     private async Task<TimeSpan> LastWriteAsync(ElapsedTimer clock, CancellationToken cancellation)
     {
-        for (var last = TimeSpan.Zero; ; await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false))
+        var last = TimeSpan.Zero;
+        await Poll.UpTo(s_pause).UntilAsync(HasStoppedAsync, cancellation).ConfigureAwait(false);
+        return last;
+
+        async Task<bool> HasStoppedAsync()
         {
             var asked = clock.Elapsed;
-            var status = await StatusAsync(_leader, cancellation).ConfigureAwait(false);
-            if (status is not { IsInRecovery: false })
-            {
-                return last;
-            }
-
-            last = asked;
+            var isWritable = await IsWritableAsync(_leader, cancellation).ConfigureAwait(false);
+            last = isWritable ? asked : last;
+            return !isWritable;
         }
     }
 
     private async Task<TimeSpan> FirstWriteAsync(ElapsedTimer clock, CancellationToken cancellation)
     {
-        while (true)
-        {
-            var status = await StatusAsync(_candidate, cancellation).ConfigureAwait(false);
-            if (status is { IsInRecovery: false })
-            {
-                return clock.Elapsed;
-            }
-
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
-        }
+        await Poll.UpTo(s_pause).UntilAsync(() => IsWritableAsync(_candidate, cancellation), cancellation)
+            .ConfigureAwait(false);
+        return clock.Elapsed;
     }
 
-    private async Task<PostgresStatus?> StatusAsync(PatroniTarget target, CancellationToken cancellation) =>
+    private async Task<bool> IsWritableAsync(PatroniTarget target, CancellationToken cancellation) =>
         (await DrException.TryAsync(() => _deployment.Postgres.GetStatusAsync(target.Node, cancellation))
-            .ConfigureAwait(false)).Value;
+            .ConfigureAwait(false)).Value is { IsInRecovery: false };
 
     private async Task<PrimaryNode> NewPrimaryAsync(TimeSpan limit, CancellationToken cancellation)
     {
-        DrException? last = null;
-        var clock = ElapsedTimer.StartNew();
-        for (; clock.Elapsed < limit; await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false))
-        {
-            var (primary, failure) = await DrException.TryAsync(() => FindPrimary.RunAsync(_deployment, cancellation))
-                .ConfigureAwait(false);
-            if (primary?.Node.Name == _candidate.Node.Name)
-            {
-                return primary;
-            }
-
-            last = failure;
-        }
-
-        throw NewPrimaryUnproven(limit, last);
+        var find = () => DrException.TryAsync(() => FindPrimary.RunAsync(_deployment, cancellation));
+        var (primary, failure) = await Poll.UpTo(s_pause).For(limit)
+            .UntilAsync(find, attempt => attempt.Value?.Node.Name == _candidate.Node.Name, cancellation)
+            .ConfigureAwait(false);
+        return primary?.Node.Name == _candidate.Node.Name ? primary : throw NewPrimaryUnproven(limit, failure);
     }
 
     private async Task OldLeaderBackAsync(

@@ -101,19 +101,29 @@ internal static partial class AppendedLine
 
     private static void WriteOnWindows(string file, byte[] bytes)
     {
-        for (var waited = TimeSpan.Zero; ; waited += s_pause)
+        if (!Poll.UpTo(s_pause).For(s_patience).UntilAsync(TryWrite, CancellationToken.None).GetAwaiter().GetResult())
+        {
+            Append();
+        }
+
+        Task<bool> TryWrite()
         {
             try
             {
-                using var stream = new FileStream(file, FileMode.Append, FileAccess.Write, FileShare.Read);
-                stream.Write(bytes);
-                stream.Flush(flushToDisk: true);
-                return;
+                Append();
+                return Task.FromResult(true);
             }
-            catch (IOException) when (waited < s_patience)
+            catch (IOException)
             {
-                Clock.DelayAsync(s_pause, CancellationToken.None).Wait();
+                return Task.FromResult(false);
             }
+        }
+
+        void Append()
+        {
+            using var stream = new FileStream(file, FileMode.Append, FileAccess.Write, FileShare.Read);
+            stream.Write(bytes);
+            stream.Flush(flushToDisk: true);
         }
     }
 

@@ -90,8 +90,11 @@ internal sealed class SendToZabbix
         IProgress<OperationProgress>? progress,
         CancellationToken cancellation)
     {
-        var clock = ElapsedTimer.StartNew();
-        for (var isFirst = true; ; isFirst = false)
+        var (clock, isFirst) = (ElapsedTimer.StartNew(), true);
+        return (await Poll.UpTo(s_pause).UntilAsync(TrySendAsync, refused => refused is not null, cancellation)
+            .ConfigureAwait(false))!.Value;
+
+        async Task<int?> TrySendAsync()
         {
             try
             {
@@ -106,7 +109,8 @@ internal sealed class SendToZabbix
             }
 
             progress?.Report(new OperationProgress("Waiting until Zabbix has loaded the key of Install-DrMonitoring"));
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
+            isFirst = false;
+            return null;
         }
     }
 
@@ -130,19 +134,20 @@ internal sealed class SendToZabbix
         bool isHostKnown, TimeSpan timeLimit, IProgress<OperationProgress>? progress, CancellationToken cancellation)
     {
         List<SenderValue> empty = [.. _values.Select(value => new SenderValue(value.Key, null))];
-        for (var clock = ElapsedTimer.StartNew(); clock.Elapsed < timeLimit;)
+        if (timeLimit > TimeSpan.Zero)
+        {
+            await Poll.Every(s_pause).For(timeLimit).UntilAsync(AreLoadedAsync, cancellation).ConfigureAwait(false);
+        }
+
+        async Task<bool> AreLoadedAsync()
         {
             var awaited = isHostKnown ? $"the items of '{_host}'" : $"'{_host}', the host of Install-DrMonitoring";
             progress?.Report(new OperationProgress($"Waiting until Zabbix has loaded {awaited}"));
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
             var sent = isHostKnown ? empty : _discovery;
             var refused = await _sender.SendAsync(_host, sent, cancellation).ConfigureAwait(false);
-            if (isHostKnown && refused == 0)
-            {
-                return;
-            }
-
+            var areLoaded = isHostKnown && refused == 0;
             isHostKnown |= refused < sent.Count;
+            return areLoaded;
         }
     }
 

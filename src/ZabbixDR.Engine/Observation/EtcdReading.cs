@@ -27,13 +27,18 @@ internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<Etc
         var members = await Task.WhenAll(nodes.Select(ReadOneAsync)).ConfigureAwait(false);
 
         // The time counts from here: the first answers may be old once the members that are off have timed out.
-        for (var clock = ElapsedTimer.StartNew(); IsUnsettled() && clock.Elapsed < s_settling;)
+        if (IsUnsettled())
         {
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
-            members = await Task.WhenAll(members.Select(ReadAgainAsync)).ConfigureAwait(false);
+            await Poll.UpTo(s_pause).For(s_settling).UntilAsync(HasSettledAsync, cancellation).ConfigureAwait(false);
         }
 
         return members;
+
+        async Task<bool> HasSettledAsync()
+        {
+            members = await Task.WhenAll(members.Select(ReadAgainAsync)).ConfigureAwait(false);
+            return !IsUnsettled();
+        }
 
         Task<EtcdReading> ReadAgainAsync(EtcdReading member) => member.Endpoint.Version is null
             ? Task.FromResult(member)

@@ -33,7 +33,9 @@ internal sealed class PgBackRestWork(PgBackRestCommands commands, IChangingNode 
     {
         var command = commands.MakeStanza(upgrade, timeLimit);
         var clock = ElapsedTimer.StartNew();
-        while (true)
+        await Poll.UpTo(PushInterval).UntilAsync(TryAsync, cancellation).ConfigureAwait(false);
+
+        async Task<bool> TryAsync()
         {
             var begun = clock.Elapsed;
             var attempt = command with { TimeLimit = timeLimit - begun };
@@ -44,10 +46,10 @@ internal sealed class PgBackRestWork(PgBackRestCommands commands, IChangingNode 
             if (!IsBlockedByPush(result) || clock.Elapsed + PushInterval + next > timeLimit)
             {
                 await RequireDoneAsync(command, result, cancellation).ConfigureAwait(false);
-                return;
+                return true;
             }
 
-            await Clock.DelayAsync(PushInterval, cancellation).ConfigureAwait(false);
+            return false;
         }
     }
 

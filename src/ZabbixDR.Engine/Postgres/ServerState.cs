@@ -9,7 +9,7 @@ namespace ZabbixDR.Engine.Postgres;
 /// </summary>
 internal sealed class ServerState
 {
-    private const int MostLooks = 10;
+    private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(6);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
 
     private readonly PostgresStatus? _status;
@@ -78,26 +78,24 @@ internal sealed class ServerState
     public static async Task<ServerState> ReadAsync(
         PostgresClient postgres, INode node, string dataDirectory, CancellationToken cancellation)
     {
-        for (var look = 1; ; look++)
+        var last = await ReadWithProcessesAsync().ConfigureAwait(false);
+        if (last.Processes.Count > 0)
+        {
+            last = await Poll.UpTo(s_pause).For(s_settling)
+                .UntilAsync(ReadWithProcessesAsync, read => read.Processes.Count == 0, cancellation)
+                .ConfigureAwait(false);
+        }
+
+        return last.Processes.Count == 0
+            ? last.State
+            : new(null, isStopped: false, "", ServerHidden(node, dataDirectory, last.Processes), isUnknown: true);
+
+        async Task<(ServerState State, IReadOnlyList<string> Processes)> ReadWithProcessesAsync()
         {
             var state = await ReadAsync(postgres, node, cancellation).ConfigureAwait(false);
-            if (state is not { Unknown: null, IsStopped: true })
-            {
-                return state;
-            }
-
-            var processes = await ServerProcesses.ListAsync(node, dataDirectory, cancellation).ConfigureAwait(false);
-            if (processes.Count == 0)
-            {
-                return state;
-            }
-
-            if (look == MostLooks)
-            {
-                return new(null, isStopped: false, "", ServerHidden(node, dataDirectory, processes), isUnknown: true);
-            }
-
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
+            return state is { Unknown: null, IsStopped: true }
+                ? (state, await ServerProcesses.ListAsync(node, dataDirectory, cancellation).ConfigureAwait(false))
+                : (state, []);
         }
     }
 

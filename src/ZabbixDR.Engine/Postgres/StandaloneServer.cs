@@ -191,14 +191,10 @@ internal sealed record StandaloneServer(
     // The log ends the wait at once, but the wait must not depend on the text of a message.
     private async Task AskUntilAsync(INode node, Predicate<StandaloneState> isReached, CancellationTokenSource reached)
     {
-        StandaloneState? state;
-        do
-        {
-            await Clock.DelayAsync(s_askInterval, reached.Token).ConfigureAwait(false);
-            (state, _) = await DrException.TryAsync(() => StandaloneState.ReadAsync(this, node, reached.Token))
-                .ConfigureAwait(false);
-        }
-        while (state is null || !isReached(state));
+        await Poll.Every(s_askInterval).UntilAsync(
+            () => DrException.TryAsync(() => StandaloneState.ReadAsync(this, node, reached.Token)),
+            attempt => attempt.Value is { } state && isReached(state),
+            reached.Token).ConfigureAwait(false);
         await reached.CancelAsync().ConfigureAwait(false);
     }
 

@@ -21,6 +21,28 @@ public sealed class ClockTests
         Assert.Equal(allowed, direct.Distinct().Order());
     }
 
+    [Fact]
+    public void Only_Poll_waits_for_a_condition()
+    {
+        // The others pause once, race a timer against an answer, or retry a failed step (RunExecutor).
+        string[] allowed =
+        [
+            "Deadline", "PatroniClient", "Poll", "RunExecutor", "SeparateReads", "SilentHost", "SilentHost",
+            "StartServices", "UnitOutput",
+        ];
+
+        var pausing = Staged.Engine.Calls
+            .Where(call => call.Method is { DeclaringType.Name: "Clock", Name: "DelayAsync" })
+            .Select(call => call.Caller);
+
+        // Each call is listed, so that none of these types gains a polling loop either.
+        Assert.Equal(allowed, pausing.Order());
+        Assert.Equal(
+            ["Clock"],
+            Staged.Engine.Calls.Where(call => call.Method is { DeclaringType.Name: "Task", Name: "Delay" })
+                .Select(call => call.Caller));
+    }
+
     private static bool UsesSystemTime(MethodReference method)
     {
         var (owner, takes) = (method.DeclaringType, method.Parameters.Select(one => one.ParameterType.Name).ToList());

@@ -206,19 +206,14 @@ public sealed class EnableWalArchiving
     private async Task<IReadOnlyList<string>> WaitForSettingsAsync(CancellationToken cancellation)
     {
         var limit = (2 * _configuration.Found.LoopWait) + TimeSpan.FromSeconds(20);
-        for (var until = Clock.Now + limit; ; await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false))
+        var last = await Poll.UpTo(s_pause).For(limit).UntilAsync(ReadAsync, read => read.Wrong is null, cancellation)
+            .ConfigureAwait(false);
+        return last.Wrong is var (node, finding) ? throw ArchivingNotInEffect(node, finding, limit) : last.Pending;
+
+        async Task<(IReadOnlyList<string> Pending, (string Node, string Finding)? Wrong)> ReadAsync()
         {
             var pending = await PendingAsync(_deployment, cancellation).ConfigureAwait(false);
-            var wrong = await FindWrongSettingAsync(pending, cancellation).ConfigureAwait(false);
-            if (wrong is null)
-            {
-                return pending;
-            }
-
-            if (Clock.Now > until)
-            {
-                throw ArchivingNotInEffect(wrong.Value.Node, wrong.Value.Finding, limit);
-            }
+            return (pending, await FindWrongSettingAsync(pending, cancellation).ConfigureAwait(false));
         }
     }
 
@@ -284,17 +279,10 @@ public sealed class EnableWalArchiving
 
     private async Task<SwitchPatroniOver> PrepareSwitchoverAsync(CancellationToken cancellation)
     {
-        for (var until = Clock.Now + s_settling; ;)
-        {
-            var (switchover, failure) = await DrException.TryAsync(
-                () => SwitchPatroniOver.PrepareAsync(_deployment, null, cancellation)).ConfigureAwait(false);
-            if (switchover is not null || Clock.Now > until)
-            {
-                return switchover ?? throw failure!;
-            }
-
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
-        }
+        var prepare = () => DrException.TryAsync(() => SwitchPatroniOver.PrepareAsync(_deployment, null, cancellation));
+        var (switchover, failure) = await Poll.UpTo(s_pause).For(s_settling)
+            .UntilAsync(prepare, attempt => attempt.Value is not null, cancellation).ConfigureAwait(false);
+        return switchover ?? throw failure!;
     }
 
     private async Task CheckAsync(INode leader, ChangePermit permit, CancellationToken cancellation)

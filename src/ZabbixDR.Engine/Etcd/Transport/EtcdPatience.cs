@@ -26,17 +26,20 @@ internal static class EtcdPatience
     private static async Task WhileAsync(
         string refusal, TimeSpan limit, Func<Task> change, Func<Task> wait, CancellationToken cancellation)
     {
-        for (var clock = ElapsedTimer.StartNew(); ;)
+        var clock = ElapsedTimer.StartNew();
+        await Poll.UpTo(s_interval).UntilAsync(TryAsync, cancellation).ConfigureAwait(false);
+
+        async Task<bool> TryAsync()
         {
             try
             {
                 await change().ConfigureAwait(false);
-                return;
+                return true;
             }
             catch (DrException failure) when (failure.Id == refusal && clock.Elapsed < limit)
             {
-                await Clock.DelayAsync(s_interval, cancellation).ConfigureAwait(false);
                 await wait().ConfigureAwait(false);
+                return false;
             }
         }
     }

@@ -9,11 +9,7 @@ internal static class UnitOutput
     // this size allows 40 MiB a second.
     private const int PieceSize = 4 * 1024 * 1024;
 
-    // A check starts two short programs on the node. The interval is a twentieth of the time waited so far. So the end
-    // is noticed at most a twentieth late, and an hour needs some hundred checks instead of thousands.
-    private const int IntervalShare = 20;
-    private static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan LongestInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
 
     // How often tail(1) checks on the node whether the program has ended.
     private const string TailInterval = "0.1";
@@ -32,32 +28,29 @@ internal static class UnitOutput
         INode node, UnitName name, long offset, Stream destination, CancellationToken cancellation)
     {
         using var counted = new CountingStream(destination);
-        var clock = ElapsedTimer.StartNew();
         while (true)
         {
             // First the state, then the output: then the output of an ended unit is complete.
-            var (isActive, process) = await UnitReader.AskAsync(node, name, cancellation).ConfigureAwait(false);
-            if (!isActive
-                && await UnitReader.ReadAsync(node, name, cancellation).ConfigureAwait(false)
-                    is { State: not UnitState.Running } reading)
+            var (process, ended) = await Poll.UpTo(LongestPause)
+                .UntilAsync(ReadAsync, read => read.Process != 0 || read.Ended is not null, cancellation)
+                .ConfigureAwait(false);
+            if (ended is not null)
             {
-                if (reading.State is not (UnitState.Absent or UnitState.NeverBegan))
+                if (ended.State is not (UnitState.Absent or UnitState.NeverBegan))
                 {
                     await CopyAsync(node, name, offset + counted.Written, counted, cancellation).ConfigureAwait(false);
                 }
 
-                return reading;
+                return ended;
             }
 
-            if (process == 0)
-            {
-                await Clock.DelayAsync(Interval(clock.Elapsed), cancellation).ConfigureAwait(false);
-            }
-            else
-            {
-                var next = offset + counted.Written;
-                await TailAsync(node, name, process, next, counted, cancellation).ConfigureAwait(false);
-            }
+            await TailAsync(node, name, process, offset + counted.Written, counted, cancellation).ConfigureAwait(false);
+        }
+
+        async Task<(int Process, UnitReading? Ended)> ReadAsync()
+        {
+            var (isActive, process) = await UnitReader.AskAsync(node, name, cancellation).ConfigureAwait(false);
+            return (process, isActive ? null : await ReadEndAsync(node, name, cancellation).ConfigureAwait(false));
         }
     }
 
@@ -67,22 +60,18 @@ internal static class UnitOutput
     /// <param name="cancellation">Ends the wait.</param>
     public static async Task<UnitReading> WaitAsync(INode node, UnitName name, CancellationToken cancellation)
     {
-        var clock = ElapsedTimer.StartNew();
-        while (true)
-        {
-            if (!await UnitReader.IsActiveAsync(node, name, cancellation).ConfigureAwait(false)
-                && await UnitReader.ReadAsync(node, name, cancellation).ConfigureAwait(false)
-                    is { State: not UnitState.Running } reading)
-            {
-                return reading;
-            }
+        return (await Poll.UpTo(LongestPause).UntilAsync(ReadAsync, ended => ended is not null, cancellation)
+            .ConfigureAwait(false))!;
 
-            await Clock.DelayAsync(Interval(clock.Elapsed), cancellation).ConfigureAwait(false);
-        }
+        async Task<UnitReading?> ReadAsync() =>
+            await UnitReader.IsActiveAsync(node, name, cancellation).ConfigureAwait(false)
+                ? null
+                : await ReadEndAsync(node, name, cancellation).ConfigureAwait(false);
     }
 
-    private static TimeSpan Interval(TimeSpan waited) =>
-        TimeSpan.FromTicks(Math.Clamp(waited.Ticks / IntervalShare, ShortestInterval.Ticks, LongestInterval.Ticks));
+    private static async Task<UnitReading?> ReadEndAsync(INode node, UnitName name, CancellationToken cancellation) =>
+        await UnitReader.ReadAsync(node, name, cancellation).ConfigureAwait(false) is
+        { State: not UnitState.Running } reading ? reading : null;
 
     /// <summary>Copies the output from an offset up to its current end.</summary>
     /// <returns>The number of copied bytes.</returns>

@@ -121,14 +121,16 @@ internal sealed record PromoteSurvivor : RunStep
             .ConfigureAwait(false);
         var (waited, leaderless) = (ElapsedTimer.StartNew(), new ElapsedTimer());
         var (isRequested, isTold) = (false, false);
-        while (true)
+        await Poll.UpTo(s_pause).UntilAsync(IsPromotedAsync, cancellation).ConfigureAwait(false);
+
+        async Task<bool> IsPromotedAsync()
         {
             var servers = await Task.WhenAll(Servers.Select(AskAsync)).ConfigureAwait(false);
             foreach (var (name, _) in servers.Where(server => server.Status is { IsRunningPrimary: true }))
             {
                 if (await CommitAsync(name, cancellation).ConfigureAwait(false))
                 {
-                    return;
+                    return true;
                 }
             }
 
@@ -168,7 +170,7 @@ internal sealed record PromoteSurvivor : RunStep
                 messages?.Report(new OperationMessage(IsWarning: true, StillNone));
             }
 
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
+            return false;
         }
 
         async Task<(string Name, PatroniStatus? Status)> AskAsync(string name)

@@ -23,10 +23,17 @@ internal static class WaitForHousekeeper
         DeploymentSession deployment, IProgress<OperationProgress>? progress, CancellationToken cancellation)
     {
         var servers = deployment.Nodes.With(NodeRole.ZabbixServer);
-        while (await servers.AnyAsync(IsDeletingAsync, cancellation).ConfigureAwait(false))
+        await Poll.UpTo(s_pause).UntilAsync(IsIdleAsync, cancellation).ConfigureAwait(false);
+
+        async Task<bool> IsIdleAsync()
         {
-            progress?.Report(new OperationProgress("Waiting for Zabbix's housekeeper: it deletes values"));
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
+            var isDeleting = await servers.AnyAsync(IsDeletingAsync, cancellation).ConfigureAwait(false);
+            if (isDeleting)
+            {
+                progress?.Report(new OperationProgress("Waiting for Zabbix's housekeeper: it deletes values"));
+            }
+
+            return !isDeleting;
         }
     }
 

@@ -93,18 +93,12 @@ internal sealed record MoveZabbixServer : RunStep
         };
     }
 
-    private async Task<IReadOnlyList<ZabbixHaNode>> UntilActiveAsync(
-        Predicate<ZabbixHaNode> isWanted, CancellationToken cancellation)
-    {
-        for (; ; await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false))
-        {
-            var nodes = await ReadAsync(cancellation).ConfigureAwait(false);
-            if (nodes.Any(node => IsActive(node) && isWanted(node)) && !nodes.Any(IsReconnecting))
-            {
-                return nodes;
-            }
-        }
-    }
+    private Task<IReadOnlyList<ZabbixHaNode>> UntilActiveAsync(
+        Predicate<ZabbixHaNode> isWanted, CancellationToken cancellation) =>
+        Poll.UpTo(s_pause).UntilAsync(
+            () => ReadAsync(cancellation),
+            nodes => nodes.Any(node => IsActive(node) && isWanted(node)) && !nodes.Any(IsReconnecting),
+            cancellation);
 
     // While the primary moves, nobody can be asked.
     private async Task<IReadOnlyList<ZabbixHaNode>> ReadAsync(CancellationToken cancellation)

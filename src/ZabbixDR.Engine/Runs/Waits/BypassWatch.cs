@@ -68,14 +68,16 @@ internal sealed class BypassWatch : IAsyncDisposable
 
     private async Task WatchAsync(INode node, CancellationToken end)
     {
-        for (var round = 0; ; round++)
+        var isFirst = true;
+        await Poll.Every(s_pause).UntilAsync(CheckAsync, end).ConfigureAwait(false);
+
+        async Task<bool> CheckAsync()
         {
-            await Clock.DelayAsync(s_pause, end).ConfigureAwait(false);
             try
             {
                 var asked = ElapsedTimer.StartNew();
                 if (await ArchiveCalls.FindLateAsync(node, Client.Stanza, end).ConfigureAwait(false) is [_, ..]
-                    || (_bypass.ReloadsSystemd && round > 0))
+                    || (_bypass.ReloadsSystemd && !isFirst))
                 {
                     // On an overloaded node every answer is late, also that of a sound repository.
                     var slowness = TimeSpan.FromSeconds(Math.Min(asked.Elapsed.TotalSeconds * 10, MostForSlowNode));
@@ -86,6 +88,9 @@ internal sealed class BypassWatch : IAsyncDisposable
             {
                 Warn($"It is unknown whether {node.Name} waits for a repository: {failure.Finding}.");
             }
+
+            isFirst = false;
+            return false;
         }
     }
 

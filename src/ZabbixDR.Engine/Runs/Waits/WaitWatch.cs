@@ -65,15 +65,17 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
     {
         var idle = ElapsedTimer.StartNew();
         var (message, told, readings) = (_lastMessage, "", 0);
-        while (true)
+
+        // Progress is the difference between two readings.
+        await Poll.Every(s_patience / 2).UntilAsync(IsHopelessAsync, over).ConfigureAwait(false);
+        await limit.CancelAsync().ConfigureAwait(false);
+
+        async Task<bool> IsHopelessAsync()
         {
-            // Progress is the difference between two readings.
-            await Clock.DelayAsync(s_patience / 2, over).ConfigureAwait(false);
             Last = await AskAsync(ReadServices, over).ConfigureAwait(false) ?? WaitReport.Nothing;
             if (Last.IsHopeless)
             {
-                await limit.CancelAsync().ConfigureAwait(false);
-                return;
+                return true;
             }
 
             // Times and process ids do not make an error a new one.
@@ -89,6 +91,8 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
                 told = errors;
                 await WarnAsync(idle.Elapsed, over).ConfigureAwait(false);
             }
+
+            return false;
         }
     }
 

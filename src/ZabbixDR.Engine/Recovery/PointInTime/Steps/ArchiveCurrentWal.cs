@@ -75,8 +75,21 @@ internal sealed record ArchiveCurrentWal : NodeStep
         var written = await Changed.RunAsync(Psql.Command(User, Write), cancellation).ConfigureAwait(false);
         var (time, segment) = (written.Lines[^2], written.Lines[^1]);
         var (stalled, first, nextLook) = (ElapsedTimer.StartNew(), "", s_usual);
-        while (await ReadWaitingAsync().ConfigureAwait(false) is var waiting && !ArchivedWal.IsIn(segment, waiting))
+        await Poll.UpTo(s_pause).UntilAsync(IsEnoughArchivedAsync, cancellation).ConfigureAwait(false);
+
+        async Task<bool> IsEnoughArchivedAsync()
         {
+            var waiting = (await Changed.RunAsync(Psql.Command(User, Waiting), cancellation).ConfigureAwait(false))
+                .Lines;
+            if (ArchivedWal.IsIn(segment, waiting))
+            {
+                _look = StepState.Done($"{segment} is archived, with a commit at {time}Z") with
+                {
+                    Facts = new Dictionary<string, string> { [PointInTimeFacts.LastCommit] = time },
+                };
+                return true;
+            }
+
             if (waiting.Min(StringComparer.Ordinal) is { } oldest && oldest != first)
             {
                 (first, nextLook) = (oldest, s_usual);
@@ -91,22 +104,14 @@ internal sealed record ArchiveCurrentWal : NodeStep
                     messages?.Report(new OperationMessage(
                         IsWarning: true, $"{Node} fails to archive its WAL. The recovery continues: {reason}."));
                     _look = StepState.Done(reason);
-                    return;
+                    return true;
                 }
 
                 nextLook = stalled.Elapsed < s_longestStall ? stalled.Elapsed + s_usual : throw ArchivingStalled(first);
             }
 
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
+            return false;
         }
-
-        _look = StepState.Done($"{segment} is archived, with a commit at {time}Z") with
-        {
-            Facts = new Dictionary<string, string> { [PointInTimeFacts.LastCommit] = time },
-        };
-
-        async Task<IReadOnlyList<string>> ReadWaitingAsync() =>
-            (await Changed.RunAsync(Psql.Command(User, Waiting), cancellation).ConfigureAwait(false)).Lines;
     }
 
     // With archive-async, one repository gets its WAL although another one fails. The latest state also needs the WAL

@@ -44,16 +44,13 @@ internal sealed class PatroniLogins(
         }
 
         messages?.Report(new OperationMessage(IsWarning: false, $"Patroni on {node.Name} last saw etcd at {seen:u}."));
-        for (var waited = ElapsedTimer.StartNew(); waited.Elapsed < s_patience;)
+        var last = await Poll.UpTo(s_pause).For(s_patience)
+            .UntilAsync(() => LastSeenAsync(node, cancellation), time => time > seen, cancellation)
+            .ConfigureAwait(false);
+        if (last is null || last <= seen)
         {
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
-            if (await LastSeenAsync(node, cancellation).ConfigureAwait(false) > seen)
-            {
-                return;
-            }
+            await RestartAsync(node, cancellation).ConfigureAwait(false);
         }
-
-        await RestartAsync(node, cancellation).ConfigureAwait(false);
     }
 
     private async Task RestartAsync(INode node, CancellationToken cancellation)
@@ -80,10 +77,9 @@ internal sealed class PatroniLogins(
             TimeLimit = TimeSpan.FromMinutes(3),
         };
         await nodes.Change(node.Name).RunAsync(restart, cancellation).ConfigureAwait(false);
-        while (await LastSeenAsync(node, cancellation).ConfigureAwait(false) is null)
-        {
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
-        }
+        await Poll.UpTo(s_pause)
+            .UntilAsync(() => LastSeenAsync(node, cancellation), time => time is not null, cancellation)
+            .ConfigureAwait(false);
 
         void Warn(string text) => messages?.Report(
             new OperationMessage(IsWarning: true, $"Patroni on {node.Name} has not logged in to etcd again. {text}"));

@@ -90,13 +90,15 @@ internal sealed record WaitForPatroniLeader : RunStep
             .ConfigureAwait(false);
         var named = PatroniSync.Parse(sync);
         var (waited, isTold) = (ElapsedTimer.StartNew(), false);
-        while (true)
+        await Poll.UpTo(s_pause).UntilAsync(IsDecidedAsync, cancellation).ConfigureAwait(false);
+
+        async Task<bool> IsDecidedAsync()
         {
             var (servers, silent) = await AskAsync(cancellation).ConfigureAwait(false);
             if (servers.Find(server => server.Status.IsRunningPrimary) is { } leader)
             {
                 _end = await CommitAsync(leader.Node, messages, cancellation).ConfigureAwait(false);
-                return;
+                return true;
             }
 
             if (named?.AgainstPromotion([.. servers.Select(server => server.Status.Name ?? server.Node)]) is { } reason)
@@ -105,7 +107,7 @@ internal sealed record WaitForPatroniLeader : RunStep
                 var failures = string.Concat(silent.Select(failure => $" {failure.Finding}."));
                 _end = $"Patroni will promote none of {string.Join(", ", names)}: {reason}.{failures}";
                 messages?.Report(new OperationMessage(IsWarning: true, _end));
-                return;
+                return true;
             }
 
             if (!isTold && waited.Elapsed > s_usual)
@@ -114,7 +116,7 @@ internal sealed record WaitForPatroniLeader : RunStep
                 messages?.Report(new OperationMessage(IsWarning: true, StillNone));
             }
 
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
+            return false;
         }
     }
 

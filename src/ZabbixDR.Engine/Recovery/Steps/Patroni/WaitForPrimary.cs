@@ -60,8 +60,12 @@ internal sealed record WaitForPrimary : NodeStep
     {
         await using var bypass = Begin(new([Node!]) { Patience = ArchiveBypass.LongPatience }, messages);
         var runsWithoutLead = new ElapsedTimer();
-        while (await ReadAsync(cancellation).ConfigureAwait(false) is ({ IsDone: false }, var status))
+        await Poll.UpTo(s_pause).UntilAsync(IsPromotedAsync, cancellation).ConfigureAwait(false);
+
+        async Task<bool> IsPromotedAsync()
         {
+            var (state, status) = await ReadAsync(cancellation).ConfigureAwait(false);
+
             // PatroniState.Streaming cannot occur: there is no primary. Patroni may report archive recovery instead.
             if (status is { IsPrimary: false, State: PatroniState.Running })
             {
@@ -73,7 +77,7 @@ internal sealed record WaitForPrimary : NodeStep
                 }
             }
 
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
+            return state.IsDone;
         }
     }
 

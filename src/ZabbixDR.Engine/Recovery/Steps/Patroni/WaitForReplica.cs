@@ -74,8 +74,15 @@ internal sealed record WaitForReplica : NodeStep
         // A standby that catches up may fill the link to a repository that is well.
         await using var bypass = Begin(new([Node!]) { Patience = ArchiveBypass.LongPatience }, messages);
         var (waited, diverged, nextCheck) = (ElapsedTimer.StartNew(), new ElapsedTimer(), TimeSpan.Zero);
-        while (!(await LookAsync(cancellation).ConfigureAwait(false)).IsDone)
+        await Poll.UpTo(s_pause).UntilAsync(IsStreamingAsync, cancellation).ConfigureAwait(false);
+
+        async Task<bool> IsStreamingAsync()
         {
+            if ((await LookAsync(cancellation).ConfigureAwait(false)).IsDone)
+            {
+                return true;
+            }
+
             var (status, _) = await DrException.TryAsync(() => Deployment.Patroni.GetStatusAsync(Seen, cancellation))
                 .ConfigureAwait(false);
             if (status is { State: PatroniState.CreatingReplica })
@@ -91,7 +98,7 @@ internal sealed record WaitForReplica : NodeStep
                 nextCheck = waited.Elapsed + s_betweenChecks;
             }
 
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
+            return false;
         }
     }
 

@@ -42,8 +42,15 @@ internal sealed record WaitForSyncStandby : RunStep
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         var least = long.MaxValue;
-        while (!(await LookAsync(cancellation).ConfigureAwait(false)).IsDone)
+        await Poll.UpTo(s_pause).UntilAsync(IsChosenAsync, cancellation).ConfigureAwait(false);
+
+        async Task<bool> IsChosenAsync()
         {
+            if ((await LookAsync(cancellation).ConfigureAwait(false)).IsDone)
+            {
+                return true;
+            }
+
             // The message counts as progress.
             if (_lag is { } lag && lag < least)
             {
@@ -51,7 +58,7 @@ internal sealed record WaitForSyncStandby : RunStep
                 messages?.Report(new OperationMessage(IsWarning: false, $"The standby is {lag} bytes behind."));
             }
 
-            await Clock.DelayAsync(s_pause, cancellation).ConfigureAwait(false);
+            return false;
         }
     }
 }
