@@ -278,7 +278,7 @@ internal static class CommandLine
         var resume = new Option<bool>("--resume")
         {
             Description = "Keeps TestResults, and runs only the suites and extended classes that have not passed "
-                + "there with the same options.",
+                + "there with the same options, commit and work tree.",
         };
         var byCertificate = new Option<bool>("--etcd-certificate")
         {
@@ -309,7 +309,7 @@ internal static class CommandLine
                 parsed.GetValue(unit),
                 parsed.GetValue(exhaustive) ? TestSize.Exhaustive : size,
                 parsed.GetValue(filter));
-            return new TestRun(options with { Resume = parsed.GetValue(resume) }, cancellation).RunAsync();
+            return TestRun.RunAsync(options with { Resume = parsed.GetValue(resume) }, cancellation);
         });
         return command;
     }

@@ -20,7 +20,7 @@ internal sealed class SuiteProcess(TestOptions options, CancellationToken cancel
     /// Prepares the folder of results. What runs of another kind have kept stays, so that a single test can be tried
     /// between a long run and its resume.
     /// </summary>
-    public KeptResults OpenResults()
+    public async Task<KeptResults> OpenResultsAsync()
     {
         const string Extension = ".kept";
         var own = Path.Combine(ResultsFolder, options.Kind + Extension);
@@ -29,7 +29,7 @@ internal sealed class SuiteProcess(TestOptions options, CancellationToken cancel
         foreach (var file in folder.GetFiles())
             if (!options.Resume && (file.Extension != Extension || file.FullName == own)) file.Delete();
         Directory.CreateDirectory(TakenFolder);
-        return new KeptResults(own);
+        return new KeptResults(own, await ReadSourceVersionAsync());
     }
 
     /// <summary>The reason to give where a program ended badly and no test says why.</summary>
@@ -59,5 +59,19 @@ internal sealed class SuiteProcess(TestOptions options, CancellationToken cancel
         await File.WriteAllTextAsync(
             Path.Combine(ResultsFolder, title + ".log"), outcome.Output + outcome.Error, cancellation);
         return outcome;
+    }
+
+    // Null outside a clone: the tests run, but nothing can be resumed.
+    private async Task<string?> ReadSourceVersionAsync()
+    {
+        if (Prerequisites.FindOnPath("git") is null) return null;
+        var commit = await GitAsync("rev-parse", "HEAD");
+        var files = await GitAsync("ls-files", "-z", "--cached", "--others", "--exclude-standard");
+        return commit.Succeeded && files.Succeeded
+            ? SourceVersion.Of(commit.Output.Trim(), Repository.Root, files.Output.Split('\0'))
+            : null;
+
+        Task<CommandOutcome> GitAsync(params string[] arguments) =>
+            new ExternalCommand(["git", "-C", Repository.Root, .. arguments]).RunAsync(cancellation);
     }
 }

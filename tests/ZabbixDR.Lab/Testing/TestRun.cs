@@ -12,9 +12,6 @@ internal sealed class TestRun
     /// <inheritdoc cref="TestMethod.GenerationTrait"/>
     public const string GenerationTrait = TestMethod.GenerationTrait;
 
-    // Where more fail, the fault is not a test's.
-    private const int MostRetried = 5;
-
     private static readonly TimeSpan s_upLimit = TimeSpan.FromMinutes(65);
 
     private readonly Phases _phases = Phases.OnConsole();
@@ -26,14 +23,12 @@ internal sealed class TestRun
     private readonly PesterSuite _pester;
     private readonly KeptResults _kept;
 
-    public TestRun(TestOptions options, CancellationToken cancellation)
+    private TestRun(TestOptions options, SuiteProcess process, KeptResults kept, CancellationToken cancellation)
     {
-        (_options, _cancellation) = (options, cancellation);
-        var process = new SuiteProcess(options, cancellation);
+        (_options, _kept, _cancellation) = (options, kept, cancellation);
         _unitSuites = [new("ZabbixDR.Engine.Tests", process), new("ZabbixDR.Tests", process)];
         _labSuites = [new("ZabbixDR.Lab.Tests", process), new("ZabbixDR.Engine.Lab.Tests", process)];
         _pester = new PesterSuite(process);
-        _kept = process.OpenResults();
     }
 
     // A few tests are not worth a second lab.
@@ -53,8 +48,15 @@ internal sealed class TestRun
     // The extended suite takes hours. It comes last and class by class, so that each result is kept as it comes.
     private bool IsExtendedByClass => HasExtended && _options.Filter is null;
 
-    public async Task<int> RunAsync()
+    public static async Task<int> RunAsync(TestOptions options, CancellationToken cancellation)
     {
+        var process = new SuiteProcess(options, cancellation);
+        return await new TestRun(options, process, await process.OpenResultsAsync(), cancellation).RunAsync();
+    }
+
+    private async Task<int> RunAsync()
+    {
+        if (_kept.HasDiscarded) _phases.Say("the earlier results are not of this commit and work tree: all tests run");
         ShortLivedRuntime.SetForChildren();
         await (_options.UnitOnly ? RunWithoutLabAsync() : RunWithLabsAsync());
 
@@ -205,16 +207,10 @@ internal sealed class TestRun
         }));
     }
 
-    /// <summary>
-    /// Runs each lab test that failed once more, alone and on a reset lab. One that passes then is reported as flaky
-    /// and does not refuse the work of others; by hand nothing is run again, and its cause is looked for.
-    /// </summary>
+    /// <summary>Runs each retryable test once more, alone and on a reset lab. If it passes, it is flaky.</summary>
     private async Task<SuiteResult> RetryAsync(XunitSuite suite, SuiteResult result, TwoSiteLab lab)
     {
-        var failed = result.Tests.Where(test => test.Outcome == TestOutcome.Failed && test.Name != suite.Name)
-            .Select(test => test.Method).Distinct().ToList();
-        if (failed.Count > MostRetried) return result;
-        foreach (var method in failed)
+        foreach (var method in result.RetryableMethods())
         {
             if (!await TryResetAsync(lab)) break;
             var title = $"retry of {method}";

@@ -88,7 +88,42 @@ public sealed class KeptResultsTests : IDisposable
         Assert.Null(Open().Find(Suite));
     }
 
-    private KeptResults Open() => new(Path.Combine(_folder, "results.kept"));
+    [Theory]
+    [InlineData("first", "second")]
+    [InlineData("first", null)]
+    [InlineData(null, null)]
+    public void Results_of_other_or_unknown_code_are_discarded(string? tested, string? current)
+    {
+        Open(tested).Add(Part(Passed("One")));
+
+        var resumed = Open(current);
+        resumed.Add(Part(Passed("Two")));
+
+        Assert.True(resumed.HasDiscarded);
+        Assert.Null(resumed.Find(Suite, [s_one]));
+        Assert.Null(Open(current).Find(Suite, [s_one]));
+    }
+
+    [Fact]
+    public void The_source_version_changes_with_the_commit_and_with_each_file()
+    {
+        string Version(string commit = "abc") => SourceVersion.Of(commit, _folder, ["b.cs", "a.cs"]);
+        var (a, b) = (Path.Combine(_folder, "a.cs"), Path.Combine(_folder, "b.cs"));
+        File.WriteAllText(a, "one");
+        List<string> versions = [Version(), Version("def")];
+        File.WriteAllText(a, "two");
+        versions.Add(Version());
+        File.Move(a, b);
+        versions.Add(Version());
+        File.WriteAllText(a, "one");
+        versions.Add(Version());
+        File.Delete(b);
+
+        Assert.Distinct(versions);
+        Assert.Equal(versions[0], Version());
+    }
+
+    private KeptResults Open(string? source = "first") => new(Path.Combine(_folder, "results.kept"), source);
 
     private static SuiteResult Part(params TestResult[] tests) => new(Suite, tests, TimeSpan.Zero);
 

@@ -8,16 +8,28 @@ internal sealed class KeptResults
     private static readonly JsonSerializerOptions s_json = new() { IgnoreReadOnlyProperties = true };
 
     private readonly string _file;
-    private readonly SuiteResult[] _earlier;
+    private readonly string? _source;
+    private readonly SuiteResult[] _earlier = [];
     private readonly List<SuiteResult> _all;
 
     /// <param name="file">It need not exist.</param>
-    public KeptResults(string file)
+    /// <param name="source">The <see cref="SourceVersion"/> under test; null if it is unknown.</param>
+    public KeptResults(string file, string? source)
     {
-        _file = file;
-        _earlier = File.Exists(file) ? JsonSerializer.Deserialize<SuiteResult[]>(File.ReadAllText(file), s_json)! : [];
+        (_file, _source) = (file, source);
+        if (File.Exists(file))
+        {
+            if (File.ReadAllLines(file) is [var tested, var results] && tested == source)
+                _earlier = JsonSerializer.Deserialize<SuiteResult[]>(results, s_json)!;
+            else
+                HasDiscarded = true;
+        }
+
         _all = [.. _earlier];
     }
+
+    /// <summary>Whether the file had results of other code, which do not count.</summary>
+    public bool HasDiscarded { get; }
 
     /// <summary>Saves a result. The file stays whole if the process is killed meanwhile.</summary>
     public void Add(SuiteResult part)
@@ -25,7 +37,7 @@ internal sealed class KeptResults
         lock (_all)
         {
             _all.Add(part);
-            File.WriteAllText(_file + ".new", JsonSerializer.Serialize(_all, s_json));
+            File.WriteAllLines(_file + ".new", [_source ?? "", JsonSerializer.Serialize(_all, s_json)]);
             File.Move(_file + ".new", _file, overwrite: true);
         }
     }

@@ -14,6 +14,9 @@ internal sealed record LeftOutTest(string Class, string Reason)
 /// <param name="Duration">How long it took.</param>
 internal sealed record SuiteResult(string Name, IReadOnlyList<TestResult> Tests, TimeSpan Duration)
 {
+    // If the lab fails more often, a reset will not help.
+    private const int MostRetried = 5;
+
     /// <summary>The test methods of the suite that were not run.</summary>
     public IReadOnlyList<LeftOutTest> LeftOut { get; init; } = [];
 
@@ -47,6 +50,17 @@ internal sealed record SuiteResult(string Name, IReadOnlyList<TestResult> Tests,
         name,
         [.. parts.SelectMany(part => part.Tests)],
         TimeSpan.FromTicks(parts.Sum(part => part.Duration.Ticks)));
+
+    /// <summary>
+    /// The failed methods that may run once more. A lost row, a split brain or a wrong verdict may show only now and
+    /// then, and a retry would hide it. So a method qualifies only if none of its failed cases has begun.
+    /// </summary>
+    public IReadOnlyList<string> RetryableMethods()
+    {
+        var methods = Tests.Where(test => test.Outcome == TestOutcome.Failed).GroupBy(test => test.Method)
+            .Where(cases => cases.All(test => test.LabFailedInSetUp)).Select(cases => cases.Key).ToList();
+        return methods.Count <= MostRetried ? methods : [];
+    }
 
     /// <summary>Counts the failures of a method as passed, and keeps their messages for the summary.</summary>
     public SuiteResult PassedOnRetry(string method) => this with

@@ -20,6 +20,9 @@ internal sealed record TestResult(string Class, string Name, TestOutcome Outcome
     /// <summary>Whether it comes from an earlier run, which this one resumes.</summary>
     public bool IsKept { get; init; }
 
+    /// <summary>Whether the test never began, because the lab failed in its set-up.</summary>
+    public bool LabFailedInSetUp { get; init; }
+
     /// <summary>Its name without the arguments of a theory: what a filter takes.</summary>
     public string Method => Name.Split('(')[0];
 }

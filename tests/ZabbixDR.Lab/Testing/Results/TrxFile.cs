@@ -29,7 +29,10 @@ internal static class TrxFile
             };
             var testClass = new TestMethod(name.Split('(')[0]).Class;
             var duration = isSerial ? End(result) - previous : own;
-            tests.Add(new TestResult(testClass, name, outcome, duration, Detail(result)));
+            tests.Add(new TestResult(testClass, name, outcome, duration, Detail(result))
+            {
+                LabFailedInSetUp = LabFailedInSetUp(result),
+            });
             previous = End(result);
         }
 
@@ -42,6 +45,13 @@ internal static class TrxFile
             .Any(output => output.Value.Contains("]   Finished: ", StringComparison.Ordinal));
 
     private static DateTimeOffset End(XElement result) => (DateTimeOffset)result.Attribute("endTime")!;
+
+    // The type alone is not enough: within a test, the lab also reports lost rows and a missing primary with it.
+    private static bool LabFailedInSetUp(XElement result) =>
+        result.Descendants(s_trx + "Message")
+            .Any(message => message.Value.StartsWith("ZabbixDR.Lab.LabException : ", StringComparison.Ordinal))
+        && result.Descendants(s_trx + "StackTrace")
+            .Any(stack => stack.Value.Contains(".InitializeAsync()", StringComparison.Ordinal));
 
     // The innermost line of the tests themselves comes first: "   at Tests.Method() in /path/File.cs:line 12".
     private static string Detail(XElement result)
