@@ -2,7 +2,9 @@ using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Schedules;
+using ZabbixDR.Engine.Tests.Nodes;
 using ZabbixDR.Engine.Tests.PgBackRest;
+using ZabbixDR.Engine.Tests.Scripts;
 using ZabbixDR.Engine.Tests.Topology;
 
 namespace ZabbixDR.Engine.Tests.Schedules;
@@ -210,6 +212,10 @@ public sealed class JobProgramTests : IDisposable
         Assert.Contains("mounted /backup/pgbackrest 'nfs* 10.9.0.1:/export/backup*'", jobs, StringComparison.Ordinal);
         Assert.Contains("as_user backrest pgbackrest", jobs, StringComparison.Ordinal);
     }
+
+    [ProgramFact("shellcheck", "shellcheck")]
+    public async Task The_assembled_program_passes_ShellCheck() =>
+        Assert.Empty(await ShellCheck.FindAsync([new InlineScript("program", 1, await ProgramAsync(""))]));
 
     [Fact]
     public void Another_administrator_reads_how_the_jobs_run_the_module()

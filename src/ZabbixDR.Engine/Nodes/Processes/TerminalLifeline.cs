@@ -23,7 +23,7 @@ internal static class TerminalLifeline
         $"""
         command -v script >/dev/null || exec sh -c "exec $1 </dev/null"
         exec 3<&0 4>&1 5>&2 </dev/null
-        ((trap '' HUP INT TERM
+        ( (trap '' HUP INT TERM
         while read -r line; do :; done
         exec </dev/null
         [ -e /proc/$$ ] || exit
