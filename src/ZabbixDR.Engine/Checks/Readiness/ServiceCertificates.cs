@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni.Documents;

@@ -1,10 +1,9 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 
-namespace ZabbixDR.Engine.Checks.Trials;
+namespace ZabbixDR.Engine.Nodes.Probes;
 
 /// <summary>One certificate of a file or of a handshake.</summary>
 internal sealed record CertificateLife(string Subject, string Issuer, DateTimeOffset From, DateTimeOffset Until);
