@@ -39,6 +39,9 @@ internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveS
     /// <summary>The last error of a service that runs and has logged none lately. It may be of another fault.</summary>
     public ServiceError? EarlierError { get; init; }
 
+    /// <summary>What is wrong with a certificate of its own, where its error does not say; null if unknown.</summary>
+    public string? CertificateFault { get; init; }
+
     /// <summary>The file to which it logs besides the journal; null if none is known.</summary>
     public string? LogFile { get; init; }
 

@@ -127,8 +127,9 @@ internal static partial class PgBackRestErrors
             _ when IsSilent(message) => (DrErrorKind.Unreachable, CheckConnection),
             _ => (DrErrorKind.Remote, "The message is from pgBackRest."),
         };
+        var found = remedy == CheckPassphrase ? $"the passphrase does not decrypt it: {message}" : message;
         return DrException.Of(
-            kind, node, $"Reading the stanza {stanza} in {Named(repository)}", Printable(message), remedy)
+            kind, node, $"Reading the stanza {stanza} in {Named(repository)}", Printable(found), remedy)
             .Advising(remedy == MountAgain ? [RepairCmdlets.Dismount, RepairCmdlets.Mount] : []);
     }
 

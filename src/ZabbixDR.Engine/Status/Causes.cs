@@ -15,7 +15,8 @@ internal static class Causes
 
         // A service that is down refuses every request. That adds nothing to its own error.
         var isDown = service is { ActiveState: not "active" };
-        return Join(OfDisk(state, node), isDown ? null : RequestFailure(state, node, role)?.Finding, own);
+        var request = isDown ? null : RequestFailure(state, node, role)?.Finding;
+        return Join(OfDisk(state, node), service?.CertificateFault, request, own);
     }
 
     /// <summary>The causes on all nodes of a role that answer; null if none is known.</summary>
@@ -73,7 +74,14 @@ internal static class Causes
         FaultKind.Certificate => "Renew or correct the certificate that the error names.",
         FaultKind.LoginRefused => $"Correct the refused login: the password in the configuration on {node} must be "
             + "that of the user, and the server's access rules must admit this host.",
+        FaultKind.Passphrase => $"Set the repository's passphrase (repoN-cipher-pass) for pgBackRest on {node}.",
         FaultKind.Program => $"Install the missing program or library on {node}, in the version of the other hosts.",
+        FaultKind.FileAccess => $"Correct the owner and the mode of the path that the error names on {node}, and check "
+            + "that its file system is writable. A data directory of PostgreSQL needs the mode 0700 or 0750.",
+        FaultKind.PortInUse => $"End the other process that listens on this port: ss -ltnp on {node} names it.",
+        FaultKind.LockFile => $"Make sure that no process of PostgreSQL runs on {node}. Then delete the lock file that "
+            + "the error names.",
+        FaultKind.LimitReached => "Raise the limit that the error names, or end what uses it up.",
         FaultKind.Configuration => $"Correct the configuration on {node}: the error names the place.",
         _ => null,
     };

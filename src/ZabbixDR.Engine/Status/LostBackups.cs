@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -66,7 +67,7 @@ internal static class LostBackups
                 Of($"There is no answer from {Unread(state)}", Replace(state), Diagnose),
             var archiver when archiver.IsFailing
                 || state.Node(primary.Name).Service(NodeRole.Postgres)?.Error.Value is { IsOfArchiver: true } =>
-                Of($"{primary} fails to archive its WAL", "Correct the cause.", Diagnose),
+                Of($"{primary} fails to archive its WAL", ArchiverRemedy(state, primary), Diagnose),
             { ArchiveLibrary: null, ArchiveCommand: null or "true" or "/bin/true" or "/usr/bin/true" or ":" } => Of(
                 "WAL is not archived: archive_command does nothing",
                 "Make sure that the work for which it was turned off is over.",
@@ -99,6 +100,13 @@ internal static class LostBackups
                 Next = next,
             };
     }
+
+    private static string ArchiverRemedy(DeploymentState state, ServerReading primary) =>
+        state.Node(primary.Name).Service(NodeRole.Postgres)?.Error.Value?.Kind switch
+        {
+            FaultKind.DiskFull => "Free disk space in the repository, or enlarge it. Never delete files in pg_wal.",
+            var kind => Causes.RemedyOf(kind, primary.Name) ?? "Correct the cause.",
+        };
 
     private static string? NameCause(DeploymentState state, ServerReading primary, DrException? unread) =>
         Causes.Join(Causes.Of(state, primary.Name, NodeRole.Postgres), unread?.Finding);

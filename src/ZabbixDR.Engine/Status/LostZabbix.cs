@@ -11,6 +11,9 @@ internal static class LostZabbix
     // Five values of an item that is measured every minute.
     private static readonly TimeSpan s_missing = TimeSpan.FromMinutes(5);
 
+    // One such value. It is enough where the server logs that it cannot write its history.
+    private static readonly TimeSpan s_refused = TimeSpan.FromSeconds(70);
+
     /// <summary>
     /// No server reports, so none will take over. That is repaired before any host that only gave redundancy. Without
     /// a quorum the primary is about to stop, and hosts without data or configuration need a rebuild instead.
@@ -108,7 +111,7 @@ internal static class LostZabbix
             { ClosedPort: { } why } when kind == FaultKind.Connection =>
                 $"the port of PgBouncer on {primary} is closed: {why}",
             { Error.Value.IsSpecific: true } pooler
-                when kind is not (null or FaultKind.Program or FaultKind.Configuration) =>
+                when kind is not (null or (>= FaultKind.Program and <= FaultKind.Configuration)) =>
                 Causes.Of(primary, pooler),
             _ => null,
         };
@@ -152,7 +155,8 @@ internal static class LostZabbix
     {
         var (state, node) = (now.State, now.State.Zabbix.NodeOf(active));
         var service = node is null ? null : state.Node(node).Service(NodeRole.ZabbixServer);
-        if (state.Readings.Collection.Value?.NewestAge is not { } age || age <= s_missing || service?.Age <= s_missing)
+        var limit = service?.Error.Value is { IsOfHistory: true } ? s_refused : s_missing;
+        if (state.Readings.Collection.Value?.NewestAge is not { } age || age <= limit || service?.Age <= limit)
         {
             return null;
         }

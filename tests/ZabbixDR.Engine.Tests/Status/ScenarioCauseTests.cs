@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Status;
@@ -23,6 +24,9 @@ public sealed class ScenarioCauseTests
     [InlineData(LoginRefused, "refused login")]
     [InlineData("FATAL:  could not write to file \"pg_wal/xlogtemp.7\": No space left on device", "disk space")]
     [InlineData("FATAL:  configuration file \"/etc/postgresql.conf\" contains errors", "configuration")]
+    [InlineData("FATAL:  data directory \"/data\" has invalid permissions", "0700")]
+    [InlineData("FATAL:  lock file \"postmaster.pid\" is empty", "delete the lock file")]
+    [InlineData("LOG:  could not bind IPv4 address \"0.0.0.0\": Address already in use", "ss -ltnp")]
     [InlineData("FATAL:  could not access file \"timescaledb\": No such file or directory", "Install")]
     [InlineData("FATAL:  could not connect to the primary server: SSL error: certificate verify failed", "certificate")]
     [InlineData("FATAL:  could not connect to the primary server: Connection refused", "port")]
@@ -104,6 +108,19 @@ public sealed class ScenarioCauseTests
         var scenario = JudgeScenario.Of(s_healthy.Without("etcd-1", "etcd-2").Logging("etcd-3", Rejected));
 
         Assert.Equal("Repair-EtcdQuorum -Fenced etcd-1,etcd-2", scenario.Next);
+    }
+
+    [Fact]
+    public void A_member_whose_certificate_is_rejected_shows_what_is_wrong_with_the_file()
+    {
+        const string Rejected = """{"level":"warn","ts":"x","msg":"rejected connection","error":"bad certificate"}""";
+        var file = new CertificateReading("/peer.crt", [new("CN=etcd-2", "CN=CA", Now.AddDays(-9), Now.AddDays(-1))]);
+
+        var scenario = JudgeScenario.Of((s_healthy with { Stopped = ["etcd-2"] }).Logging("etcd-2", Rejected)
+            .WithService("etcd-2", service => service with { CertificateFault = file.WhyUnusable(Now) }));
+
+        Assert.StartsWith("/peer.crt expired on", scenario.Cause, StringComparison.Ordinal);
+        Assert.Null(file.WhyUnusable(Now.AddDays(-2)));
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Observation;
 using ZabbixDR.Engine.Zabbix;
@@ -58,6 +59,20 @@ public sealed class ScenarioEvidenceTests
             all => all with { Collection = new(new ZabbixCollection(TimeSpan.FromMinutes(minutes))) });
 
         Assert.Equal(isHealthy, JudgeScenario.Of(state).IsHealthy);
+    }
+
+    [Fact]
+    public void One_missed_value_is_an_outage_if_the_server_cannot_write_its_history()
+    {
+        const string Line = "[Z3005] query failed: [0] ERROR:  no partition of relation \"history\" found for row";
+        var twoMinutes = new ZabbixCollection(TimeSpan.FromMinutes(2));
+        var state = s_healthy.Where(all => all with { Collection = new(twoMinutes) });
+
+        var scenario = JudgeScenario.Of(state.WithService(
+            "zbx-siteA", service => service with { Error = new(ServiceError.Of(Line, isPermanent: false)) }));
+
+        Assert.True(JudgeScenario.Of(state).IsHealthy);
+        Assert.EndsWith(Line, scenario.Cause, StringComparison.Ordinal);
     }
 
     [Fact]

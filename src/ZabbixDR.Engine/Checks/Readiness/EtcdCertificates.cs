@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
@@ -54,18 +55,8 @@ internal sealed class EtcdCertificates : CertificateCheck
         DeploymentState state, INode node, CancellationToken cancellation)
     {
         var own = await ServiceFiles.EtcdAsync(state.Topology, node, cancellation).ConfigureAwait(false);
-        CertificateFile[] files =
-        [
-            Pair("server", ""), Pair("client", "client-"), Pair("peer", "peer-"), Pair("peer client", "peer-client-"),
-            CertificateFile.Authority(own.PathOf("trusted-ca-file")),
-            CertificateFile.Authority(own.PathOf("peer-trusted-ca-file")),
-        ];
-        var read = await CertificateReading.ReadAsync(node, "etcd", own.Unit.User, files, cancellation)
-            .ConfigureAwait(false);
+        var read = await EtcdCertificateFiles.ReadAsync(node, own, cancellation).ConfigureAwait(false);
         return [.. Served(state, node.Name), .. read];
-
-        CertificateFile Pair(string purpose, string prefix) =>
-            new($"{purpose} certificate", own.PathOf($"{prefix}cert-file"), own.PathOf($"{prefix}key-file"));
     }
 
     private static async Task<CertificateReading[]> OfPatroniAsync(

@@ -35,6 +35,16 @@ internal sealed record CertificateReading(string Name, IReadOnlyList<Certificate
     /// <summary>Why it could not be examined.</summary>
     public string? Unknown { get; init; }
 
+    /// <summary>Why no peer accepts it at a time, as a sentence; null if nothing is known against it.</summary>
+    public string? WhyUnusable(DateTimeOffset now) => this switch
+    {
+        { Fault: { } fault } => $"{Name} cannot be loaded: {fault}",
+        { IsAuthority: true } when Certificates.Any(one => one.Until > now) => null,
+        { Certificates: [var first, ..] } when first.Until <= now => $"{Name} expired on {first.Until:u}",
+        { Certificates: [var first, ..] } when first.From > now => $"{Name} is not valid before {first.From:u}",
+        _ => null,
+    };
+
     public static CertificateReading OfPem(string name, string text)
     {
         try

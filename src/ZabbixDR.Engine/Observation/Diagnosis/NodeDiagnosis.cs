@@ -1,6 +1,8 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Waits;
 
@@ -66,9 +68,29 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
                 .ConfigureAwait(false);
         }
 
+        if (service is { Role: NodeRole.Etcd, Error.Value.Kind: FaultKind.Certificate })
+        {
+            service = await WithCertificateFaultAsync(service).ConfigureAwait(false);
+        }
+
         return service with { ClosedPort = await port.ConfigureAwait(false) };
 
         bool IsOther(NodeReading other) => other.Name != node.Name;
+    }
+
+    // A peer that rejects a member's certificate tells it only "bad certificate". The files say why.
+    private async Task<ServiceReading> WithCertificateFaultAsync(ServiceReading etcd)
+    {
+        var (files, _) = await deadline.AskAsync(node.Name, "Reading etcd's certificates", ReadAsync)
+            .ConfigureAwait(false);
+        var faults = files?.Select(file => file.WhyUnusable(state.At)).OfType<string>();
+        return etcd with { CertificateFault = faults?.FirstOrDefault() };
+
+        async Task<CertificateReading[]> ReadAsync(CancellationToken stop)
+        {
+            var own = await EtcdStartup.ReadAsync(node, etcd.Unit, stop).ConfigureAwait(false);
+            return await EtcdCertificateFiles.ReadAsync(node, own, stop).ConfigureAwait(false);
+        }
     }
 
     private async Task<ServiceReading> WithErrorAsync(

@@ -10,10 +10,24 @@ internal enum FaultKind
     Certificate,
     LoginRefused,
 
+    /// <summary>pgBackRest cannot decrypt its repository.</summary>
+    Passphrase,
+
     /// <summary>A program or a library is missing, or has the wrong version.</summary>
     Program,
 
+    /// <summary>A path has the wrong owner or mode, or its file system is read-only.</summary>
+    FileAccess,
+
+    PortInUse,
+
+    /// <summary>A crash has left a lock file that PostgreSQL cannot parse, and so does not replace.</summary>
+    LockFile,
+
     Configuration,
+
+    /// <summary>Connections, open files or a cache are used up.</summary>
+    LimitReached,
 
     /// <summary>The primary has removed WAL that a standby still needs.</summary>
     WalRemoved,

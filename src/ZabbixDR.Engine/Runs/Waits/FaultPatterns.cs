@@ -11,8 +11,13 @@ internal static partial class FaultPatterns
         _ when OfAnotherClient().IsMatch(line) => FaultKind.Unknown,
         _ when Certificate().IsMatch(line) => FaultKind.Certificate,
         _ when LoginRefused().IsMatch(line) => FaultKind.LoginRefused,
+        _ when Passphrase().IsMatch(line) => FaultKind.Passphrase,
         _ when Program().IsMatch(line) => FaultKind.Program,
+        _ when FileAccess().IsMatch(line) => FaultKind.FileAccess,
+        _ when PortInUse().IsMatch(line) => FaultKind.PortInUse,
+        _ when LockFile().IsMatch(line) => FaultKind.LockFile,
         _ when Configuration().IsMatch(line) => FaultKind.Configuration,
+        _ when LimitReached().IsMatch(line) => FaultKind.LimitReached,
         _ when WalRemoved().IsMatch(line) => FaultKind.WalRemoved,
         _ when Diverged().IsMatch(line) => FaultKind.Diverged,
         _ when DataDamaged().IsMatch(line) => FaultKind.DataDamaged,
@@ -26,7 +31,7 @@ internal static partial class FaultPatterns
     // A server also logs the failed logins of its clients. They say nothing about the server itself.
     [GeneratedRegex(
         "^(?!.*(connection to |not connect|login)).*FATAL:  "
-        + @"(\w{5}: )?(\w+ authentication failed|no pg_hba|pg_hba.conf rejects|role )"
+        + @"(\w{5}: )?(\w+ authentication failed|no pg_hba|pg_hba.conf rejects|role |sorry, |remaining connection)"
         + "|could not accept SSL connection")]
     private static partial Regex OfAnotherClient();
 
@@ -41,20 +46,42 @@ internal static partial class FaultPatterns
         + "|FATAL: +role \".*\" does not exist|server login (has been )?fail")]
     private static partial Regex LoginRefused();
 
+    // With a wrong passphrase, the padding fits by chance now and then. The result is then no valid info file.
+    [GeneratedRegex("unable to load info file.*(CryptoError|outside of section)")]
+    private static partial Regex Passphrase();
+
     [GeneratedRegex(
         @"Failed at step EXEC|to locate executable|command not found|: not found$|FileNotFoundError.*/bin/"
         + "|FileNotFoundError.*'(postgres|pg_\\w+)'|ModuleNotFoundError|ImportError|error while loading shared"
         + "|could not (access file|load library)|files are incompatible|version does not match|does not match.*version"
-        + "|cannot be downgraded|invalid downgrade|unexpected control version|was not the same version")]
+        + "|cannot be downgraded|invalid downgrade|unexpected control version|was not the same version"
+        + "|due to unsupported .* version")]
     private static partial Regex Program();
+
+    [GeneratedRegex(
+        "invalid permissions|wrong ownership|(FATAL|PANIC|panic): .*: ([Pp]ermission denied|[Rr]ead-only file system)"
+        + @"|\[13\] Permission denied|\[30\] Read-only file system")]
+    private static partial Regex FileAccess();
+
+    [GeneratedRegex("[Aa]ddress already in use")]
+    private static partial Regex PortInUse();
+
+    // utils/init/miscinit.c. A lock file that "already exists" belongs to a running process.
+    [GeneratedRegex("""lock file ".*" is empty|bogus data in lock file""")]
+    private static partial Regex LockFile();
 
     [GeneratedRegex(
         @"contains errors|could not load .*pg_(hba|ident)|yaml\.\w+\.\w+Error|ConfigParseError|invalid entry "
         + "|unknown parameter|wrong value of|cannot (open|load) config|flag provided but|failed to verify flags"
-        + "|invalid value .* for ETCD|invalid permissions|wrong ownership|[Aa]ddress already in use"
-        + "|(FATAL|PANIC|panic): .*: ([Pp]ermission denied|[Rr]ead-only file system|[Tt]oo many open files)"
-        + @"|ERROR: \[0(29|31|32|37)\]|unmet condition|failed condition check")]
+        + @"|invalid value .* for ETCD|ERROR: \[0(29|31|32|37)\](?!.*info file)"
+        + "|unmet condition|failed condition check")]
     private static partial Regex Configuration();
+
+    [GeneratedRegex(
+        "too many clients already|remaining connection slots|too many connections for|exceeds max_wal_senders"
+        + @"|no more connections allowed|please increase \w+ configuration parameter"
+        + "|(FATAL|PANIC|panic): .*(: [Tt]oo many open files|could not map anonymous shared memory)")]
+    private static partial Regex LimitReached();
 
     [GeneratedRegex("requested WAL segment .* has already been removed")]
     private static partial Regex WalRemoved();

@@ -25,6 +25,9 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     public bool IsOfArchiver =>
         Kind == FaultKind.Program || Line.Contains("archive command failed", StringComparison.Ordinal);
 
+    /// <summary>Whether a query of the Zabbix server on a history table has failed.</summary>
+    public bool IsOfHistory => OfHistory().IsMatch(Line);
+
     /// <summary>Whether a standby has replayed all of the archive, and cannot stream.</summary>
     public bool IsOfStream => Line.Contains("to the primary server", StringComparison.Ordinal)
         || Line.Contains("WAL stream", StringComparison.Ordinal);
@@ -37,7 +40,7 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     /// <param name="within">How far to look back from its last line; null for all lines.</param>
     public static ServiceError? In(IReadOnlyList<string> log, TimeSpan? within = null)
     {
-        var lines = WithoutHarmless(WithoutOptionalLogins(log).Select(AsText)).ToList();
+        var lines = WithInfoFiles(WithoutHarmless(WithoutOptionalLogins(log).Select(AsText))).ToList();
         lines = [.. lines.Select((line, index) => index > 0 ? WithSilentLogin(lines[index - 1], line) : line)];
         var last = lines.Max(TimeOf);
         var over = lines.FindLastIndex(line => Recovered().IsMatch(line) || last - TimeOf(line) > within);
@@ -67,6 +70,23 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         && line.EndsWith("waiting on etcd", StringComparison.Ordinal)
             ? $"{line} (its authentication failed there)"
             : line;
+
+    // pgBackRest names an info file in one line, and why each copy cannot be loaded in further ones (info/info.c).
+    private static IEnumerable<string> WithInfoFiles(IEnumerable<string> log)
+    {
+        string? head = null;
+        foreach (var line in log)
+        {
+            if (head is not null && Reason().Match(line) is { Success: true } reason)
+            {
+                yield return $"{head} {reason.Value}";
+                continue;
+            }
+
+            head = line.Contains("unable to load info file", StringComparison.Ordinal) ? line.TrimEnd() : null;
+            yield return line;
+        }
+    }
 
     // PostgreSQL begins each further line of a statement with a tab.
     private static IEnumerable<string> WithoutHarmless(IEnumerable<string> log)
@@ -143,6 +163,12 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         """,
         RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex OfEtcd();
+
+    [GeneratedRegex(@"(?<=^|\s)[A-Z]\w+Error: .*")]
+    private static partial Regex Reason();
+
+    [GeneratedRegex("""\[Z3005\] .*["_]history""")]
+    private static partial Regex OfHistory();
 
     [GeneratedRegex(@"\b(INFO|WARNING|ERROR|CRITICAL): \S")]
     private static partial Regex OfPatroni();

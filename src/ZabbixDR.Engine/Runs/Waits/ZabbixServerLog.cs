@@ -11,8 +11,11 @@ internal static partial class ZabbixServerLog
         // libpq reports each host of DBHost on a line of its own.
         var lines = NextHost().Replace(log, "; ").Split('\n').ToList();
         var errors = lines[(lines.FindLastIndex(Recovered().IsMatch) + 1)..]
-            .Where(line => Error().IsMatch(line) && !OfMonitoredHost().IsMatch(line));
-        return errors.LastOrDefault() is { } last ? ServiceError.Of(last, Permanent().IsMatch(last)) : null;
+            .Where(line => Error().IsMatch(line) && !OfMonitoredHost().IsMatch(line)).ToList();
+
+        // While a server exits, its other processes log the effects.
+        var found = errors.FindLast(Exit().IsMatch) ?? errors.LastOrDefault();
+        return found is null ? null : ServiceError.Of(found, Permanent().IsMatch(found));
     }
 
     /// <summary>What to do about an error after a recovery.</summary>
@@ -39,10 +42,17 @@ internal static partial class ZabbixServerLog
         @" on host ""| item ""|active checks|agent data|proxy ""|slow query: |error reason for |discovery rule """)]
     private static partial Regex OfMonitoredHost();
 
-    [GeneratedRegex("authentication failed|no pg_hba.conf entry|does not match|database upgrade (failed|in HA mode)")]
+    [GeneratedRegex(
+        "authentication failed|no pg_hba.conf entry|does not match|database upgrade (failed|in HA mode)"
+        + "|Unable to start Zabbix")]
     private static partial Regex Permanent();
 
+    [GeneratedRegex("Unable to start Zabbix|please increase|listener failed")]
+    private static partial Regex Exit();
+
     // Matches after the process id, date and time: an error number of the database layer (Z3001), or a reason to exit.
-    [GeneratedRegex(@"^\s*\d+:\d{8}:\d{6}\.\d{3} (\[Z\d{4}\] |.*(?:cannot |does not match|database upgrade|failed))")]
+    [GeneratedRegex(
+        @"^\s*\d+:\d{8}:\d{6}\.\d{3} (\[Z\d{4}\] |.*(?:cannot |does not match|database upgrade|failed"
+        + "|Unable to start Zabbix|please increase|HA manager error))")]
     private static partial Regex Error();
 }

@@ -15,12 +15,37 @@ public sealed class ServiceErrorTests
     [InlineData("FATAL:  WAL stream: ERROR:  requested WAL segment 0003 has already been removed", "WalRemoved")]
     [InlineData("FATAL:  invalid page in block 5 of relation base/5/1259", "DataDamaged")]
     [InlineData("""{"level":"fatal","ts":"x","msg":"cannot read","error":"walpb: crc mismatch"}""", "DataDamaged")]
-    [InlineData("""{"level":"fatal","ts":"x","msg":"no WAL","error":"open x: permission denied"}""", "Configuration")]
+    [InlineData("""{"level":"fatal","ts":"x","msg":"no WAL","error":"open x: permission denied"}""", "FileAccess")]
+    [InlineData("FATAL:  55000: data directory \"/data\" has invalid permissions", "FileAccess")]
+    [InlineData("LOG:  could not bind IPv4 address \"0.0.0.0\": Address already in use", "PortInUse")]
+    [InlineData("FATAL:  F0001: lock file \"postmaster.pid\" is empty", "LockFile")]
+    [InlineData("FATAL:  lock file \"postmaster.pid\" already exists", "Unknown")]
+    [InlineData("[Z3001] connection to database failed: FATAL:  sorry, too many clients already", "LimitReached")]
+    [InlineData("FATAL:  sorry, too many clients already", "Unknown")]
     [InlineData("FATAL:  terminating walreceiver due to timeout", "Connection")]
     [InlineData("FATAL:  could not start WAL streaming: ERROR:  replication slot \"b\" does not exist", "Unknown")]
     [InlineData("FATAL:  password authentication failed for user \"somebody\"", "Unknown")]
     public void The_kind_of_an_error_is_that_of_its_cause(string line, string kind) =>
         Assert.Equal(kind, $"{ServiceError.In([line])?.Kind}");
+
+    [Theory]
+    [InlineData("ChecksumError: invalid checksum, actual '13ca' but expected '8d56'", "Unknown")]
+    [InlineData("CryptoError: unable to flush", "Passphrase")]
+    [InlineData("FormatError: key/value found outside of section at line 1: x", "Passphrase")]
+    public void The_error_of_an_info_file_has_its_name_and_the_reason(string reason, string kind)
+    {
+        var error = ServiceError.In(
+        [
+            "ERROR: [103]: unable to find a valid repository:",
+            "       repo1: [FormatError] unable to load info file '/r/archive.info' or '/r/archive.info.copy':",
+            $"       {reason}",
+            $"       {reason}",
+            "       HINT: archive.info cannot be opened but is required to push/get WAL segments.",
+        ])!;
+
+        Assert.Contains($"archive.info.copy': {reason[..20]}", error.Line, StringComparison.Ordinal);
+        Assert.Equal(kind, $"{error.Kind}");
+    }
 
     [Fact]
     public void An_error_is_over_once_the_service_has_worked() =>

@@ -34,6 +34,19 @@ public sealed class ZabbixServerLogTests
 
         """;
 
+    [Theory]
+    [InlineData("Unable to start Zabbix server due to unsupported PostgreSQL database version (17.12).", "Program")]
+    [InlineData("__zbx_shmem_malloc(): please increase CacheSize configuration parameter", "LimitReached")]
+    [InlineData("listener failed: bind() for [[-]:10051] failed: [98] Address already in use", "PortInUse")]
+    public void The_reason_for_an_exit_comes_before_its_effects(string reason, string kind)
+    {
+        var error = ZabbixServerLog.ErrorIn(
+            $"{Healthy} 59:20261217:181825.000 {reason}\n 60:20261217:181825.001 cannot send data to service\n")!;
+
+        Assert.EndsWith(reason, error.Line, StringComparison.Ordinal);
+        Assert.Equal(kind, $"{error.Kind}");
+    }
+
     [Fact]
     public void The_last_error_since_the_last_start_is_found()
     {
