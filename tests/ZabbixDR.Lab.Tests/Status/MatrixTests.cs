@@ -26,7 +26,7 @@ public sealed class MatrixTests(LabFixture fixture, ITestOutputHelper output) : 
     private async Task RunAsync(IEnumerable<FaultCell> cells)
     {
         var results = await MatrixRun.RunAsync(
-            fixture.Lab, cells, ModuleSession.Manifest, Print, CancellationToken.None);
+            [fixture.Lab], cells, ModuleSession.Manifest, Print, CancellationToken.None);
 
         var failures = results.Where(result => result.IsFailure).ToList();
         Assert.True(failures.Count == 0, string.Join('\n', failures));

@@ -44,7 +44,7 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
         say($"{plan}");
         var topology = Path.Combine(lab.OperatorFolder, "chaos.yaml");
         var text = await File.ReadAllTextAsync(lab.TopologyFile, cancellation);
-        var halves = await MatrixRun.RunAsync(lab, plan.Cells, module, half => say($"{half}"), cancellation);
+        var halves = await MatrixRun.RunAsync([lab], plan.Cells, module, half => say($"{half}"), cancellation);
 
         // A cell may move the primary, and the settings expect it at site A.
         if (plan.Cells.Length > 0) await lab.ResetAsync(cancellation);

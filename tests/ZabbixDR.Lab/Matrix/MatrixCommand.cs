@@ -33,12 +33,17 @@ internal static class MatrixCommand
         Description = "Appends each wrong result to this file, with all that came and the logs of the services.",
     };
 
+    private static readonly Option<string[]> s_with = new("--with")
+    {
+        Description = "Another running lab of the same generation, which takes some of the cells. It can be repeated.",
+    };
+
     public static Command Create(Option<string> name)
     {
         var command = new Command(
             "matrix", "Causes each fault of each service on a running lab, and checks that the module names it.")
         {
-            s_cell, s_sample, s_seed, s_module, s_report,
+            s_cell, s_sample, s_seed, s_module, s_report, s_with,
         };
         command.SetAction(
             (parsed, cancellation) => RunAsync(TwoSiteLab.Open(parsed.GetValue(name)!), parsed, cancellation));
@@ -48,6 +53,9 @@ internal static class MatrixCommand
     private static async Task<int> RunAsync(TwoSiteLab lab, ParseResult parsed, CancellationToken cancellation)
     {
         var cells = Select(parsed, lab.Plan.Generation);
+        var others = (parsed.GetValue(s_with) ?? []).Except([lab.Plan.Name]).Select(TwoSiteLab.Open).ToList();
+        if (others.Find(other => other.Plan.Generation.Name != lab.Plan.Generation.Name) is { } different)
+            throw new LabException($"{different.Plan.Name} has another generation than {lab.Plan.Name}");
         ShortLivedRuntime.SetForChildren();
         var phases = Phases.OnConsole();
         if (Prerequisites.FindOnPath("pwsh") is null) throw new LabException("matrix needs pwsh on PATH");
@@ -56,7 +64,7 @@ internal static class MatrixCommand
         if (module is null) await phases.RunAsync("module staged", () => Repository.StageModuleAsync(cancellation));
         module = Path.GetFullPath(module ?? Repository.StagedModule);
         if (!Path.Exists(module)) throw new LabException($"there is no module at {module}");
-        var results = await MatrixRun.RunAsync(lab, cells, module, Print, cancellation);
+        var results = await MatrixRun.RunAsync([lab, .. others], cells, module, Print, cancellation);
         Console.WriteLine($"\n{Counts(results)}");
         return results.Any(result => result.IsFailure) ? 1 : 0;
 

@@ -1,8 +1,10 @@
+using System.Collections.Concurrent;
+
 namespace ZabbixDR.Lab;
 
 /// <summary>
 /// Runs cells one after the other on a lab, with one operator's shell and one outside writer. It resets the lab only
-/// after a cell that could not be undone.
+/// after a cell that could not be undone. A cell mostly waits for time limits, so several labs can share the cells.
 /// </summary>
 internal sealed class MatrixRun(
     TwoSiteLab lab, OperatorShell shell, ConfirmedRows rows, Action<HalfResult> report, CancellationToken cancellation)
@@ -22,25 +24,36 @@ internal sealed class MatrixRun(
     public string[] Baseline { get; private set; } = [];
 
     public static async Task<IReadOnlyList<HalfResult>> RunAsync(
-        TwoSiteLab lab,
+        IReadOnlyList<TwoSiteLab> labs,
         IEnumerable<FaultCell> cells,
         string module,
         Action<HalfResult> report,
         CancellationToken cancellation)
     {
-        var (results, pending) = (new List<HalfResult>(), new Queue<FaultCell>(cells));
-        while (pending.Count > 0)
+        var (results, pending) = (new List<HalfResult>(), new ConcurrentQueue<FaultCell>(cells));
+        await Task.WhenAll(labs.Select(async lab =>
         {
-            if (!await RunUntilBrokenAsync()) await lab.ResetAsync(cancellation);
-        }
-
+            while (!pending.IsEmpty)
+            {
+                if (!await RunUntilBrokenAsync(lab)) await lab.ResetAsync(cancellation);
+            }
+        }));
         return results;
 
-        async Task<bool> RunUntilBrokenAsync()
+        void Add(HalfResult result)
+        {
+            lock (results)
+            {
+                results.Add(result);
+                report(result);
+            }
+        }
+
+        async Task<bool> RunUntilBrokenAsync(TwoSiteLab lab)
         {
             await using var shell = await OperatorShell.OpenAsync(lab, module, lab.TopologyFile, cancellation);
             await using var rows = await ConfirmedRows.BeginAsync(lab, TimeSpan.FromSeconds(0.5));
-            return await new MatrixRun(lab, shell, rows, report + results.Add, cancellation).RunAsync(pending);
+            return await new MatrixRun(lab, shell, rows, Add, cancellation).RunAsync(pending);
         }
     }
 
@@ -93,7 +106,7 @@ internal sealed class MatrixRun(
     }
 
     /// <returns>False after a cell that has left the lab broken.</returns>
-    private async Task<bool> RunAsync(Queue<FaultCell> pending)
+    private async Task<bool> RunAsync(ConcurrentQueue<FaultCell> pending)
     {
         await WaitHealthyAsync();
         Baseline = [.. (await ReadinessRow.ReadAsync(shell)).Select(row => row.Key)];
