@@ -14,6 +14,12 @@ internal static class Unexamined
             : Verdict.Unknown(null, finding, "Get-DrScenario tells what has happened.") with { Expected = expected };
     }
 
+    /// <summary>The row of a subject that cannot be tried in a deployment that is set up like this one.</summary>
+    public static DrCheck ByDesign(string? node, string finding) => Verdict.Unknown(
+        node,
+        finding,
+        "Try it by hand after each change. Then accept this result in readiness.accepted, with the status error.");
+
     /// <summary>A row for each server whose PostgreSQL did not answer.</summary>
     public static IEnumerable<DrCheck> Servers(IEnumerable<ServerReading> servers, string? expected) =>
         from server in servers

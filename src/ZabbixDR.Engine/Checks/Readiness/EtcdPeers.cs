@@ -15,7 +15,7 @@ internal sealed class EtcdPeers : LoginCheck
     public override string Title => "Each etcd member reaches the peer port of every other one";
 
     public override string Tries => "From each member, with its peer certificate: a request to the peer URL of each "
-        + "other member. A host without python3 only opens the port.";
+        + "other member. With TLS, that needs python3 on the host.";
 
     public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingEtcd(topology) ?? Sections.OnlyObserves(topology);
@@ -54,9 +54,16 @@ internal sealed class EtcdPeers : LoginCheck
         }
         catch (DrException failure) when (failure.Id == "ProgramMissing")
         {
-            return await Task.WhenAll(trials.Select(one =>
-                (one.Item1 with { Subject = $"{one.Item1.Subject}, tried without TLS for lack of python3," })
-                .RunAsync(() => OpenAsync(node, new Uri(one.Item2.Url), cancellation)))).ConfigureAwait(false);
+            return await Task.WhenAll(trials.Select(one => TryPortAsync(one.Item1, new Uri(one.Item2.Url))))
+                .ConfigureAwait(false);
+        }
+
+        async Task<LoginTrial> TryPortAsync(LoginTrial trial, Uri peer)
+        {
+            trial = await trial.RunAsync(() => OpenAsync(node, peer, cancellation)).ConfigureAwait(false);
+            return trial.IsAccepted && peer.Scheme == Uri.UriSchemeHttps
+                ? trial with { Obstacle = $"the port is open, but to try the certificates, {node.Name} needs python3" }
+                : trial;
         }
     }
 

@@ -15,8 +15,8 @@ internal sealed class ServiceConfiguration : Check<NodeFact<NextStart>[]>
     public override string Title => "The configuration of each service's next start is valid";
 
     public override string Tries => "Asks PostgreSQL (pg_file_settings, pg_hba_file_rules), pgBackRest and "
-        + "zabbix_server -T to read their files. Parses the files of Patroni, etcd and PgBouncer, and checks their "
-        + "main settings.";
+        + "zabbix_server to read their files. Parses the files of Patroni, etcd and PgBouncer, and checks their "
+        + "main settings. Reads the owner and the mode of PostgreSQL's data directory.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.OnlyObserves(topology);
 
@@ -57,7 +57,7 @@ internal sealed class ServiceConfiguration : Check<NodeFact<NextStart>[]>
             "invalid",
             $"{subject} is invalid: {string.Join("; ", start.Faults)}",
             $"Correct it before the service restarts. Compare-DrConfiguration shows what changed on {node}."),
-        { Unvalidated: { } why } => Verdict.Skipped(node, $"{subject} cannot be validated: {why}"),
+        { Unvalidated: { } why } => Unexamined.ByDesign(node, $"{subject} cannot be validated: {why}"),
         _ => Verdict.Pass(node, Expected, $"{subject} is valid"),
     };
 }

@@ -55,7 +55,7 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
 
         if (service.Programs is not [var main, ..])
         {
-            return Verdict.Skipped(node, $"{name} is started through another program, so its version is unknown");
+            return Unexamined.ByDesign(node, $"{name} is started through another program, so its version is unknown");
         }
 
         if (main.Version is not { } version)

@@ -143,9 +143,7 @@ internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
 
         if (path.LoginObstacle is { } obstacle)
         {
-            const string Remedy = "Try the login by hand after each change of a password or of pg_hba.conf.";
-            var finding = $"Zabbix's database login was not tried: {obstacle}";
-            yield return Verdict.Warn(node, "the login is accepted", "not tried", finding, Remedy);
+            yield return Unexamined.ByDesign(node, $"Zabbix's database login was not tried: {obstacle}");
         }
 
         if (path.Configured is [var only] && state.Servers.Count > 1 && only.Port == state.Topology.Postgres!.Port

@@ -15,6 +15,9 @@ internal sealed record LoginTrial(string Subject, string Remedy)
     /// <summary>Why the service is known to be down. The connection is then not tried.</summary>
     public string? Down { get; init; }
 
+    /// <summary>Why the connection cannot be made as the service makes it.</summary>
+    public string? Obstacle { get; init; }
+
     /// <summary>Whether the deployment may work without this connection. A fault is then a warning.</summary>
     public bool IsOptional { get; init; }
 
@@ -29,6 +32,7 @@ internal sealed record LoginTrial(string Subject, string Remedy)
         const string Limit = "End idle connections, or raise the limit that the message names.";
         var check = Result switch
         {
+            _ when Obstacle is not null => Unexamined.ByDesign(node, $"{Subject} could not be tried: {Obstacle}"),
             null => Verdict.Unknown(node, $"{Subject} could not be tried: {Down}", "See Get-DrScenario."),
             { Outcome: LoginOutcome.Accepted } => Verdict.Pass(node, Expected, $"{Subject} works"),
             { Outcome: LoginOutcome.Refused } => Fault("refused", "is refused", Remedy),

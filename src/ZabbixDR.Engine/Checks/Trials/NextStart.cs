@@ -44,13 +44,31 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
     {
         var own = await PatroniLogins.ReadAsync(deployment.Topology, node, stop).ConfigureAwait(false);
         List<string> faults = [.. ConfigurationRules.OfPatroni(deployment.Topology.Patroni!, own)];
-        if (own.File.DataDirectory is ['/', ..] data
-            && await NodeFiles.StatAsync(node, $"{data}/PG_VERSION", stop, own.User).ConfigureAwait(false) is null)
+        if (own.File.DataDirectory is not ['/', ..] data)
         {
-            faults.Add($"data_dir is {data}, which has no database");
+            return new(faults);
         }
 
-        return new(faults);
+        var found = await Task.WhenAll(
+            NodeFiles.StatAsync(node, $"{data}/PG_VERSION", stop, own.User),
+            NodeFiles.StatAsync(node, $"{data}/.", stop, own.User)).ConfigureAwait(false);
+        var fault = found is [not null, { } folder] ? DataDirectoryFault(folder, own.User) : "has no database";
+        return new(fault is null ? faults : [.. faults, $"data_dir is {data}, which {fault}"]);
+    }
+
+    /// <summary>Why PostgreSQL would refuse a data directory (checkDataDir); null if it would not.</summary>
+    internal static string? DataDirectoryFault(NodeFile folder, string user)
+    {
+        const UnixFileMode Refused = UnixFileMode.GroupWrite
+            | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
+        if ((folder.Mode & Refused) != 0)
+        {
+            return $"has the mode 0{Convert.ToString((int)folder.Mode, 8)}: PostgreSQL starts only with 0700 or 0750";
+        }
+
+        // A unit may name its user by number, and one that runs as root changes the user in its own way.
+        var isComparable = user != "root" && !user.All(char.IsAsciiDigit);
+        return isComparable && folder.Owner != user ? $"belongs to {folder.Owner}, and not to {user}" : null;
     }
 
     public static async Task<NextStart> OfPostgresAsync(
@@ -138,20 +156,23 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
             return new([]) { Unvalidated = "its unit starts it through another program" };
         }
 
-        return OfZabbixTest(
-            await RunAsync(node, zabbix.Unit, [program, "-c", zabbix.Path, "-T"], stop).ConfigureAwait(false));
-    }
-
-    /// <summary>Reads the answer of zabbix_server -T.</summary>
-    internal static NextStart OfZabbixTest(CommandResult answer)
-    {
+        var answer = await RunAsync(node, zabbix.Unit, [program, "-c", zabbix.Path, "-T"], stop).ConfigureAwait(false);
         if (!answer.Output.Contains("Validating", StringComparison.Ordinal))
         {
-            return new([]) { Unvalidated = "zabbix_server has no option -T before version 7.0" };
+            // Zabbix 6.0 has no -T. It validates its files before it finds that it knows no such runtime command.
+            answer = await RunAsync(node, zabbix.Unit, [program, "-c", zabbix.Path, "-R", "validate"], stop)
+                .ConfigureAwait(false);
         }
 
-        var lines = answer.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries).DefaultIfEmpty("-T refuses it");
-        return new(answer.ExitCode == 0 ? [] : [.. lines.Select(line => ZabbixNoise().Replace(line, ""))]);
+        return OfZabbixTest(answer);
+    }
+
+    /// <summary>Reads the answer of zabbix_server to -T, or to an unknown runtime command.</summary>
+    internal static NextStart OfZabbixTest(CommandResult answer)
+    {
+        var lines = answer.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries).DefaultIfEmpty("it is refused");
+        var isValid = answer.ExitCode == 0 || AfterValidation().IsMatch(answer.Error);
+        return new(isValid ? [] : [.. lines.Select(line => ZabbixNoise().Replace(line, ""))]);
     }
 
     /// <summary>pgBackRest's error, without the line that it quotes.</summary>
@@ -189,6 +210,9 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
 
     [GeneratedRegex("^[A-Za-z_][A-Za-z0-9_]*$")]
     private static partial Regex VariableName();
+
+    [GeneratedRegex("Cannot perform runtime control command|cannot initialize IPC services")]
+    private static partial Regex AfterValidation();
 
     // In a line without its own equals sign, one in the password makes the rest a part of the parameter's name.
     [GeneratedRegex("""^\S+ \[\d+\]: |(?<=entry|character at line \d+) ".*"(?= \(| in config)"""

@@ -13,8 +13,7 @@ namespace ZabbixDR.Engine.Checks.Trials;
 /// </summary>
 internal static class PoolerLogins
 {
-    /// <summary>Null where the pooler's password for the server is not known.</summary>
-    public static async Task<LoginTrial?> TryAsync(
+    public static async Task<LoginTrial> TryAsync(
         DeploymentState state, INode node, ServerReading server, ZabbixStartup zabbix, CancellationToken stop)
     {
         var pooler = state.Topology.Pooler!;
@@ -41,9 +40,16 @@ internal static class PoolerLogins
                 return trial with { Result = new(LoginOutcome.Refused, obstacle) };
             }
 
-            return Login(file, account, zabbix) is { } login
-                ? await trial.RunAsync(() => login.TryAsync(node, "SELECT 1", stop)).ConfigureAwait(false)
-                : null;
+            if (Login(file, account, zabbix) is not { } login)
+            {
+                return trial with { Obstacle = "Zabbix's configuration has no DBName" };
+            }
+
+            // The server may ask for no password. If it does, the pooler has one that is not known here.
+            trial = await trial.RunAsync(() => login.TryAsync(node, "SELECT 1", stop)).ConfigureAwait(false);
+            return trial.Result!.Text.Contains("no password supplied", StringComparison.Ordinal)
+                ? trial with { Obstacle = "its password is neither DBPassword nor in [databases]" }
+                : trial;
         }
         catch (DrException failure)
         {
@@ -91,14 +97,12 @@ internal static class PoolerLogins
         }
 
         var passesOn = !entry.ContainsKey("user") && ChecksPasswords(file);
-        if ((entry.GetValueOrDefault("password") ?? (passesOn ? zabbix["DBPassword"] : null)) is not { } password)
-        {
-            return null;
-        }
-
         var variables = new Dictionary<string, string?>
         {
-            ["PGPASSWORD"] = password,
+            ["PGPASSWORD"] = entry.GetValueOrDefault("password") ?? (passesOn ? zabbix["DBPassword"] : null),
+
+            // Unlike libpq, PgBouncer does not read ~/.pgpass.
+            ["PGPASSFILE"] = "/nonexistent",
             ["PGDATABASE"] = entry.GetValueOrDefault("dbname", name),
             ["PGSSLMODE"] = file["server_tls_sslmode"],
             ["PGSSLROOTCERT"] = file["server_tls_ca_file"],

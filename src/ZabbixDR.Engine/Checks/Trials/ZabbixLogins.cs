@@ -34,9 +34,7 @@ internal sealed record ZabbixLogins(
             .Select(server => PoolerLogins.TryAsync(state, deployment.Nodes.Get(server.Name), server, zabbix, stop)));
         await Task.WhenAll(own, direct, behind).ConfigureAwait(false);
         return new ZabbixLogins(
-            await own.ConfigureAwait(false),
-            await direct.ConfigureAwait(false),
-            [.. (await behind.ConfigureAwait(false)).OfType<LoginTrial>()]);
+            await own.ConfigureAwait(false), await direct.ConfigureAwait(false), await behind.ConfigureAwait(false));
 
         async Task<DirectLogin> DirectAsync(ServerReading server, DatabaseAddress address)
         {
@@ -66,7 +64,7 @@ internal sealed record ZabbixLogins(
         var isByDesign = !Direct.Any(other => other.IsPooler == login.IsPooler && other.Trial.IsAccepted)
             && (Own.Any(trial => trial.IsAccepted) || login.Trial.Result?.Outcome == LoginOutcome.Unreachable);
         return isByDesign && login.Trial.Result is { } result
-            ? Verdict.Skipped(
+            ? Unexamined.ByDesign(
                 node, $"{login.Trial.Subject} cannot be tried: no server admits this host directly ({result.Text})")
             : login.Trial.Evaluate(node);
     }

@@ -111,7 +111,8 @@ def attempt(trial):
     try:
         return "Accepted", KINDS[trial["Kind"]](trial) or ""
     except (Refused, ssl.SSLError, ssl.CertificateError) as error:
-        return "Refused", str(error)
+        is_untrusted = "CERTIFICATE_VERIFY_FAILED" in str(error) and trial["CaFile"]
+        return "Refused", str(error) + (", with the CA file " + trial["CaFile"] if is_untrusted else "")
     except (OSError, ValueError, http.client.HTTPException) as error:
         return "Unreachable", str(error)
 

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Etcd.Config;
+using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Tests.Observation;
@@ -73,14 +74,38 @@ public sealed class ConfigurationTests
             NextStart.OfZabbixTest(new(1, "Validating configuration file \"/z.conf\"\n", error)).Faults);
     }
 
-    [Fact]
-    public void A_Zabbix_server_without_a_validator_is_neither_valid_nor_invalid()
+    // zabbix_server 6.0.14 -c FILE -R validate
+    [Theory]
+    [InlineData("Cannot perform runtime control command: unknown option \"validate\"", 0)]
+    [InlineData("cannot initialize IPC services: Failed to stat the specified path \"/run/zabbix\"", 0)]
+    [InlineData("wrong value of \"StartPollers\" in config file \"/z.conf\", line 4", 1)]
+    [InlineData("ERROR: \"LogType\" \"file\" parameter requires \"LogFile\" parameter to be set", 1)]
+    public void Zabbix_6_0_validates_its_files_before_a_runtime_command(string error, int faults) =>
+        Assert.Equal(faults, NextStart.OfZabbixTest(new(1, "", $"zabbix_server [8]: {error}\n")).Faults.Count);
+
+    [Theory]
+    [InlineData("700", "postgres", null)]
+    [InlineData("2750", "postgres", null)]
+    [InlineData("755", "postgres", "has the mode 0755: PostgreSQL starts only with 0700 or 0750")]
+    [InlineData("770", "postgres", "has the mode 0770: PostgreSQL starts only with 0700 or 0750")]
+    [InlineData("700", "root", "belongs to root, and not to postgres")]
+    public void A_data_directory_needs_the_mode_and_the_owner_that_PostgreSQL_checks(
+        string mode, string owner, string? fault)
     {
-        var start = NextStart.OfZabbixTest(new(1, "usage:\n", "zabbix_server: invalid option -- 'T'\n"));
+        var folder = new NodeFile(
+            "/data", NodeFileKind.Directory, 0, owner, owner, (UnixFileMode)Convert.ToInt32(mode, 8), default);
+
+        Assert.Equal(fault, NextStart.DataDirectoryFault(folder, "postgres"));
+    }
+
+    [Fact]
+    public void A_configuration_that_cannot_be_validated_is_an_error()
+    {
+        var start = new NextStart([]) { Unvalidated = "its unit starts it through another program" };
 
         var checks = new ServiceConfiguration().Evaluate(new SampleDeployment(), [new("a", "x", new(start))], new());
 
-        Assert.Equal(CheckStatus.Skipped, Assert.Single(checks).Status);
+        Assert.Equal(CheckStatus.Error, Assert.Single(checks).Status);
     }
 
     [Theory]

@@ -53,9 +53,9 @@ public sealed class LoginTests
     [InlineData("Accepted", "Accepted", "Accepted", "Pass Pass Pass")]
     [InlineData("Accepted", "Accepted", "Refused", "Pass Pass Fail")]
     [InlineData("Accepted", "Accepted", "Unreachable", "Pass Pass Fail")]
-    [InlineData("Accepted", "Refused", "Refused", "Pass Skipped Skipped")]
+    [InlineData("Accepted", "Refused", "Refused", "Pass Error Error")]
     [InlineData("Refused", "Refused", "Refused", "Fail Fail Fail")]
-    [InlineData("Refused", "Unreachable", "Unreachable", "Fail Skipped Skipped")]
+    [InlineData("Refused", "Unreachable", "Unreachable", "Fail Error Error")]
     public void Each_server_must_accept_Zabbix_unless_all_admit_only_the_load_balancer(
         string own, string primary, string standby, string expected)
     {
@@ -72,7 +72,7 @@ public sealed class LoginTests
         var checks = new ZabbixDatabasePath()
             .Evaluate(new SampleDeployment(), [new("zbx", "Zabbix", new(path))], new());
 
-        Assert.Equal(CheckStatus.Warn, Assert.Single(checks, check => check.Node == "zbx").Status);
+        Assert.Equal(CheckStatus.Error, Assert.Single(checks, check => check.Node == "zbx").Status);
     }
 
     [Theory]
