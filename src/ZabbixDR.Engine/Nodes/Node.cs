@@ -1,6 +1,7 @@
 using System.Text;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Processes;
+using ZabbixDR.Engine.Nodes.Shells;
 using ZabbixDR.Engine.Nodes.Streams;
 using ZabbixDR.Engine.Nodes.Sudo;
 
@@ -9,7 +10,7 @@ namespace ZabbixDR.Engine.Nodes;
 /// <summary>A node over any transport. Users, time limits and errors work the same for all transports.</summary>
 internal sealed class Node : IChangingNode, IAsyncDisposable
 {
-    private const int OutputLimit = 64 * 1024 * 1024;
+    internal const int OutputLimit = 64 * 1024 * 1024;
     private const int ErrorTail = 64 * 1024;
 
     private readonly INodeTransport _transport;
@@ -115,8 +116,8 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
     private async Task<CommandResult> CaptureAsync(NodeCommand command, CancellationToken cancellation)
     {
         var captured = new CapturedOutput();
-        var result = await ExecuteAsync(command, command.Use, ReadAsync, StartAgain, cancellation)
-            .ConfigureAwait(false);
+        var use = command is ObservingCommand { Use: ChannelUse.Command, Input: null } ? ChannelUse.Query : command.Use;
+        var result = await ExecuteAsync(command, use, ReadAsync, StartAgain, cancellation).ConfigureAwait(false);
         return new CommandResult(result.ExitCode, captured, result.Error);
 
         Task ReadAsync(INodeProcess process, CancellationToken stop) =>
@@ -198,8 +199,10 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
     {
         try
         {
-            var invocation = Invocation.Of(command, BecomeFor(command, limit), isConversation: false, _needsTerminal);
-            var process = await _transport.StartAsync(invocation.Vector, use, limit).ConfigureAwait(false);
+            var become = BecomeFor(command, limit);
+            var invocation = Invocation.Of(command, become, isConversation: false, _needsTerminal);
+            var process = await RunInSharedShellAsync(command, use, become, limit).ConfigureAwait(false)
+                ?? await _transport.StartAsync(invocation.Vector, use, limit).ConfigureAwait(false);
             await using (process.ConfigureAwait(false))
             {
                 // The reads below block in the transport. Only closing the channel ends them at once.
@@ -219,6 +222,21 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         {
             throw NodeErrors.ConnectionLost(Name, command, error);
         }
+    }
+
+    // The sudo rules for observers allow no shell.
+    private async Task<INodeProcess?> RunInSharedShellAsync(
+        NodeCommand command, ChannelUse use, RunAs? become, CancellationToken limit)
+    {
+        if (use != ChannelUse.Query || become?.ObservingProgram is not null || SharedReads.Current is not { } shared)
+        {
+            return null;
+        }
+
+        var shell = await shared
+            .OnceAsync((this, become?.User), _ => Task.FromResult(new SharedShell(this, become?.User)), limit)
+            .ConfigureAwait(false);
+        return await shell.RunAsync(command, limit).ConfigureAwait(false);
     }
 
     private CommandResult Judge(NodeCommand command, ProcessEnd end, string error)

@@ -6,6 +6,9 @@ internal enum ChannelUse
     /// <summary>A command or a conversation: little data, and the caller waits for an answer.</summary>
     Command,
 
+    /// <summary>An observing command whose caller needs no output before its end. It can share a channel.</summary>
+    Query,
+
     /// <summary>A stream of any length. It uses a connection of its own, so that no command waits behind it.</summary>
     Bulk,
 }

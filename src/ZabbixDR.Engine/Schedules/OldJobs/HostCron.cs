@@ -177,6 +177,7 @@ public sealed class HostCron
         {
             User = user,
             Title = "a script that reads cron's files",
+            IsSteady = true,
         };
         var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
         var parts = Encoding.Latin1.GetString(result.Bytes).Split('\0').Select(Encoding.Latin1.GetBytes);

@@ -1,0 +1,52 @@
+using System.Globalization;
+using ZabbixDR.Engine.Nodes.Processes;
+
+namespace ZabbixDR.Engine.Nodes.Shells;
+
+/// <summary>A command in a <see cref="RemoteShell"/>. Its output can be read once it has ended.</summary>
+internal sealed class ShellJob : INodeProcess
+{
+    private readonly TaskCompletionSource<ProcessEnd> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public Stream Output { get; } = new MemoryStream();
+
+    public Stream Error { get; } = new MemoryStream();
+
+    public Stream Input => Stream.Null;
+
+    public Task<ProcessEnd> Ended => _end.Task;
+
+    /// <summary>The shell's text that runs a command. The braces keep a part of it from running.</summary>
+    public static string Request(int id, NodeCommand command)
+    {
+        IEnumerable<string[]> lines =
+        [
+            .. command.Environment.Select(one => new[] { "export", $"{one.Key}={one.Value.Reveal()}" }),
+            ["need", command.Program],
+            ["exec", command.Program, .. command.Arguments],
+        ];
+        return $"{{ job() {{ {string.Join("; ", lines.Select(ShellQuoting.Quote))}; }}; run {id} & }}\n";
+    }
+
+    /// <summary>Takes a line of shell-jobs.sh.</summary>
+    /// <exception cref="FormatException">The line is damaged, or the job prints too much.</exception>
+    public void Take(string kind, string text)
+    {
+        if (kind == "x")
+        {
+            (Output.Position, Error.Position) = (0, 0);
+            _end.TrySetResult(new ProcessEnd(byte.Parse(text, CultureInfo.InvariantCulture), null));
+            return;
+        }
+
+        (kind == "o" ? Output : Error).Write(Convert.FromBase64String(text));
+        if (Output.Length + Error.Length > Node.OutputLimit)
+        {
+            throw new FormatException("The output is too large.");
+        }
+    }
+
+    public void Abort() => _end.TrySetResult(new ProcessEnd(null, null));
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+}

@@ -1,0 +1,129 @@
+using System.Buffers;
+using System.Globalization;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Secrets;
+
+namespace ZabbixDR.Engine.Tests.Nodes;
+
+/// <summary>Commands that share their reads share one channel, and behave as they do alone.</summary>
+public sealed class SharedShellTests : IAsyncLifetime
+{
+    private readonly SharedReads _reads = new();
+    private readonly BreakingTransport _transport = new(breaks: 0);
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("zabbixdr-shell-");
+    private readonly Node _node;
+
+    public SharedShellTests() => _node = LocalNode.Over(_transport);
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await _reads.DisposeAsync();
+        await _node.DisposeAsync();
+        _folder.Delete(recursive: true);
+    }
+
+    [Fact]
+    public async Task Fifty_commands_take_one_round_trip_and_keep_their_outputs_apart()
+    {
+        var numbers = Enumerable.Range(1, 50).ToList();
+
+        var results = await Task.WhenAll(
+            numbers.Select(number => RunAsync(Script($"seq -f {number}-%g 20000; echo e{number} >&2"))));
+
+        Assert.Equal(1, _transport.Started);
+        Assert.All(numbers.Zip(results), one =>
+        {
+            Assert.Equal(Enumerable.Range(1, 20000).Select(line => $"{one.First}-{line}"), one.Second.Lines);
+            Assert.Equal($"e{one.First}\n", one.Second.Error);
+        });
+    }
+
+    [Theory]
+    [InlineData("a b")]
+    [InlineData("'; echo injected; '")]
+    [InlineData("$(echo injected) `id` \\ \" } &\n}\n")]
+    [InlineData("")]
+    public async Task An_argument_stays_text(string text) =>
+        Assert.Equal(text, (await RunAsync(new("printf", "%s", text))).Output);
+
+    [Fact]
+    public async Task Bytes_and_exit_codes_arrive_unchanged()
+    {
+        var result = await RunAsync(Script(@"printf 'a\0\377\n\n'; printf '1 2' >&2; exit 3") with
+        {
+            AcceptedExitCodes = [3],
+        });
+
+        Assert.Equal([97, 0, 255, 10, 10], result.Bytes.ToArray());
+        Assert.Equal((3, "1 2"), (result.ExitCode, result.Error));
+    }
+
+    [Fact]
+    public async Task A_secret_reaches_only_its_own_command()
+    {
+        var command = Script("printf %s \"$WORD\"");
+        var secrets = new Dictionary<string, Secret> { ["WORD"] = new("it's $ecret") };
+
+        Assert.Equal("it's $ecret", (await RunAsync(command with { Environment = secrets })).Output);
+        Assert.Equal("", (await RunAsync(command)).Output);
+    }
+
+    [Theory]
+    [InlineData("no-such-program", "ProgramMissing")]
+    [InlineData("false", "CommandFailed")]
+    public async Task A_failure_has_the_error_of_a_command_that_runs_alone(string program, string id)
+    {
+        var alone = await Assert.ThrowsAsync<DrException>(() => _node.RunAsync(new ObservingCommand(program), default));
+        var shared = await Assert.ThrowsAsync<DrException>(() => RunAsync(new(program)));
+
+        Assert.Equal((id, alone.Message), (shared.Id, shared.Message));
+    }
+
+    [Fact]
+    public async Task A_command_that_hangs_holds_up_no_other_and_ends_when_it_is_given_up()
+    {
+        var file = Path.Combine(_folder.FullName, "pid");
+        using var stop = new CancellationTokenSource();
+        var hanging = _reads.Start(() => _node.RunAsync(Script($"echo $$ >{file}; exec sleep 600"), stop.Token));
+
+        var answer = await RunAsync(Script($"until [ -s {file} ]; do sleep 0.05; done; cat {file}"));
+        await stop.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => hanging);
+        var process = int.Parse(answer.Output, CultureInfo.InvariantCulture);
+        var gone = Script($"while grep -qs '^State:.[^Z]' /proc/{process}/status; do sleep 0.05; done; echo gone");
+        Assert.Equal("gone\n", (await _node.RunAsync(gone, default)).Output);
+    }
+
+    [Fact]
+    public async Task Commands_run_alone_where_no_shell_starts_and_no_second_shell_is_tried()
+    {
+        var transport = new BreakingTransport(breaks: 1);
+        await using var node = LocalNode.Over(transport);
+
+        foreach (var word in new[] { "one", "two" })
+        {
+            var result = await _reads.Start(() => node.RunAsync(new ObservingCommand("printf", word), default));
+            Assert.Equal(word, result.Output);
+        }
+
+        Assert.Equal(3, transport.Started);
+    }
+
+    [Fact]
+    public async Task A_command_runs_again_if_its_shell_ends_under_it()
+    {
+        var file = Path.Combine(_folder.FullName, "once");
+
+        var result = await RunAsync(Script($"[ -e {file} ] || {{ : >{file}; kill -s KILL 0; }}; echo again"));
+
+        Assert.Equal(("again\n", 2), (result.Output, _transport.Started));
+    }
+
+    private static ObservingCommand Script(string text) => new("sh", "-c", text);
+
+    private Task<CommandResult> RunAsync(ObservingCommand command) =>
+        _reads.Start(() => _node.RunAsync(command, CancellationToken.None));
+}
