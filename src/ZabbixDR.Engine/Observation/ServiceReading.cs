@@ -56,6 +56,9 @@ internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveS
 
     public bool IsStopped => ActiveState is "inactive" or "failed";
 
+    /// <summary>Whether systemd has just restarted it by itself.</summary>
+    public bool HasJustRestarted => Restarts > 0 && Age < ZabbixServerLog.CrashLoop;
+
     /// <summary>Reads the units of all roles of a node.</summary>
     public static Task<IReadOnlyList<ServiceReading>> ReadAsync(
         DrTopology topology, INode node, CancellationToken cancellation)

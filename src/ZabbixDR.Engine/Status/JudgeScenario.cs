@@ -9,6 +9,9 @@ namespace ZabbixDR.Engine.Status;
 /// </summary>
 public static class JudgeScenario
 {
+    private const string OnlyObserves = "The profile Observe reads no log and changes nothing. "
+        + "For the cause and the repair, connect with the profile Operate, and ask again.";
+
     private static readonly TimeSpan s_writing = TimeSpan.FromSeconds(8);
 
     // What stops the service, the worst effect first.
@@ -49,8 +52,11 @@ public static class JudgeScenario
     public static DrScenario Of(DeploymentState state)
     {
         var now = new Situation(state);
-        return FirstOf(s_outages)
+        var scenario = FirstOf(s_outages)
             ?? (FirstOf(s_faults) is { } fault ? LostZabbix.NameOutageFirst(now, fault) : Healthy(now));
+        return state.Topology.Postgres?.MonitorUser is null || scenario.IsHealthy
+            ? scenario
+            : scenario with { Note = $"{OnlyObserves} {scenario.Note}".TrimEnd() };
 
         DrScenario? FirstOf(Func<Situation, DrScenario?>[] rules) =>
             rules.Select(rule => rule(now)).FirstOrDefault(found => found is not null);

@@ -131,7 +131,12 @@ internal static class LostQuorum
         {
             Title = $"etcd on {member.Name} has raised an alarm, and refuses writes",
             Alone = "nothing: Patroni cannot fail over",
-            Cause = Causes.Of(now.State, member.Name, NodeRole.Etcd),
+            Cause = Causes.Join(
+                $"the alarm is {string.Join(", ", member.Alarms)}",
+                member is { Alarms: [EtcdAlarm.NoSpace, ..], DbSize: { } size, Quota: { } quota }
+                    ? $"the database has {ByteSize.ToText(size)}, and its quota is {ByteSize.ToText(quota)}"
+                    : null,
+                Causes.OfDisk(now.State, member.Name)),
             Decision = member.Reason,
             Next = $"Test-EtcdEndpoint {NextCommand.Names(member.Name)}",
         };

@@ -70,6 +70,11 @@ internal static class LostZabbix
             };
         }
 
+        if (CrashLoop(now) is { } crashes)
+        {
+            return crashes;
+        }
+
         if (Missing(state).FirstOrDefault() is { } server)
         {
             return OfServer(now, server) with { Scenario = FailureScenario.ServerFailure };
@@ -120,6 +125,19 @@ internal static class LostZabbix
             ? $"no load balancer can ask Patroni on {primary} whether it leads: {shut}"
             : null;
         return scenario with { Cause = Causes.Join(scenario.Cause, rest ?? behind) };
+    }
+
+    // A server whose cache is too small reports at each start, and crashes as soon as it is active.
+    private static DrScenario? CrashLoop(Situation now)
+    {
+        var node = now.State.Nodes.FirstOrDefault(one =>
+            one.Service(NodeRole.ZabbixServer) is { HasJustRestarted: true } unit
+            && ZabbixServerLog.IsCrash(unit.Error.Value));
+        return node is null ? null : LostService.Of(
+            now,
+            node.Name,
+            NodeRole.ZabbixServer,
+            Of(now, $"The Zabbix server on {node} crashes") with { Scenario = FailureScenario.ServerFailure });
     }
 
     private static DrScenario? PortClosed(Situation now) =>

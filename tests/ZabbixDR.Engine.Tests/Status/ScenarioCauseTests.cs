@@ -124,6 +124,35 @@ public sealed class ScenarioCauseTests
     }
 
     [Fact]
+    public void A_Zabbix_server_in_a_crash_loop_is_named_although_it_reports()
+    {
+        const string Crash = "49:20260314:020000.235 [file:dbconfig.c,line:231] __zbx_shmem_malloc(): "
+            + "please increase CacheSize configuration parameter";
+
+        var scenario = JudgeScenario.Of(s_healthy.Logging("zbx-siteA", Crash)
+            .WithService("zbx-siteA", service => service with { Restarts = 9, Age = TimeSpan.FromSeconds(5) }));
+
+        Assert.Equal("The Zabbix server on zbx-siteA crashes", scenario.Title);
+        Assert.EndsWith(Crash, scenario.Cause, StringComparison.Ordinal);
+        Assert.StartsWith("Raise the limit", scenario.Decision, StringComparison.Ordinal);
+        Assert.EndsWith("systemctl restart zabbix-server", scenario.Next, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_cause_of_an_alarm_of_etcd_is_its_quota_and_not_a_line_of_its_log()
+    {
+        var state = s_healthy.Logging("etcd-1", "ERROR: rejected connection");
+        var full = state.Readings.Etcd.Select(one => one with
+        {
+            Endpoint = one.Endpoint with { Alarms = [EtcdAlarm.NoSpace], DbSize = 9 << 20, Quota = 8 << 20 },
+        });
+
+        var scenario = JudgeScenario.Of(new DeploymentState(state.Readings with { Etcd = [.. full] }));
+
+        Assert.Matches(@"^the alarm is NoSpace; the database has 9\S* MiB, and its quota is 8\S* MiB$", scenario.Cause);
+    }
+
+    [Fact]
     public void An_earlier_error_is_shown_and_decides_no_remedy()
     {
         var state = ((DeploymentState)s_idle)

@@ -152,6 +152,11 @@ internal static class FaultTable
         },
         new(Zabbix, PortClosed, Closed("10051")) { NeverLatent = "No connection to this port lasts." },
         new(Zabbix, ConfigurationInvalid, "StartPollers"),
+        new(Zabbix, ConfigurationInvalid, "CacheSize")
+        {
+            Name = "cache-too-small",
+            NeverLatent = "Only the start of an active server shows how much the cache must hold.",
+        },
         new(Zabbix, ProgramMissing, Missing),
         new(Zabbix, OtherVersion, $"database version|{Version(@"6\.0")}"),
         Never(Zabbix, DataDamaged, "Its data is the database: see the cell of the primary."),

@@ -33,6 +33,15 @@ configuration_invalid_activate() {
 }
 configuration_invalid_undo() { restore $SETTINGS; }
 
+cache_too_small_activate_on_zabbix() {
+    keep $SETTINGS
+    sed -i 's/^CacheSize=.*/CacheSize=128K/' $SETTINGS
+    grep -q ^CacheSize= $SETTINGS || echo CacheSize=128K >>$SETTINGS
+    restart zabbix-server
+}
+cache_too_small_activate() { await_log 'please increase'; }
+cache_too_small_undo_on_zabbix() { restore $SETTINGS; }
+
 program_missing_cause() { remove $SERVER; }
 program_missing_activate() {
     restart zabbix-server

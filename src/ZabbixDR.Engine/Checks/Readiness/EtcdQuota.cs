@@ -49,6 +49,7 @@ internal sealed class EtcdQuota : StateCheck
             ? "Most of the file is free space. Run etcdctl defrag, on one member at a time."
             : "Run etcdctl compact, then etcdctl defrag on one member at a time. Set auto-compaction-retention, "
                 + "or raise quota-backend-bytes.";
+        remedy += member.Alarms.Count > 0 ? " Then run etcdctl alarm disarm." : "";
         var finding = $"its database has {actual}: at the quota, etcd refuses writes, and Patroni loses its lock";
         var fault = Verdict.Fail(member.Name, s_expected, actual, finding, remedy);
         return percent < FailPercent ? fault with { Status = CheckStatus.Warn } : fault;

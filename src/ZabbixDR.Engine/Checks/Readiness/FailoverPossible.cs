@@ -6,6 +6,8 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 /// <summary>Invoke-DrFailover could start after the loss of each site. The check makes its plans.</summary>
 internal sealed class FailoverPossible : Check<(string Site, Fact<DrPlan> Plan)[]>
 {
+    private const string Alarmed = "etcd has an alarm and refuses writes, so no server could take the leader lock";
+
     public override string Id => "recovery.failover";
 
     public override string Title => "The service can fail over after the loss of each site";
@@ -27,10 +29,11 @@ internal sealed class FailoverPossible : Check<(string Site, Fact<DrPlan> Plan)[
         from attempt in facts
         let plan = attempt.Plan.Value
         let force = plan?.Request is FailoverRequest { Force: true } ? ", with -Force" : ""
-        select PlanRefusals.Evaluate(
-            null,
-            $"Invoke-DrFailover can start without site {attempt.Site}",
-            new($"without site {attempt.Site}: {plan?.Steps.Count} steps{force}", attempt.Plan.Unknown));
+        let expected = $"Invoke-DrFailover can start without site {attempt.Site}"
+        let steps = $"without site {attempt.Site}: {plan?.Steps.Count} steps{force}"
+        select plan is not null && state.Etcd.Alarmed is { } member
+            ? Verdict.Fail(null, expected, "an alarm", Alarmed, member.Reason!)
+            : PlanRefusals.Evaluate(null, expected, new(steps, attempt.Plan.Unknown));
 
     protected override Task<(string Site, Fact<DrPlan> Plan)[]> ReadAsync(
         CheckContext context, DeploymentState state, CancellationToken cancellation)

@@ -138,8 +138,10 @@ internal static class EndpointProbe
 
     private static string RemedyFor(EtcdAlarm alarm) => alarm switch
     {
-        EtcdAlarm.NoSpace => "Compact, defragment, then disarm the alarm; or raise --quota-backend-bytes.",
-        EtcdAlarm.Corrupt => "Remove the member, and add it again with an empty data directory.",
+        EtcdAlarm.NoSpace => "Run etcdctl compact REVISION and etcdctl defrag --cluster, or raise "
+            + "quota-backend-bytes. Then run etcdctl alarm disarm.",
+        EtcdAlarm.Corrupt => "Remove the member, add it again with an empty data directory, and run etcdctl alarm "
+            + "disarm.",
         _ => "See etcd's log.",
     };
 

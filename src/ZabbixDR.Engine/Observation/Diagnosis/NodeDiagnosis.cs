@@ -61,7 +61,7 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
                 && state.Topology.Patroni is { } patroni => TryPortAsync(patroni.RestPort, IsOther),
             _ => Task.FromResult<string?>(null),
         };
-        if (!Works(service.Role))
+        if (!Works(service.Role) || service is { Role: NodeRole.ZabbixServer, HasJustRestarted: true })
         {
             var role = service.Role;
             service = await WithErrorAsync(service, stop => ServiceLog.FindAsync(state.Topology, node, role, stop))
@@ -125,7 +125,7 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
 
     private bool Works(NodeRole role) => role switch
     {
-        NodeRole.Etcd => state.Etcd.Healthy.Contains(node.Name) && state.Etcd.Alarmed is null,
+        NodeRole.Etcd => state.Etcd.Healthy.Contains(node.Name),
 
         // The active server reports even while it cannot store a value.
         NodeRole.ZabbixServer =>

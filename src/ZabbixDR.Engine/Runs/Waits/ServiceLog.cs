@@ -77,8 +77,8 @@ internal sealed partial record ServiceLog(string Unit)
     {
         var (journal, files) = await ReadAsync(node, within, RecentLines, cancellation).ConfigureAwait(false);
         var start = isRestarting ? -1 : journal.FindLastIndex(StartOrStop().IsMatch);
-        var ofFiles = files
-            .Select(text => IsOfZabbix ? ZabbixServerLog.ErrorIn(text) : ServiceError.In(text.Split('\n'), within));
+        var ofFiles = files.Select(text =>
+            IsOfZabbix ? ZabbixServerLog.ErrorIn(text, isRestarting) : ServiceError.In(text.Split('\n'), within));
         return Choose(ServiceError.In(journal[(start + 1)..]), [.. ofFiles.OfType<ServiceError>()]);
     }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace ZabbixDR.Engine.Runs.Waits;
@@ -5,8 +6,13 @@ namespace ZabbixDR.Engine.Runs.Waits;
 /// <summary>Finds in a Zabbix server's log file why the server does not work.</summary>
 internal static partial class ZabbixServerLog
 {
+    /// <summary>For so long after an automatic restart, a server may be in a crash loop.</summary>
+    public static readonly TimeSpan CrashLoop = TimeSpan.FromMinutes(2);
+
     /// <summary>The last error since the server has started or reconnected; null if there is none.</summary>
-    public static ServiceError? ErrorIn(string log)
+    /// <param name="log">The end of the file.</param>
+    /// <param name="isRestarting">Whether systemd has restarted it, so that the last crash counts too.</param>
+    public static ServiceError? ErrorIn(string log, bool isRestarting = false)
     {
         // libpq reports each host of DBHost on a line of its own.
         var lines = NextHost().Replace(log, "; ").Split('\n').ToList();
@@ -14,9 +20,13 @@ internal static partial class ZabbixServerLog
             .Where(line => Error().IsMatch(line) && !OfMonitoredHost().IsMatch(line)).ToList();
 
         // While a server exits, its other processes log the effects.
-        var found = errors.FindLast(Exit().IsMatch) ?? errors.LastOrDefault();
+        var found = errors.FindLast(Exit().IsMatch) ?? (isRestarting ? RecentCrash(lines) : null)
+            ?? errors.LastOrDefault();
         return found is null ? null : ServiceError.Of(found, Permanent().IsMatch(found));
     }
+
+    /// <summary>Whether a server that had already reported to the database has ended with this error.</summary>
+    public static bool IsCrash(ServiceError? error) => error is not null && Crash().IsMatch(error.Line);
 
     /// <summary>What to do about an error after a recovery.</summary>
     public static string RemedyFor(ServiceError error) => error switch
@@ -30,6 +40,20 @@ internal static partial class ZabbixServerLog
             + "server to upgrade the database.",
         _ => "If it lasts, correct the cause on that node. The server then starts by itself; if not, start it.",
     };
+
+    private static string? RecentCrash(List<string> lines) =>
+        lines.FindLast(Crash().IsMatch) is { } crash && lines.Max(TimeOf) - TimeOf(crash) < CrashLoop ? crash : null;
+
+    private static DateTime? TimeOf(string line) => DateTime.TryParseExact(
+        Time().Match(line).Value, "yyyyMMdd:HHmmss", CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
+        ? time
+        : null;
+
+    [GeneratedRegex(@"(?<=^\s*\d+:)\d{8}:\d{6}")]
+    private static partial Regex Time();
+
+    [GeneratedRegex(@"^\s*\d+:\d{8}:\d{6}\.\d{3} (\[file:\S+ \S+ please increase |Got signal .*Crashing)")]
+    private static partial Regex Crash();
 
     [GeneratedRegex(@"\n(\t.*\n)*(?=connection to server )")]
     private static partial Regex NextHost();

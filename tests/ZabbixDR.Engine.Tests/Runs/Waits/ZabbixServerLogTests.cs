@@ -47,6 +47,18 @@ public sealed class ZabbixServerLogTests
         Assert.Equal(kind, $"{error.Kind}");
     }
 
+    [Theory]
+    [InlineData("181800", true, true)]
+    [InlineData("181800", false, false)]
+    [InlineData("170000", true, false)]
+    public void A_crash_counts_just_after_an_automatic_restart(string time, bool isRestarting, bool counts)
+    {
+        var crash = $" 49:20261217:{time}.235 [file:dbconfig.c,line:231] __zbx_shmem_malloc(): "
+            + "please increase CacheSize configuration parameter\n";
+
+        Assert.Equal(counts, ZabbixServerLog.IsCrash(ZabbixServerLog.ErrorIn(crash + Healthy, isRestarting)));
+    }
+
     [Fact]
     public void The_last_error_since_the_last_start_is_found()
     {
