@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Checks.Management;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks;
 
@@ -31,12 +30,20 @@ public static class CheckRun
     {
         await foreach (var result in ResultsAsync(deployment, ids, thresholds, cancellation).ConfigureAwait(false))
         {
-            var check = Acceptances.Apply(result, deployment.Topology.Readiness, Clock.Now);
-            yield return check is { Status: CheckStatus.Warn, IsAccepted: false }
-                && thresholds.FailOnWarning.Contains(check.Id)
-                ? check with { CountsAsFail = true, Finding = $"{check.Finding} (failOnWarning makes this a failure)" }
-                : check;
+            yield return Marked(result, deployment.Topology, thresholds);
         }
+    }
+
+    /// <summary>Runs all readiness checks on a reading that the caller goes on to use.</summary>
+    internal static async Task<IReadOnlyList<DrCheck>> ReadinessAsync(CheckScope scope, CancellationToken cancellation)
+    {
+        var results = new List<DrCheck>();
+        await foreach (var result in ResultsAsync(scope, ReadinessChecks.Ids, cancellation).ConfigureAwait(false))
+        {
+            results.Add(Marked(result, scope.Context.Deployment.Topology, scope.Context.Thresholds));
+        }
+
+        return results;
     }
 
     /// <summary>Runs readiness checks, without the acceptances of the topology.</summary>
@@ -46,13 +53,23 @@ public static class CheckRun
         CheckThresholds thresholds,
         [EnumeratorCancellation] CancellationToken cancellation)
     {
+        var scope = new CheckScope(deployment, thresholds, CheckScope.PartsOf(ids), cancellation);
+        await using (scope.ConfigureAwait(false))
+        {
+            await foreach (var result in ResultsAsync(scope, ids, cancellation).ConfigureAwait(false))
+            {
+                yield return result;
+            }
+        }
+    }
+
+    private static async IAsyncEnumerable<DrCheck> ResultsAsync(
+        CheckScope scope, IReadOnlyCollection<string> ids, [EnumeratorCancellation] CancellationToken cancellation)
+    {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var selected = ReadinessChecks.With(ids).ToList();
-        var parts = selected.Aggregate(StateParts.None, (all, check) => all | check.Parts);
-        var context = new CheckContext(deployment, thresholds, stop.Token) { Parts = parts };
-        var shared = new SharedReads();
-        var checks = selected.Select(check => RecordedCheck.For(check, deployment.Topology));
-        var running = shared.Start(() => checks.Select(check => RunAsync(check, context, stop.Token)).ToList());
+        var context = scope.Context;
+        var checks = ReadinessChecks.With(ids).Select(check => RecordedCheck.For(check, context.Deployment.Topology));
+        var running = scope.Start(() => checks.Select(check => RunAsync(check, context, stop.Token)).ToList());
         try
         {
             foreach (var check in running)
@@ -68,8 +85,15 @@ public static class CheckRun
         {
             await stop.CancelAsync().ConfigureAwait(false);
             await ((Task)Task.WhenAll(running)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await shared.DisposeAsync().ConfigureAwait(false);
         }
+    }
+
+    private static DrCheck Marked(DrCheck result, DrTopology topology, CheckThresholds thresholds)
+    {
+        var check = Acceptances.Apply(result, topology.Readiness, Clock.Now);
+        return check is { Status: CheckStatus.Warn, IsAccepted: false } && thresholds.FailOnWarning.Contains(check.Id)
+            ? check with { CountsAsFail = true, Finding = $"{check.Finding} (failOnWarning makes this a failure)" }
+            : check;
     }
 
     /// <summary>Runs one check within the time limit of the run, and adds its id, title and duration.</summary>

@@ -9,11 +9,15 @@ namespace ZabbixDR.Engine.Status;
 public static class ReadStatus
 {
     /// <inheritdoc cref="ReadDeployment.RunAsync"/>
-    public static async Task<DrStatus> RunAsync(
-        DeploymentSession deployment, TimeSpan timeLimit, CancellationToken cancellation)
+    public static Task<DrStatus> RunAsync(
+        DeploymentSession deployment, TimeSpan timeLimit, CancellationToken cancellation) =>
+        OfAsync(deployment, ReadDeployment.RunAsync(deployment, timeLimit, cancellation), timeLimit, cancellation);
+
+    /// <summary>Completes a state that is read already, or is being read.</summary>
+    internal static async Task<DrStatus> OfAsync(
+        DeploymentSession deployment, Task<DeploymentState> reading, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var clock = ElapsedTimer.StartNew();
-        var reading = ReadDeployment.RunAsync(deployment, timeLimit, cancellation);
         var drill = ReadDrillAsync(deployment, reading, cancellation);
         var frontends = Task.WhenAll(deployment.Topology.Sites.Select(site => site.Frontend).OfType<Uri>()
             .Select(uri => TestFrontends.TestAsync(deployment.Topology, uri, null, timeLimit, cancellation)));

@@ -22,12 +22,24 @@ internal sealed record ObjectiveFacts
     public IReadOnlyList<RunHistory> Runs { get; init; } = [];
 
     /// <summary>Reads all facts at the same time.</summary>
-    public static async Task<ObjectiveFacts> ReadAsync(DeploymentSession deployment, CancellationToken cancellation)
+    public static Task<ObjectiveFacts> ReadAsync(DeploymentSession deployment, CancellationToken cancellation) =>
+        OfAsync(
+            deployment,
+            ReadDeployment.RunAsync(deployment, ReadDeployment.LongerTimeLimit, cancellation),
+            ProvenRestore.ReadAllAsync(deployment, cancellation),
+            KnownRuns.ReadAsync(deployment, cancellation),
+            cancellation);
+
+    /// <summary>Completes what is read already, or is being read.</summary>
+    public static async Task<ObjectiveFacts> OfAsync(
+        DeploymentSession deployment,
+        Task<DeploymentState> state,
+        Task<(List<(string Node, ProvenRestore Drill)> Found, List<DrException> Failures)> drill,
+        Task<(IReadOnlyList<RunHistory> Histories, IReadOnlyList<DrException> Failures)> journals,
+        CancellationToken cancellation)
     {
-        var state = ReadDeployment.RunAsync(deployment, ReadDeployment.LongerTimeLimit, cancellation);
         var standbys = DrException.TryAsync(() => ReadReplication.RunAsync(deployment, cancellation));
-        var drill = ProvenRestore.ReadAllAsync(deployment, cancellation);
-        var (runs, _) = await KnownRuns.ReadAsync(deployment, cancellation).ConfigureAwait(false);
+        var (runs, _) = await journals.ConfigureAwait(false);
         return new ObjectiveFacts
         {
             State = await state.ConfigureAwait(false),

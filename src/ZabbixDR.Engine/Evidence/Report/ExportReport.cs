@@ -2,6 +2,7 @@ using System.Text;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Evidence.Report;
 
@@ -26,10 +27,7 @@ public static class ExportReport
     {
         ArgumentNullException.ThrowIfNull(deployment);
         RequireFree(path, replace);
-
-        // Not beside the other reads: they would slow the checks, which have a time limit.
-        checks ??= await CheckAsync(deployment, cancellation).ConfigureAwait(false);
-        var facts = await ReportFacts.ReadAsync(deployment, checks, cancellation).ConfigureAwait(false);
+        var facts = await ReadAsync(deployment, checks, cancellation).ConfigureAwait(false);
         try
         {
             var file = new FileInfo(path);
@@ -60,15 +58,18 @@ public static class ExportReport
         }
     }
 
-    private static async Task<List<DrCheck>> CheckAsync(DeploymentSession deployment, CancellationToken cancellation)
+    private static async Task<ReportFacts> ReadAsync(
+        DeploymentSession deployment, IReadOnlyList<DrCheck>? checks, CancellationToken cancellation)
     {
-        var results = new List<DrCheck>();
-        await foreach (var check in CheckRun.ReadinessAsync(deployment, cancellation).ConfigureAwait(false))
+        var parts = StateParts.All | CheckScope.PartsOf(ReadinessChecks.Ids);
+        var scope = new CheckScope(deployment, CheckThresholds.Of(deployment.Topology), parts, cancellation);
+        await using (scope.ConfigureAwait(false))
         {
-            results.Add(check);
+            // Not beside the other reads: they would slow the checks, which have a time limit.
+            checks ??= await CheckRun.ReadinessAsync(scope, cancellation).ConfigureAwait(false);
+            return await scope.Start(() => ReportFacts.ReadAsync(scope.Context, checks, cancellation))
+                .ConfigureAwait(false);
         }
-
-        return results;
     }
 
     /// <error>The path of the report is a directory, or a file that exists while -Force is missing.</error>

@@ -1,5 +1,6 @@
-using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Evidence.Objectives;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Recovery.Targets;
@@ -35,35 +36,46 @@ internal sealed record ReportFacts(DrTopology Topology, DateTimeOffset At, IRead
 
     public IReadOnlyList<string> RunsUnread { get; init; } = [];
 
-    /// <summary>Reads all but the results of the checks, at the same time.</summary>
+    /// <summary>Reads all but the results of the checks. What the checks have read is not read again.</summary>
     public static async Task<ReportFacts> ReadAsync(
-        DeploymentSession deployment, IReadOnlyList<DrCheck> checks, CancellationToken cancellation)
+        CheckContext context, IReadOnlyList<DrCheck> checks, CancellationToken cancellation)
     {
-        var reads = (
-            Status: DrException.TryAsync(
-                () => ReadStatus.RunAsync(deployment, ReadDeployment.LongerTimeLimit, cancellation)),
-            Objectives: DrException.TryAsync(() => ReadObjectives.RunAsync(deployment, cancellation)),
-            Windows: DrException.TryAsync(
-                () => ReadRecoveryWindows.RunAsync(deployment, null, s_listLimit, cancellation)),
-            Drills: ProvenRestore.ReadAllAsync(deployment, cancellation),
-            Runs: KnownRuns.ListAsync(deployment, cancellation));
-        await Task.WhenAll(reads.Status, reads.Objectives, reads.Windows, reads.Drills, reads.Runs)
-            .ConfigureAwait(false);
-        var (windows, unlisted) = await reads.Windows.ConfigureAwait(false);
-        var drills = await reads.Drills.ConfigureAwait(false);
-        var runs = await reads.Runs.ConfigureAwait(false);
+        var deployment = context.Deployment;
+        var state = context.StateAsync(StateParts.All, cancellation);
+        var drills = ProvenRestore.ReadAllAsync(deployment, cancellation);
+        var runs = KnownRuns.ReadAsync(deployment, cancellation);
+        var status = DrException.TryAsync(
+            () => ReadStatus.OfAsync(deployment, state, ReadDeployment.LongerTimeLimit, cancellation));
+        var objectives = DrException.TryAsync(async () => ReadObjectives.Judge(
+            await ObjectiveFacts.OfAsync(deployment, state, drills, runs, cancellation).ConfigureAwait(false)));
+        var listing = DrException.TryAsync(() => WindowsAsync(context, cancellation));
+        await Task.WhenAll(status, objectives, listing, drills, runs).ConfigureAwait(false);
+        var (windows, unlisted) = await listing.ConfigureAwait(false);
+        var (found, drillsUnread) = await drills.ConfigureAwait(false);
+        var (histories, runsUnread) = await runs.ConfigureAwait(false);
         return new ReportFacts(deployment.Topology, Clock.Now, checks)
         {
-            Status = await reads.Status.ConfigureAwait(false),
-            Objectives = await reads.Objectives.ConfigureAwait(false),
+            Status = await status.ConfigureAwait(false),
+            Objectives = await objectives.ConfigureAwait(false),
             Windows = windows?.Windows ?? [],
             Backups = windows?.Backups ?? [],
             RepositoriesUnread = Reasons(windows?.Failures ?? [unlisted!]),
-            Drills = drills.Found,
-            DrillsUnread = Reasons(drills.Failures),
-            Runs = runs.Runs,
-            RunsUnread = Reasons(runs.Failures),
+            Drills = found,
+            DrillsUnread = Reasons(drillsUnread),
+            Runs = [.. histories.Select(run => run.Describe()).OrderByDescending(run => run.StartedAt)],
+            RunsUnread = Reasons(runsUnread),
         };
+    }
+
+    // A large archive may need more time than a check has.
+    private static async Task<RecoveryWindows> WindowsAsync(CheckContext context, CancellationToken cancellation)
+    {
+        var windows = await context.WindowsAsync(cancellation).ConfigureAwait(false);
+        return windows.Failures.Any(failure => failure.Kind == DrErrorKind.Timeout)
+            ? await SharedReads
+                .Anew(() => ReadRecoveryWindows.RunAsync(context.Deployment, null, s_listLimit, cancellation))
+                .ConfigureAwait(false)
+            : windows;
     }
 
     private static List<string> Reasons(IEnumerable<DrException> failures) =>
