@@ -53,6 +53,8 @@ foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
     ("snapshot", SnapshotBenchmark.RunAsync),
     ("snapshot-status", StatusBenchmark.RunAsync),
     ("readiness", ReadinessBenchmark.RunAsync),
+    ("report", ReadinessBenchmark.ReportAsync),
+    ("first-command", ReadinessBenchmark.FirstCommandAsync),
     ("configuration", ConfigurationBenchmark.RunAsync),
     ("import", ImportBenchmark.RunAsync),
     ("recovery", rounds => RecoveryBenchmark.RunAsync(rounds, gibibytes, Option("--rival"), args.Contains("--xfs"))),
