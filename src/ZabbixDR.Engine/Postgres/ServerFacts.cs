@@ -17,7 +17,10 @@ internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
                current_setting('synchronous_standby_names'), current_setting('data_checksums')::bool,
                current_setting('restore_command'), pg_size_bytes(current_setting('wal_segment_size')),
                CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE false END,
-               coalesce(sum(checksum_failures), 0)::bigint, max(checksum_last_failure)
+               coalesce(sum(checksum_failures), 0)::bigint, max(checksum_last_failure),
+               sum(numbackends) + current_setting('superuser_reserved_connections')::int
+                   + coalesce(current_setting('reserved_connections', true)::int, 0)
+                   >= current_setting('max_connections')::int
         FROM pg_stat_database
         """;
 
@@ -65,6 +68,9 @@ internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
 
     /// <summary>Whether somebody has paused a standby's replay. It goes on streaming.</summary>
     public bool IsReplayPaused { get; init; }
+
+    /// <summary>Whether only reserved connections are left, so that an ordinary role cannot log in.</summary>
+    public bool IsFull { get; init; }
 
     /// <summary>Its replication slots. The first one retains the most WAL.</summary>
     public IReadOnlyList<ReplicationSlot> Slots { get; init; } = [];
@@ -117,6 +123,7 @@ internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
         RestoreCommand = row.SafeString(5),
         SegmentSize = row.GetInt64(6),
         IsReplayPaused = row.GetBoolean(7),
+        IsFull = row.GetBoolean(10),
         ChecksumFailures = row.GetInt64(8),
         LastChecksumFailure = row.IsDBNull(9) ? null : new DateTimeOffset(row.GetDateTime(9), TimeSpan.Zero),
     };

@@ -41,6 +41,7 @@ public static class JudgeScenario
         LostQuorum.LeftOut,
         FullDisk.OnAnyNode,
         LostBackups.HoldUpStandby,
+        NoFreeConnection,
         LostPart.Judge,
         LostZabbix.Evaluate,
         DamagedPages.Evaluate,
@@ -174,6 +175,17 @@ public static class JudgeScenario
         Decision = $"Repair the network link to site {site}.",
         Next = NextCommand.Watch,
     };
+
+    // Open sessions go on, and a superuser still logs in. A Zabbix server or a frontend that connects anew does not.
+    private static DrScenario? NoFreeConnection(Situation now) =>
+        now.State.Primary is not { Facts.Value.IsFull: true } primary
+            ? null
+            : now.Scenario($"PostgreSQL on {primary} accepts no new connection", "nothing", now.LossNow()) with
+            {
+                Cause = "max_connections is used up, apart from the reserved connections",
+                Decision = "Find in pg_stat_activity who holds them. End those sessions, or raise max_connections.",
+                Next = "Test-DrReadiness zabbix.database-path",
+            };
 
     // No rule has found a fault. That is not yet evidence: what could not be read may hide one.
     private static DrScenario? NotProven(Situation now)

@@ -62,6 +62,15 @@ public sealed class ScenarioEvidenceTests
     }
 
     [Fact]
+    public void A_primary_without_a_free_connection_is_not_healthy()
+    {
+        var state = ((DeploymentState)s_healthy)
+            .WithServer(A, one => one with { Facts = new(one.Facts.Value! with { IsFull = true }) });
+
+        Assert.Equal("PostgreSQL on pg-siteA accepts no new connection", JudgeScenario.Of(state).Title);
+    }
+
+    [Fact]
     public void One_missed_value_is_an_outage_if_the_server_cannot_write_its_history()
     {
         const string Line = "[Z3005] query failed: [0] ERROR:  no partition of relation \"history\" found for row";
