@@ -6,7 +6,7 @@ using ZabbixDR.Engine.Nodes.Secrets;
 namespace ZabbixDR.Engine.Tests.Nodes;
 
 /// <summary>Commands that share their reads share one channel, and behave as they do alone.</summary>
-public sealed class SharedShellTests : IAsyncLifetime
+public sealed class SharedShellTests : IAsyncLifetime, IAsyncDisposable
 {
     private readonly SharedReads _reads = new();
     private readonly BreakingTransport _transport = new(breaks: 0);
@@ -17,10 +17,13 @@ public sealed class SharedShellTests : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync()
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+
+    public async ValueTask DisposeAsync()
     {
         await _reads.DisposeAsync();
         await _node.DisposeAsync();
+        await _transport.DisposeAsync();
         _folder.Delete(recursive: true);
     }
 

@@ -43,6 +43,10 @@ public sealed class SudoPasswordTests(LabFixture fixture) : IAsyncLifetime
             backup.Label,
             fixture.Session.Run("param($t) Get-PgBackRestBackup -Topology $t", _topology).Require()
                 .As<PgBackRestBackup>().Select(known => known.Label));
+        Assert.All(
+            fixture.Session.Run("param($t) Test-DrReadiness cluster.logins -Topology $t", _topology).Require()
+                .As<DrCheck>(),
+            check => Assert.True(check.Status == CheckStatus.Pass, check.Finding));
 
         var leader = await fixture.Lab.LeaderAsync();
         Assert.Contains(
