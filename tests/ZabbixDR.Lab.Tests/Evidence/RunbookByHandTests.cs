@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using Xunit.Abstractions;
 
 namespace ZabbixDR.Lab.Tests;
@@ -16,8 +14,7 @@ public sealed class RunbookByHandTests(LabFixture fixture, ITestOutputHelper out
     private const string Key = "the key's $words, with \"quotes\" and spaces";
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(3);
     private readonly string _folder = Directory.CreateTempSubdirectory("zabbixdr-by-hand-").FullName;
-    private string _patroniPassword = "";
-    private DateTimeOffset _target;
+    private RunbookAnswers _answers = null!;
 
     // The rows that a recovery was asked to leave out, or that were never archived.
     private int[] _lost = [];
@@ -67,8 +64,8 @@ public sealed class RunbookByHandTests(LabFixture fixture, ITestOutputHelper out
             Invoke-PgBackRestBackup Full -Topology $t -Confirm:$false
             """;
         fixture.Session.Run(Script, topology, _folder).Require();
-        var patroni = (await Lab.ExecCheckedAsync("pg-siteA", "cat", Lab.HostPaths.PatroniFile)).Output;
-        _patroniPassword = Regex.Match(patroni, @"(?s)etcd3:.*?password: '?(\w+)").Groups[1].Value;
+        _answers = await RunbookAnswers.ReadAsync(Lab);
+        _answers.ArchiveKey = Key;
         await PatronictlAsync("switchover", "--force", "--candidate", "pg-siteB");
         await Lab.WaitHealthyAsync();
     }
@@ -95,7 +92,7 @@ public sealed class RunbookByHandTests(LabFixture fixture, ITestOutputHelper out
     private async Task DeleteDataAsync(ConfirmedRows rows)
     {
         var (kept, items) = (rows.Count, await Lab.QueryAsync("pg-siteB", "zabbix", "SELECT count(*) FROM item_tag"));
-        _target = DateTimeOffset.UtcNow;
+        _answers.Target = DateTimeOffset.UtcNow;
         await Lab.QueryAsync("pg-siteB", "zabbix", "DROP TABLE item_tag");
         await Wait.UntilAsync("rows after the target", s_patience, () => rows.Count > kept + 2 ? null : "few", default);
 
@@ -161,30 +158,15 @@ public sealed class RunbookByHandTests(LabFixture fixture, ITestOutputHelper out
         await Lab.WaitHealthyAsync();
     }
 
-    private Typist Section(string name, string? primary = null, string[]? newHosts = null) =>
-        new(Lab, File.ReadAllText(Path.Combine(_folder, $"{name}.md")), Answer, output.WriteLine)
-        {
-            Primary = primary,
-            NewHosts = newHosts ?? [],
-        };
-
-    private string Answer(string question, string shown)
+    private Typist Section(string name, string? primary = null, string[]? newHosts = null) => new(
+        (host, argv, limit, input) => Lab.ExecAsync(host, argv, limit, input),
+        File.ReadAllText(Path.Combine(_folder, $"{name}.md")),
+        _answers.Answer,
+        output.WriteLine)
     {
-        var root = File.ReadAllText(Path.Combine(Lab.OperatorFolder, "etcd-root-password")).Trim();
-        return question.Split([',', '.'])[0] switch
-        {
-            "the password of root in etcd" => $"{root}\n{root}",
-            "Patroni's password for etcd" => $"{_patroniPassword}\n{_patroniPassword}",
-            "the key of the configuration archives" => Key,
-            "a time before the mistake" =>
-                _target.ToString("yyyy-MM-dd HH:mm:ss.ffffff+00", CultureInfo.InvariantCulture),
-            "the name of the last backup that stopped before that time" =>
-                Regex.Matches(shown, @"backup: (\d{8}-\S+)")[^1].Groups[1].Value,
-            "the word latest" => "latest",
-            "the running member with the least lag in the list" => "pg-siteA",
-            _ => throw new InvalidOperationException($"What is {question}?"),
-        };
-    }
+        Primary = primary,
+        NewHosts = newHosts ?? [],
+    };
 
     /// <summary>The writer goes on, Zabbix stores new values, and no row is missing without a reason.</summary>
     private async Task RequireServiceAsync(ConfirmedRows rows, string primary, int? lostAfter = null)

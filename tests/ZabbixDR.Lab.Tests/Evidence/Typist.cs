@@ -4,12 +4,15 @@ using ZabbixDR.Engine.Tests.Evidence;
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>Types one section of an exported runbook, and checks what it says to expect.</summary>
-/// <param name="lab">The lab.</param>
+/// <param name="run">Runs a program as root on a host, with a time limit and input.</param>
 /// <param name="page">The section.</param>
 /// <param name="answer">Gives the input for the text of a line "Type:", and the output of the command before.</param>
 /// <param name="log">Receives each command and its output.</param>
 internal sealed partial class Typist(
-    TwoSiteLab lab, string page, Func<string, string, string> answer, Action<string> log)
+    Func<string, IReadOnlyList<string>, TimeSpan, string?, Task<CommandOutcome>> run,
+    string page,
+    Func<string, string, string> answer,
+    Action<string> log)
 {
     // Each command has a shell of its own, which takes over the variables of the one before.
     private const string Shell =
@@ -23,7 +26,6 @@ internal sealed partial class Typist(
         """;
 
     private const string AnyHost = "one of them";
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(6);
 
     private readonly string _state = $"/run/typist-{Guid.NewGuid():N}";
     private readonly Queue<PrintedBlock> _blocks = new(PrintedBlock.In(page).SelectMany(block => block.Note == AnyHost
@@ -38,12 +40,19 @@ internal sealed partial class Typist(
     /// <summary>The hosts that the section calls new.</summary>
     public IReadOnlyList<string> NewHosts { get; init; } = [];
 
+    /// <summary>The longest time for one command, with its repetitions.</summary>
+    public TimeSpan Limit { get; init; } = TimeSpan.FromMinutes(6);
+
     /// <summary>Types all that comes before a step, or before its block for a host. Without a step, the rest.</summary>
     public async Task UntilAsync(string? step = null, string? host = null)
     {
         bool IsReached(PrintedBlock block) => block.Step == step && (host is null || block.Hosts.Contains(host));
 
-        Assert.True(step is null || _blocks.Any(IsReached), $"there is no step '{step}'");
+        if (step is not null && !_blocks.Any(IsReached))
+        {
+            throw new LabException($"there is no step '{step}'");
+        }
+
         while (_blocks.TryPeek(out var block) && !IsReached(block))
         {
             _blocks.Dequeue();
@@ -70,12 +79,11 @@ internal sealed partial class Typist(
         if (command.After("Repeat until") is { } awaited)
         {
             var attempt = 0;
-            await Wait.UntilAsync(what, s_patience, async _ => await IsThereAsync() ? null : _output, default);
+            await Wait.UntilAsync(what, Limit, async _ => await IsThereAsync() ? null : _output, default);
             return;
 
             async Task<bool> IsThereAsync()
             {
-                await Task.Delay(attempt == 0 ? TimeSpan.Zero : TimeSpan.FromSeconds(2));
                 await RunAsync(block.Hosts[attempt++ % block.Hosts.Count], command.Text, input);
                 return Shows(awaited);
             }
@@ -88,7 +96,10 @@ internal sealed partial class Typist(
             var expected when Quoted().IsMatch(expected) => Shows(expected),
             _ => succeeded,
         };
-        Assert.True(isExpected, $"{block.Hosts[0]}: {what}\n{string.Join('\n', command.Comments)}\n{_output}");
+        if (!isExpected)
+        {
+            throw new LabException($"{block.Hosts[0]}: {what}\n{string.Join('\n', command.Comments)}\n{_output}");
+        }
     }
 
     private bool Shows(string expected) => Quoted().Matches(expected)
@@ -104,7 +115,7 @@ internal sealed partial class Typist(
             "HOME=/root", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin",
             $"state={_state}", $"typed={text}", $"shell={Shell}",
         ];
-        var outcome = await lab.ExecAsync(host, ["env", "-i", .. variables, .. shell], s_patience, input);
+        var outcome = await run(host, ["env", "-i", .. variables, .. shell], Limit, input);
         _output = outcome.Output + outcome.Error;
         log($"{host}# {text}\n{(input is null ? _output : "")}");
         return outcome.Succeeded;
