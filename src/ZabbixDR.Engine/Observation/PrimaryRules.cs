@@ -8,6 +8,7 @@ internal static class PrimaryRules
 {
     /// <summary>The id of the error where no node is known to be a primary.</summary>
     public const string NoneId = nameof(NoPrimary);
+    public const string SplitBrainId = nameof(SeveralPrimaries);
 
     /// <summary>The primary, if both its PostgreSQL and its Patroni confirm it. Other servers may be silent.</summary>
     /// <exception cref="DrException">

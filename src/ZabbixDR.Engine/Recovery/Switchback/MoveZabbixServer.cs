@@ -20,9 +20,15 @@ internal sealed record MoveZabbixServer : RunStep
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_stopped = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
+
+    // The lock admits one run at a time. With one name for all, a run finds the unit that an interrupted one has left.
+    private static readonly UnitName s_pauseUnit = new("failback", "zabbix-pause");
     private ZabbixHosts? _hosts;
 
     public required string Site { get; init; }
+
+    private IEnumerable<INode> ReachedHosts =>
+        Deployment.Nodes.With(NodeRole.ZabbixServer).Where(host => RunNodes.IsReached(host.Name));
 
     public static MoveZabbixServer Plan(string site, TimeSpan timeLimit) => new()
     {
@@ -41,6 +47,11 @@ internal sealed record MoveZabbixServer : RunStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
+        if (await FindPausesAsync(cancellation).ConfigureAwait(false) is [var paused, ..])
+        {
+            return StepState.NotDone($"{s_pauseUnit} is left on {paused}");
+        }
+
         var nodes = await ReadAsync(cancellation).ConfigureAwait(false);
         return nodes.FirstOrDefault(IsActive) switch
         {
@@ -57,6 +68,12 @@ internal sealed record MoveZabbixServer : RunStep
     {
         // After a switchover of the database, the servers need some seconds until they report again.
         var nodes = await UntilActiveAsync(_ => true, cancellation).ConfigureAwait(false);
+        foreach (var left in await FindPausesAsync(cancellation).ConfigureAwait(false))
+        {
+            await EndPauseAsync(RunNodes.Change(left), cancellation).ConfigureAwait(false);
+            nodes = await UntilActiveAsync(_ => true, cancellation).ConfigureAwait(false);
+        }
+
         var active = nodes.First(IsActive);
         if (IsHere(active) || !CanMove(active, nodes))
         {
@@ -74,9 +91,28 @@ internal sealed record MoveZabbixServer : RunStep
         }
         finally
         {
-            // Ends the pause early: the stopped server starts again, as a standby.
-            await NodeUnits.CancelAsync(changed, pause.Name, CancellationToken.None).ConfigureAwait(false);
-            await NodeUnits.ForgetAsync(changed, pause.Name, CancellationToken.None).ConfigureAwait(false);
+            await EndPauseAsync(changed, CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    // Ends the pause early: the stopped server starts again, as a standby.
+    private static async Task EndPauseAsync(IChangingNode host, CancellationToken cancellation)
+    {
+        await NodeUnits.CancelAsync(host, s_pauseUnit, cancellation).ConfigureAwait(false);
+        await NodeUnits.ForgetAsync(host, s_pauseUnit, cancellation).ConfigureAwait(false);
+    }
+
+    // A host that has failed meanwhile must not fail the step. Its unit is left to the next run.
+    private async Task<List<string>> FindPausesAsync(CancellationToken cancellation)
+    {
+        var hosts = await Task.WhenAll(ReachedHosts.Select(FindAsync)).ConfigureAwait(false);
+        return [.. hosts.OfType<string>()];
+
+        async Task<string?> FindAsync(INode host)
+        {
+            var (unit, _) = await DrException.TryAsync(() => NodeUnits.FindAsync(host, s_pauseUnit, cancellation))
+                .ConfigureAwait(false);
+            return unit is { State: not UnitState.Absent } ? host.Name : null;
         }
     }
 
@@ -84,9 +120,8 @@ internal sealed record MoveZabbixServer : RunStep
     // the standby, and leave the server active.
     private static UnitRequest PauseOf(string unit)
     {
-        var name = new UnitName(RunIdentity.NewId(Clock.Now), "zabbix-pause");
         var seconds = s_stopped.TotalSeconds.ToString(CultureInfo.InvariantCulture);
-        return new UnitRequest(name, "sh", "-c", "systemctl stop \"$1\" && sleep \"$2\"", "sh", unit, seconds)
+        return new UnitRequest(s_pauseUnit, "sh", "-c", "systemctl stop \"$1\" && sleep \"$2\"", "sh", unit, seconds)
         {
             Afterwards = ShellQuoting.Quote(["systemctl", "start", unit]),
             StopGrace = TimeSpan.FromMinutes(1),
@@ -103,8 +138,7 @@ internal sealed record MoveZabbixServer : RunStep
     // While the primary moves, nobody can be asked.
     private async Task<IReadOnlyList<ZabbixHaNode>> ReadAsync(CancellationToken cancellation)
     {
-        var reached = Deployment.Nodes.With(NodeRole.ZabbixServer).Where(host => RunNodes.IsReached(host.Name));
-        _hosts ??= await ZabbixHosts.ReadAsync(Deployment, reached, cancellation).ConfigureAwait(false);
+        _hosts ??= await ZabbixHosts.ReadAsync(Deployment, ReachedHosts, cancellation).ConfigureAwait(false);
         var asking = () => ReadZabbixHaNodes.RunAsync(Deployment, cancellation);
         return (await DrException.TryAsync(asking).ConfigureAwait(false)).Value?.Nodes ?? [];
     }

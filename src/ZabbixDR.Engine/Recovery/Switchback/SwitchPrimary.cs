@@ -1,5 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Prerequisites;
@@ -13,6 +14,10 @@ internal sealed record SwitchPrimary : NodeStep
     /// <summary>The fact with the time in which no server accepted writes.</summary>
     public const string Outage = "outage";
 
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+
+    // Patroni promotes the candidate in its next loop after the old leader has stopped.
+    private static readonly TimeSpan s_promotion = TimeSpan.FromMinutes(2);
     private PatroniSwitchover? _result;
 
     public required string Leader { get; init; }
@@ -71,11 +76,32 @@ internal sealed record SwitchPrimary : NodeStep
             + "Take a full backup as soon as archiving works.";
         await using var bypass = Begin(new([Node!, CandidateNode]) { Consequence = Gap }, messages);
 
-        // Checks again that the standby can take over: a run may be resumed hours later.
-        var switchover = await SwitchPatroniOver.PrepareAsync(Deployment, Candidate, cancellation)
-            .ConfigureAwait(false);
-        var patroni = await RunNodes.ChangePatroniAsync(Node!, cancellation).ConfigureAwait(false);
-        _result = await switchover.RunAsync(patroni, TimeLimit, new Progress<OperationProgress>(), cancellation)
-            .ConfigureAwait(false);
+        try
+        {
+            // Checks again that the standby can take over: a run may be resumed hours later.
+            var switchover = await SwitchPatroniOver.PrepareAsync(Deployment, Candidate, cancellation)
+                .ConfigureAwait(false);
+            var patroni = await RunNodes.ChangePatroniAsync(Node!, cancellation).ConfigureAwait(false);
+            _result = await switchover.RunAsync(patroni, TimeLimit, new Progress<OperationProgress>(), cancellation)
+                .ConfigureAwait(false);
+        }
+        catch (DrException failure) when (failure.Id is not (FencedNode.FencedOutId or PrimaryRules.SplitBrainId))
+        {
+            // Patroni completes the switchover of an interrupted run by itself. Meanwhile there is no primary, or the
+            // new request is refused. So the failure counts only if the candidate does not become the primary.
+            if (await WaitForPrimaryAsync(cancellation).ConfigureAwait(false) != CandidateNode)
+            {
+                throw;
+            }
+        }
+    }
+
+    // Returns the node of the primary; null if none has come.
+    private async Task<string?> WaitForPrimaryAsync(CancellationToken cancellation)
+    {
+        var find = () => DrException.TryAsync(() => FindPrimary.RunAsync(Deployment, cancellation));
+        var (primary, _) = await Poll.UpTo(s_pause).For(s_promotion)
+            .UntilAsync(find, attempt => attempt.Value is not null, cancellation).ConfigureAwait(false);
+        return primary?.Node.Name;
     }
 }
