@@ -137,6 +137,20 @@ internal sealed record StandaloneServer(
         return (reading, await WithEarlierAsync(node, log, cancellation).ConfigureAwait(false));
     }
 
+    /// <summary>Whether the server answers, and is at its target. Needs fewer commands than the whole state.</summary>
+    public async Task<bool> AnswersAtTargetAsync(INode node, CancellationToken cancellation)
+    {
+        var state = await StandaloneState.ReadAsync(this, node, cancellation).ConfigureAwait(false);
+        if (state is not { IsPaused: true })
+        {
+            return state?.Timeline is not null;
+        }
+
+        // A server also pauses when one of its limits is too low. Only its log tells that from the target.
+        var text = await NodeUnits.OutputAsync(node, Unit, cancellation).ConfigureAwait(false);
+        return RecoveryLog.Read(text.Split('\n')).With(state) is { IsAtTarget: true, RanOutOfSpace: false };
+    }
+
     /// <summary>The log, with the recovery of the previous server if it shows no recovery itself.</summary>
     public async Task<RecoveryLog> WithEarlierAsync(INode node, RecoveryLog log, CancellationToken cancellation)
     {

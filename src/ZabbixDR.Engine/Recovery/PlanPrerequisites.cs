@@ -20,8 +20,7 @@ public static class PlanPrerequisites
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
-        var tried = await Task.WhenAll(Of(plan).GroupBy(need => need.Node).Select(TryInOrderAsync))
-            .ConfigureAwait(false);
+        var tried = await Task.WhenAll(Of(plan).Select(TryOneAsync)).ConfigureAwait(false);
         var failures = tried.SelectMany(found => found).OrderBy(one => one.IsOptional)
             .DistinctBy(one => one.Failure.Message).ToList();
         var refusal = failures.Find(one => !one.IsOptional).Failure;
@@ -35,22 +34,17 @@ public static class PlanPrerequisites
             throw refusal;
         }
 
-        async Task<List<(DrException Failure, bool IsOptional)>> TryInOrderAsync(IEnumerable<Prerequisite> needs)
+        async Task<(DrException Failure, bool IsOptional)[]> TryOneAsync(Prerequisite need)
         {
-            var found = new List<(DrException, bool)>();
-            foreach (var need in needs)
+            try
             {
-                try
-                {
-                    await need.TryAsync(deployment, cancellation).ConfigureAwait(false);
-                }
-                catch (DrException failure)
-                {
-                    found.Add((failure, need.IsOptional));
-                }
+                await need.TryAsync(deployment, cancellation).ConfigureAwait(false);
+                return [];
             }
-
-            return found;
+            catch (DrException failure)
+            {
+                return [(failure, need.IsOptional)];
+            }
         }
     }
 

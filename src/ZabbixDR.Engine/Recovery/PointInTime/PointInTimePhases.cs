@@ -135,11 +135,13 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
         WaitForPrimary.Plan(Target.Node, "its new timeline", recovery.Path.Timeline, NoUndo),
         VerifyPatroniConfiguration.Plan(
             recovery.EtcdMember, ConfigurationToKeep.Key(deployment), recovery.Configuration),
-        .. recovery.Zabbix.Select(DrPlanStep (zabbix) => Request.LeaveZabbixStopped
-            ? LiftFence.Plan(zabbix.Node, zabbix.Unit)
-            : UnfenceUnit.Plan(zabbix.Node, zabbix.Unit, PrimaryIsUp)),
-        .. Replicas.Select(
-            server => UnfenceUnit.Plan(server.Node, server.Unit, ReplicaCanFollow) with { MayWait = true }),
+        .. PlanSteps.InParallel([
+            .. recovery.Zabbix.Select(DrPlanStep (zabbix) => Request.LeaveZabbixStopped
+                ? LiftFence.Plan(zabbix.Node, zabbix.Unit)
+                : UnfenceUnit.Plan(zabbix.Node, zabbix.Unit, PrimaryIsUp)),
+            .. Replicas.Select(
+                server => UnfenceUnit.Plan(server.Node, server.Unit, ReplicaCanFollow) with { MayWait = true }),
+        ]),
         recovery.CommitsNeedStandby ? null : ZabbixIsUp,
     ];
 
@@ -150,8 +152,8 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
         {
             MayFail = recovery.IsArchivingBroken,
         },
-        .. Replicas.Select(
-            server => WaitForReplica.Plan(server.Node, Target.Node, Set.DatabaseSize) with { MayWait = true }),
+        .. PlanSteps.InParallel(Replicas.Select(
+            server => WaitForReplica.Plan(server.Node, Target.Node, Set.DatabaseSize) with { MayWait = true })),
         recovery.CommitsNeedStandby ? ZabbixIsUp : null,
         VerifyRecoveredData.Plan(Target, Postgres),
         CommitTestMessage.Plan([Target.Node, .. Replicas.Select(server => server.Node)], Postgres, Run),
@@ -171,10 +173,12 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
         .. PlanSteps.InParallel(recovery.Zabbix.Select(one => Fence(one.Node, one.Unit, Run, ZabbixWouldWrite))),
         readIds,
         VerifyPrimary("verify-primary-last", advice: null),
-        .. recovery.Servers.OrderBy(server => server == recovery.Primary)
-            .Select(server => Fence(server.Node, server.Unit, Run, PatroniWouldStart)),
+        .. PlanSteps.InParallel(recovery.Servers.Where(server => server != recovery.Primary).Select(FencePatroni)),
+        recovery.Primary is { } primary ? FencePatroni(primary) : null,
         .. PlanSteps.InParallel(recovery.Servers.Select(server => StopLeftover(server, Postgres))),
     ];
+
+    private FenceUnit FencePatroni(ServerToRecover server) => Fence(server.Node, server.Unit, Run, PatroniWouldStart);
 
     private IReadOnlyList<string> RestoreCommand(bool withLinks) => deployment.PgBackRest.RestoreOn(Target.Node)
         .RestoreSet(Set, Request.Target, recovery.Path.Timeline, _copy.DataDirectory, withLinks);

@@ -19,17 +19,23 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
 
     /// <summary>Examines the recovered server. What cannot be read becomes a finding.</summary>
     public static async Task<ExaminedData> ReadAsync(
-        QueriedServer copy, DataSurvey? now, IEnumerable<INode> zabbixServers, CancellationToken cancellation)
+        QueriedServer copy,
+        Task<DataSurvey?> inUse,
+        IEnumerable<INode> zabbixServers,
+        CancellationToken cancellation)
     {
-        var then = await DataSurvey.ReadAsync(copy, cancellation).ConfigureAwait(false);
-        var (jobs, unread) = await RetentionJob.FindAsync(copy, cancellation).ConfigureAwait(false);
-        var subscriptions = await copy.ReadAsync<string[]>(Psql.MaintenanceDatabase, EnabledSubscriptions, cancellation)
-            .ConfigureAwait(false);
-        var installed = await SchemaMismatch.ReadInstalledAsync(zabbixServers, cancellation).ConfigureAwait(false);
+        var surveying = DataSurvey.ReadAsync(copy, cancellation);
+        var finding = RetentionJob.FindAsync(copy, cancellation);
+        var subscriptions = copy.ReadAsync<string[]>(Psql.MaintenanceDatabase, EnabledSubscriptions, cancellation);
+        var versions = SchemaMismatch.ReadInstalledAsync(zabbixServers, cancellation);
+        await Task.WhenAll(inUse, surveying, finding, subscriptions, versions).ConfigureAwait(false);
+        var (now, then) = (await inUse.ConfigureAwait(false), await surveying.ConfigureAwait(false));
+        var (jobs, unread) = await finding.ConfigureAwait(false);
+        var installed = await versions.ConfigureAwait(false);
         return new ExaminedData(then, now, copy.Settings.Database)
         {
             Jobs = jobs,
-            Subscriptions = subscriptions ?? [],
+            Subscriptions = await subscriptions.ConfigureAwait(false) ?? [],
             Unread = unread,
             Mismatch = SchemaMismatch.Find(then.Zabbix.Version, now?.Zabbix.Version, installed),
         };

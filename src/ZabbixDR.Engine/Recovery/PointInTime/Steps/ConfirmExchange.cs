@@ -62,8 +62,8 @@ internal sealed record ConfirmExchange : ExaminingStep
         while (true)
         {
             var primary = new QueriedServer(RunNodes.Change(Primary), Server.Settings);
-            var inUse = await DataSurvey.ReadAsync(primary, cancellation).ConfigureAwait(false);
-            var data = await ExamineAsync(inUse, cancellation).ConfigureAwait(false);
+            var data = await ExamineAsync(DataSurvey.ReadAsync(primary, cancellation)!, cancellation)
+                .ConfigureAwait(false);
             var last = await recovery.ReadLastCommitAsync(cancellation).ConfigureAwait(false);
             var answer = await AskAsync(Describe(target, last, data, chosen, schema?.Owner ?? ""), cancellation)
                 .ConfigureAwait(false);

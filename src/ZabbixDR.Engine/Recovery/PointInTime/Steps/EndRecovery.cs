@@ -40,7 +40,7 @@ internal sealed record EndRecovery : StandaloneServerStep
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         await EnsureAsync(cancellation).ConfigureAwait(false);
-        if ((await Server.LookAsync(Seen, cancellation).ConfigureAwait(false)).Log is { IsReady: false })
+        if (await IsInRecoveryAsync(cancellation).ConfigureAwait(false))
         {
             await Server.AskAsync(Changed, Psql.MaintenanceDatabase, s_limit, cancellation, Statement)
                 .ConfigureAwait(false);
@@ -53,4 +53,9 @@ internal sealed record EndRecovery : StandaloneServerStep
             throw ServerEnded(reading.State, log);
         }
     }
+
+    private async Task<bool> IsInRecoveryAsync(CancellationToken cancellation) =>
+        await StandaloneState.ReadAsync(Server, Seen, cancellation).ConfigureAwait(false) is { } state
+            ? state.Timeline is null
+            : !(await Server.LookAsync(Seen, cancellation).ConfigureAwait(false)).Log.IsReady;
 }

@@ -35,7 +35,7 @@ internal sealed record ExamineRecoveredData : ExaminingStep
     {
         await EnsureAsync(cancellation).ConfigureAwait(false);
         var inUse = await DataSurvey.FileOf(Server.Run).ReadAsync(Seen, cancellation).ConfigureAwait(false);
-        var data = await ExamineAsync(inUse, cancellation).ConfigureAwait(false);
+        var data = await ExamineAsync(Task.FromResult(inUse), cancellation).ConfigureAwait(false);
         var findings = data.Describe(Requested);
         messages.Warn(findings);
         if (inUse is not null && WouldStopMonitoring(data))

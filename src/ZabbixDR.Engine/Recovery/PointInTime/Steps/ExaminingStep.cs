@@ -18,7 +18,7 @@ internal abstract record ExaminingStep : StandaloneServerStep
         new(Request.HoldAlerts, Request.SuspendRetention) { KeepHistory = Request.KeepHistory };
 
     /// <summary>Examines the data.</summary>
-    protected Task<ExaminedData> ExamineAsync(DataSurvey? inUse, CancellationToken cancellation) =>
+    protected Task<ExaminedData> ExamineAsync(Task<DataSurvey?> inUse, CancellationToken cancellation) =>
         ExaminedData.ReadAsync(
             Recovered,
             inUse,

@@ -39,9 +39,8 @@ internal sealed record PutCopyInPlace : NodeStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        var copy = await NodeFiles.StatAsync(Seen, Copy, cancellation).ConfigureAwait(false);
-        var data = await NodeFiles.StatAsync(Seen, Data, cancellation).ConfigureAwait(false);
-        return copy is null && data is not null
+        var reading = new[] { Copy, Data }.Select(path => NodeFiles.StatAsync(Seen, path, cancellation));
+        return await Task.WhenAll(reading).ConfigureAwait(false) is [null, not null]
             ? StepState.Done($"{Data} is the recovered data")
             : StepState.NotDone($"the recovered data is {Copy}");
     }

@@ -31,6 +31,11 @@ internal abstract record StandaloneServerStep : NodeStep
     /// <exception cref="DrException"><c>ServerEnded</c>, and those of the node.</exception>
     protected async Task EnsureAsync(CancellationToken cancellation)
     {
+        if (await Server.AnswersAtTargetAsync(Seen, cancellation).ConfigureAwait(false))
+        {
+            return;
+        }
+
         var (reading, log) = await Server.LookAsync(Seen, cancellation).ConfigureAwait(false);
         if (log.RanOutOfSpace)
         {
