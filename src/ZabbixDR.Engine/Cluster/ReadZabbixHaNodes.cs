@@ -48,13 +48,8 @@ public static class ReadZabbixHaNodes
     }
 
     /// <summary>Reads them from the database on one node.</summary>
-    internal static async Task<IReadOnlyList<ZabbixHaNode>> ReadAsync(
-        DeploymentSession deployment, INode node, CancellationToken cancellation)
-    {
-        var session = await deployment.Postgres.OpenAsync(node, null, cancellation).ConfigureAwait(false);
-        await using (session.ConfigureAwait(false))
-        {
-            return await ZabbixDatabase.ReadHaNodesAsync(session, node.Name, cancellation).ConfigureAwait(false);
-        }
-    }
+    internal static Task<IReadOnlyList<ZabbixHaNode>> ReadAsync(
+        DeploymentSession deployment, INode node, CancellationToken cancellation) =>
+        deployment.Postgres.ReadInDatabaseAsync(
+            node, session => ZabbixDatabase.ReadHaNodesAsync(session, node.Name, cancellation), cancellation);
 }

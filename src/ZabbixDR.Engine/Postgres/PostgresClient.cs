@@ -86,6 +86,17 @@ public class PostgresClient(PostgresSettings settings)
     public Task<PostgresSession> OpenAsync(INode node, string? database, CancellationToken cancellation) =>
         PostgresSession.OpenAsync(node, settings, database ?? settings.Database, cancellation);
 
+    /// <summary>Reads from Zabbix's database on the node, in a session of its own.</summary>
+    internal virtual async Task<T> ReadInDatabaseAsync<T>(
+        INode node, Func<PostgresSession, Task<T>> read, CancellationToken cancellation)
+    {
+        var session = await OpenAsync(node, null, cancellation).ConfigureAwait(false);
+        await using (session.ConfigureAwait(false))
+        {
+            return await read(session).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Reads the state of the server on the node.</summary>
     public virtual Task<PostgresStatus> GetStatusAsync(INode node, CancellationToken cancellation) =>
         ReadOneAsync(node, ReadingStatus, StatusQuery, Status, cancellation);

@@ -35,15 +35,9 @@ internal sealed record DatabaseSoftware(IReadOnlyList<PgExtension> Extensions, s
 
     /// <summary>Reads it on a node.</summary>
     /// <exception cref="DrException">Those of <see cref="PostgresClient"/>.</exception>
-    public static async Task<DatabaseSoftware> ReadAsync(
-        PostgresClient postgres, INode node, CancellationToken cancellation)
-    {
-        var session = await postgres.OpenAsync(node, null, cancellation).ConfigureAwait(false);
-        await using (session.ConfigureAwait(false))
-        {
-            return await ReadAsync(session, cancellation).ConfigureAwait(false);
-        }
-    }
+    public static Task<DatabaseSoftware> ReadAsync(
+        PostgresClient postgres, INode node, CancellationToken cancellation) =>
+        postgres.ReadInDatabaseAsync(node, session => ReadAsync(session, cancellation), cancellation);
 
     /// <summary>
     /// Why a standby could not serve Zabbix as the primary does, as a clause; null if nothing is known against it.

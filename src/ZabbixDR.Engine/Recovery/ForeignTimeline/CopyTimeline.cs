@@ -47,13 +47,29 @@ internal sealed record CopyTimeline : UnitStep
 
     public override IEnumerable<Prerequisite> Needs() => [.. base.Needs(), new ProgramNeeded(Node!, User, Command[0])];
 
-    public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
-        await NodeFiles.StatAsync(Seen, Mark, cancellation).ConfigureAwait(false) is null
-            ? StepState.NotDone($"{To} is missing or incomplete")
-            : StepState.Done($"{To} is complete");
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        if (!await IsCompleteAsync(cancellation).ConfigureAwait(false))
+        {
+            return StepState.NotDone($"{To} is missing or incomplete");
+        }
+
+        var unit = await NodeUnits.FindAsync(Seen, WorkUnit, cancellation).ConfigureAwait(false);
+        return unit.State == UnitState.Absent
+            ? StepState.Done($"{To} is complete")
+            : StepState.NotDone($"{To} is complete, and the files of {WorkUnit} are left");
+    }
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        // The run was interrupted after the copy. A second copy that fails would truncate files of the first.
+        if (await IsCompleteAsync(cancellation).ConfigureAwait(false))
+        {
+            await NodeUnits.EndedAsync(Seen, WorkUnit, cancellation).ConfigureAwait(false);
+            await ForgetAsync(cancellation).ConfigureAwait(false);
+            return;
+        }
+
         await MakeDirectoryAsync(AsOwner.FolderOf(To), User, cancellation).ConfigureAwait(false);
         await MakeDirectoryAsync(To, User, cancellation).ConfigureAwait(false);
         string[] arguments = ["-c", s_script, "sh", Archive, Timeline, To, .. Command];
@@ -65,6 +81,9 @@ internal sealed record CopyTimeline : UnitStep
             throw TimelineNotCopied(PgBackRestErrors.Printable(said));
         }
     }
+
+    private async Task<bool> IsCompleteAsync(CancellationToken cancellation) =>
+        await NodeFiles.StatAsync(Seen, Mark, cancellation).ConfigureAwait(false) is not null;
 
     /// <error>The timeline could not be copied aside, so it was not removed.</error>
     private DrException TimelineNotCopied(string said) => DrException.Of(

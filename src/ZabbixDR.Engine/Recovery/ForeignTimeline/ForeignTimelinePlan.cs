@@ -83,7 +83,7 @@ public static class ForeignTimelinePlan
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
-    private static IEnumerable<DrPlanStep> Steps(
+    internal static IEnumerable<DrPlanStep> Steps(
         DeploymentSession deployment,
         string run,
         (INode Node, string Data) work,

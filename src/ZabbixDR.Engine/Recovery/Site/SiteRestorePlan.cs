@@ -101,10 +101,11 @@ public static class SiteRestorePlan
         var files = hosts.Select(host => host.Files).OfType<NodeToRestore>().ToList();
         var servers = hosts.Where(host => host.Server is not null).ToList();
         var zabbix = hosts.Select(host => host.Zabbix).OfType<StartedZabbix>().ToList();
+        var backup = site.UnfitBackup is { } unfit ? TakeBackup(deployment, run, site, unfit) : null;
         IEnumerable<DrPlanStep?> steps =
         [
             // 1. Take a full backup, if Patroni could build no replica from the newest one.
-            site.UnfitBackup is { } unfit ? TakeBackup(deployment, run, site, unfit) : null,
+            backup,
 
             // 2. Write the configuration files beside those of the packages, on all hosts.
             .. PlanSteps.InParallel(
@@ -125,6 +126,7 @@ public static class SiteRestorePlan
                 zabbix.Count > 0 ? WaitForZabbix.Plan(zabbix) : null,
                 .. hosts.Where(host => host.Units.Count > 0)
                     .Select(host => EnableUnits.Plan("enable", host.Node, host.Units)),
+                backup is null ? null : FinalSteps.DeleteBackupFiles(deployment.Nodes.Get(backup.Node!), run),
             ]),
         ];
         return [.. steps.OfType<DrPlanStep>()];

@@ -72,7 +72,7 @@ public static class SwitchbackPlan
     }
 
     /// <summary>The procedure: all steps, in order.</summary>
-    private static IEnumerable<DrPlanStep> Steps(
+    internal static IEnumerable<DrPlanStep> Steps(
         DeploymentSession deployment, string site, SwitchPatroniOver? switchover, TimeSpan timeLimit)
     {
         // 1. Switch the primary, if it is at another site. Until it has a synchronous standby again, its loss would

@@ -55,7 +55,7 @@ internal sealed record FenceUnit : NodeStep
     {
         var fenced = steps.Where(one => one.Status != DrStepStatus.Waiting).Select(one => one.Step).OfType<FenceUnit>();
         var freed = steps.Where(one => one.Status is DrStepStatus.Done or DrStepStatus.AlreadyDone)
-            .Select(one => one.Step).OfType<UnfenceUnit>();
+            .Select(one => one.Step).OfType<ILiftsFence>();
         return [.. fenced.Select(step => step.Unit).Except(freed.Select(step => step.Unit))];
     }
 

@@ -5,7 +5,7 @@ using ZabbixDR.Engine.Runs.Waits;
 namespace ZabbixDR.Engine.Runs.Fences;
 
 /// <summary>Removes the fence of a service, and starts the service on its own data.</summary>
-internal sealed record UnfenceUnit : NodeStep
+internal sealed record UnfenceUnit : NodeStep, ILiftsFence
 {
     public required string Unit { get; init; }
 

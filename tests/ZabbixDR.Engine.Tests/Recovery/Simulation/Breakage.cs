@@ -43,4 +43,7 @@ internal enum Breakage
 
     /// <summary>Servers are taken for what they were when the plan was made.</summary>
     PrimaryNotLookedAt,
+
+    /// <summary>A carry of history does not know that the one before it was interrupted.</summary>
+    UnfinishedCarryForgotten,
 }

@@ -12,11 +12,13 @@ internal static class BrokenEngine
 {
     public static async Task<DrRun> RunAsync(
         DeploymentSession session,
-        RunHistory history,
+        DrPlan plan,
         ChangePermit permit,
         Breakage breakage,
         CancellationToken cancellation)
     {
+        var (histories, _) = await KnownRuns.ReadAsync(session, cancellation);
+        var history = histories.FirstOrDefault(one => one.Plan.Id == plan.Id) ?? RunHistory.Begin(plan);
         var nodes = await RunNodes.ReachAsync(session, permit, new HashSet<string>(), null, cancellation);
         var journal = new BrokenJournal(
             new JournalCopies(nodes, session.Journals, history.Lines, null), session.Journals, breakage);

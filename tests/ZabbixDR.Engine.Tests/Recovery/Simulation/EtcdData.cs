@@ -7,6 +7,8 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// <param name="voters">Its voters, by node.</param>
 internal sealed class EtcdState(string cluster, IEnumerable<string> voters)
 {
+    private readonly List<string> _removed = [];
+
     public string Cluster => cluster;
 
     public SortedSet<string> Voters { get; } = new(voters, StringComparer.Ordinal);
@@ -22,9 +24,29 @@ internal sealed class EtcdState(string cluster, IEnumerable<string> voters)
 
     public SortedDictionary<string, string> Keys { get; } = new(StringComparer.Ordinal);
 
-    public IReadOnlyList<string> Users { get; init; } = ["root"];
+    /// <summary>Whether the package of a new host made it. Nobody else connects to it.</summary>
+    public bool IsOfPackage { get; init; }
+
+    public IReadOnlyList<string> Users { get; set; } = ["root"];
+
+    public bool HasRootRole { get; set; }
+
+    public bool RequiresLogin { get; set; } = true;
 
     public long Revision { get; set; } = 100;
+
+    /// <summary>The id of a node's member. The successor of a removed member has another one.</summary>
+    public ulong IdOf(string node) => node[^1] + (256 * (ulong)_removed.Count(removed => removed == node));
+
+    /// <summary>Removes a member; false if there is none with this id.</summary>
+    public bool Remove(ulong id)
+    {
+        var names = Voters.Union(Learners).Where(name => IdOf(name) == id).ToList();
+        _removed.AddRange(names);
+        Voters.ExceptWith(names);
+        Learners.ExceptWith(names);
+        return names.Count > 0;
+    }
 
     /// <summary>
     /// The cluster that one member makes of itself by force: it keeps what there is, and drops the other members.

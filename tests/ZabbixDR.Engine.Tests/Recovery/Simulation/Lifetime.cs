@@ -16,6 +16,9 @@ internal sealed class Lifetime(Random random)
     private int _untilLate;
     private bool _isLate;
 
+    /// <summary>Steps run on several threads. Each request holds this while it is answered.</summary>
+    public Lock Gate { get; } = new();
+
     /// <summary>How many points there were in this life.</summary>
     public int Points { get; private set; }
 

@@ -1,13 +1,18 @@
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>
-/// The points at which a simulated run is to die: every seventh one, and all of them with the extended suite. Runs
-/// die at random points too.
+/// The points at which a simulated run is to crash: all of them with the extended suite, else an evenly spread sample.
+/// Runs crash at random points too.
 /// </summary>
 internal static class PointsOfDeath
 {
-    private static readonly int s_step = Repeats.Of(regular: 7, extended: 1);
+    private const int LeastStep = 7;
+    private const int MostSampled = 64;
 
-    /// <summary>Them, of a run that has so many.</summary>
-    public static IEnumerable<int> Of(int all) => Enumerable.Range(0, all).Where(point => point % s_step == 0);
+    public static IEnumerable<int> Of(int all, int first = 0)
+    {
+        // Most commands have a point before and one after them. An odd step takes some of both.
+        var step = Repeats.Of(regular: Math.Max(LeastStep, (all - first) / MostSampled) | 1, extended: 1);
+        return Enumerable.Range(first, all - first).Where(point => point % step == 0);
+    }
 }

@@ -85,7 +85,7 @@ public sealed class RecoverySimulationTests
 
             Interlocked.Increment(ref back);
             RequireOld(world, await runs.LiveAndDieAsync(plan, whole.Points / 2), $"seed {seed}");
-            await runs.LiveAsync(recovery, int.MaxValue, expected: "RunUndone");
+            await runs.LiveAsync(recovery, int.MaxValue, expected: ["RunUndone"]);
         });
 
         // Else it would prove nothing.

@@ -67,7 +67,7 @@ public sealed class RepairSimulationTests
             Interlocked.Increment(ref back);
             var run = await runs.LiveAndDieAsync(plan, whole.Points / 3);
             RequireOld(world, run, $"seed {seed}");
-            await runs.LiveAsync(repair, int.MaxValue, expected: "RunUndone");
+            await runs.LiveAsync(repair, int.MaxValue, expected: ["RunUndone"]);
         });
 
         // Else it would prove nothing.

@@ -52,26 +52,26 @@ internal static class SimulatedChanges
         return Inner(node, number, program, arguments, input);
     }
 
-    // What changes a node is announced there first: the journal there, of the run that has the number, ends with the
-    // step that its operator wrote down last. The lock may name the next run already: that one wrote it, and died
-    // before it wrote its number.
+    // A change is announced first: the node's journal, of the run that has the number, has the intent of a step that
+    // has not ended. The lock may name the next run already: that one wrote it, and died before it wrote its number.
     private static void RequireIntent(SimulatedNode node, long number, string program, string[] arguments)
     {
-        var announced = node.Files.In(RunJournals.NodeFolder).Any(file =>
-            node.Files.Text(file)! is var journal
-            && (journal.Contains($"\"fence\":{number},", StringComparison.Ordinal)
-                || journal.Contains($"\"fence\":{number}}}", StringComparison.Ordinal))
-            && LastLine(journal) is var intent
-            && intent.Contains("\"event\":\"Begun\"", StringComparison.Ordinal)
-            && node.Deployment.Here.LastOf(Path.GetFileNameWithoutExtension(file)) == intent);
-        if (!announced)
+        // Which Zabbix server is active shows only during the step, so the intent lies on other nodes.
+        var told = node.Units.ContainsKey(SimulatedZabbix.Unit) ? node.Deployment.Nodes : [node];
+        if (!told.Any(one => HasIntent(one, number)))
         {
-            node.Deployment.Violate($"{node.Name} ran {program} {arguments[0]} before its intent was written");
+            node.Deployment.Violate(
+                $"{node.Name} ran {program} {arguments.FirstOrDefault()} before its intent was written");
         }
     }
 
-    private static string LastLine(string journal) =>
-        journal.TrimEnd('\n') is var lines ? lines[(lines.LastIndexOf('\n') + 1)..] : "";
+    private static bool HasIntent(SimulatedNode node, long number) =>
+        node.Files.In(RunJournals.NodeFolder).Any(file =>
+            node.Files.Text(file)! is var journal
+            && (journal.Contains($"\"fence\":{number},", StringComparison.Ordinal)
+                || journal.Contains($"\"fence\":{number}}}", StringComparison.Ordinal))
+            && node.Deployment.Here.OpenIntents(Path.GetFileNameWithoutExtension(file))
+                .Any(intent => journal.Contains(intent, StringComparison.Ordinal)));
 
     private static CommandResult Inner(
         SimulatedNode node, long number, string program, string[] arguments, Stream? input)
@@ -88,6 +88,12 @@ internal static class SimulatedChanges
 
         switch (program, arguments)
         {
+            case ("true", []):
+                return SimulatedLooks.Ok();
+            case ("pgbackrest", [.., "repo-rm", var path]):
+                return node.Deployment.Repository.Remove(path);
+            case ("tar", ["-xmf", "-", "-C", var folder]):
+                return new SimulatedExchange(node).Unpack(folder, 0, input!);
             case ("systemctl", _):
                 return SimulatedSystemctl.Run(node, arguments);
             case (SimulatedPostgres.Bin + "/pg_ctl", ["stop", "-D", var data, ..]):

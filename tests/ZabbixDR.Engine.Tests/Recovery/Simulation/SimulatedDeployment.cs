@@ -15,42 +15,27 @@ internal sealed class SimulatedDeployment
     private readonly Random _random;
     private readonly Dictionary<string, EtcdState> _restored = new(StringComparer.Ordinal);
     private readonly List<EtcdData> _old = [];
-    private readonly PostgresData _oldPrimary = new("old on pg-a");
+    private readonly DrTopology _topology;
+    private readonly List<PostgresData> _kept = [];
     private readonly HashSet<EtcdData> _used = [];
     private readonly HashSet<(string Run, string Node, string What)> _effects = [];
 
-    public SimulatedDeployment(int seed, Breakage broken = Breakage.None)
+    public SimulatedDeployment(int seed, Breakage broken = Breakage.None, DrTopology? topology = null)
     {
         Broken = broken;
+        _topology = topology ?? SimulatedTopology.Of;
         _random = new Random(seed);
         Life = new Lifetime(_random);
         Here = new SimulatedJournals(Life);
-        Nodes = [.. SimulatedTopology.Of.Nodes.Select(definition => new SimulatedNode(definition, this))];
+        Nodes = [.. _topology.Nodes.Select(definition => new SimulatedNode(definition, this))];
         Postgres = new SimulatedPostgres(Violate);
         Etcd = new SimulatedEtcd([.. With(NodeRole.Etcd)], Violate);
-        Patroni = new SimulatedPatroni([.. With(NodeRole.Postgres)], Etcd, Postgres, Life, _random, Violate)
-        {
-            IsNotLookedAt = broken == Breakage.PrimaryNotLookedAt,
-        };
-        var state = new EtcdState("old", Etcd.Members.Select(node => node.Name));
-        state.Keys[SimulatedPatroni.Leader] = With(NodeRole.Postgres).First().Name;
-        state.Keys[SimulatedPatroni.ConfigurationKey] = SimulatedPatroni.Configuration;
-        foreach (var node in Etcd.Members)
-        {
-            var data = new EtcdData($"old on {node.Name}", state) { WasUsed = true };
-            _old.Add(data);
-            node.Units[SimulatedEtcd.Unit] = new SimulatedUnit(SimulatedEtcd.Unit);
-            node.Files.MakeDirectory(SimulatedEtcd.Directory, SimulatedEtcd.User);
-            node.Files.MakeDirectory(SimulatedEtcd.Member, SimulatedEtcd.User, data);
-            node.Files.MakeDirectory(SimulatedEtcd.Member + "/wal", SimulatedEtcd.User);
-        }
-
-        foreach (var node in With(NodeRole.Postgres))
-        {
-            node.Units[SimulatedPatroni.Unit] = new SimulatedUnit(SimulatedPatroni.Unit);
-            SimulatedPostgres.Fill(node, node.Name == "pg-a" ? _oldPrimary : new PostgresData($"old on {node.Name}"));
-        }
-
+        Patroni = new SimulatedPatroni([.. With(NodeRole.Postgres)], Etcd, Postgres, _random, Violate);
+        Zabbix = new SimulatedZabbix(
+            [.. With(NodeRole.ZabbixServer).Where(node => node.Name != SimulatedTopology.Elsewhere)], this);
+        Repository = new SimulatedRepository(this);
+        History = new SimulatedHistory(this);
+        Install();
         Session = Open(definition => definition.Name != SimulatedTopology.Elsewhere);
     }
 
@@ -77,12 +62,47 @@ internal sealed class SimulatedDeployment
 
     public SimulatedPostgres Postgres { get; }
 
+    public SimulatedZabbix Zabbix { get; }
+
+    public SimulatedRepository Repository { get; }
+
+    public SimulatedHistory History { get; }
+
     public DeploymentSession Session { get; }
 
     /// <summary>What must never happen, and did.</summary>
     public List<string> Violations { get; } = [];
 
+    /// <summary>A deployment with a Zabbix server at each site. Fenced servers and etcd's nodes may reboot.</summary>
+    public static SimulatedDeployment WithZabbix(int seed, Breakage broken = Breakage.None, bool reboots = false) =>
+        new(seed, broken, SimulatedTopology.WithZabbix) { Restarts = reboots, RestartsFenced = reboots };
+
     public int Draw(int below) => _random.Next(below);
+
+    /// <summary>New hosts take the place of lost ones. A run must delete no data there.</summary>
+    public void ReplaceHosts(IEnumerable<string> names)
+    {
+        foreach (var node in names.Select(Node))
+        {
+            _old.RemoveAll(node.Files.Data.Contains);
+            _kept.RemoveAll(node.Files.Clusters.Contains);
+            SimulatedHosts.Install(node);
+            _kept.AddRange(node.Files.Clusters);
+        }
+    }
+
+    /// <summary>Time passes after a run: work on the nodes ends, and Patroni and Zabbix choose their leaders.</summary>
+    public void Settle()
+    {
+        foreach (var work in Nodes.SelectMany(node => node.Works.Values))
+        {
+            work.Advance(work.Phases.Count);
+        }
+
+        Patroni.GoOn();
+        Patroni.GoOn();
+        Zabbix.TakeOver();
+    }
 
     /// <summary>It happened: this life has shown all that it can.</summary>
     public void Violate(string what)
@@ -146,6 +166,11 @@ internal sealed class SimulatedDeployment
         {
             unit.IsActive = true;
         }
+
+        if (unit.Name == SimulatedZabbix.Unit)
+        {
+            Zabbix.Started(node);
+        }
     }
 
     /// <summary>A service was stopped in order.</summary>
@@ -154,6 +179,10 @@ internal sealed class SimulatedDeployment
         if (unit == SimulatedPatroni.Unit)
         {
             Patroni.GoDown(node);
+        }
+        else if (unit == SimulatedZabbix.Unit)
+        {
+            Zabbix.Stopped(node);
         }
     }
 
@@ -200,9 +229,13 @@ internal sealed class SimulatedDeployment
             Violate($"{string.Join(" and ", serving.Select(state => state.Cluster))} serve at once");
         }
 
-        if (Nodes.SelectMany(node => node.Files.Clusters).Count(data => data == _oldPrimary) is not 1 and var copies)
+        foreach (var kept in _kept)
         {
-            Violate($"the old primary's data is there {copies.ToString(CultureInfo.InvariantCulture)} times");
+            if (With(NodeRole.Postgres).SelectMany(node => node.Files.Clusters).Count(data => data == kept)
+                is not 1 and var copies)
+            {
+                Violate($"the data {kept.Name} is there {copies.ToString(CultureInfo.InvariantCulture)} times");
+            }
         }
 
         List<EtcdData> there = [.. Etcd.Members.SelectMany(node => node.Files.Data)];
@@ -226,7 +259,8 @@ internal sealed class SimulatedDeployment
 
     /// <summary>
     /// All that lasts, in words: two runs that end alike leave it alike. The journal of another run is not the run's to
-    /// clear, and what lies under /run ends with the boot.
+    /// clear, and what lies under /run ends with the boot. The pause of a Zabbix server has a new name each time, so
+    /// the few small files of an interrupted one stay.
     /// </summary>
     public string Describe() =>
         string.Join('\n', Nodes.Where(node => node.Name != SimulatedTopology.Elsewhere).Select(DescribeNode))
@@ -236,12 +270,42 @@ internal sealed class SimulatedDeployment
     /// <summary>The deployment, with other servers of PostgreSQL.</summary>
     public DeploymentSession SessionWith(PostgresClient postgres) => Open(_ => true, postgres);
 
+    private void Install()
+    {
+        var state = new EtcdState("old", Etcd.Members.Select(node => node.Name));
+        state.Keys[SimulatedPatroni.Leader] = With(NodeRole.Postgres).First().Name;
+        state.Keys[SimulatedPatroni.ConfigurationKey] = SimulatedPatroni.Configuration;
+        foreach (var node in Etcd.Members)
+        {
+            var data = new EtcdData($"old on {node.Name}", state) { WasUsed = true };
+            _old.Add(data);
+            node.Units[SimulatedEtcd.Unit] = new SimulatedUnit(SimulatedEtcd.Unit);
+            node.Files.MakeDirectory(SimulatedEtcd.Directory, SimulatedEtcd.User);
+            node.Files.MakeDirectory(SimulatedEtcd.Member, SimulatedEtcd.User, data);
+            node.Files.MakeDirectory(SimulatedEtcd.Member + "/wal", SimulatedEtcd.User);
+        }
+
+        foreach (var node in With(NodeRole.Postgres))
+        {
+            node.Units[SimulatedPatroni.Unit] = new SimulatedUnit(SimulatedPatroni.Unit);
+            SimulatedPostgres.Fill(node, new PostgresData($"old on {node.Name}"));
+        }
+
+        _kept.Add(SimulatedPostgres.In(Node("pg-a"))!);
+        foreach (var node in Zabbix.Servers)
+        {
+            node.Units[SimulatedZabbix.Unit] = new SimulatedUnit(SimulatedZabbix.Unit);
+            node.Files.Write(SimulatedZabbix.ConfigFile, $"HANodeName={node.Name}\n");
+        }
+    }
+
     private static string DescribeNode(SimulatedNode node)
     {
         var units = node.Units.Values.Select(
             unit => $"{unit.Name} {unit.ActiveState}{(unit.IsFrozen ? " frozen" : "")}");
         var files = node.Files.All
             .Where(file => !file.Key.Contains(SimulatedRuns.Another, StringComparison.Ordinal)
+                && !file.Key.Contains("-zabbix-pause", StringComparison.Ordinal)
                 && !file.Key.StartsWith("/run", StringComparison.Ordinal))
             .Select(file => $"{file.Key} {file.Value.Owner} {file.Value.Data?.Name}{file.Value.Cluster?.Describe()}");
         return $"{node.Name}: {string.Join(", ", units)}; {string.Join(", ", files)}";
@@ -256,14 +320,13 @@ internal sealed class SimulatedDeployment
             target => new EtcdWire(
                 new SimulatedEtcdCalls(Etcd, Nodes.First(node => node.Name == target.Name), Life, Changed),
                 SimulatedEtcdCalls.Web()),
-            node => new PatroniRest(
-                node,
-                SimulatedTopology.Of.Patroni!,
-                new AnswerHandler(() => Patroni.Answer(Nodes.First(one => one.Name == node.Name)))),
-            postgres ?? Patroni.Postgres,
+            node => new PatroniRest(node, _topology.Patroni!, new SimulatedPatroniApi(Node(node.Name))),
+            postgres ?? new SimulatedPostgresClient(this),
             Here);
-        return DeploymentSession.Of(SimulatedTopology.Of, reach);
+        return DeploymentSession.Of(_topology, reach);
     }
+
+    public SimulatedNode Node(string name) => Nodes.First(node => node.Name == name);
 
     public IEnumerable<SimulatedNode> With(NodeRole role) => Nodes.Where(node => node.Definition.Roles.Contains(role));
 }

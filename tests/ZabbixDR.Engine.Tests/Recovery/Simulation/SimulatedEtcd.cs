@@ -19,13 +19,16 @@ internal sealed class SimulatedEtcd(IReadOnlyList<SimulatedNode> members, Action
     /// <summary>Where etcd looks for its data.</summary>
     public const string Member = Directory + "/member";
 
+    private EtcdState? _founded;
+
     public IReadOnlyList<SimulatedNode> Members => members;
 
     /// <summary>The states of the clusters that have a majority.</summary>
     public IReadOnlyList<EtcdState> AllServing =>
     [
         .. members.Select(Running)
-            .OfType<EtcdState>().Distinct().Where(state => Voters(state).Count() > state.Voters.Count / 2),
+            .OfType<EtcdState>().Distinct()
+            .Where(state => !state.IsOfPackage && Voters(state).Count() > state.Voters.Count / 2),
     ];
 
     /// <summary>The state of the cluster that has a majority; null where none has.</summary>
@@ -104,6 +107,13 @@ internal sealed class SimulatedEtcd(IReadOnlyList<SimulatedNode> members, Action
         if (joins && AllServing.FirstOrDefault(state => state.Learners.Contains(node.Name)) is { } there)
         {
             node.Files.MakeDirectory(Member, User, new EtcdData($"joined on {node.Name}", there) { WasUsed = true });
+            return;
+        }
+
+        if (HasVariable(node, "ETCD_INITIAL_CLUSTER_STATE=new"))
+        {
+            _founded ??= new("founded", members.Select(member => member.Name)) { Users = [], RequiresLogin = false };
+            node.Files.MakeDirectory(Member, User, new($"founded on {node.Name}", _founded) { WasUsed = true });
             return;
         }
 

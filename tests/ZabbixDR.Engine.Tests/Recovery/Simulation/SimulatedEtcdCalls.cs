@@ -21,26 +21,33 @@ internal sealed class SimulatedEtcdCalls(SimulatedEtcd etcd, SimulatedNode node,
         nameof(DeleteRangeRequest),
         nameof(MemberAddRequest),
         nameof(MemberPromoteRequest),
+        nameof(MemberRemoveRequest),
+        nameof(AuthUserAddRequest),
+        nameof(AuthUserGrantRoleRequest),
+        nameof(AuthEnableRequest),
     ];
 
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
     {
-        life.Point();
         Task<TResponse> answer;
-        try
+        lock (life.Gate)
         {
-            answer = Task.FromResult((TResponse)Answer(request));
-        }
-        catch (RpcException error)
-        {
-            answer = Task.FromException<TResponse>(error);
-        }
-
-        if (s_changing.Contains(request.GetType().Name))
-        {
-            changed();
             life.Point();
+            try
+            {
+                answer = Task.FromResult((TResponse)Answer(request));
+            }
+            catch (RpcException error)
+            {
+                answer = Task.FromException<TResponse>(error);
+            }
+
+            if (s_changing.Contains(request.GetType().Name))
+            {
+                changed();
+                life.Point();
+            }
         }
 
         return new AsyncUnaryCall<TResponse>(
@@ -75,13 +82,17 @@ internal sealed class SimulatedEtcdCalls(SimulatedEtcd etcd, SimulatedNode node,
     private object Answer(object request)
     {
         var own = Own(serving: request is not (StatusRequest or MemberListRequest { Linearizable: false }));
-        var header = new ResponseHeader { MemberId = Id(node.Name), Revision = own.Revision };
+        var header = new ResponseHeader { MemberId = own.IdOf(node.Name), Revision = own.Revision };
         return request switch
         {
             StatusRequest => Describe(own, header),
             MemberListRequest => List(own, header),
             AlarmRequest => new AlarmResponse { Header = header },
-            AuthStatusRequest => new AuthStatusResponse { Header = header, Enabled = true },
+            AuthStatusRequest => new AuthStatusResponse { Header = header, Enabled = own.RequiresLogin },
+            AuthUserAddRequest user => AddUser(own, user.Name),
+            AuthUserGrantRoleRequest grant => Grant(own, grant.Role),
+            AuthEnableRequest => EnableAuthentication(own),
+            MemberRemoveRequest remove => Remove(own, header, remove.ID),
             AuthUserListRequest => new AuthUserListResponse { Header = header, Users = { own.Users } },
             AuthUserGetRequest user => new AuthUserGetResponse { Header = header, Roles = { user.Name } },
             AuthRoleListRequest => new AuthRoleListResponse { Header = header },
@@ -98,7 +109,7 @@ internal sealed class SimulatedEtcdCalls(SimulatedEtcd etcd, SimulatedNode node,
         Header = header,
         Version = "3.5.16",
         IsLearner = own.Learners.Contains(node.Name),
-        Leader = etcd.AllServing.Contains(own) ? Id(etcd.Voters(own).First().Name) : 0,
+        Leader = etcd.AllServing.Contains(own) ? own.IdOf(etcd.Voters(own).First().Name) : 0,
     };
 
     private MemberListResponse List(EtcdState own, ResponseHeader header)
@@ -106,7 +117,7 @@ internal sealed class SimulatedEtcdCalls(SimulatedEtcd etcd, SimulatedNode node,
         var list = new MemberListResponse { Header = header };
         list.Members.AddRange(own.Voters.Union(own.Learners).Select(name => new Member
         {
-            ID = Id(name),
+            ID = own.IdOf(name),
             IsLearner = own.Learners.Contains(name),
             Name = etcd.Members.First(member => member.Name == name).Files.Data.Any(data => data.State == own)
                 ? name
@@ -147,7 +158,7 @@ internal sealed class SimulatedEtcdCalls(SimulatedEtcd etcd, SimulatedNode node,
 
     private MemberPromoteResponse Promote(EtcdState own, ResponseHeader header, ulong id)
     {
-        var learner = etcd.Members.First(member => Id(member.Name) == id);
+        var learner = etcd.Members.First(member => own.IdOf(member.Name) == id);
         if (SimulatedEtcd.Running(learner) != own)
         {
             throw Failure(
@@ -160,7 +171,32 @@ internal sealed class SimulatedEtcdCalls(SimulatedEtcd etcd, SimulatedNode node,
         return new MemberPromoteResponse { Header = header };
     }
 
-    private static ulong Id(string name) => name[^1];
+    private static MemberRemoveResponse Remove(EtcdState own, ResponseHeader header, ulong id) =>
+        own.Remove(id)
+            ? new MemberRemoveResponse { Header = header }
+            : throw Failure(StatusCode.NotFound, "etcdserver: member not found");
+
+    private static AuthUserAddResponse AddUser(EtcdState own, string name)
+    {
+        own.Users = own.Users.Contains(name)
+            ? throw Failure(StatusCode.FailedPrecondition, "etcdserver: user name already exists")
+            : [.. own.Users, name];
+        return new AuthUserAddResponse();
+    }
+
+    private static AuthUserGrantRoleResponse Grant(EtcdState own, string role)
+    {
+        own.HasRootRole |= role == "root";
+        return new AuthUserGrantRoleResponse();
+    }
+
+    private static AuthEnableResponse EnableAuthentication(EtcdState own)
+    {
+        own.RequiresLogin = own.HasRootRole
+            ? true
+            : throw Failure(StatusCode.FailedPrecondition, "etcdserver: root user does not have root role");
+        return new AuthEnableResponse();
+    }
 
     private static RpcException Failure(StatusCode code, string detail) => new(new Grpc.Core.Status(code, detail));
 

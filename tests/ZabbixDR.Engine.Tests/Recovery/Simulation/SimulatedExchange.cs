@@ -13,10 +13,16 @@ internal sealed class SimulatedExchange(SimulatedNode node)
     {
         Do(() => Files.Remove($"{work}/new"));
         Do(() => Files.MakeDirectory($"{work}/new"));
+        return Unpack($"{work}/new", above, input);
+    }
+
+    /// <summary>tar, without so many leading folders of each name.</summary>
+    public CommandResult Unpack(string folder, int above, Stream input)
+    {
         using var reader = new TarReader(input, leaveOpen: true);
         while (reader.GetNextEntry(copyData: true) is { } entry)
         {
-            var path = $"{work}/new/{string.Join('/', entry.Name.TrimEnd('/').Split('/').Skip(above))}";
+            var path = $"{folder}/{string.Join('/', entry.Name.TrimEnd('/').Split('/').Skip(above))}";
             var content = new MemoryStream();
             entry.DataStream?.CopyTo(content);
             Do(() =>

@@ -8,12 +8,15 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// <param name="Data">The data of an etcd member, where the directory is one.</param>
 /// <param name="Cluster">The data of PostgreSQL, where the directory is one.</param>
 internal sealed record SimulatedFile(
-    byte[]? Content, string Owner, EtcdData? Data = null, PostgresData? Cluster = null);
+    byte[]? Content, string Owner, EtcdData? Data = null, PostgresData? Cluster = null)
+{
+    public string? Text => field ??= Content is null ? null : Encoding.UTF8.GetString(Content);
+}
 
 /// <summary>The files of a simulated node. A rename takes along what lies below, as rename(2) does.</summary>
 internal sealed class SimulatedFiles
 {
-    private readonly SortedDictionary<string, SimulatedFile> _files = new(StringComparer.Ordinal);
+    private readonly SortedList<string, SimulatedFile> _files = new(StringComparer.Ordinal);
 
     public IEnumerable<KeyValuePair<string, SimulatedFile>> All => _files;
 
@@ -25,13 +28,10 @@ internal sealed class SimulatedFiles
 
     public bool Has(string path) => _files.ContainsKey(path);
 
-    public string? Text(string path) => Find(path)?.Content is { } content ? Encoding.UTF8.GetString(content) : null;
+    public string? Text(string path) => Find(path)?.Text;
 
     public IEnumerable<string> In(string directory) =>
-        _files.Keys.Where(
-            path => path.Length > directory.Length + 1
-                && path.StartsWith(directory + "/", StringComparison.Ordinal)
-                && path.IndexOf('/', directory.Length + 1) < 0).ToList();
+        _files.Keys.Where(path => IsBelow(path, directory) && path.IndexOf('/', directory.Length + 1) < 0).ToList();
 
     public void MakeDirectory(string path, string owner = "root", EtcdData? data = null, PostgresData? cluster = null)
     {
@@ -52,7 +52,7 @@ internal sealed class SimulatedFiles
         _files.Where(
             file => file.Value.Content is null
                 && file.Value.Owner != "root"
-                && path.StartsWith(file.Key + "/", StringComparison.Ordinal))
+                && IsBelow(path, file.Key))
             .Select(file => file.Value.Owner).FirstOrDefault()
             ?? "root";
 
@@ -73,8 +73,12 @@ internal sealed class SimulatedFiles
         }
     }
 
-    private List<string> Below(string path) =>
-        [.. _files.Keys.Where(one => one == path || one.StartsWith(path + "/", StringComparison.Ordinal))];
+    private List<string> Below(string path) => [.. _files.Keys.Where(one => one == path || IsBelow(one, path))];
+
+    private static bool IsBelow(string path, string directory) =>
+        path.Length > directory.Length + 1
+            && path[directory.Length] == '/'
+            && path.StartsWith(directory, StringComparison.Ordinal);
 
     private void MakeParents(string path)
     {

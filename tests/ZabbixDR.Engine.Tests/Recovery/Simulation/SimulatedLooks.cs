@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
@@ -18,7 +19,7 @@ internal static class SimulatedLooks
     // proc_pid_stat(5): field 22 is the time at which the first process started.
     private const string FirstProcess = "1 (systemd) S 0 1 1 0 -1 4194560 1 1 1 1 1 1 1 1 20 0 1 0 7 0";
 
-    public static CommandResult Run(SimulatedNode node, string program, string[] arguments) =>
+    public static CommandResult Run(SimulatedNode node, string program, string[] arguments, Stream? input) =>
         (program, arguments) switch
         {
             ("true", []) => Ok(),
@@ -50,9 +51,15 @@ internal static class SimulatedLooks
                 int.Parse(skip["skip=".Length..], CultureInfo.InvariantCulture))),
             ("tail", [_, _, _, var bytes, _, var from]) => Ok(Rest(
                 node.Files.Text(from) ?? "", int.Parse(bytes["--bytes=+".Length..], CultureInfo.InvariantCulture) - 1)),
-            ("pgbackrest", [.., "repo-ls", "backup"]) => Ok(),
-            ("pgbackrest", [.., "info"]) =>
-                new(55, "", "ERROR: [055]: unable to load info file: the simulation has no repository\n"),
+            ("pgbackrest", _) => node.Deployment.Repository.Read(arguments),
+            ("systemctl", ["show", "--property=UnitFileState", "--value", "--", .. var units]) =>
+                Ok(string.Concat(units.Select(unit => node.Units[unit].IsEnabled ? "enabled\n" : "disabled\n"))),
+            // Zabbix's schema is public, and has no tables of values that need partitions.
+            ("psql", _) => Ok(new StreamReader(input!).ReadToEnd() == ZabbixSchema.Query ? "1|7075626c6963|t|" : "[]"),
+            ("sh", ["-c", var script, _, var data, _])
+                when SimulatedScripts.NameOf(script) == SimulatedScripts.FollowLinks => Ok(data),
+            ("systemctl", ["show", "--property=User,ExecStart,Environment,EnvironmentFiles", _]) =>
+                new(1, "", "the simulation has no unit files\n"),
             (SimulatedPostgres.Bin + "/pg_controldata", ["-D", var data]) => SimulatedPostgres.Control(node, data),
             ("sh", ["-c", var script, _, var data])
                 when SimulatedScripts.NameOf(script) == SimulatedScripts.WhoServes => Ok(

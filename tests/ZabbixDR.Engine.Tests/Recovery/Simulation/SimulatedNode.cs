@@ -46,9 +46,22 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
         ObservingCommand command, Action<string> onLine, CancellationToken cancellation) =>
         throw new UnknownToSimulationException($"{command}, line by line");
 
-    public Task<CommandResult> RunAsync(
-        ChangingCommand command, Action<string> onLine, CancellationToken cancellation) =>
-        throw new UnknownToSimulationException($"{command}, line by line");
+    // Only the carry of history is followed line by line. Its script ends with the connection.
+    public async Task<CommandResult> RunAsync(
+        ChangingCommand command, Action<string> onLine, CancellationToken cancellation)
+    {
+        try
+        {
+            deployment.History.Print = onLine;
+            var result = Run(command);
+            await deployment.History.Running.WaitAsync(cancellation);
+            return result;
+        }
+        finally
+        {
+            (deployment.History.Print, deployment.Zabbix.OnStop) = (_ => { }, null);
+        }
+    }
 
     public Task<Stream> ConverseAsync(ObservingCommand command, CancellationToken cancellation) =>
         throw new UnknownToSimulationException($"a conversation with {command}");
@@ -84,7 +97,7 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
         deployment.GoDown(this);
         SimulatedSystemctl.Reload(this);
         foreach (var unit in Units.Values.Where(
-            unit => !unit.IsFenced || deployment.Broken == Breakage.FenceOfUnitIgnored))
+            unit => unit.IsEnabled && (!unit.IsFenced || deployment.Broken == Breakage.FenceOfUnitIgnored)))
         {
             deployment.Start(this, unit, byUs: false);
         }
@@ -92,10 +105,13 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
 
     private CommandResult Run(NodeCommand command)
     {
-        deployment.Life.Send(command, late => Arrive(late));
-        var result = Arrive(command);
-        deployment.Life.Point();
-        return result;
+        lock (deployment.Life.Gate)
+        {
+            deployment.Life.Send(command, late => Arrive(late));
+            var result = Arrive(command);
+            deployment.Life.Point();
+            return result;
+        }
     }
 
     private CommandResult Arrive(NodeCommand command)
@@ -103,7 +119,7 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
         try
         {
             var result = command is ObservingCommand
-                ? SimulatedLooks.Run(this, command.Program, [.. command.Arguments])
+                ? SimulatedLooks.Run(this, command.Program, [.. command.Arguments], command.Input)
                 : SimulatedChanges.Run(this, command.Program, [.. command.Arguments], command.Input);
             return command.AcceptedExitCodes.Contains(result.ExitCode)
                 ? result

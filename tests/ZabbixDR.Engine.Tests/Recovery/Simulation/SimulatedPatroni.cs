@@ -1,6 +1,3 @@
-using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Postgres;
-
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>Patroni and PostgreSQL of two nodes, the first of which is the primary.</summary>
@@ -15,7 +12,6 @@ internal sealed class SimulatedPatroni(
     IReadOnlyList<SimulatedNode> nodes,
     SimulatedEtcd etcd,
     SimulatedPostgres postgres,
-    Lifetime life,
     Random random,
     Action<string> violate)
 {
@@ -28,13 +24,12 @@ internal sealed class SimulatedPatroni(
 
     /// <summary>How often what happens once the time to live is over is drawn: once in so many.</summary>
     public const int Expiry = 6;
-    private readonly string _first = nodes[0].Name;
     private readonly HashSet<string> _primaries = [nodes[0].Name];
 
     private readonly HashSet<string> _down = [];
 
-    /// <summary>Whether PostgreSQL is taken for what it was at first.</summary>
-    public bool IsNotLookedAt { get; init; }
+    /// <summary>The synchronous standby; null for none.</summary>
+    public SimulatedNode? Synchronous { get; private set; } = nodes[1];
 
     /// <summary>Whether a primary may be demoted: where etcd was away before, it is.</summary>
     public bool MayDemote { get; set; }
@@ -47,6 +42,7 @@ internal sealed class SimulatedPatroni(
     {
         _primaries.Remove(node.Name);
         _down.Add(node.Name);
+        Synchronous = null;
     }
 
     /// <summary>What may have happened by now has happened.</summary>
@@ -65,7 +61,7 @@ internal sealed class SimulatedPatroni(
         {
             if (_down.Remove(node.Name))
             {
-                postgres.StartUnderPatroni(node);
+                postgres.StartUnderPatroni(node, nodes.FirstOrDefault(other => _primaries.Contains(other.Name)));
             }
 
             if (state is null)
@@ -92,34 +88,34 @@ internal sealed class SimulatedPatroni(
     public bool Serves(SimulatedNode node, string data) =>
         data == SimulatedPostgres.Directory && !_down.Contains(node.Name);
 
-    /// <summary>The answer to GET /patroni; null where nothing answers.</summary>
-    public string? Answer(SimulatedNode node)
+    /// <summary>The primary stops, and hands the leader key over. The candidate is promoted in its next loop.</summary>
+    public void SwitchTo(SimulatedNode candidate)
     {
-        life.Point();
-        GoOn();
-        return !Works(node) ? null
-            : _primaries.Contains(node.Name)
-                ? """{"state":"running","role":"primary","timeline":1,"patroni":{"version":"4.0.7","scope":"zabbix-cluster"}}"""
-            : """{"state":"streaming","role":"replica","timeline":1,"patroni":{"version":"4.0.7","scope":"zabbix-cluster"}}""";
+        _primaries.Clear();
+        Synchronous = null;
+        etcd.Serving!.Keys[Leader] = candidate.Name;
+        SimulatedPostgres.In(candidate)!.Timeline++;
     }
+
+    /// <summary>The primary makes a standby that streams its synchronous one.</summary>
+    public void ChooseSynchronous() => Synchronous ??= nodes.FirstOrDefault(
+        node => _primaries.Count > 0 && !_primaries.Contains(node.Name) && !_down.Contains(node.Name));
 
     /// <summary>What psql prints for a commit; null where it takes none.</summary>
     public string? Commit(SimulatedNode node) => _primaries.Contains(node.Name) ? "0/3000060" : null;
 
-    /// <summary>PostgreSQL's own word.</summary>
-    public PostgresClient Postgres => new Server(this);
-
-    private void Point() => life.Point();
-
-    private int TimelineOf(string name) => SimulatedPostgres.In(nodes.Single(node => node.Name == name))?.Timeline ?? 0;
-
-    private static bool Works(SimulatedNode node) => node.Units[Unit] is { IsActive: true, IsFrozen: false };
+    public static bool Works(SimulatedNode node) => node.Units[Unit] is { IsActive: true, IsFrozen: false };
 
     private void Race(SimulatedNode node, EtcdState state)
     {
         // A standby asks the others first, and leaves the key to a primary that answers.
         if (_primaries.Contains(node.Name) || !nodes.Any(other => Works(other) && _primaries.Contains(other.Name)))
         {
+            if (!state.RequiresLogin)
+            {
+                violate($"{node.Name} took the leader key in an etcd without authentication");
+            }
+
             state.Keys[Leader] = node.Name;
             Promote(node);
         }
@@ -153,31 +149,6 @@ internal sealed class SimulatedPatroni(
         if (_primaries.Contains(holder))
         {
             SimulatedPostgres.Rewind(node, nodes.Single(other => other.Name == holder));
-        }
-    }
-
-    private sealed class Server(SimulatedPatroni patroni) : PostgresClient(new PostgresSettings { Version = 17 })
-    {
-        public override Task<PostgresStatus> GetStatusAsync(INode node, CancellationToken cancellation)
-        {
-            patroni.Point();
-            return patroni._down.Contains(node.Name)
-                ? Task.FromException<PostgresStatus>(
-                    PostgresErrors.PostgresNotRunning(node, "/var/run/postgresql", new IOException()))
-                : Task.FromResult(new PostgresStatus(
-                    patroni.IsNotLookedAt ? node.Name != patroni._first : !patroni._primaries.Contains(node.Name),
-                    patroni.TimelineOf(node.Name),
-                    new PgLsn(0x3000000),
-                    "7"));
-        }
-
-        public override Task<PgWalReceiver?> GetReceiverAsync(INode node, CancellationToken cancellation)
-        {
-            patroni.Point();
-            return Task.FromResult(
-                patroni._down.Contains(node.Name) || patroni._primaries.Contains(node.Name)
-                    ? null
-                    : new PgWalReceiver { Status = "streaming", Timeline = patroni.TimelineOf(node.Name) });
         }
     }
 }

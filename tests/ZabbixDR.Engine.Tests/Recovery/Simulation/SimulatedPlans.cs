@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Formats.Tar;
 using System.Security.Cryptography;
 using ZabbixDR.Engine.Deployment;
@@ -36,7 +37,10 @@ internal static class SimulatedPlans
     public const string ArchivedNode = "etcd-1";
 
     private static readonly Lazy<SnapshotToRestore> s_snapshot = new(MakeSnapshot);
-    private static readonly Lazy<ArchiveToRestore> s_archive = new(MakeArchive);
+    private static readonly ConcurrentDictionary<string, Lazy<ArchiveToRestore>> s_archives = new();
+
+    /// <summary>The backup set that is restored.</summary>
+    public static PgBackRestBackup Set { get; } = DrillSamples.Set("20261130-020000F", DateTimeOffset.UnixEpoch);
 
     /// <summary>The restore of etcd.</summary>
     public static DrPlan Restore(SimulatedDeployment world, string run)
@@ -103,7 +107,7 @@ internal static class SimulatedPlans
                 node,
                 Answers: true,
                 SimulatedEtcd.Unit,
-                new MemberToRejoin(node, SimulatedEtcd.Unit, Config(node), run),
+                Member(node, run),
                 null)),
         ];
         var repair = new QuorumToRepair(members[^1].Member!, 1, 100, members[..^1], []);
@@ -133,7 +137,7 @@ internal static class SimulatedPlans
             node,
             Answers: true,
             SimulatedEtcd.Unit,
-            new MemberToRejoin(node, SimulatedEtcd.Unit, Config(node), run),
+            Member(node, run),
             null)).ToList();
         var server = session.Nodes.With(NodeRole.Postgres)[0];
         var left = new SurvivingServer(server, server.Name);
@@ -151,31 +155,27 @@ internal static class SimulatedPlans
     /// <summary>
     /// A point-in-time recovery. What asks pgBackRest's repositories is left out: nothing of it changes a node's data.
     /// </summary>
-    public static DrPlan Recovery(SimulatedDeployment world, string run)
+    public static DrPlan Recovery(SimulatedDeployment world, string run) => Recovery(world, run, keepsHistory: false);
+
+    /// <inheritdoc cref="Recovery(SimulatedDeployment, string)"/>
+    public static DrPlan Recovery(SimulatedDeployment world, string run, bool keepsHistory)
     {
         var session = world.Session;
-        var set = DrillSamples.Set("20261130-020000F", DateTimeOffset.UnixEpoch);
-        ServerToRecover[] servers =
-        [
-            .. session.Nodes.With(NodeRole.Postgres).Select((node, index) => new ServerToRecover(
-                node,
-                SimulatedPatroni.Unit,
-                SimulatedPostgres.Directory,
-                SimulatedPostgres.Bin,
-                ServerState.Of(new PostgresStatus(index > 0, 1, new PgLsn(1), "7")),
-                run)),
-        ];
+        ServerToRecover[] servers = [.. session.Nodes.With(NodeRole.Postgres).Select(node => Server(node, run))];
         var request = new PointInTimeRequest(
-            RecoveryTarget.To(DateTimeOffset.UnixEpoch, exclusive: false), set.Label, null, null, null);
+            RecoveryTarget.To(DateTimeOffset.UnixEpoch, exclusive: false), Set.Label, null, null, null)
+        {
+            KeepHistory = keepsHistory,
+        };
         var found = new PointInTimeRecovery(
             request,
-            new RecoveryPath(set, 1, "", NeedsMoreWal: false),
+            new RecoveryPath(Set, 1, "", NeedsMoreWal: false),
             servers,
             servers[0],
             servers[0],
             "etcd-1",
             new ConfigurationToKeep("etcd", SimulatedPatroni.Configuration),
-            []);
+            Zabbix(world));
         var steps = PointInTimePlan.Steps(session, found)
             .Where(step => step is not (VerifyTargetReachable
                 or TakeFullBackup
@@ -208,12 +208,7 @@ internal static class SimulatedPlans
     {
         var node = world.Session.Nodes.Get(ArchivedNode);
         var service = new ServiceToRestart(SimulatedEtcd.Unit, ServiceKind.Etcd);
-        FolderToRestore[] folders =
-        [
-            new("/etc/default", "/etc/default", ["/etc/default/etcd"]),
-            new("/etc", "/etc", ["/etc/etcd", "/etc/etcd/ca.crt"]),
-        ];
-        var restored = new NodeToRestore(node, s_archive.Value, folders, 0, [service]) { Restarts = [service] };
+        var restored = Files(node) with { Services = [service], Restarts = [service] };
         return Plan(
             world.Session,
             run,
@@ -222,14 +217,38 @@ internal static class SimulatedPlans
             ConfigurationRestorePlan.Steps(run, [restored]));
     }
 
-    private static ArchiveToRestore MakeArchive()
+    /// <summary>The configuration files of a member of etcd: one is replaced, and a folder was lost.</summary>
+    public static NodeToRestore Files(INode node) => new(
+        node,
+        s_archives.GetOrAdd(node.Name, name => new(() => MakeArchive(name))).Value,
+        [
+            new("/etc/default", "/etc/default", ["/etc/default/etcd"]),
+            new("/etc", "/etc", ["/etc/etcd", "/etc/etcd/ca.crt"]),
+        ],
+        0,
+        []);
+
+    public static MemberToRejoin Member(INode node, string run) => new(node, SimulatedEtcd.Unit, Config(node), run);
+
+    public static ServerToRecover Server(INode node, string run) => new(
+        node,
+        SimulatedPatroni.Unit,
+        SimulatedPostgres.Directory,
+        SimulatedPostgres.Bin,
+        ServerState.Of(new PostgresStatus(node.Name != "pg-a", 1, new PgLsn(1), "7")),
+        run);
+
+    public static IReadOnlyList<(INode Node, string Unit)> Zabbix(SimulatedDeployment world) =>
+        [.. world.Zabbix.Servers.Select(server => (world.Session.Nodes.Get(server.Name), SimulatedZabbix.Unit))];
+
+    private static ArchiveToRestore MakeArchive(string node)
     {
-        var archive = new HandmadeArchive { Node = ArchivedNode }
-            .With(TarEntryType.RegularFile, $"{ArchivedNode}/etc/default/etcd", "new")
-            .With(TarEntryType.Directory, $"{ArchivedNode}/etc/etcd/")
-            .With(TarEntryType.RegularFile, $"{ArchivedNode}/etc/etcd/ca.crt", "new");
+        var archive = new HandmadeArchive { Node = node }
+            .With(TarEntryType.RegularFile, $"{node}/etc/default/etcd", "new")
+            .With(TarEntryType.Directory, $"{node}/etc/etcd/")
+            .With(TarEntryType.RegularFile, $"{node}/etc/etcd/ca.crt", "new");
         var content = HandmadeArchive.Compress(archive.Tar());
-        return new ArchiveToRestore(Keep(content, "tar.gz"), Convert.ToHexStringLower(SHA256.HashData(content)));
+        return new(Keep(content, $"{node}.tar.gz"), Convert.ToHexStringLower(SHA256.HashData(content)));
     }
 
     // The first member is exchanged and started, and then the others are stopped.
@@ -258,7 +277,7 @@ internal static class SimulatedPlans
     private static EtcdMemberConfig Config(INode node) =>
         new(node.Name, SimulatedEtcd.User, SimulatedEtcd.Directory, Cluster, $"https://{node.Name}:2380");
 
-    private static DrPlan Plan(
+    public static DrPlan Plan(
         DeploymentSession session,
         string run,
         RecoveryRequest request,

@@ -20,6 +20,9 @@ internal sealed class PostgresData(string name)
     /// <summary>It is at the target, or follows what is.</summary>
     public bool IsRecovered { get; set; }
 
+    /// <summary>The package of a new host made it: it is another database.</summary>
+    public bool IsOfPackage { get; init; }
+
     /// <summary>Its server was stopped in order.</summary>
     public bool IsAtRest { get; set; }
 
@@ -72,8 +75,9 @@ internal sealed class SimulatedPostgres(Action<string> violate)
     ];
 
     /// <summary>What a run's own server does once it is started; then it serves.</summary>
-    public IReadOnlyList<Action> ServePhases(SimulatedNode node, string folder, string data)
+    public IReadOnlyList<Action> ServePhases(SimulatedNode node, string folder, string[] arguments)
     {
+        var data = arguments[1];
         if (node.Deployment.Patroni.Serves(node, data))
         {
             violate($"a second server was started on {data} of {node.Name}");
@@ -83,6 +87,11 @@ internal sealed class SimulatedPostgres(Action<string> violate)
         if (served is null or { IsRestored: false, IsRecovered: false })
         {
             violate($"the run's own server was started on {node.Name} on {served?.Name ?? "nothing"}");
+        }
+
+        if (served is { IsRestored: true } && !arguments.Contains("recovery_target_action=pause"))
+        {
+            return [() => Log(node, folder, "starting archive recovery"), () => EndRecovery(node, served, folder)];
         }
 
         return served is { IsRestored: true }
@@ -164,11 +173,17 @@ internal sealed class SimulatedPostgres(Action<string> violate)
             """);
     }
 
-    /// <summary>Patroni starts the server of its data directory.</summary>
-    public void StartUnderPatroni(SimulatedNode node)
+    /// <summary>Patroni starts the server of its data directory. In an empty one, it builds a replica.</summary>
+    public void StartUnderPatroni(SimulatedNode node, SimulatedNode? primary)
     {
         switch (In(node))
         {
+            case null when primary is not null && node.Files.Has(Directory):
+                BuildReplica(node, In(primary)!);
+                break;
+            case { IsOfPackage: true }:
+                violate($"Patroni was started on {node.Name} on the data of its package");
+                break;
             case null:
                 violate($"Patroni was started on {node.Name} without data");
                 break;
@@ -209,6 +224,16 @@ internal sealed class SimulatedPostgres(Action<string> violate)
         {
             (data.Timeline, data.IsRecovered) = (leading.Timeline, leading.IsRecovered);
         }
+    }
+
+    private void BuildReplica(SimulatedNode node, PostgresData primary)
+    {
+        if (node.Deployment.Repository.NewestTimeline is var timeline && timeline != primary.Timeline)
+        {
+            violate($"{node.Name} was built from a backup of timeline {timeline}");
+        }
+
+        Fill(node, new PostgresData($"replica on {node.Name}"));
     }
 
     private void Restore(SimulatedNode node, string data)

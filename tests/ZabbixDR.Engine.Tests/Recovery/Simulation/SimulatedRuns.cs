@@ -52,23 +52,23 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
     /// <returns>The run; null where the life ended.</returns>
     /// <param name="plan">The plan.</param>
     /// <param name="points">How many points this life has.</param>
-    /// <param name="expected">The error that there must be; null for none.</param>
-    public async Task<DrRun?> LiveAsync(DrPlan plan, int points, string? expected = null)
+    /// <param name="expected">The errors that may end it.</param>
+    public async Task<DrRun?> LiveAsync(DrPlan plan, int points, params string[] expected)
     {
+        Clock.Provider = new FastClock();
         world.LetWorkGoOn();
         world.Life.Begin(points);
         using var patience = new CancellationTokenSource(s_patience);
         world.Life.OnDeath = () => patience.CancelAfter(s_patienceWithTheDead);
         try
         {
-            var (histories, _) = await KnownRuns.ReadAsync(world.Session, CancellationToken.None);
-            var history = histories.FirstOrDefault(one => one.Plan.Id == plan.Id);
-            return world.Broken is Breakage.IntentWrittenLate
-                or Breakage.IntentOfTheFirstAlone
-                or Breakage.OutcomeForgotten
-                ? await BrokenEngine.RunAsync(
-                    world.Session, history ?? RunHistory.Begin(plan), s_permit, world.Broken, patience.Token)
-                : history is not null
+            if (world.Broken
+                is Breakage.IntentWrittenLate or Breakage.IntentOfTheFirstAlone or Breakage.OutcomeForgotten)
+            {
+                return await BrokenEngine.RunAsync(world.Session, plan, s_permit, world.Broken, patience.Token);
+            }
+
+            return HasJournal(plan)
                 ? await RunControl.ResumeAsync(world.Session, plan.Id, s_permit, _ => { }, null, patience.Token)
                 : await RunControl.BeginAsync(world.Session, plan, s_permit, _ => { }, null, patience.Token);
         }
@@ -82,7 +82,7 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
             var at = runs.First(run => run.Id == plan.Id).At;
             throw new TimeoutException($"run {plan.Id} still waits at {at}\n{world.Describe()}");
         }
-        catch (DrException refused) when (refused.Id == expected)
+        catch (DrException refused) when (expected.Contains(refused.Id))
         {
             return null;
         }
@@ -165,6 +165,9 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
             // The test says which.
         }
     }
+
+    private bool HasJournal(DrPlan plan) =>
+        world.Here.Has(plan.Id) || world.Nodes.Any(node => node.Files.Has($"{RunJournals.NodeFolder}/{plan.Id}.jsonl"));
 
     private async Task RefuseAnotherAsync(DrPlan plan)
     {

@@ -42,7 +42,8 @@ internal sealed class SimulatedShell(SimulatedNode node)
         SimulatedScripts.PutFiles => new SimulatedExchange(node).Put(given[0], given[1], given[2], given[3]),
         SimulatedScripts.AfterPut or SimulatedScripts.Mark => Do(() => Files.Write(given[0], "")),
         SimulatedScripts.RestartService => RestartService(given[0], given[1]),
-        SimulatedScripts.Join => Join(given[0], given[1], given[2], given[3], given[5]),
+        SimulatedScripts.Join => Join(given[0], given[1], given[2], given[3], given[4], given[5]),
+        SimulatedScripts.CarryHistory => node.Deployment.History.Carry(node, given[0], given[1]),
         _ => throw new UnknownToSimulationException($"{script} within the fence"),
     };
 
@@ -107,26 +108,48 @@ internal sealed class SimulatedShell(SimulatedNode node)
         [
             .. given.Skip(end + 1).Select(argument => argument.Replace("$$", "$", StringComparison.Ordinal)),
         ];
-        if (command is not ["sh", "-c", var script, _, .. var arguments])
-        {
-            throw new UnknownToSimulationException($"the work {string.Join(' ', command)}");
-        }
-
         Files.Write($"{folder}/begun", "begun\n");
         var name = given.First(option => option.StartsWith("--unit=", StringComparison.Ordinal))["--unit=".Length..];
-        node.Works[name] = new SimulatedWork(folder, SimulatedScripts.NameOf(script) switch
+        node.Works[name] = command switch
         {
-            SimulatedScripts.Restore => new SimulatedRestore(node).Phases(folder, arguments[0], arguments[1..]),
-            SimulatedScripts.Copy => new SimulatedCopy(node).Phases(folder, arguments[0], arguments[1], arguments[2]),
-            SimulatedScripts.RestoreSet =>
-                node.Deployment.Postgres.RestorePhases(node, folder, arguments[0], arguments[2]),
-            SimulatedScripts.Serve => node.Deployment.Postgres.ServePhases(node, folder, arguments[1]),
-            var other => throw new UnknownToSimulationException($"{other} as a unit"),
-        })
-        {
-            Serves = SimulatedScripts.NameOf(script) == SimulatedScripts.Serve ? arguments[1] : null,
+            ["pgbackrest", .., "backup"] => new(folder, node.Deployment.Repository.BackupPhases(node, folder, command)),
+            ["sh", "-c", var script, _, .. var arguments] =>
+                Work(SimulatedScripts.NameOf(script), folder, arguments, afterwards: given[2]),
+            _ => throw new UnknownToSimulationException($"the work {string.Join(' ', command)}"),
         };
         return SimulatedLooks.Ok();
+    }
+
+    private SimulatedWork Work(string script, string folder, string[] arguments, string afterwards) => script switch
+    {
+        SimulatedScripts.Restore =>
+            new(folder, new SimulatedRestore(node).Phases(folder, arguments[0], arguments[1..])),
+        SimulatedScripts.Copy =>
+            new(folder, new SimulatedCopy(node).Phases(folder, arguments[0], arguments[1], arguments[2])),
+        SimulatedScripts.RestoreSet =>
+            new(folder, node.Deployment.Postgres.RestorePhases(node, folder, arguments[0], arguments[2])),
+        SimulatedScripts.Serve =>
+            new(folder, node.Deployment.Postgres.ServePhases(node, folder, arguments)) { Serves = arguments[1] },
+        SimulatedScripts.CopyTimeline =>
+            new(folder, node.Deployment.Repository.CopyPhases(node, folder, arguments[1], arguments[2])),
+        SimulatedScripts.Pause => PauseZabbix(folder, arguments[0], afterwards),
+        _ => throw new UnknownToSimulationException($"{script} as a unit"),
+    };
+
+    private SimulatedWork PauseZabbix(string folder, string unit, string afterwards)
+    {
+        if (node.Deployment.Patroni.Synchronous is null)
+        {
+            node.Deployment.Violate("Zabbix was stopped while the primary was without a synchronous standby");
+        }
+
+        SimulatedSystemctl.Run(node, ["stop", unit]);
+        Action end = () => SimulatedSystemctl.Run(node, afterwards.Split(' ')[1..]);
+        return new(folder, [end, () => Files.Write($"{folder}/result", "result exited 0 2\n")])
+        {
+            LooksLeft = 1,
+            Afterwards = end,
+        };
     }
 
     private CommandResult MakeServerFolder(string folder, string said)
@@ -198,15 +221,15 @@ internal sealed class SimulatedShell(SimulatedNode node)
         return Files.Has(data) ? Fail($"{data} is there already") : Do(() => Files.Move(copy, data));
     }
 
-    private CommandResult Join(string unit, string dropIn, string variables, string mark, string fence)
+    private CommandResult Join(string unit, string dropIn, string file, string mark, string variables, string fence)
     {
         if (!Files.Has(mark))
         {
             return Fail("the old data is not aside");
         }
 
-        Do(() => Files.Write(variables, "ETCD_INITIAL_CLUSTER_STATE=existing\n"));
-        Do(() => Files.Write(dropIn, $"[Service]\nEnvironmentFile={variables}\n"));
+        Do(() => Files.Write(file, variables));
+        Do(() => Files.Write(dropIn, $"[Service]\nEnvironmentFile={file}\n"));
         Do(() => Files.Remove(fence));
         Do(() => SimulatedSystemctl.Reload(node));
         Point();

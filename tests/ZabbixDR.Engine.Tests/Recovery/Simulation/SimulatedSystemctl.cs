@@ -45,6 +45,12 @@ internal static class SimulatedSystemctl
                 }
 
                 return SimulatedLooks.Ok();
+            case ["--quiet", "enable", "--now", .. var units]:
+                return units.Select(unit => Enable(node, unit)).Select(unit => Run(node, ["start", unit.Name]))
+                    .MaxBy(start => start.ExitCode)!;
+            case ["--quiet", "enable", var unit]:
+                Enable(node, unit);
+                return SimulatedLooks.Ok();
             case ["restart", var unit]:
                 return Restart(node, node.Units[unit]);
             case ["daemon-reload"]:
@@ -70,9 +76,18 @@ internal static class SimulatedSystemctl
     public static IReadOnlyList<string> Additions(SimulatedNode node, SimulatedUnit unit) =>
         [.. s_roots.SelectMany(root => node.Files.In($"{root}/systemd/system/{unit.Name}.d"))];
 
+    // A companion service, such as the pooler, is known from its first use.
+    private static SimulatedUnit Enable(SimulatedNode node, string name)
+    {
+        node.Units.TryAdd(name, new SimulatedUnit(name) { IsActive = false });
+        node.Units[name].IsEnabled = true;
+        return node.Units[name];
+    }
+
     private static CommandResult Restart(SimulatedNode node, SimulatedUnit unit)
     {
         (unit.IsActive, unit.IsFrozen) = (false, false);
+        node.Deployment.Stopped(node, unit.Name);
         if (unit.IsFenced)
         {
             return new CommandResult(1, "", $"Assertion failed on job for {unit.Name}.\n");
@@ -117,6 +132,7 @@ internal static class SimulatedSystemctl
         if (node.Works.Remove(unit, out var work))
         {
             work.Advance(node.Deployment.Draw(work.Phases.Count));
+            work.Afterwards?.Invoke();
             node.Files.Write($"{work.Folder}/stopped", "stopped success\n");
             node.Files.Write($"{work.Folder}/result", "result killed TERM 2\n");
         }

@@ -31,6 +31,20 @@ internal static class SimulatedTopology
         Etcd = new EtcdSettings { Unit = SimulatedEtcd.Unit },
     };
 
+    /// <summary>The same with two more Zabbix servers, which answer, and with the password of etcd's root.</summary>
+    public static DrTopology WithZabbix { get; } = Of with
+    {
+        Nodes = [.. Of.Nodes, Node("zbx-1", "A", NodeRole.ZabbixServer), Node("zbx-2", "B", NodeRole.ZabbixServer)],
+        Etcd = Of.Etcd! with { Password = Password() },
+    };
+
+    private static SecretReference Password()
+    {
+        const string Variable = "ZABBIXDR_SIMULATED_ETCD_PASSWORD";
+        Environment.SetEnvironmentVariable(Variable, "simulated");
+        return new SecretReference(SecretSource.Env, Variable);
+    }
+
     private static DrTopologyNode Node(string name, string site, NodeRole role) =>
         new(name, site, $"{name}.invalid", null, [role]);
 }

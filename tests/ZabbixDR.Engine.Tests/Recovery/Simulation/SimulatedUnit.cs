@@ -2,12 +2,15 @@ using ZabbixDR.Engine.Runs.Fences;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
-/// <summary>A service of a simulated node, enabled: it starts with the node.</summary>
+/// <summary>A service of a simulated node.</summary>
 internal sealed class SimulatedUnit(string name)
 {
     public string Name => name;
 
     public bool IsActive { get; set; } = true;
+
+    /// <summary>Whether it starts with the node.</summary>
+    public bool IsEnabled { get; set; } = true;
 
     public bool IsFrozen { get; set; }
 
@@ -48,6 +51,9 @@ internal sealed class SimulatedWork(string folder, IReadOnlyList<Action> phases)
     /// The data directory of the server that it is, which goes on once its phases are done; null where it is none.
     /// </summary>
     public string? Serves { get; init; }
+
+    /// <summary>What systemd runs when the work is stopped.</summary>
+    public Action? Afterwards { get; init; }
 
     public void Advance(int to)
     {

@@ -47,7 +47,7 @@ public sealed class UndoSimulationTests
         var node = world.Nodes.Single(node => node.Name == swap.Node);
         var theirs = $"{swap.Aside}/theirs";
         node.Files.Write(theirs, "");
-        await runs.LiveAsync(restore, int.MaxValue, expected: "StepFailed");
+        await runs.LiveAsync(restore, int.MaxValue, expected: ["StepFailed"]);
         var undo = (await runs.PlanUndoAsync(restore))!;
 
         var run = (await runs.LiveAsync(undo, int.MaxValue))!;
@@ -81,7 +81,7 @@ public sealed class UndoSimulationTests
 
             var run = await runs.LiveAndDieAsync(plan, Points);
             Require(world, run, $"seed {seed}");
-            await runs.LiveAsync(restore, int.MaxValue, expected: "RunUndone");
+            await runs.LiveAsync(restore, int.MaxValue, expected: ["RunUndone"]);
         });
 
     private static void Require(SimulatedDeployment world, DrRun run, string which)

@@ -5,7 +5,7 @@ using ZabbixDR.Engine.Runs.Fences;
 namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
 
 /// <summary>Removes the fence of a service, and leaves its start to the user.</summary>
-internal sealed record LiftFence : NodeStep
+internal sealed record LiftFence : NodeStep, ILiftsFence
 {
     public required string Unit { get; init; }
 

@@ -31,14 +31,14 @@ internal static class FinalSteps
         string[] units = [RestoreBackupSet.IdOn(target.Node), StandaloneServer.Step];
         var why = $"They are not needed any more. {target.AsidePath} stays: Remove-PgKeptData removes it.";
         return backupNode.Name == target.Node.Name
-            ? [Delete(target.Node, why, [.. units, TakeFullBackup.Name])]
-            :
-            [
-                Delete(target.Node, why, units),
-                Delete(backupNode, "They are not needed any more. The backup stays.", TakeFullBackup.Name),
-            ];
-
-        EndUnits Delete(INode node, string why, params string[] units) =>
-            EndUnits.Plan(node, target.Run, "Delete the run's work files", why, units) with { Destructive = false };
+            ? [Delete(target.Node, target.Run, why, [.. units, TakeFullBackup.Name])]
+            : [Delete(target.Node, target.Run, why, units), DeleteBackupFiles(backupNode, target.Run)];
     }
+
+    /// <summary>Deletes what the backup's unit leaves if the run is interrupted while it runs.</summary>
+    public static DrPlanStep DeleteBackupFiles(INode node, string run) =>
+        Delete(node, run, "They are not needed any more. The backup stays.", TakeFullBackup.Name);
+
+    private static EndUnits Delete(INode node, string run, string why, params string[] units) =>
+        EndUnits.Plan(node, run, "Delete the run's work files", why, units) with { Destructive = false };
 }

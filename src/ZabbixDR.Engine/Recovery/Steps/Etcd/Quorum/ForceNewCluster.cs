@@ -8,7 +8,7 @@ using ZabbixDR.Engine.Runs.Waits;
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 
 /// <summary>Starts the survivor once with force-new-cluster. It keeps its data, without the other members.</summary>
-internal sealed record ForceNewCluster : NodeStep
+internal sealed record ForceNewCluster : NodeStep, ILiftsFence
 {
     private const string Flag = "force-new-cluster=true";
 

@@ -1,0 +1,31 @@
+using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Switchback;
+
+namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
+
+/// <summary>Invoke-DrSwitchback moves the primary and the active Zabbix server from site A to site B.</summary>
+public sealed class SwitchbackSimulationTests : PlanSimulation
+{
+    [Fact]
+    public Task A_failback_that_does_not_wait_for_a_synchronous_standby_is_caught() =>
+        RequireViolationWithoutAsync(step => step is WaitForSyncStandby, "without a synchronous standby");
+
+    private protected override SimulatedDeployment Create(int seed) => SimulatedDeployment.WithZabbix(seed);
+
+    private protected override async Task<DrPlan> PlanAsync(SimulatedDeployment world)
+    {
+        var request = new SwitchbackRequest("B", TimeSpan.FromHours(1));
+        var switchover = await SwitchPatroniOver.PrepareAsync(world.Session, "pg-b", CancellationToken.None);
+        var steps = SwitchbackPlan.Steps(world.Session, request.To, switchover, request.TimeLimit);
+        return SimulatedPlans.Plan(world.Session, Run, request, "Fail back", [.. steps]);
+    }
+
+    private protected override void Verify(SimulatedDeployment world)
+    {
+        Assert.Equal(["pg-b"], world.Patroni.Primaries);
+        Assert.Equal("pg-a", world.Patroni.Synchronous?.Name);
+        Assert.Equal("zbx-2", world.Zabbix.Active?.Name);
+        Assert.All(world.Zabbix.Servers, server => Assert.True(server.Units[SimulatedZabbix.Unit].IsActive));
+    }
+}
