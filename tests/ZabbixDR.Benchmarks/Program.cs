@@ -29,9 +29,9 @@ if (args is ["--help"] or ["-h"])
 {
     Console.WriteLine("""
         Measures the figures of docs/benchmarks.md. Run as root. snapshot, snapshot-status and info need the lab's
-        root tree (ZabbixDR.Lab up, once), and import needs no lab. readiness, configuration, recovery, history,
-        failover, site, cluster and ssh need a lab that is up: default, or the one that ZABBIXDR_LAB names. history,
-        failover, site and cluster reset it.
+        root tree (ZabbixDR.Lab up, once), and import needs no lab. readiness, report, first-command, configuration,
+        recovery, history, failover, site, cluster and ssh need a lab that is up: default, or the one that ZABBIXDR_LAB
+        names. history, failover, site and cluster reset it.
 
           --only A[,B]     those only; all by default
           --rounds N       how many pairs of runs; 5 by default, and one before that is thrown away

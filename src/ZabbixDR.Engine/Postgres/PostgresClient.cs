@@ -253,7 +253,7 @@ public class PostgresClient(PostgresSettings settings)
     /// <summary>
     /// Lists the finished WAL files of the server on the node that are not archived yet, oldest first.
     /// </summary>
-    public Task<IReadOnlyList<PgWaitingWal>> GetWaitingWalAsync(INode node, CancellationToken cancellation) =>
+    public virtual Task<IReadOnlyList<PgWaitingWal>> GetWaitingWalAsync(INode node, CancellationToken cancellation) =>
         ReadOneAsync(
             node,
             "Listing the WAL that waits to be archived",

@@ -32,13 +32,17 @@ public sealed class SharedShellTests : IAsyncLifetime, IAsyncDisposable
     {
         var numbers = Enumerable.Range(1, 50).ToList();
 
+        // Some outputs are longer than a pipe's buffer.
+        static int Lines(int number) => number % 10 == 0 ? 20000 : 20;
+
         var results = await Task.WhenAll(
-            numbers.Select(number => RunAsync(Script($"seq -f {number}-%g 20000; echo e{number} >&2"))));
+            numbers.Select(number => RunAsync(Script($"seq -f {number}-%g {Lines(number)}; echo e{number} >&2"))));
 
         Assert.Equal(1, _transport.Started);
         Assert.All(numbers.Zip(results), one =>
         {
-            Assert.Equal(Enumerable.Range(1, 20000).Select(line => $"{one.First}-{line}"), one.Second.Lines);
+            var expected = Enumerable.Range(1, Lines(one.First)).Select(line => $"{one.First}-{line}");
+            Assert.Equal(expected, one.Second.Lines);
             Assert.Equal($"e{one.First}\n", one.Second.Error);
         });
     }

@@ -27,6 +27,9 @@ internal sealed class SimulatedPostgresClient(SimulatedDeployment world)
         }
     }
 
+    public override Task<IReadOnlyList<PgWaitingWal>> GetWaitingWalAsync(INode node, CancellationToken cancellation) =>
+        AskAsync<IReadOnlyList<PgWaitingWal>>(node, () => []);
+
     internal override Task<T> ReadInDatabaseAsync<T>(
         INode node, Func<PostgresSession, Task<T>> read, CancellationToken cancellation) =>
         AskAsync(node, () => (T)Read(typeof(T), node));
