@@ -16,7 +16,6 @@ public sealed class ChaosTests(LabFixture fixture, ITestOutputHelper output) : I
     public Task DisposeAsync() => fixture.Lab.ResetAsync();
 
     [PowerShellFact]
-    [Trait("Category", "Campaign")]
     public async Task The_predictions_of_a_seed_come_true_and_its_advice_leads_home()
     {
         var plan = ChaosPlan.Draw(Seed, failures: 1) with { IsArchivingEnabled = false };

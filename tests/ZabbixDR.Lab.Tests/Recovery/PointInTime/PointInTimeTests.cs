@@ -234,7 +234,6 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
     public async Task To_the_latest_state_and_broken_off_it_is_gone_on_with_by_another_operator()
     {
         await Lab.QueryAsync(
