@@ -108,6 +108,11 @@ internal static class LostZabbix
             ? $"No Zabbix server reports; repair the one on {server.Name} first"
             : $"The Zabbix server on {server.Name} does not report";
         var scenario = LostService.Of(now, server.Name, NodeRole.ZabbixServer, Of(now, title));
+        if (state.Node(server.Name).Service(NodeRole.ZabbixServer) is { IsStopped: true }
+            && StartRefusal(state, server.Name) is { } refusal)
+        {
+            scenario = scenario with { Note = refusal, Next = NextCommand.AskAgain };
+        }
 
         // The server's log has only what the pooler, or a load balancer before it, has answered.
         var kind = state.Node(server.Name).Service(NodeRole.ZabbixServer)?.Error.Value?.Kind;
@@ -133,12 +138,29 @@ internal static class LostZabbix
         var node = now.State.Nodes.FirstOrDefault(one =>
             one.Service(NodeRole.ZabbixServer) is { HasJustRestarted: true } unit
             && ZabbixServerLog.IsCrash(unit.Error.Value));
-        return node is null ? null : LostService.Of(
+        if (node is null)
+        {
+            return null;
+        }
+
+        var scenario = LostService.Of(
             now,
             node.Name,
             NodeRole.ZabbixServer,
             Of(now, $"The Zabbix server on {node} crashes") with { Scenario = FailureScenario.ServerFailure });
+        return StartRefusal(now.State, node.Name) is { } refusal
+            ? scenario with { Alone = "systemd starts it again", Note = refusal, Next = NextCommand.Watch }
+            : scenario;
     }
+
+    // A server that has not shut down cleanly leaves its row in ha_node. Until that is older than the failover delay,
+    // the next start takes it for a duplicate node and fails (ha_manager.c). So no start is advised until then.
+    private static string? StartRefusal(DeploymentState state, string node) =>
+        state.Zabbix.ReportOf(node) is { Status: not ZabbixHaStatus.Stopped } report
+        && state.Zabbix.FailoverDelay - report.Age is { Ticks: > 0 } left
+            ? $"Zabbix refuses a start on {node} for another {Math.Ceiling(left.TotalSeconds):0} s, until its last "
+                + "report is older than the failover delay."
+            : null;
 
     private static DrScenario? PortClosed(Situation now) =>
         now.State.Nodes.FirstOrDefault(one => one.Service(NodeRole.ZabbixServer)?.ClosedPort is not null) is { } node

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Observation;
+using ZabbixDR.Engine.Zabbix;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
 
 namespace ZabbixDR.Engine.Tests.Status;
@@ -135,7 +136,30 @@ public sealed class ScenarioCauseTests
         Assert.Equal("The Zabbix server on zbx-siteA crashes", scenario.Title);
         Assert.EndsWith(Crash, scenario.Cause, StringComparison.Ordinal);
         Assert.StartsWith("Raise the limit", scenario.Decision, StringComparison.Ordinal);
-        Assert.EndsWith("systemctl restart zabbix-server", scenario.Next, StringComparison.Ordinal);
+        Assert.Equal("Get-DrStatus -Watch", scenario.Next);
+        Assert.Contains("for another 8 s", scenario.Note, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(ZabbixHaStatus.Active, 20, false)]
+    [InlineData(ZabbixHaStatus.Standby, 20, false)]
+    [InlineData(ZabbixHaStatus.Active, 60, true)]
+    [InlineData(ZabbixHaStatus.Stopped, 20, true)]
+    public void A_start_of_Zabbix_is_advised_only_if_it_is_no_duplicate_node(
+        ZabbixHaStatus status, int silence, bool isAdvised)
+    {
+        var state = (s_healthy with { Stopped = ["zbx-siteB"] }).Logging("zbx-siteB").WithServer("pg-siteA", server =>
+        {
+            var reports = server.HaNodes.Value!.Select(one => one with { FailoverDelay = TimeSpan.FromMinutes(1) })
+                .Select(one => one.Name == "ha-B"
+                    ? one with { Status = status, Age = TimeSpan.FromSeconds(silence) }
+                    : one);
+            return server with { HaNodes = new([.. reports]) };
+        });
+
+        var next = JudgeScenario.Of(state).Next;
+
+        Assert.Equal(isAdvised, next!.EndsWith("systemctl start zabbix-server", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -47,6 +47,10 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         var errors = lines[(over + 1)..].FindAll(IsError);
         var newest = errors.Max(TimeOf);
         errors.RemoveAll(line => newest - TimeOf(line) > s_episode);
+
+        // Each try of pgBackRest is a process of its own, and one that succeeds may log nothing. The last one counts.
+        var lastTry = errors.FindLastIndex(line => line.Contains("ERROR: [", StringComparison.Ordinal));
+        errors = [.. errors.Where((line, index) => index >= lastTry || !OfPgBackRest().IsMatch(line))];
         errors.Reverse();
         var found = errors.Find(Permanent().IsMatch)
             ?? errors.Where(IsOfKnownCause).MinBy(FaultPatterns.KindOf)
@@ -172,6 +176,9 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
 
     [GeneratedRegex(@"\b(INFO|WARNING|ERROR|CRITICAL): \S")]
     private static partial Regex OfPatroni();
+
+    [GeneratedRegex(@"ERROR: \[\d+\]|repo\d+: \[\w+Error\]")]
+    private static partial Regex OfPgBackRest();
 
     [GeneratedRegex("Exception when working with|Can not fetch local timeline")]
     private static partial Regex OptionalLogin();

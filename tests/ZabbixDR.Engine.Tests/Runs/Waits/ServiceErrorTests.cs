@@ -47,6 +47,19 @@ public sealed class ServiceErrorTests
         Assert.Equal(kind, $"{error.Kind}");
     }
 
+    [Theory]
+    [InlineData("ERROR: [046]: unexpected control version = 1700 and catalog version = 202406281")]
+    [InlineData("2026-03-14 02:00:01.000 P00  ERROR: [103]: unable to find a valid repository:",
+        "       repo1: [FileOpenError] unable to open file '/r/archive.info' for read: [13] Permission denied")]
+    public void The_last_try_of_pgBackRest_replaces_the_errors_of_earlier_ones(params string[] earlier)
+    {
+        const string Stopped = "2026-03-14 02:00:10.812 P00  ERROR: [062]: stop file exists for stanza zabbix";
+
+        var error = ServiceError.In([.. earlier, Stopped, "2026-03-14 02:00:10.837 LOG:  archive command failed"]);
+
+        Assert.Equal(Stopped, error?.Line);
+    }
+
     [Fact]
     public void An_error_is_over_once_the_service_has_worked() =>
         Assert.Null(ServiceError.In([Refused, "LOG:  started streaming WAL from primary at 0/3000000 on timeline 1"]));
