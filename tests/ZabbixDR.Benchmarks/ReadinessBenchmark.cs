@@ -118,7 +118,9 @@ internal static class ReadinessBenchmark
             ("etcd-1", "cat /etc/crontab"),
             (leader, $"sudo patronictl -c {lab.HostPaths.PatroniFile} show-config"),
         ];
+        var ssh = $"ssh -F none -i {lab.OperatorFolder}/id_ed25519 "
+            + $"-o UserKnownHostsFile={lab.OperatorFolder}/known_hosts";
         return string.Join(
-            "; ", commands.Select(one => $"$null = ssh zabbixdr@{lab.Plan.Host(one.Host).Address} '{one.Command}'"));
+            "; ", commands.Select(one => $"$null = {ssh} zabbixdr@{lab.Plan.Host(one.Host).Address} '{one.Command}'"));
     }
 }
