@@ -53,8 +53,13 @@ public sealed class SwitchPatroniOver
     /// <c>CandidateUnfit</c>, <c>CandidateCannotServe</c>, <c>NoCandidate</c>, <c>LeaderUnclear</c>,
     /// <c>PatroniMemberUnknown</c>, and those of <see cref="FindPrimary"/>.
     /// </exception>
-    public static async Task<SwitchPatroniOver> PrepareAsync(
-        DeploymentSession deployment, string? candidate, CancellationToken cancellation)
+    public static Task<SwitchPatroniOver> PrepareAsync(
+        DeploymentSession deployment, string? candidate, CancellationToken cancellation) =>
+        PrepareAsync(deployment, candidate, willBeSynchronous: false, cancellation);
+
+    /// <summary>The same for a plan that may make the candidate synchronous before it switches over.</summary>
+    internal static async Task<SwitchPatroniOver> PrepareAsync(
+        DeploymentSession deployment, string? candidate, bool willBeSynchronous, CancellationToken cancellation)
     {
         var looking = deployment.Patroni.GetClusterAsync(cancellation);
         var primary = await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
@@ -65,7 +70,8 @@ public sealed class SwitchPatroniOver
             throw LeaderUnclear(cluster, primary);
         }
 
-        var next = candidate is null ? Best(deployment, cluster) : Named(deployment, cluster, candidate);
+        var assumed = willBeSynchronous ? cluster with { SynchronousMode = PatroniSynchronousMode.Off } : cluster;
+        var next = candidate is null ? Best(deployment, assumed) : Named(deployment, assumed, candidate);
 
         // Without its PostgreSQL's answer, the new primary could not be verified after the switchover.
         if (primary.Unknown.FirstOrDefault(failure => failure.Node == next.Node.Name) is { } unknown)

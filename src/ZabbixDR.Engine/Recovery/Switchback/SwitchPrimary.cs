@@ -1,6 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Prerequisites;
@@ -8,7 +9,10 @@ using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Switchback;
 
-/// <summary>Has Patroni hand the lead to a synchronous standby, and measures the outage.</summary>
+/// <summary>
+/// Has Patroni hand the lead to a synchronous standby, and measures the outage. Another standby is made synchronous in
+/// this same step, so that a resumed run does not rely on what was true hours ago.
+/// </summary>
 internal sealed record SwitchPrimary : NodeStep
 {
     /// <summary>The fact with the time in which no server accepted writes.</summary>
@@ -24,14 +28,19 @@ internal sealed record SwitchPrimary : NodeStep
     public required string Candidate { get; init; }
     public required string CandidateNode { get; init; }
 
-    public static SwitchPrimary Plan(SwitchPatroniOver switchover, TimeSpan timeLimit) => new()
+    /// <summary>The settings that make the candidate synchronous; null if it is.</summary>
+    public TemporarySyncMode? SyncMode { get; init; }
+
+    public static SwitchPrimary Plan(SwitchPatroniOver switchover, TemporarySyncMode? mode, TimeSpan timeLimit) => new()
     {
         Id = "switch-primary",
         Node = switchover.LeaderNode,
-        What = $"Switch the primary from {switchover.Leader} to {switchover.Candidate}",
-        Why = "The standby has every commit, so nothing is lost. No server accepts writes for some seconds.",
+        What = $"{(mode is null ? "Switch" : "Make every standby synchronous, and switch")} the primary "
+            + $"from {switchover.Leader} to {switchover.Candidate}",
+        Why = "A synchronous standby has every commit, so nothing is lost. No server accepts writes for some seconds.",
         Commands =
         [
+            .. mode is null ? Array.Empty<string>() : [$"(Patroni) PATCH /config {mode.Patch}"],
             $"(Patroni) POST /switchover, leader {switchover.Leader}, candidate {switchover.Candidate}",
             ArchiveBypass.Command,
         ],
@@ -41,6 +50,7 @@ internal sealed record SwitchPrimary : NodeStep
         Leader = switchover.Leader,
         Candidate = switchover.Candidate,
         CandidateNode = switchover.CandidateNode,
+        SyncMode = mode,
     };
 
     public override IEnumerable<Prerequisite> Needs() => [new PatroniLoginNeeded(Node!)];
@@ -71,6 +81,50 @@ internal sealed record SwitchPrimary : NodeStep
     }
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        try
+        {
+            if (SyncMode is null || await MakeSynchronousAsync(SyncMode, cancellation).ConfigureAwait(false))
+            {
+                await SwitchAsync(messages, cancellation).ConfigureAwait(false);
+                return;
+            }
+
+            await PatchAsync(SyncMode.Original, cancellation).ConfigureAwait(false);
+        }
+        catch (Exception error) when (SyncMode is not null && error is DrException or OperationCanceledException)
+        {
+            // Patroni may still be switching over, and then needs the mode.
+            messages?.Report(new OperationMessage(
+                IsWarning: true,
+                "Every standby stays synchronous until Resume-DrRun has continued. If you abandon the run, set that "
+                    + $"back: {SyncMode.RevertCommand()}"));
+            throw;
+        }
+
+        throw StandbyNotSynchronized();
+    }
+
+    // Half of the limit leaves time to set the mode back. After an interruption, the candidate may lead already.
+    private async Task<bool> MakeSynchronousAsync(TemporarySyncMode mode, CancellationToken cancellation)
+    {
+        await PatchAsync(mode.Patch, cancellation).ConfigureAwait(false);
+        return await Poll.UpTo(s_pause).For(TimeLimit / 2).UntilAsync(IsReadyAsync, cancellation).ConfigureAwait(false);
+
+        async Task<bool> IsReadyAsync()
+        {
+            var cluster = await Deployment.Patroni.GetClusterAsync(cancellation).ConfigureAwait(false);
+            return cluster.SyncStandbys.Contains(Candidate) || cluster.Leader == Candidate;
+        }
+    }
+
+    private async Task PatchAsync(string patch, CancellationToken cancellation)
+    {
+        var patroni = await RunNodes.ChangePatroniAsync(Node!, cancellation).ConfigureAwait(false);
+        await patroni.PatchConfigurationAsync(PatroniJson.Object(patch)!, cancellation).ConfigureAwait(false);
+    }
+
+    private async Task SwitchAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         const string Gap = "WAL that the old primary has not archived will be missing in every repository. "
             + "Take a full backup as soon as archiving works.";
@@ -104,4 +158,12 @@ internal sealed record SwitchPrimary : NodeStep
             .UntilAsync(find, attempt => attempt.Value is not null, cancellation).ConfigureAwait(false);
         return primary?.Node.Name;
     }
+
+    /// <error>The standby did not become synchronous for the failback, so the primary was not switched.</error>
+    private DrException StandbyNotSynchronized() => DrException.Of(
+        DrErrorKind.Precondition,
+        CandidateNode,
+        $"Making {Candidate} a synchronous standby",
+        $"it did not catch up with {Leader} within {(TimeLimit / 2).TotalSeconds:0} s",
+        "The primary was not switched, and Patroni's settings are as before. Check Get-PgReplicationStatus.");
 }

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
@@ -11,7 +12,7 @@ using ZabbixDR.Engine.Topology;
 namespace ZabbixDR.Engine.Recovery.Switchback;
 
 /// <summary>
-/// Plans the way home after a failover: the primary and the active Zabbix server move to a site while all is well.
+/// Plans the failback after a failover: the primary and the active Zabbix server move to a site while all is well.
 /// </summary>
 public static class SwitchbackPlan
 {
@@ -55,16 +56,16 @@ public static class SwitchbackPlan
     {
         var site = SiteNames.Require(state.Topology, request.To);
         var primary = RequirePrimary(deployment, state, site);
-        SwitchPatroniOver? switchover = null;
         if (facts is not null)
         {
-            ChooseStandby(state.Topology, facts.Standbys, site);
-            switchover = facts.IsArchivingFailing
-                ? throw ArchivingFails(primary.Node, site)
-                : facts.Switchover.Value ?? throw facts.Switchover.Unknown!;
+            ChooseStandby(state.Topology, facts.Standbys, facts.Cluster, site);
+            if (facts.IsArchivingFailing || facts.Switchover.Value is null)
+            {
+                throw facts.IsArchivingFailing ? ArchivingFails(primary.Node, site) : facts.Switchover.Unknown!;
+            }
         }
 
-        var steps = Steps(deployment, site, switchover, request.TimeLimit);
+        var steps = Steps(deployment, site, facts, request.TimeLimit);
         return new PlanDraft($"Move the service to site {site}", [.. steps])
         {
             Observed = [new("primary", $"{primary.Node.Name}, timeline {primary.Timeline}")],
@@ -73,19 +74,31 @@ public static class SwitchbackPlan
 
     /// <summary>The procedure: all steps, in order.</summary>
     internal static IEnumerable<DrPlanStep> Steps(
-        DeploymentSession deployment, string site, SwitchPatroniOver? switchover, TimeSpan timeLimit)
+        DeploymentSession deployment, string site, SwitchbackFacts? facts, TimeSpan timeLimit)
     {
-        // 1. Switch the primary, if it is at another site. Until it has a synchronous standby again, its loss would
-        //    lose commits, so nothing else is touched.
-        if (switchover is not null)
+        if (facts is { Switchover.Value: { } switchover, Cluster: var cluster })
         {
-            yield return SwitchPrimary.Plan(switchover, timeLimit);
+            // 1. Switch the primary, if it is at another site. The standby is synchronous at least for that time.
             var (old, primary) = (switchover.Nodes[0], switchover.Nodes[1]);
+            var isSynchronous = cluster.SynchronousMode is not (null or PatroniSynchronousMode.Off);
+            var temporary = isSynchronous && cluster.SyncStandbys.Contains(switchover.Candidate)
+                ? null
+                : TemporarySyncMode.For(cluster, facts.Configuration);
+            yield return SwitchPrimary.Plan(switchover, temporary, timeLimit);
+            if (temporary is not null)
+            {
+                yield return RevertSyncMode.Plan(primary.Name, temporary, timeLimit);
+            }
+
+            // 2. Wait for the standby. Until then the loss of the primary would lose commits, so nothing is touched.
             yield return WaitForReplica.Plan(old, primary, 0) with { TimeLimit = timeLimit };
-            yield return WaitForSyncStandby.Plan() with { TimeLimit = timeLimit };
+            if (isSynchronous)
+            {
+                yield return WaitForSyncStandby.Plan() with { TimeLimit = timeLimit };
+            }
         }
 
-        // 2. Bring the active Zabbix server along.
+        // 3. Bring the active Zabbix server along.
         if (deployment.Topology.NodesWith(NodeRole.ZabbixServer).Any())
         {
             yield return MoveZabbixServer.Plan(site, timeLimit);
@@ -102,9 +115,12 @@ public static class SwitchbackPlan
         DeploymentSession deployment, string site, INode primary, CancellationToken cancellation)
     {
         var standbys = await ReadReplication.RunAsync(deployment, cancellation).ConfigureAwait(false);
-        var standby = ChooseStandby(deployment.Topology, standbys, site);
+        var cluster = await deployment.Patroni.GetClusterAsync(cancellation).ConfigureAwait(false);
+        var standby = ChooseStandby(deployment.Topology, standbys, cluster, site);
+        var configuration = await deployment.Patroni.GetConfigurationAsync(primary, cancellation).ConfigureAwait(false);
         var archiver = await deployment.Postgres.GetArchiverAsync(primary, cancellation).ConfigureAwait(false);
-        return new(standbys, archiver.IsFailing, await DrException.TryAsync(PrepareAsync).ConfigureAwait(false));
+        var switchover = await DrException.TryAsync(PrepareAsync).ConfigureAwait(false);
+        return new(standbys, cluster, configuration, archiver.IsFailing, switchover);
 
         async Task<SwitchPatroniOver> PrepareAsync()
         {
@@ -115,34 +131,47 @@ public static class SwitchbackPlan
             }
 
             // It checks the standby's state and timeline, as Patroni reports them.
-            return await SwitchPatroniOver.PrepareAsync(deployment, standby.Name, cancellation).ConfigureAwait(false);
+            return await SwitchPatroniOver.PrepareAsync(deployment, standby.Name, willBeSynchronous: true, cancellation)
+                .ConfigureAwait(false);
         }
     }
 
-    private static PgStandby ChooseStandby(DrTopology topology, IEnumerable<PgStandby> standbys, string site)
+    /// <summary>Chooses the standby of a site that takes over: one that Patroni would promote, if there is one.</summary>
+    internal static PgStandby ChooseStandby(
+        DrTopology topology, IEnumerable<PgStandby> standbys, PatroniCluster cluster, string site)
     {
         var there = standbys
             .Where(standby => topology.Nodes.Any(node => node.Name == standby.Node && node.Site == site)).ToList();
-        var best = there.Where(IsSynchronous).MinBy(standby => standby.ReplayLagBytes)
-            ?? throw SiteNotSynchronous(site, there);
+        var ranked =
+            from standby in there
+            where standby.State == PgReplicationState.Streaming
+            join member in cluster.Members on standby.Name equals member.Name
+            where PromotionRules.CanBeSynchronous(member)
+            orderby PromotionRules.Limitation(member) is not null, standby.ReplayLagBytes > MostLag,
+                !cluster.SyncStandbys.Contains(member.Name), member.FailoverPriority descending, member.Name
+            select standby;
+        var best = ranked.FirstOrDefault() ?? throw SiteNotSynchronous(site, there, cluster);
         return best.ReplayLagBytes > MostLag ? throw StandbyBehind(best) : best;
     }
 
-    private static bool IsSynchronous(PgStandby standby) =>
-        standby.SyncState is PgSyncState.Sync or PgSyncState.Quorum;
-
-    /// <error>The site has no synchronous standby for the failback.</error>
-    private static DrException SiteNotSynchronous(string site, List<PgStandby> standbys)
+    /// <error>The site has no standby that is synchronous, or can be made so for the failback.</error>
+    private static DrException SiteNotSynchronous(string site, List<PgStandby> standbys, PatroniCluster cluster)
     {
-        var states = standbys.Select(standby => $"{standby.Name}: {standby.SyncState?.ToString() ?? standby.Reason}");
+        var barred = cluster.Members.Where(member => !PromotionRules.CanBeSynchronous(member))
+            .Select(member => member.Name).Intersect(standbys.Select(standby => standby.Name)).ToList();
+        var states = standbys.Select(standby => barred.Contains(standby.Name)
+            ? $"{standby.Name}: its tags keep it from being synchronous"
+            : $"{standby.Name}: {standby.Reason ?? standby.State?.ToString()}");
+        var remedy = barred is [var tagged, ..]
+            ? $"Remove nosync, sync_priority or nostream from its tags. Or run Invoke-PatroniSwitchover {tagged}, which "
+                + $"loses commits if it disconnects meanwhile, and then Invoke-DrSwitchback {site} to move Zabbix."
+            : "Get-PgReplicationStatus must show a standby there as Streaming. Get-DrScenario tells how to get one.";
         return DrException.Of(
             DrErrorKind.Precondition,
             null,
-            $"Looking for a synchronous standby at site {site}",
+            $"Looking for a standby at site {site} that can take over without losing a commit",
             standbys.Count == 0 ? "the site has no PostgreSQL server" : string.Join("; ", states),
-            "Nothing was changed. Wait until Get-PgReplicationStatus shows it as Sync. Without synchronous mode, use "
-                + "Invoke-PatroniSwitchover.")
-            .Advising(RepairCmdlets.Switchover);
+            $"Nothing was changed. {remedy}");
     }
 
     /// <error>The standby has too much WAL to replay for the failback.</error>

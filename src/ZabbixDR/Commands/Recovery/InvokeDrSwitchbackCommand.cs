@@ -9,9 +9,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// <summary>Fails back: moves the service to a site that has recovered, without losing data.</summary>
 /// <remarks>
 /// <para>Use it for the failback after a failover, when the old site works again. First it checks that the site has a
-/// synchronous standby that is not behind (SiteNotSynchronous, StandbyBehind), that WAL is archived (ArchivingFails)
+/// streaming standby that is not behind (SiteNotSynchronous, StandbyBehind), that WAL is archived (ArchivingFails)
 /// and that no backup runs (LockHeld). -WhatIf shows the plan and changes nothing.</para>
-/// <para>Then it switches Patroni's leader role over to this standby, and waits until the old primary is a synchronous
+/// <para>Then it switches Patroni's leader role over to this standby. If the standby is asynchronous, Patroni's
+/// synchronous mode is on for the switchover, and is set back after it. The run waits until the old primary is a
 /// standby again. Before that, do not touch the other site. Last, it makes a Zabbix server of the site the active one.
 /// For this it stops the other server for some seconds.</para>
 /// <para>If the run is interrupted or fails, the deployment still works. Resume the run with Resume-DrRun. To reverse

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>Patroni and PostgreSQL of two nodes, the first of which is the primary.</summary>
@@ -30,6 +32,14 @@ internal sealed class SimulatedPatroni(
 
     /// <summary>The synchronous standby; null for none.</summary>
     public SimulatedNode? Synchronous { get; private set; } = nodes[1];
+
+    /// <summary>The dynamic configuration, as the REST API has it.</summary>
+    public JsonObject Settings { get; } = new() { ["synchronous_mode"] = true };
+
+    public bool IsInSynchronousMode => (bool?)Settings["synchronous_mode"] is true;
+
+    /// <summary>Whether the standby is too far behind to become synchronous.</summary>
+    public bool IsStandbyBehind { get; set; }
 
     /// <summary>Whether a primary may be demoted: where etcd was away before, it is.</summary>
     public bool MayDemote { get; set; }
@@ -99,7 +109,23 @@ internal sealed class SimulatedPatroni(
 
     /// <summary>The primary makes a standby that streams its synchronous one.</summary>
     public void ChooseSynchronous() => Synchronous ??= nodes.FirstOrDefault(
-        node => _primaries.Count > 0 && !_primaries.Contains(node.Name) && !_down.Contains(node.Name));
+        node => IsInSynchronousMode && !IsStandbyBehind
+            && _primaries.Count > 0 && !_primaries.Contains(node.Name) && !_down.Contains(node.Name));
+
+    /// <summary>Changes the dynamic configuration. Null removes a key.</summary>
+    public void Patch(JsonObject patch)
+    {
+        foreach (var (key, value) in patch)
+        {
+            Settings.Remove(key);
+            if (value is not null)
+            {
+                Settings[key] = value.DeepClone();
+            }
+        }
+
+        Synchronous = IsInSynchronousMode ? Synchronous : null;
+    }
 
     /// <summary>What psql prints for a commit; null where it takes none.</summary>
     public string? Commit(SimulatedNode node) => _primaries.Contains(node.Name) ? "0/3000060" : null;

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
-/// <summary>The REST API of one simulated Patroni, in synchronous mode.</summary>
+/// <summary>The REST API of one simulated Patroni.</summary>
 internal sealed class SimulatedPatroniApi(SimulatedNode node) : HttpMessageHandler
 {
     private SimulatedDeployment World => node.Deployment;
@@ -29,7 +29,8 @@ internal sealed class SimulatedPatroniApi(SimulatedNode node) : HttpMessageHandl
     {
         "GET /patroni" => (HttpStatusCode.OK, Status()),
         "GET /cluster" => (HttpStatusCode.OK, Cluster()),
-        "GET /config" => (HttpStatusCode.OK, """{"synchronous_mode":true}"""),
+        "GET /config" => (HttpStatusCode.OK, Patroni.Settings.ToJsonString()),
+        "PATCH /config" => Patch(JsonNode.Parse(body!)!.AsObject()),
         "GET /history" => (HttpStatusCode.OK, "[]"),
         "POST /switchover" => SwitchOver(JsonNode.Parse(body!)!),
         _ => throw new UnknownToSimulationException($"the request {request} to Patroni"),
@@ -67,12 +68,24 @@ internal sealed class SimulatedPatroniApi(SimulatedNode node) : HttpMessageHandl
         _ => "replica",
     };
 
+    private (HttpStatusCode, string) Patch(JsonObject patch)
+    {
+        Patroni.Patch(patch);
+        World.Life.Point();
+        return (HttpStatusCode.OK, Patroni.Settings.ToJsonString());
+    }
+
     private (HttpStatusCode, string) SwitchOver(JsonNode body)
     {
         var (leader, candidate) = (World.Node((string)body["leader"]!), World.Node((string)body["candidate"]!));
-        if (!IsPrimary(leader) || Patroni.Synchronous != candidate)
+        if (!IsPrimary(leader) || (Patroni.IsInSynchronousMode && Patroni.Synchronous != candidate))
         {
             return (HttpStatusCode.PreconditionFailed, "leader name does not match, or candidate is not synchronous");
+        }
+
+        if (Patroni.Synchronous != candidate)
+        {
+            World.Violate($"{candidate.Name} took over although it may lack commits");
         }
 
         World.Effect(node, "the primary was switched");

@@ -138,7 +138,7 @@ internal sealed class SimulatedShell(SimulatedNode node)
 
     private SimulatedWork PauseZabbix(string folder, string unit, string afterwards)
     {
-        if (node.Deployment.Patroni.Synchronous is null)
+        if (node.Deployment.Patroni is { IsInSynchronousMode: true, Synchronous: null })
         {
             node.Deployment.Violate("Zabbix was stopped while the primary was without a synchronous standby");
         }

@@ -13,11 +13,15 @@ public sealed class SwitchbackSimulationTests : PlanSimulation
 
     private protected override SimulatedDeployment Create(int seed) => SimulatedDeployment.WithZabbix(seed);
 
-    private protected override async Task<DrPlan> PlanAsync(SimulatedDeployment world)
+    private protected override Task<DrPlan> PlanAsync(SimulatedDeployment world) => PlanFailbackAsync(world);
+
+    internal static async Task<DrPlan> PlanFailbackAsync(SimulatedDeployment world)
     {
+        var cluster = await world.Session.Patroni.GetClusterAsync(CancellationToken.None);
         var request = new SwitchbackRequest("B", TimeSpan.FromHours(1));
         var switchover = await SwitchPatroniOver.PrepareAsync(world.Session, "pg-b", CancellationToken.None);
-        var steps = SwitchbackPlan.Steps(world.Session, request.To, switchover, request.TimeLimit);
+        var facts = new SwitchbackFacts([], cluster, world.Patroni.Settings, false, (switchover, null));
+        var steps = SwitchbackPlan.Steps(world.Session, request.To, facts, request.TimeLimit);
         return SimulatedPlans.Plan(world.Session, Run, request, "Fail back", [.. steps]);
     }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Switchback;
 using ZabbixDR.Engine.Runs.Plans;
@@ -17,24 +18,71 @@ public sealed class SwitchbackPlanTests
         Assert.Equal("EtcdSplit", Refusal(() => Draft(TwoEtcdClusters, null)));
 
     [Theory]
-    [InlineData(PgSyncState.Async, 0, "SiteNotSynchronous")]
-    [InlineData(PgSyncState.Sync, 17 << 20, "StandbyBehind")]
-    [InlineData(PgSyncState.Sync, 0, "ArchivingFails")]
-    public void A_move_that_could_lose_commits_or_hang_is_refused(PgSyncState sync, long lag, string id)
+    [InlineData(PgReplicationState.Catchup, 0, "SiteNotSynchronous")]
+    [InlineData(PgReplicationState.Streaming, 17 << 20, "StandbyBehind")]
+    [InlineData(PgReplicationState.Streaming, 0, "ArchivingFails")]
+    public void A_move_that_could_lose_commits_or_hang_is_refused(PgReplicationState state, long lag, string id)
     {
-        var standby = new PgStandby
-        {
-            Name = A,
-            Node = A,
-            Primary = B,
-            Timeline = 2,
-            SyncState = sync,
-            ReplayLagBytes = lag,
-        };
+        var standby = Standby(A) with { State = state, ReplayLagBytes = lag };
+        var facts = new SwitchbackFacts([standby], Cluster(Member(A)), [], IsArchivingFailing: true, default);
 
-        Assert.Equal(
-            id, Refusal(() => Draft(Healthy with { Leader = B }, new([standby], IsArchivingFailing: true, default))));
+        Assert.Equal(id, Refusal(() => Draft(Healthy with { Leader = B }, facts)));
     }
+
+    [Fact]
+    public void Of_two_asynchronous_standbys_one_is_chosen_that_Patroni_would_promote()
+    {
+        Assert.Equal("a1", Choose(Member("a1"), Member("a2")));
+        Assert.Equal("a2", Choose(Member("a1") with { NoFailover = true }, Member("a2")));
+        Assert.Equal("a2", Choose(Member("a1") with { NoSync = true }, Member("a2")));
+        Assert.Equal("a2", Choose(Member("a1"), Member("a2") with { FailoverPriority = 2 }));
+    }
+
+    [Fact]
+    public void A_standby_that_cannot_be_synchronous_gets_advice_that_moves_Zabbix_too()
+    {
+        var refusal = Assert.Throws<DrException>(() => Choose(Member(A) with { NoSync = true }));
+
+        Assert.Contains($"Invoke-PatroniSwitchover {A}", refusal.Remedy, StringComparison.Ordinal);
+        Assert.Contains("Invoke-DrSwitchback A to move Zabbix", refusal.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void In_synchronous_mode_only_the_number_of_standbys_is_raised()
+    {
+        var cluster = Cluster(Member("a1"), Member("b2")) with { SynchronousMode = PatroniSynchronousMode.On };
+
+        var mode = TemporarySyncMode.For(cluster, new JsonObject { ["synchronous_mode_strict"] = true });
+
+        Assert.Equal("""{"synchronous_node_count":2}""", mode.Patch);
+        Assert.Equal("patronictl edit-config -s synchronous_node_count=null", mode.RevertCommand());
+    }
+
+    private static string Choose(params PatroniMember[] members) => SwitchbackPlan.ChooseStandby(
+        Healthy.Topology, members.Select(member => Standby(member.Name)), Cluster(members), "A").Name;
+
+    private static PgStandby Standby(string name) => new()
+    {
+        Name = name,
+        Node = A,
+        Primary = B,
+        Timeline = 2,
+        State = PgReplicationState.Streaming,
+        SyncState = PgSyncState.Async,
+        ReplayLagBytes = 0,
+    };
+
+    private static PatroniMember Member(string name) =>
+        new() { Name = name, Role = PatroniRole.Replica, State = PatroniState.Streaming, IsAnswering = true };
+
+    private static PatroniCluster Cluster(params PatroniMember[] standbys) => new()
+    {
+        Scope = "zabbix",
+        Members = [Member(B) with { Role = PatroniRole.Leader }, .. standbys],
+        Paused = false,
+        SynchronousMode = PatroniSynchronousMode.Off,
+        ObservedAt = Now,
+    };
 
     private static PlanDraft Draft(DeploymentState state, SwitchbackFacts? facts) => SwitchbackPlan.Draft(
         Session, state.Only(SwitchbackPlan.Parts), facts, new SwitchbackRequest("A", TimeSpan.FromMinutes(1)));

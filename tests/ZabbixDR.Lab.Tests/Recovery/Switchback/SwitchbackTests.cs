@@ -40,7 +40,36 @@ public sealed class SwitchbackTests(LabFixture fixture)
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_site_without_a_synchronous_standby_is_refused_and_nothing_changes()
+    public async Task An_asynchronous_cluster_moves_without_a_lost_row_and_keeps_its_settings()
+    {
+        var leader = await fixture.Lab.LeaderAsync();
+        var site = SiteOf(leader) == "A" ? "B" : "A";
+        await PatronictlAsync("edit-config --force -s synchronous_mode=false");
+        try
+        {
+            var settings = await PatronictlAsync("show-config");
+            await using var writer = await RowWriter.StartAsync(fixture.Lab, "zbx-siteA");
+
+            var run = Assert.Single(Run($"Invoke-DrSwitchback {site} -Confirm:$false").Require().As<DrRun>());
+
+            Assert.Equal(0, (await writer.EndAsync()).Lost);
+            Assert.Equal(site, SiteOf(await fixture.Lab.LeaderAsync()));
+            Assert.Equal($"{fixture.Lab.Plan.HaNodeName($"zbx-site{site}")} is active", run.Steps[^1].Detail);
+            Assert.Equal(settings, await PatronictlAsync("show-config"));
+        }
+        finally
+        {
+            await PatronictlAsync("edit-config --force -s synchronous_mode=true");
+            await fixture.Lab.WaitHealthyAsync();
+        }
+
+        async Task<string> PatronictlAsync(string arguments) =>
+            (await fixture.Lab.ExecCheckedAsync(leader, "sh", "-c", $"patronictl {arguments}")).Output;
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task A_site_without_a_streaming_standby_is_refused_and_nothing_changes()
     {
         var leader = await fixture.Lab.LeaderAsync();
         var other = leader == "pg-siteA" ? "pg-siteB" : "pg-siteA";

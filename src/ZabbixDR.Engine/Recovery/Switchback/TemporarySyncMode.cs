@@ -1,0 +1,37 @@
+using System.Text.Json.Nodes;
+using ZabbixDR.Engine.Patroni.Documents;
+
+namespace ZabbixDR.Engine.Recovery.Switchback;
+
+/// <summary>
+/// Patroni's settings that make every standby synchronous for a switchover. A stopping primary sends its last WAL only
+/// to standbys that are connected, and Patroni promotes the candidate without comparing positions (ha.py,
+/// manual_failover_process_no_leader). A candidate that disconnects meanwhile would take over without the last commits.
+/// In synchronous mode, Patroni bars such a standby before it lets a commit pass without it.
+/// </summary>
+/// <param name="Patch">The patch of the dynamic configuration, as JSON.</param>
+/// <param name="Original">The patch that restores the user's values. Null removes a key.</param>
+internal sealed record TemporarySyncMode(string Patch, string Original)
+{
+    public static TemporarySyncMode For(PatroniCluster cluster, JsonObject configuration)
+    {
+        // Patroni has no setting that names one standby.
+        var patch = new JsonObject { ["synchronous_node_count"] = cluster.Members.Count - 1 };
+        if (cluster.SynchronousMode is null or PatroniSynchronousMode.Off)
+        {
+            // The strict mode may be set without effect so far. It would block commits after the switchover.
+            (patch["synchronous_mode"], patch["synchronous_mode_strict"]) = (true, false);
+        }
+
+        var original = new JsonObject(
+            patch.Select(setting => KeyValuePair.Create(setting.Key, configuration[setting.Key]?.DeepClone())));
+        return new(patch.ToJsonString(), original.ToJsonString());
+    }
+
+    public bool IsRevertedIn(JsonObject configuration) =>
+        PatroniJson.Object(Original)!.All(setting => JsonNode.DeepEquals(setting.Value, configuration[setting.Key]));
+
+    /// <summary>The command that restores the user's values without the module.</summary>
+    public string RevertCommand() => "patronictl edit-config" + string.Concat(
+        PatroniJson.Object(Original)!.Select(setting => $" -s {setting.Key}={setting.Value?.ToJsonString() ?? "null"}"));
+}
