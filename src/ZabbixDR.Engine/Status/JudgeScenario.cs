@@ -233,6 +233,21 @@ public static class JudgeScenario
         now.Scenario("Everything runs", "nothing has to happen", now.LossNow()) with
         {
             IsHealthy = true,
-            Note = "If data is missing or wrong, Find-PgRecoveryTarget finds the point in time to recover to.",
+            Note = AdviceOnSites(now.State)
+                + "If data is missing or wrong, Find-PgRecoveryTarget finds the point in time to recover to.",
         };
+
+    // A switchover or a failover of Patroni alone leaves the active Zabbix server where it is.
+    private static string? AdviceOnSites(DeploymentState state)
+    {
+        var site = state.Primary!.Node.Site;
+        var sites = state.Zabbix.Reports.Where(server => !ZabbixRules.IsDown(server)).ToLookup(
+            server => server.Status,
+            server => state.Nodes.FirstOrDefault(node => node.Name == state.Zabbix.NodeOf(server))?.Site);
+        return sites[ZabbixHaStatus.Active].Any(other => other is not null && other != site)
+            && sites[ZabbixHaStatus.Standby].Contains(site)
+            ? "The active Zabbix server is at another site than the primary: "
+                + $"Invoke-DrSwitchback {NextCommand.Names(site)} moves it there. "
+            : null;
+    }
 }

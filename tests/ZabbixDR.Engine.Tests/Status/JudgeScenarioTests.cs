@@ -16,6 +16,21 @@ public sealed class JudgeScenarioTests
     private static readonly TimeSpan s_soon = TimeSpan.FromSeconds(10);
 
     [Fact]
+    public void An_active_Zabbix_server_away_from_the_primary_is_named_with_the_command_that_moves_it()
+    {
+        var sample = new SampleDeployment();
+        var apart = sample.Where(A, one => one with { HaNodes = new([.. one.HaNodes.Value!.Select(Swap)]) });
+
+        Assert.DoesNotContain("Invoke-DrSwitchback", JudgeScenario.Of(sample).Note, StringComparison.Ordinal);
+        Assert.Contains("Invoke-DrSwitchback A", JudgeScenario.Of(apart).Note, StringComparison.Ordinal);
+
+        static ZabbixHaNode Swap(ZabbixHaNode server) => server with
+        {
+            Status = server.Status == ZabbixHaStatus.Active ? ZabbixHaStatus.Standby : ZabbixHaStatus.Active,
+        };
+    }
+
+    [Fact]
     public void Healthy_is_an_answer_too()
     {
         var scenario = JudgeScenario.Of(s_healthy);

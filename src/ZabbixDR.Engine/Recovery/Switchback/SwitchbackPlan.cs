@@ -136,7 +136,7 @@ public static class SwitchbackPlan
         }
     }
 
-    /// <summary>Chooses the standby of a site that takes over: one that Patroni would promote, if there is one.</summary>
+    /// <summary>Chooses the standby of a site that takes over. One that Patroni would promote comes first.</summary>
     internal static PgStandby ChooseStandby(
         DrTopology topology, IEnumerable<PgStandby> standbys, PatroniCluster cluster, string site)
     {
@@ -163,8 +163,8 @@ public static class SwitchbackPlan
             ? $"{standby.Name}: its tags keep it from being synchronous"
             : $"{standby.Name}: {standby.Reason ?? standby.State?.ToString()}");
         var remedy = barred is [var tagged, ..]
-            ? $"Remove nosync, sync_priority or nostream from its tags. Or run Invoke-PatroniSwitchover {tagged}, which "
-                + $"loses commits if it disconnects meanwhile, and then Invoke-DrSwitchback {site} to move Zabbix."
+            ? $"Remove nosync, sync_priority or nostream from its tags. Or run Invoke-PatroniSwitchover {tagged} (it "
+                + $"loses commits if the standby disconnects), and then Invoke-DrSwitchback {site} to move Zabbix."
             : "Get-PgReplicationStatus must show a standby there as Streaming. Get-DrScenario tells how to get one.";
         return DrException.Of(
             DrErrorKind.Precondition,

@@ -33,5 +33,5 @@ internal sealed record TemporarySyncMode(string Patch, string Original)
 
     /// <summary>The command that restores the user's values without the module.</summary>
     public string RevertCommand() => "patronictl edit-config" + string.Concat(
-        PatroniJson.Object(Original)!.Select(setting => $" -s {setting.Key}={setting.Value?.ToJsonString() ?? "null"}"));
+        PatroniJson.Object(Original)!.Select(one => $" -s {one.Key}={one.Value?.ToJsonString() ?? "null"}"));
 }
