@@ -40,6 +40,7 @@ internal static class PatroniReading
         var unlisted = views.Where(view => !listed.Any(member => IsOf(view, member)));
         var members = listed.Select(member => Listed(member, views.FirstOrDefault(view => IsOf(view, member))))
             .Concat(unlisted.Select(view => Unlisted(view, reader)))
+            .Select(member => WithStreamedTimeline(member, views))
             .ToList();
         var identified = members.Find(member => member.SystemIdentifier is not null);
         var synchronous = members.Where(member => member.Role is PatroniRole.SyncStandby or PatroniRole.QuorumStandby);
@@ -150,6 +151,20 @@ internal static class PatroniReading
             IsWatchdogFailed = status.WatchdogFailed,
             IsAnswering = true,
         };
+
+    // A standby's Patroni caches its timeline while that equals the leader's in its last reading of the DCS
+    // (replica_cached_timeline), so it is stale after an outage of the DCS. A standby that has replayed all that a
+    // primary streams to it is on that primary's timeline.
+    private static PatroniMember WithStreamedTimeline(PatroniMember member, IEnumerable<PatroniView> views)
+    {
+        var primary = views.Select(view => view.Status).FirstOrDefault(status => PatroniWords.IsPrimary(status?.Role)
+            && status!.Senders?.Any(sender => sender.Standby == member.Name && sender.State == "streaming") is true);
+        var hasReplayed = member is { IsPrimary: false, ReplayedLsn: { } replayed, Lsn: { } received }
+            && replayed >= received;
+        return hasReplayed && primary?.Timeline > member.Timeline
+            ? member with { Timeline = primary.Timeline }
+            : member;
+    }
 
     private static PatroniState StateOf(PatroniStatusDocument status)
     {

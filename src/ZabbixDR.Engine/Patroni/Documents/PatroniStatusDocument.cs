@@ -25,6 +25,10 @@ internal sealed record PatroniStatusDocument
     [JsonPropertyName("replication_state")]
     public string? ReplicationState { get; init; }
 
+    /// <summary>The rows of its pg_stat_replication.</summary>
+    [JsonPropertyName("replication")]
+    public IReadOnlyList<PatroniSenderDocument>? Senders { get; init; }
+
     [JsonPropertyName("sync_standby")]
     public bool SyncStandby { get; init; }
 

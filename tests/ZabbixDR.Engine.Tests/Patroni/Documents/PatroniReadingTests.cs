@@ -25,6 +25,26 @@ public sealed class PatroniReadingTests
     }
 
     [Theory]
+    [InlineData(0, true, 2)]
+    [InlineData(100, true, 1)]
+    [InlineData(0, false, 1)]
+    public void A_standby_that_has_replayed_the_primarys_stream_is_on_its_timeline_whatever_Patroni_has_cached(
+        int unreplayed, bool isConnected, int timeline)
+    {
+        var (primary, standby) = (View("4.0.7", "healthy", "pg-siteA"), View("4.0.7", "healthy", "pg-siteB"));
+        var positions = standby.Status!.Positions! with { Replayed = standby.Status.Positions.Received - unreplayed };
+        PatroniView[] views =
+        [
+            isConnected ? primary : primary with { Status = primary.Status! with { Senders = null } },
+            standby with { Status = standby.Status with { Timeline = 1, Positions = positions } },
+        ];
+
+        var cluster = PatroniReading.Cluster("zabbix-cluster", views, default);
+
+        Assert.Equal(timeline, cluster.Members.Single(member => !member.IsPrimary).Timeline);
+    }
+
+    [Theory]
     [MemberData(nameof(Versions))]
     public void A_healthy_cluster_is_read_whole(string version)
     {
