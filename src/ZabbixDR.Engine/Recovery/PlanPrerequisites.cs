@@ -11,7 +11,7 @@ public static class PlanPrerequisites
     /// <summary>Tries them. Changes nothing.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="plan">The plan.</param>
-    /// <param name="messages">Receives the failures that are not thrown.</param>
+    /// <param name="messages">Receives the failures that are not thrown, and the steps' cautions.</param>
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="DrException">The failure of the first one that the recovery cannot do without.</exception>
     public static async Task TryAsync(
@@ -32,6 +32,11 @@ public static class PlanPrerequisites
         if (refusal is not null)
         {
             throw refusal;
+        }
+
+        foreach (var text in plan.Steps.OfType<RunStep>().Select(step => step.Caution()).OfType<string>().Distinct())
+        {
+            messages?.Report(new OperationMessage(IsWarning: true, text));
         }
 
         async Task<(DrException Failure, bool IsOptional)[]> TryOneAsync(Prerequisite need)

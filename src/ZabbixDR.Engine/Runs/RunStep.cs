@@ -32,6 +32,9 @@ internal abstract record RunStep : DrPlanStep, IStepWork
     /// </summary>
     public virtual IEnumerable<AwaitedService>? Awaits() => null;
 
+    /// <summary>An effect on the service that the user must know before the run; null if there is none.</summary>
+    public virtual string? Caution() => null;
+
     /// <summary>The nodes that the operator has fenced. The run does not wait for them.</summary>
     public virtual IEnumerable<string> LeavesOut() => [];
 

@@ -22,7 +22,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// (EtcdRoomMissing).</item>
 /// <item>It is clear which PostgreSQL server accepts writes (SeveralServersWrite, PostgresUnknown).</item>
 /// </list>
-/// <para>PostgreSQL continues to run. The old data of etcd stays in the data directory as member.before-RUN.
+/// <para>PostgreSQL continues to run. Patroni is frozen meanwhile, so a load balancer that asks it drops the primary.
+/// The old data of etcd stays in the data directory as member.before-RUN.
 /// how-it-works.md explains the steps (see about_ZabbixDR_Recovery).</para>
 /// <para>The run has a journal on the management host, on the nodes that it works on and on one node of each site, and
 /// it holds the deployment's lock. If it is interrupted or fails, resume it with Resume-DrRun or roll it back with

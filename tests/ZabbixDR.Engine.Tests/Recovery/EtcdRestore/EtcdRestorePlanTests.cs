@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Tests.Observation;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
@@ -30,6 +31,12 @@ public sealed class EtcdRestorePlanTests
     public void A_restore_freezes_Patroni_before_etcd_stops() => Assert.Equal(
         $"CopySnapshot RestoreBeside {Swap} DeleteLeaderKey ReplacePatroni CommitTestMessage DeleteWorkFiles",
         Restore(Healthy).Outline());
+
+    [Fact]
+    public void Each_plan_that_freezes_Patroni_says_that_a_load_balancer_drops_the_primary() => Assert.All(
+        [Restore(Healthy), Fresh(s_etcdDown, force: true)],
+        draft => Assert.Contains(
+            draft.Steps.OfType<RunStep>(), step => step.Caution()?.Contains("load balancer") is true));
 
     [Fact]
     public void A_fresh_cluster_freezes_Patroni_before_etcd_stops() => Assert.Equal(

@@ -29,7 +29,7 @@ internal sealed record FreezePatroni : NodeStep
     {
         Id = $"freeze-{patroni.Node.Name}",
         Node = patroni.Node.Name,
-        What = "Freeze Patroni, and fence it. PostgreSQL continues",
+        What = "Freeze Patroni, and fence it. PostgreSQL continues, but a load balancer that asks Patroni drops it",
         Why = "Patroni's login to etcd names a raft index that the restored cluster has not reached: "
             + "Patroni would hang, and PostgreSQL would be demoted. "
             + "An old leader key must not change the primary either, not even after a reboot of the node.",
@@ -43,6 +43,10 @@ internal sealed record FreezePatroni : NodeStep
         Run = run,
         First = (first ?? patroni).Node.Name,
     };
+
+    public override string Caution() =>
+        "Patroni is frozen until etcd is back, and answers no health check. A load balancer that asks it, such as "
+        + "HAProxy on /primary, drops the primary meanwhile: Zabbix then has no database. Direct connections continue.";
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
