@@ -14,7 +14,7 @@ internal sealed class RunErrors(RunHistory history)
         failure.Kind,
         step?.Node ?? failure.Node,
         Tried(step),
-        failure.Message,
+        string.Join(' ', history.EarlierFailures.Prepend(failure.Message)),
         $"Fix the cause, then resume with: Resume-DrRun {Plan.Id}.{UndoHint()} The run keeps its lock until then. "
             + $"Remove-DrLock abandons the run, and leaves everything as it is. {NodesNow()}",
         failure);

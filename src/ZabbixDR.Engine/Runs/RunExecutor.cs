@@ -179,7 +179,7 @@ internal sealed class RunExecutor
 
     private async Task RunAsync(DrPlanStep step, IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        if (_history.Last(step)?.Status is DrStepStatus.Done or DrStepStatus.AlreadyDone)
+        if (_history.IsDone(step))
         {
             return;
         }
@@ -209,7 +209,7 @@ internal sealed class RunExecutor
         {
             var work = _work(step);
             var before = await LookAsync(work, limit).ConfigureAwait(false);
-            if (before.IsDone)
+            if (before is { IsDone: true, IsIncomplete: false })
             {
                 return (DrStepStatus.AlreadyDone, before);
             }
@@ -228,6 +228,7 @@ internal sealed class RunExecutor
         return new WaitWatch(step.What, step.Node, messages)
         {
             Limit = step.TimeLimit,
+            EarlierFailures = () => _history.EarlierFailures,
             ReadServices = step.Asks ? null : stop => (services ??= Services(_work(step)))(stop),
             ReadState = async stop => (await _work(step).LookAsync(stop).ConfigureAwait(false)).Detail,
         };

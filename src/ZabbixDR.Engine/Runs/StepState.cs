@@ -5,10 +5,20 @@ namespace ZabbixDR.Engine.Runs;
 /// <param name="Detail">The observed state.</param>
 internal sealed record StepState(bool IsDone, string Detail)
 {
+    /// <summary>The fact that marks a step as incomplete. As a fact, earlier versions can read it.</summary>
+    public const string IncompleteFact = "incomplete";
+
+    /// <summary>Whether a part of the step has failed, without which the run continues.</summary>
+    public bool IsIncomplete => Facts.ContainsKey(IncompleteFact);
+
     /// <summary>Observed values by name, for the run's result. The journal stores them.</summary>
     public IReadOnlyDictionary<string, string> Facts { get; init; } = new Dictionary<string, string>();
 
     public static StepState Done(string detail) => new(true, detail);
 
     public static StepState NotDone(string detail) => new(false, detail);
+
+    /// <summary>A part has failed. The run continues, later waits name it, and a resumed run tries again.</summary>
+    public static StepState Incomplete(string failure) =>
+        new(true, failure) { Facts = new Dictionary<string, string> { [IncompleteFact] = "true" } };
 }

@@ -19,4 +19,9 @@ public enum DrStepStatus
 
     /// <summary>The step failed. The detail tells how.</summary>
     Failed,
+
+    /// <summary>
+    /// A part of the step failed, such as the start of a service, and the run continued. The detail tells which.
+    /// </summary>
+    Incomplete,
 }

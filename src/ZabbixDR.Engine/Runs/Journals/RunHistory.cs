@@ -47,8 +47,14 @@ internal sealed class RunHistory
     public DrPlanStep? PastReturn => Plan.Steps.FirstOrDefault(step => step.PointOfNoReturn && Last(step) is not null);
 
     /// <summary>The steps that are not done yet.</summary>
-    public IEnumerable<DrPlanStep> StepsLeft =>
-        Plan.Steps.Where(step => Last(step)?.Status is not (DrStepStatus.Done or DrStepStatus.AlreadyDone));
+    public IEnumerable<DrPlanStep> StepsLeft => Plan.Steps.Where(step => !IsDone(step));
+
+    /// <summary>What has failed in the incomplete steps, one sentence each.</summary>
+    public IReadOnlyList<string> EarlierFailures =>
+    [
+        .. Plan.Steps.Where(step => StatusOf(step) == DrStepStatus.Incomplete)
+            .Select(step => $"Earlier in this run, on {step.Node}: {Last(step)!.Detail}."),
+    ];
 
     private JournalLine? LastOfRun => _lines.FindLast(line => line.Event is JournalEvent.Taken or JournalEvent.Closed);
 
@@ -122,6 +128,15 @@ internal sealed class RunHistory
     /// <summary>The last line about a step; null if the step never began.</summary>
     public JournalLine? Last(DrPlanStep step) => _lines.FindLast(line => line.Step == step.Id);
 
+    public bool IsDone(DrPlanStep step) => StatusOf(step) is DrStepStatus.Done or DrStepStatus.AlreadyDone;
+
+    private DrStepStatus StatusOf(DrPlanStep step) => Last(step) switch
+    {
+        null => DrStepStatus.Waiting,
+        { Facts: { } facts } when facts.ContainsKey(StepState.IncompleteFact) => DrStepStatus.Incomplete,
+        var line => line.Status ?? DrStepStatus.Begun,
+    };
+
     /// <summary>Whether the work of a step has begun. A step that was only checked has changed nothing.</summary>
     public bool HasBegun(DrPlanStep step) =>
         _lines.Exists(line => line.Event == JournalEvent.Begun && line.Step == step.Id);
@@ -174,7 +189,7 @@ internal sealed class RunHistory
             Step = step.Id,
             Node = step.Node,
             What = step.What,
-            Status = line is null ? DrStepStatus.Waiting : line.Status ?? DrStepStatus.Begun,
+            Status = StatusOf(step),
             Detail = line?.Detail,
             Facts = line?.Facts ?? new Dictionary<string, string>(),
             Elapsed = line?.Elapsed,

@@ -27,6 +27,9 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
     /// <summary>Reads what the work waits for; null if its name says that.</summary>
     public Func<CancellationToken, Task<string>>? ReadState { get; init; }
 
+    /// <summary>Lists what has failed before this work. It may be the cause, on another node.</summary>
+    public Func<IReadOnlyList<string>> EarlierFailures { get; init; } = () => [];
+
     /// <summary>The last reading of the services.</summary>
     public WaitReport Last { get; private set; } = WaitReport.Nothing;
 
@@ -104,6 +107,7 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
             $"No progress for {idle.TotalSeconds:0} s{(node is null ? "" : $" on {node}")}: {what}.",
             state is null ? null : $"State: {state}",
             .. Last.Errors,
+            .. EarlierFailures(),
         ];
         over.ThrowIfCancellationRequested();
         messages?.Report(new OperationMessage(IsWarning: true, string.Join("\n  ", lines.OfType<string>())));
@@ -131,5 +135,7 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
         node,
         what,
         string.Join("; ", Last.Errors),
-        "Waiting does not fix this error. Fix it on that node, and start the service if it has stopped.");
+        EarlierFailures().Count == 0
+            ? "Waiting does not fix this error. Fix it on that node, and start the service if it has stopped."
+            : "Waiting does not fix this error. Its cause may be a failure earlier in this run.");
 }

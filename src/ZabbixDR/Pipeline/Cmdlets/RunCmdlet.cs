@@ -64,6 +64,11 @@ public abstract class RunCmdlet : ArchiveCmdlet
         }
 
         WriteObject(result);
+        foreach (var step in result.Steps.Where(step => step.Status == DrStepStatus.Incomplete))
+        {
+            WriteWarning($"Step {step.Step} is incomplete. On {step.Node}: {step.Detail}.");
+        }
+
         await foreach (var task in TasksAfterRun.FindAsync(Deployment, plan, this, cancellation))
         {
             WriteWarning(task);
@@ -103,7 +108,13 @@ public abstract class RunCmdlet : ArchiveCmdlet
 
     private static string Line(DrStepResult step)
     {
-        var mark = step.Status switch { DrStepStatus.Failed => "✗", DrStepStatus.AlreadyDone => "=", _ => "✓" };
+        var mark = step.Status switch
+        {
+            DrStepStatus.Failed => "✗",
+            DrStepStatus.Incomplete => "!",
+            DrStepStatus.AlreadyDone => "=",
+            _ => "✓",
+        };
         var detail = step.Status == DrStepStatus.Failed ? "failed" : step.Detail?.ReplaceLineEndings(" ");
         return string.Create(
             CultureInfo.InvariantCulture,

@@ -28,6 +28,23 @@ public sealed class WaitWatchTests
     }
 
     [Fact]
+    public async Task Work_without_progress_names_what_failed_earlier_in_the_run()
+    {
+        const string Earlier = "Earlier in this run, on b: haproxy.service does not run.";
+        var time = new TestTime();
+        var watch = new WaitWatch("Wait", "a", _said)
+        {
+            ReadServices = _ => Task.FromResult(s_stuck),
+            EarlierFailures = () => [Earlier],
+        };
+        var running = watch.RunAsync(_said.Task.WaitAsync, CancellationToken.None);
+
+        await time.PassAsync(TimeSpan.FromSeconds(15));
+
+        Assert.EndsWith(Earlier, (await running).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_permanent_error_ends_the_work_before_its_limit()
     {
         var failure = await Assert.ThrowsAsync<DrException>(
