@@ -10,14 +10,15 @@ namespace ZabbixDR.Engine.Configuration.Paths;
 /// <param name="Settings">The path of its settings; null if its unit names them, or every archive has them.</param>
 internal sealed record CompanionService(string Unit, string? Settings = null)
 {
+    private static readonly string[] s_firewalls = ["nftables.service", "firewalld.service"];
+
     /// <summary>The pattern of the link that enables it.</summary>
     public string Link => $"/etc/systemd/system/*.wants/{Unit}";
 
     /// <summary>All of them, in the order in which they start.</summary>
     public static IReadOnlyList<CompanionService> Of(DrTopology topology) =>
     [
-        new("nftables.service"),
-        new("firewalld.service"),
+        .. s_firewalls.Select(unit => new CompanionService(unit)),
         new("chrony.service"),
         new("chronyd.service"),
         new("cron.service"),
@@ -36,6 +37,8 @@ internal sealed record CompanionService(string Unit, string? Settings = null)
         new("vip-manager.service"),
         new("keepalived.service", "/etc/keepalived"),
     ];
+
+    public static bool IsFirewall(string unit) => s_firewalls.Contains(unit);
 
     /// <summary>The unit of the connection pooler, also if the topology names none.</summary>
     public static string PoolerUnit(DrTopology topology) => topology.Pooler?.Unit ?? "pgbouncer.service";

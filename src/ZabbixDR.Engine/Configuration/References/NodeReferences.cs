@@ -28,6 +28,9 @@ internal sealed partial record NodeReferences(
         "/etc/ssl/certs/ca-certificates.crt", "/root/.ssh", "/root/.gnupg", "/home/*/.ssh", "/var/lib/private",
     ]);
 
+    /// <summary>The private keys that are left out because the archive is not encrypted; null in older ones.</summary>
+    public IReadOnlyList<string>? KeysLeftOut { get; init; }
+
     /// <summary>No references.</summary>
     public static NodeReferences None { get; } = new([], [], [], []);
 
@@ -52,7 +55,7 @@ internal sealed partial record NodeReferences(
     public bool IsWhole() => this is { Paths: not null, Folders: not null, Programs: not null, Libraries: not null }
         && Paths.All(path => path is { Path: not null, Purpose: not null })
         && Folders.All(folder => folder is { Path: not null, Owner: not null, Group: not null, Mode: not null })
-        && Programs.Concat(Libraries).All(name => name is not null);
+        && Programs.Concat(Libraries).Concat(KeysLeftOut ?? []).All(name => name is not null);
 
     [GeneratedRegex(@"\A(/(?!\.\.?(/|\z))[^/*?\[\\\p{Cc}]+)+\z")]
     private static partial Regex Plain();

@@ -20,4 +20,10 @@ internal enum PathUse
 
     /// <summary>It is no part of the archive, but may name files that are.</summary>
     Source,
+
+    /// <summary>No line names it: libpq reads this password file by itself.</summary>
+    Passwords,
+
+    /// <summary>No line names it: it is the private key beside a named certificate, usually that of a CA.</summary>
+    Key,
 }

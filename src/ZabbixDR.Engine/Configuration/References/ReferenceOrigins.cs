@@ -18,6 +18,8 @@ internal static class ReferenceOrigins
         "/etc/systemd/system/*.service*",
     ]);
 
+    private static readonly string[] s_homes = ["/root", "/var/lib/postgresql", "/var/lib/pgsql", "/var/lib/zabbix"];
+
     /// <summary>The jobs and units of the administrator. Those with one of the words are archived.</summary>
     public static IReadOnlyList<string> Jobs { get; } =
     [
@@ -64,6 +66,7 @@ internal static class ReferenceOrigins
         [
             .. data.Select(path => new PathMention(path, PathUse.Data, path)),
             .. files.Select(path => new PathMention(path, PathUse.Include, path)),
+            .. s_homes.Select(home => new PathMention($"{home}/.pgpass", PathUse.Passwords, "")),
             .. units.Concat(enabled).Select(path => new PathMention(path, PathUse.Source, path)),
         ];
     }

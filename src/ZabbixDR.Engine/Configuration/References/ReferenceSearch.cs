@@ -35,6 +35,7 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
     private readonly HashSet<string> _scripts = [];
     private readonly HashSet<string> _data = [];
     private readonly HashSet<string> _folders = [];
+    private readonly List<FoundPath> _unnamed = [];
     private readonly SortedSet<string> _programs = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, string> _paths = new(StringComparer.Ordinal);
     private readonly List<(string File, string Line)> _lines = [];
@@ -70,10 +71,37 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
             ];
         }
 
+        var keys = TakeUnnamed();
         var paths = _paths.Where(one => !IsData(one.Key))
             .Select(one => new ConfigurationPath(one.Key, Optional: true, one.Value)).ToList();
         var folders = await FindFoldersAsync(paths, cancellation).ConfigureAwait(false);
-        return new NodeReferences(paths, folders, [.. _programs], PreloadedLibraries.In(_lines));
+        return new NodeReferences(paths, folders, [.. _programs], PreloadedLibraries.In(_lines)) { KeysLeftOut = keys };
+    }
+
+    // Patroni may use ~/.pgpass as its own file, and then rewrites it for each leader. No service needs the key of a
+    // CA, and whoever has it can pose as any of them. So only an encrypted archive gets it. Returns the keys left out.
+    private List<string> TakeUnnamed()
+    {
+        var keys = new List<string>();
+        var wanted = _unnamed.Where(one => !_covered.Include(one.Real) && !_asked.Contains((one.Real, PathUse.Output)));
+        foreach (var (mention, _, _, _, path) in wanted.Where(one => NodeReferences.Permits(one.Real)))
+        {
+            if (mention.Use == PathUse.Passwords)
+            {
+                _paths.TryAdd(path, "passwords of libpq");
+            }
+            else if (topology.Configuration?.Key is not null)
+            {
+                _paths.TryAdd(path, $"private key of {SafeText.Of(mention.File)}");
+            }
+            else
+            {
+                keys.Add(path);
+            }
+        }
+
+        var archived = new PathPatterns(_paths.Keys);
+        return [.. keys.Distinct().Where(path => !archived.Include(path))];
     }
 
     // One folder with data in it must not cost the node its whole backup.
@@ -105,6 +133,12 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
         {
             case (_, PathUse.Source):
                 return true;
+            case (_, PathUse.Passwords or PathUse.Key):
+                // A link is not followed: the owner of its folder could point it at any file.
+                _unnamed.AddRange(found is { Kind: FoundKind.File, Size: <= Largest } && found.Place == found.Real
+                    ? [found]
+                    : []);
+                return false;
             case (FoundKind.Folder, PathUse.Data):
                 _data.Add(found.Real);
                 _folders.Add(AsOwner.FolderOf(found.Real));
@@ -154,6 +188,13 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
         if (found.Mention.Use == PathUse.Data)
         {
             return [new PathMention($"{found.Real}/postgresql*.conf", PathUse.Source, found.Real)];
+        }
+
+        if (found.Mention.Use != PathUse.Key && UnixPath.Extension(found.Place) is ".crt" or ".pem" or ".cer")
+        {
+            var stem = found.Place[..found.Place.LastIndexOf('.')];
+            return new[] { $"{stem}.key", $"{stem}-key.pem" }
+                .Select(path => new PathMention(path, PathUse.Key, found.Place));
         }
 
         return

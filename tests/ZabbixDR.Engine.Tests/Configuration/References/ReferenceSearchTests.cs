@@ -1,10 +1,35 @@
+using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 namespace ZabbixDR.Engine.Tests.Configuration.References;
 
 public sealed class ReferenceSearchTests
 {
+    [RootFact]
+    public async Task The_key_beside_a_CA_certificate_is_archived_only_with_encryption_and_else_named()
+    {
+        await using var here = new LocalConfiguration("/var/cache");
+        var (authority, server) = (here.Write("../tls/ca.key", "x"), here.Write("../tls/server.key", "x"));
+        (authority, server) = (Path.GetFullPath(authority), Path.GetFullPath(server));
+        var tls = Path.GetDirectoryName(authority);
+        here.Write("../tls/ca.crt", "x");
+        here.Write("../tls/server.crt", "x");
+        here.Write("patroni.yml", $"cafile: {tls}/ca.crt\ncertfile: {tls}/server.crt\nkeyfile: {server}\n");
+        var source = ConfigurationSource.Of(here.Nodes.Get("pg-a"), here.Topology, includeHostKeys: false);
+        var unencrypted = here.Topology with { Configuration = here.Topology.Configuration! with { Key = null } };
+
+        var withKey = await new ReferenceSearch(source, here.Topology).RunAsync(default);
+        var without = await new ReferenceSearch(source, unencrypted).RunAsync(default);
+
+        Assert.Contains(withKey.Paths, path => path.Path == authority);
+        Assert.Empty(withKey.KeysLeftOut!);
+        Assert.DoesNotContain(without.Paths, path => path.Path == authority);
+        Assert.Contains(without.Paths, path => path.Path == server);
+        Assert.Equal([authority], without.KeysLeftOut);
+    }
+
     [RootFact]
     public async Task What_the_configuration_names_is_archived_and_may_be_restored_but_no_data_or_log()
     {
