@@ -11,4 +11,7 @@ internal enum ChannelUse
 
     /// <summary>A stream of any length. It uses a connection of its own, so that no command waits behind it.</summary>
     Bulk,
+
+    /// <summary>A command that shows whether a new connection still works. It uses one of its own.</summary>
+    NewConnection,
 }

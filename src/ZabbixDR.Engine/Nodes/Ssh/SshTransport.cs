@@ -17,6 +17,7 @@ internal sealed class SshTransport : INodeTransport
     private readonly Lazy<SshTarget> _target;
     private readonly ReconnectingSshClient _commands;
     private readonly ReconnectingSshClient _bulk;
+    private ReconnectingSshClient? _trial;
     private SshProcess? _last;
 
     /// <summary>
@@ -52,7 +53,12 @@ internal sealed class SshTransport : INodeTransport
     public async Task<INodeProcess> StartAsync(
         IReadOnlyList<string> arguments, ChannelUse use, CancellationToken cancellation)
     {
-        var line = use == ChannelUse.Bulk ? _bulk : _commands;
+        var line = use switch
+        {
+            ChannelUse.Bulk => _bulk,
+            ChannelUse.NewConnection => await ReplaceTrialAsync(new(() => _target.Value)).ConfigureAwait(false),
+            _ => _commands,
+        };
         var client = await line.ConnectedAsync(cancellation).ConfigureAwait(false);
         try
         {
@@ -70,6 +76,13 @@ internal sealed class SshTransport : INodeTransport
     {
         await _commands.DisposeAsync().ConfigureAwait(false);
         await _bulk.DisposeAsync().ConfigureAwait(false);
+        await (_trial?.DisposeAsync() ?? default).ConfigureAwait(false);
+    }
+
+    private async Task<ReconnectingSshClient> ReplaceTrialAsync(ReconnectingSshClient next)
+    {
+        await (Interlocked.Exchange(ref _trial, next)?.DisposeAsync() ?? default).ConfigureAwait(false);
+        return next;
     }
 
     // Nothing may be sent before the command has begun: the input may contain a password, and the startup files of the

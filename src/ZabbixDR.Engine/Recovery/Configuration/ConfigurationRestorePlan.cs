@@ -60,7 +60,7 @@ public static class ConfigurationRestorePlan
 
         var replicas = parts.HasFlag(StateParts.PatroniCluster) ? Replicas(deployment, state) : [];
         var nodes = request.RestartService ? facts.Nodes.ConvertAll(node => WithRestarts(node, replicas)) : facts.Nodes;
-        return new PlanDraft("Restore configuration files", Steps(run, nodes))
+        return new PlanDraft("Restore configuration files", Steps(run, nodes, request.RestartService))
         {
             Observed =
             [
@@ -75,15 +75,21 @@ public static class ConfigurationRestorePlan
     /// <summary>The procedure: all steps, in order.</summary>
     /// <param name="run">The run.</param>
     /// <param name="nodes">The nodes with their files.</param>
-    internal static DrPlanStep[] Steps(string run, IReadOnlyList<NodeToRestore> nodes) =>
+    /// <param name="applies">Whether to put the system's settings into effect. Otherwise the user is told how.</param>
+    internal static DrPlanStep[] Steps(string run, IReadOnlyList<NodeToRestore> nodes, bool applies) =>
     [
         // 1. Write all new files beside the old ones. If that fails on any node, nothing in use was changed.
         .. PlanSteps.InParallel(nodes.Select(node => PrepareFiles.Plan(node, run))),
 
         // 2. Exchange them by renaming. The old files are kept.
-        .. PlanSteps.InParallel(nodes.Select(node => PutFilesInPlace.Plan(node, run))),
+        .. PlanSteps.InParallel(
+            nodes.Select(node => PutFilesInPlace.Plan(node, run) with { LeavesSettings = !applies })),
 
-        // 3. Restart services, one after the other: etcd's members and Patroni's replicas last.
+        // 3. Apply kernel settings and the like, which the services may need.
+        .. PlanSteps.InParallel(nodes.Where(_ => applies)
+            .Select(node => ApplySystemSettings.Plan(node.Node, SystemSetting.Of(node.Paths), run))),
+
+        // 4. Restart services, one after the other: etcd's members and Patroni's replicas last.
         .. from node in nodes
            from service in node.Restarts
            orderby service.Kind
@@ -103,12 +109,15 @@ public static class ConfigurationRestorePlan
         return kinds.Contains(ServiceKind.Etcd) ? StateParts.Etcd : StateParts.None;
     }
 
-    // Patroni's restart stops PostgreSQL. The leader is left to the user, who can switch over first.
+    // Patroni's restart stops PostgreSQL. The leader is left to the user, who can switch over first. So are the
+    // firewall and sshd: the only rollback of a firewall is to stop it, which would open a host that is in service.
     private static NodeToRestore WithRestarts(NodeToRestore node, List<string> replicas) => node with
     {
-        Restarts = replicas.Contains(node.Node.Name)
-            ? node.Services
-            : [.. node.Services.Where(service => service.Kind != ServiceKind.Patroni)],
+        Restarts =
+        [
+            .. node.Services.Where(service => !service.CanLockOut)
+                .Where(service => service.Kind != ServiceKind.Patroni || replicas.Contains(node.Node.Name)),
+        ],
     };
 
     private static List<string> Replicas(DeploymentSession deployment, DeploymentState state)

@@ -114,10 +114,11 @@ public static class ClusterRestorePlan
         var etcd = facts.Members.Select(member => member.Node.Name).ToList();
         IEnumerable<DrPlanStep?> steps =
         [
-            // 1. Stop what the packages have started, move old data aside, and found a new etcd cluster. All members
-            //    start together: each waits for a majority.
+            // 1. Stop what the packages have started, apply the systems' settings, move old data aside, and found a
+            //    new etcd cluster. All members start together: each waits for a majority.
             .. PlanSteps.InParallel([
                 .. facts.Units.Select(service => HostFilesPlan.Fence(service.Node, service.Unit, run)),
+                .. facts.SystemSettings.Select(host => ApplySystemSettings.Plan(host.Node, host.Settings, run)),
                 .. facts.Members.SelectMany(DataOnNewHost.MoveAside),
                 .. Start(node => !node.Definition.Roles.Contains(NodeRole.Postgres)),
                 .. facts.Members.Select(member => JoinMember.Found(member, cluster)),

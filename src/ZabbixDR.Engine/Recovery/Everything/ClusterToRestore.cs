@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -37,6 +38,12 @@ internal sealed record ClusterToRestore(
 
     /// <summary>The other services of the old hosts, such as the pooler.</summary>
     public IReadOnlyList<(INode Node, IReadOnlyList<string> Units)> Services { get; init; } = [];
+
+    /// <summary>
+    /// The settings of the systems, with the firewalls. The first run has applied most of them. This one repeats that,
+    /// so that its waits can name a failure.
+    /// </summary>
+    public IReadOnlyList<(INode Node, IReadOnlyList<SystemSetting> Settings)> SystemSettings { get; init; } = [];
 
     /// <summary>The newest snapshot of etcd; null if this machine has none.</summary>
     public LastSnapshot? Snapshot { get; init; }
@@ -77,6 +84,8 @@ internal sealed record ClusterToRestore(
             ],
             Users = users?.WithRolesIn(snapshot?.Content.Grants ?? []),
             Services = [.. hosts.Select(host => (host.Node, host.Services))],
+            SystemSettings =
+                [.. hosts.Select(host => (host.Node, SystemSetting.Of(host.ArchivedFiles, host.Services)))],
             Snapshot = snapshot,
         };
     }

@@ -89,10 +89,12 @@ public static class HostFilesPlan
             // 2. Put them in place, and stop what the packages have started. With its configuration and without data,
             //    Patroni would create a new, empty database. A fence that was set before would be moved aside with the
             //    old files.
-            // 3. Start the mounts and timers of the old hosts: the repository may be on such a mount.
+            // 3. Apply the system's settings, and start the mounts and timers of the old hosts. The repository may be
+            //    on such a mount, or need a restored CA. The firewall follows in the second run.
             .. PlanSteps.InParallel([
                 .. files.Select(node => PutFilesInPlace.Plan(node, run) with { Undo = FilesStay }),
                 .. hosts.SelectMany(host => host.Host.Units, (host, unit) => Fence(host.Host.Node, unit, run)),
+                .. files.Select(node => ApplySystemSettings.Plan(node.Node, SystemSetting.Of(node.Paths), run)),
                 .. hosts.Where(host => host.OwnUnits.Count > 0)
                     .Select(host => EnableUnits.Plan("own-units", host.Host.Node, host.OwnUnits)),
             ]),

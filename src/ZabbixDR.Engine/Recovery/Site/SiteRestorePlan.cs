@@ -145,14 +145,15 @@ public static class SiteRestorePlan
         };
     }
 
-    // Running services do not read the new files yet. What the packages have started is stopped. Then the mounts and
-    // timers of the configuration start, and the services that need no other new host.
+    // Running services do not read the new files yet. What the packages have started is stopped. Then the system's
+    // settings are applied, the mounts and timers start, and the services that need no other new host.
     private static IEnumerable<DrPlanStep> Rebuild(DeploymentSession deployment, string run, HostToRebuild host)
     {
         IEnumerable<DrPlanStep?> steps =
         [
             host.Files is { } files ? PutFilesInPlace.Plan(files, run) with { Undo = FilesStay } : null,
             .. host.Units.Select(unit => Fence(host.Node, unit, run)),
+            ApplySystemSettings.Plan(host.Node, host.Settings, run),
             host.OwnUnits.Count > 0 ? EnableUnits.Plan("own-units", host.Node, host.OwnUnits) : null,
             .. host.Member is { } member ? DataOnNewHost.MoveAside(member) : [],
             .. host.Server is { } server

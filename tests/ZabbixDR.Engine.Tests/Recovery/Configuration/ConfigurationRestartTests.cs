@@ -25,6 +25,25 @@ public sealed class ConfigurationRestartTests
         "PrepareFiles PutFilesInPlace",
         Draft(SamplePlanning.Only(TwoEtcdClusters, StateParts.None), restart: false).Outline());
 
+    [Theory]
+    [InlineData(true, "PrepareFiles PutFilesInPlace ApplySystemSettings")]
+    [InlineData(false, "PrepareFiles PutFilesInPlace")]
+    public void Kernel_settings_are_applied_on_request_and_a_firewall_is_left_to_the_user(bool restart, string outline)
+    {
+        var node = Files(A) with
+        {
+            Folders = [new("/etc", "/etc", ["/etc/sysctl.conf", "/etc/nftables.conf"])],
+            Services = [new ServiceToRestart("nftables.service", ServiceKind.Other)],
+        };
+        var request = new ConfigurationRestoreRequest(new Dictionary<string, string>(), [], restart);
+
+        var draft = ConfigurationRestorePlan.Draft(Session, Healthy, ([], [node]), request, Run);
+
+        Assert.Equal(outline, draft.Outline());
+        var put = draft.Steps.OfType<PutFilesInPlace>().Single();
+        Assert.Equal((!restart, "nftables.service"), (put.LeavesSettings, put.LeftToRestart.Single()));
+    }
+
     private static PlanDraft Draft(DeploymentState state, bool restart)
     {
         var request = new ConfigurationRestoreRequest(new Dictionary<string, string>(), [], restart);

@@ -53,6 +53,7 @@ public sealed class ClusterRebuildSimulationTests : PlanSimulation
             Zabbix = zabbix,
             OldData = servers,
             Services = [.. servers.Select(server => (server.Node, (IReadOnlyList<string>)[SimulatedHosts.Pooler]))],
+            SystemSettings = [.. servers.Select(server => (server.Node, SimulatedSettings.All))],
             Users = new EtcdUsersToCreate("root", null, "pg-a", "/service/zabbix-cluster"),
         };
         var steps = ClusterRestorePlan.Steps(world.Session, Run, facts);
@@ -68,6 +69,7 @@ public sealed class ClusterRebuildSimulationTests : PlanSimulation
             world.With(NodeRole.Postgres),
             node => Assert.True(SimulatedPostgres.In(node) is { IsRecovered: true, Timeline: 3 }));
         Assert.NotNull(world.Zabbix.Active);
+        Assert.All(world.With(NodeRole.Postgres), node => Assert.True(SimulatedSettings.AreInEffect(node)));
         Assert.Equal(3, world.Repository.NewestTimeline);
         SimulatedHosts.RequireInService(world);
     }

@@ -164,7 +164,7 @@ internal sealed class SimulatedDeployment
         }
         else
         {
-            unit.IsActive = true;
+            unit.IsActive = SimulatedSettings.CanStart(node, unit.Name);
         }
 
         if (unit.Name == SimulatedZabbix.Unit)

@@ -23,6 +23,8 @@ internal static class SimulatedLooks
         (program, arguments) switch
         {
             ("true", []) => Ok(),
+            ("journalctl", [.., $"_SYSTEMD_UNIT={SimulatedSettings.LoadBalancer}"]) => Ok("cannot bind socket\n"),
+            ("journalctl", _) => Ok(),
             ("cat", ["/etc/os-release"]) => Ok("ID=debian\nPRETTY_NAME=\"Debian\"\n"),
             ("cat", ["--", _, _, .. var marks]) => Marks(node, marks),
             ("cat", ["--", var path]) => node.Files.Text(path) is { } text ? Ok(text) : Missing("cat", path),

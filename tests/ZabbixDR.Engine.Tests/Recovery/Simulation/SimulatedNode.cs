@@ -26,6 +26,12 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
     /// <summary>The transient units that run.</summary>
     public Dictionary<string, SimulatedWork> Works { get; } = [];
 
+    /// <summary>Whether its kernel settings cannot be changed, as in a container.</summary>
+    public bool IsKernelReadOnly { get; set; }
+
+    /// <summary>Whether the restored firewall refuses new connections of the management host.</summary>
+    public bool FirewallLocksOut { get; set; }
+
     /// <summary>This boot's id, as the kernel tells it.</summary>
     public string BootId => $"boot-{_boots}";
 
@@ -107,6 +113,11 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
     {
         lock (deployment.Life.Gate)
         {
+            if (command.Use == ChannelUse.NewConnection)
+            {
+                SimulatedSettings.Connect(this);
+            }
+
             deployment.Life.Send(command, late => Arrive(late));
             var result = Arrive(command);
             deployment.Life.Point();

@@ -214,7 +214,7 @@ internal static class SimulatedPlans
             run,
             new ConfigurationRestoreRequest(new Dictionary<string, string>(), [], RestartService: true),
             "Restore configuration files",
-            ConfigurationRestorePlan.Steps(run, [restored]));
+            ConfigurationRestorePlan.Steps(run, [restored], applies: true));
     }
 
     /// <summary>The configuration files of a member of etcd: one is replaced, and a folder was lost.</summary>

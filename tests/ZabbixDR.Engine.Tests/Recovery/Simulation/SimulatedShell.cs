@@ -41,6 +41,7 @@ internal sealed class SimulatedShell(SimulatedNode node)
         SimulatedScripts.ReceiveFiles => new SimulatedExchange(node).Receive(given[0], int.Parse(given[3]), input!),
         SimulatedScripts.PutFiles => new SimulatedExchange(node).Put(given[0], given[1], given[2], given[3]),
         SimulatedScripts.AfterPut or SimulatedScripts.Mark => Do(() => Files.Write(given[0], "")),
+        SimulatedScripts.ApplySettings => SimulatedSettings.Run(node, given),
         SimulatedScripts.RestartService => RestartService(given[0], given[1]),
         SimulatedScripts.Join => Join(given[0], given[1], given[2], given[3], given[4], given[5]),
         SimulatedScripts.CarryHistory => node.Deployment.History.Carry(node, given[0], given[1]),

@@ -14,6 +14,37 @@ public sealed class SiteRebuildSimulationTests : PlanSimulation
     public Task A_replica_that_starts_on_the_data_of_its_package_is_caught() => RequireViolationWithoutAsync(
         step => step is MoveDataAside { Node: "pg-b" }, "Patroni was started on pg-b on the data of its package");
 
+    [Fact]
+    public async Task A_kernel_setting_and_a_service_that_fail_are_named_and_their_steps_are_not_done()
+    {
+        var world = Create(0);
+        world.Node("pg-b").IsKernelReadOnly = true;
+
+        var run = await new SimulatedRuns(world).LiveAsync(await PlanAsync(world), int.MaxValue);
+
+        Assert.Equal(DrRunStatus.Succeeded, run?.Status);
+        Assert.Equal(
+            [
+                "kernel settings not in effect (net.ipv4.ip_nonlocal_bind is 0 instead of 1)",
+                "haproxy.service does not run (cannot bind socket)",
+            ],
+            run!.Steps.Where(step => step.Status == DrStepStatus.Incomplete).Select(step => step.Detail));
+        Assert.Equal(run.Steps.Count - 2, run.Done);
+    }
+
+    [Fact]
+    public async Task A_firewall_that_locks_the_module_out_is_rolled_back_and_named()
+    {
+        var world = Create(0);
+        world.Node("pg-b").FirewallLocksOut = true;
+
+        var run = await new SimulatedRuns(world).LiveAsync(await PlanAsync(world), int.MaxValue);
+
+        var step = Assert.Single(run!.Steps, step => step.Status == DrStepStatus.Incomplete);
+        Assert.StartsWith("firewall not in effect (rolled back", step.Detail, StringComparison.Ordinal);
+        Assert.True(world.Node("pg-b").Units[SimulatedSettings.Firewall] is { IsActive: false, IsEnabled: false });
+    }
+
     private protected override SimulatedDeployment Create(int seed)
     {
         var world = SimulatedDeployment.WithZabbix(seed, reboots: true);
@@ -35,7 +66,8 @@ public sealed class SiteRebuildSimulationTests : PlanSimulation
             {
                 Server = SimulatedPlans.Server(nodes.Get("pg-b"), Run),
                 HasOldData = true,
-                Services = [SimulatedHosts.Pooler],
+                Services = [SimulatedSettings.Firewall, SimulatedHosts.Pooler, SimulatedSettings.LoadBalancer],
+                Settings = SimulatedSettings.All,
             },
             new(nodes.Get("zbx-2"))
             {
@@ -66,6 +98,7 @@ public sealed class SiteRebuildSimulationTests : PlanSimulation
         Assert.Equal("zbx-1", world.Zabbix.Active?.Name);
         Assert.Equal("new", world.Node("etcd-2").Files.Text("/etc/default/etcd"));
         Assert.True(world.Repository.HasBackup);
+        Assert.True(SimulatedSettings.AreInEffect(world.Node("pg-b")));
         SimulatedHosts.RequireInService(world);
     }
 

@@ -116,6 +116,33 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
         Assert.Equal("", await ShellAsync("pg-siteA", "ls /etc/pgbackrest/pgbackrest.conf /var/lib/zabbixdr || :"));
     }
 
+    [Fact]
+    [Trait("Category", "Campaign")]
+    [Trait("Generation", "reference")]
+    public async Task A_firewall_that_locks_the_module_out_is_rolled_back_and_a_failed_service_is_named()
+    {
+        await ShellAsync("etcd-1", """
+            set -e; cd /etc/systemd/system
+            echo 'table ip s { chain c { type filter hook input priority 0; tcp dport 22 tcp flags syn drop; }; }' \
+                >>/etc/nftables.conf
+            printf '[Service]\nExecStart=sh -c "echo etcd has no address; exit 1"\n' >vip.service
+            printf '[Install]\nWantedBy=multi-user.target\n' >>vip.service
+            systemctl -q enable vip
+            """);
+        Run("Backup-DrConfiguration -Topology $t");
+        _isReplaced = true;
+        await Lab.ReplaceAsync("etcd-1");
+
+        var run = Assert.Single(Run("Restore-DrSite -Node etcd-1 -Topology $t -Confirm:$false").As<DrRun>());
+
+        Assert.Equal(DrRunStatus.Succeeded, run.Status);
+        Assert.Collection(
+            run.Steps.Where(step => step.Status == DrStepStatus.Incomplete),
+            step => Assert.StartsWith("firewall not in effect (rolled back", step.Detail, StringComparison.Ordinal),
+            step => Assert.Equal("vip.service does not run (etcd has no address)", step.Detail));
+        Assert.Equal("disabled", (await ShellAsync("etcd-1", "systemctl is-enabled nftables || :")).Trim());
+    }
+
     [Theory]
     [InlineData("restore-pg-siteA")]
     [InlineData("unfence-patroni-pg-siteA")]

@@ -106,6 +106,16 @@ internal abstract record ExchangeFiles : NodeStep
         }
     }
 
+    /// <summary>Tells the user how to put the system's settings among the files into effect.</summary>
+    protected void TellToApply(IProgress<OperationMessage>? messages)
+    {
+        foreach (var setting in SystemSetting.Of(Folders.SelectMany(folder => folder.Paths)))
+        {
+            var text = $"Run on {Node}, to put the {setting.Name} into effect: {setting.Command}";
+            messages?.Report(new OperationMessage(IsWarning: true, text));
+        }
+    }
+
     private static bool ChangesUnits(IEnumerable<string> paths) =>
         paths.Any(path => path.StartsWith(Units, StringComparison.Ordinal));
 }

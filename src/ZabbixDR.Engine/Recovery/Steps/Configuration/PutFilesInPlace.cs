@@ -11,6 +11,9 @@ internal sealed record PutFilesInPlace : ExchangeFiles
     /// <summary>The stopped units that use the files.</summary>
     public IReadOnlyList<string> Stopped { get; init; } = [];
 
+    /// <summary>Whether the user must apply restored settings of the system, since the run does not.</summary>
+    public bool LeavesSettings { get; init; }
+
     protected override string Mark => $"{RunJournals.NodeFolder}/{Run}.restored";
     protected override string From => "new";
     protected override string Kept => "old";
@@ -41,6 +44,11 @@ internal sealed record PutFilesInPlace : ExchangeFiles
     {
         await ExchangeAsync(Folders, cancellation).ConfigureAwait(false);
         TellToRestart(messages, LeftToRestart);
+        if (LeavesSettings)
+        {
+            TellToApply(messages);
+        }
+
         if (Stopped.Count > 0)
         {
             var text = $"Stopped on {Node}: {string.Join(", ", Stopped)}. Once their data is there, start them: "

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
@@ -16,6 +17,9 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
     /// <summary>Whether it is stopped, although it starts with the host.</summary>
     public bool IsStopped { get; init; }
 
+    /// <summary>Whether its restart can keep this machine from connecting to the node.</summary>
+    public bool CanLockOut => CompanionService.IsFirewall(Unit) || Unit is "ssh.service" or "sshd.service";
+
     // Debian has the version in the name: php8.4-fpm.service.
     private const string Php = "php*fpm.service";
 
@@ -24,13 +28,20 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
     [
         ("/etc/apache2/", "apache2.service"),
         ("/etc/bind/", "named.service"),
+        ("/etc/chrony", "chronyd.service"),
+        ("/etc/firewalld/", "firewalld.service"),
         ("/etc/haproxy/", "haproxy.service"),
         ("/etc/httpd/", "httpd.service"),
         ("/etc/keepalived/", "keepalived.service"),
         ("/etc/named", "named.service"),
+        ("/etc/nftables", "nftables.service"),
         ("/etc/nginx/", "nginx.service"),
         ("/etc/pgbouncer/", "pgbouncer.service"),
+        ("/etc/snmp/snmpd", "snmpd.service"),
         ("/etc/snmp/snmptrapd", "snmptrapd.service"),
+        ("/etc/ssh/sshd_config", "ssh.service"),
+        ("/etc/ssh/sshd_config", "sshd.service"),
+        ("/etc/sysconfig/nftables", "nftables.service"),
         ("/etc/php", Php),
         ("/etc/php/", "apache2.service"),
         ($"{Zabbix}apache", "apache2.service"),

@@ -60,6 +60,8 @@ internal static partial class HostSoftware
             Missing = [.. missing.Intersect(needed).Select(name => $"the {name}"), .. host.Missing],
             OwnUnits = units.Own,
             Services = [.. units.Services.Where(unit => !missing.Contains($"service {unit}"))],
+            ArchivedFiles =
+                [.. (old?.Entries ?? []).Where(one => one.Type == ManifestEntryType.File).Select(one => one.Path)],
             Enabled = now.EnabledUnits,
             Unowned = [.. UnownedOf(old, now)],
             Differences =

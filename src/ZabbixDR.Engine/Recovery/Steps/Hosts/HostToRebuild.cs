@@ -49,6 +49,9 @@ internal sealed record HostToRebuild(INode Node)
     /// <summary>The other services of the old host to start, such as the pooler.</summary>
     public IReadOnlyList<string> Services { get; init; } = [];
 
+    /// <summary>The settings of the system to put into effect, with the firewall.</summary>
+    public IReadOnlyList<SystemSetting> Settings { get; init; } = [];
+
     /// <summary>What the old host had and the rebuild does not bring back.</summary>
     public IReadOnlyList<string> Left { get; init; } = [];
 
@@ -108,9 +111,12 @@ internal sealed record HostToRebuild(INode Node)
         // Beside a service that works, the pooler may be in use.
         var isBare = rebuilt.Units.Count == host.Units.Count;
         List<string> others = [.. isBare ? host.Services : host.Services.Except(host.Enabled)];
-        return files is null && rebuilt.Units.Count == 0
-            ? null
-            : rebuilt with { Files = files?.WithStart([.. rebuilt.Units, .. others]), Services = others };
+        return files is null && rebuilt.Units.Count == 0 ? null : rebuilt with
+        {
+            Files = files?.WithStart([.. rebuilt.Units, .. others]),
+            Services = others,
+            Settings = SystemSetting.Of(isBare ? host.ArchivedFiles : files?.Paths ?? [], others),
+        };
     }
 
     /// <summary>Finds the configuration files that differ from the archive; null if none does.</summary>
@@ -139,7 +145,9 @@ internal sealed record HostToRebuild(INode Node)
             host.Node, "root", [.. left.Select(entry => new ConfigurationPath(entry.Path, Optional: true, ""))], []);
         var live = await new LiveSource(source).ListAsync(cancellation).ConfigureAwait(false);
         var different = left.Where(entry => live.GetValueOrDefault(entry.Path)?.Sha256 != entry.Sha256);
-        return [.. host.Differences, .. different.Select(entry => $"{entry.Path} (in the archive)")];
+        var keys = (archived.Files.References?.KeysLeftOut ?? [])
+            .Select(path => $"{path} (a private key: only an encrypted archive has it)");
+        return [.. host.Differences, .. different.Select(entry => $"{entry.Path} (in the archive)"), .. keys];
     }
 
     /// <summary>Reads a member whose unit and settings are not in place yet: those of the archive count.</summary>

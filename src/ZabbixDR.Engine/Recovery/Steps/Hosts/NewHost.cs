@@ -33,6 +33,12 @@ internal sealed record NewHost(INode Node, NodePaths Paths, IReadOnlyList<string
     /// <summary>The other services of the old host that can be started here.</summary>
     public IReadOnlyList<string> Services { get; init; } = [];
 
+    /// <summary>
+    /// The archive's files. All are put into effect, not only those that differ: an abandoned run may have restored
+    /// them.
+    /// </summary>
+    public IReadOnlyList<string> ArchivedFiles { get; init; } = [];
+
     /// <summary>The named paths of the archive whose owner or group this host lacks. They are left out.</summary>
     public IReadOnlyList<string> Unowned { get; init; } = [];
 

@@ -3,7 +3,10 @@ using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Systemd;
 
-/// <summary>Starts units, now and at each boot.</summary>
+/// <summary>
+/// Starts units, now and at each boot. A mount whose server is lost too must not block the run, so a unit that is
+/// enabled and does not run leaves the step incomplete.
+/// </summary>
 internal sealed record EnableUnits : NodeStep
 {
     public required IReadOnlyList<string> Units { get; init; }
@@ -19,7 +22,7 @@ internal sealed record EnableUnits : NodeStep
         Why = "They were enabled on the old host. A new one would come back from a reboot without them.",
         Commands = [Enable(units).ToString()],
         Idempotent = true,
-        Proof = "systemd reports none of them as disabled.",
+        Proof = "systemd reports none of them as disabled, and all as active.",
         Undo = $"systemctl disable {string.Join(' ', units)}",
         TimeLimit = TimeSpan.FromMinutes(3),
         Units = [.. units],
@@ -27,15 +30,30 @@ internal sealed record EnableUnits : NodeStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        // One that runs only once, and has ended, is inactive. So its state does not count.
         var show = new ObservingCommand("systemctl", ["show", "--property=UnitFileState", "--value", "--", .. Units]);
         var shown = (await Seen.RunAsync(show, cancellation).ConfigureAwait(false)).Lines;
         var states = Units.Zip(shown.Where(line => line.Length > 0), (unit, state) => $"{unit} is {state}");
-        return new StepState(!shown.Contains("disabled"), string.Join(", ", states));
+        var isEnabled = !shown.Contains("disabled");
+        var failed = isEnabled ? await FailedUnits.FindAsync(Seen, Units, cancellation).ConfigureAwait(false) : [];
+        return failed.Count == 0
+            ? new StepState(isEnabled, string.Join(", ", states))
+            : StepState.Incomplete(await FailedUnits.DescribeAsync(Seen, failed, cancellation).ConfigureAwait(false));
     }
 
-    public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
-        Changed.RunAsync(Enable(Units) with { TimeLimit = TimeLimit }, cancellation);
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        try
+        {
+            await Changed.RunAsync(Enable(Units) with { TimeLimit = TimeLimit }, cancellation).ConfigureAwait(false);
+        }
+        catch (DrException failure) when (failure.Kind == DrErrorKind.Remote)
+        {
+            if (!(await LookAsync(cancellation).ConfigureAwait(false)).IsDone)
+            {
+                throw;
+            }
+        }
+    }
 
     private static ChangingCommand Enable(IReadOnlyList<string> units) =>
         AsRoot("systemctl", ["--quiet", "enable", "--now", .. units]);

@@ -1,16 +1,14 @@
-using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
-using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Systemd;
 
 /// <summary>
 /// Enables the old host's other services, and restarts them on the restored files. Zabbix reaches its database through
-/// the pooler, so the run needs that one. Any other that fails is a warning.
+/// the pooler, so the run needs that one. Any other that fails leaves the step incomplete.
 /// </summary>
 internal sealed record StartServices : NodeStep
 {
@@ -23,10 +21,9 @@ internal sealed record StartServices : NodeStep
 
     private string Mark => $"{RunJournals.NodeFolder}/{Run}.services";
 
-    /// <summary>Plans the step; null if there is no unit.</summary>
-    public static StartServices? Plan(INode node, IReadOnlyList<string> units, string run) => units.Count == 0
-        ? null
-        : new StartServices
+    /// <summary>Plans the step; null if there is no unit. A firewall is left out: it needs a rollback.</summary>
+    public static StartServices? Plan(INode node, IReadOnlyList<string> services, string run) =>
+        services.Where(unit => !CompanionService.IsFirewall(unit)).ToList() is not [_, ..] units ? null : new()
         {
             Id = $"services-{node.Name}",
             Node = node.Name,
@@ -34,66 +31,67 @@ internal sealed record StartServices : NodeStep
             Why = "They were enabled on the old host. A package may have started them with its own settings.",
             Commands = [.. units.SelectMany(Start).Select(command => command.ToString())],
             Idempotent = true,
-            Proof = "The mark exists that is written once the pooler runs, and all others were tried.",
+            Proof = "The mark exists that is written after their restart, and systemd reports them as active.",
             Undo = $"systemctl disable --now {string.Join(' ', units)}",
             TimeLimit = TimeSpan.FromMinutes(1 + (2 * units.Count)),
             Run = run,
             Units = [.. units],
         };
 
-    public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
-        await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is null
-            ? StepState.NotDone("they were not started")
-            : StepState.Done("they were started");
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        if (!await WereStartedAsync(cancellation).ConfigureAwait(false))
+        {
+            return StepState.NotDone("they were not started");
+        }
+
+        var failed = await FailedUnits.FindAsync(Seen, Units, cancellation).ConfigureAwait(false);
+        return failed.Count == 0
+            ? StepState.Done("they run")
+            : StepState.Incomplete(await FailedUnits.DescribeAsync(Seen, failed, cancellation).ConfigureAwait(false));
+    }
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        var pooler = CompanionService.PoolerUnit(Deployment.Topology);
-        foreach (var unit in Units)
+        // A resumed run leaves those alone that run on the restored files: they may be in use by now.
+        var units = await WereStartedAsync(cancellation).ConfigureAwait(false)
+            ? await FailedUnits.FindAsync(Seen, Units, cancellation).ConfigureAwait(false)
+            : Units;
+        foreach (var command in units.SelectMany(Start))
         {
-            foreach (var command in Start(unit))
+            try
             {
-                try
-                {
-                    await Changed.RunAsync(command, cancellation).ConfigureAwait(false);
-                }
-                catch (DrException failure) when (
-                    unit != pooler && failure.Kind is DrErrorKind.Remote or DrErrorKind.Timeout)
-                {
-                    messages?.Report(new OperationMessage(IsWarning: true, failure.Message));
-                }
+                await Changed.RunAsync(command, cancellation).ConfigureAwait(false);
+            }
+            catch (DrException failure) when (failure.Kind is DrErrorKind.Remote or DrErrorKind.Timeout)
+            {
+                messages?.Report(new OperationMessage(IsWarning: true, failure.Message));
             }
         }
 
-        if (Units.Contains(pooler))
+        await Clock.DelayAsync(s_settle, cancellation).ConfigureAwait(false);
+        var pooler = Units.Intersect([CompanionService.PoolerUnit(Deployment.Topology)]);
+        if (await FailedUnits.FindAsync(Seen, pooler, cancellation).ConfigureAwait(false) is [var unit])
         {
-            await RequireRunningAsync(pooler, cancellation).ConfigureAwait(false);
+            var finding = await FailedUnits.DescribeAsync(Seen, [unit], cancellation).ConfigureAwait(false);
+            throw PoolerNotStarted(unit, finding);
         }
 
         await Changed.RunAsync(AsOwner.Script("set -e; mark \"$1\"", Mark), cancellation).ConfigureAwait(false);
     }
 
+    private async Task<bool> WereStartedAsync(CancellationToken cancellation) =>
+        await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is not null;
+
+    // systemd does not start a unit that has failed too often, until its counter is reset.
     private static ChangingCommand[] Start(string unit) =>
     [
         AsRoot("systemctl", "--quiet", "enable", unit),
+        AsRoot("systemctl", "reset-failed", unit) with { AcceptedExitCodes = [0, 1] },
         AsRoot("systemctl", "restart", unit) with { TimeLimit = TimeSpan.FromSeconds(100) },
     ];
 
-    private async Task RequireRunningAsync(string unit, CancellationToken cancellation)
-    {
-        await Clock.DelayAsync(s_settle, cancellation).ConfigureAwait(false);
-        if ((await UnitReport.ReadAsync(Seen, unit, cancellation).ConfigureAwait(false)).ActiveState != "active")
-        {
-            var log = new ObservingCommand("journalctl", "-o", "cat", "-n", "5", "-u", unit) { User = "root" };
-            throw PoolerNotStarted(unit, (await Seen.RunAsync(log, cancellation).ConfigureAwait(false)).Lines);
-        }
-    }
-
     /// <error>The connection pooler does not start on the rebuilt host.</error>
-    private DrException PoolerNotStarted(string unit, IReadOnlyList<string> log) => DrException.Of(
-        DrErrorKind.Remote,
-        Node,
-        $"Starting {unit}",
-        $"it does not run: {string.Join(" / ", SecretText.Of(log))}",
-        "Correct the cause, and continue with Resume-DrRun.");
+    private DrException PoolerNotStarted(string unit, string finding) => DrException.Of(
+        DrErrorKind.Remote, Node, $"Starting {unit}", finding, "Correct the cause, and continue with Resume-DrRun.");
 }

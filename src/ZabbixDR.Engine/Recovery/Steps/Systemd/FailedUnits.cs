@@ -1,0 +1,49 @@
+using ZabbixDR.Engine.Configuration.Compare;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Runs.Waits;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Systemd;
+
+/// <summary>Finds the units that were started and do not run, with their last errors.</summary>
+internal static class FailedUnits
+{
+    public static async Task<List<string>> FindAsync(
+        INode node, IEnumerable<string> units, CancellationToken cancellation)
+    {
+        var failed = new List<string>();
+        foreach (var unit in units)
+        {
+            var report = await UnitReport.ReadAsync(node, unit, cancellation).ConfigureAwait(false);
+            failed.AddRange(report.ActiveState is "active" or "reloading" ? [] : [unit]);
+        }
+
+        return failed;
+    }
+
+    /// <summary>Says that the units do not run, and quotes their logs.</summary>
+    public static async Task<string> DescribeAsync(
+        INode node, IEnumerable<string> units, CancellationToken cancellation)
+    {
+        return string.Join("; ", await Task.WhenAll(units.Select(DescribeOneAsync)).ConfigureAwait(false));
+
+        // After some restarts, the last lines about a unit are all systemd's. They count only if it wrote none itself.
+        async Task<string> DescribeOneAsync(string unit)
+        {
+            var lines = await ReadLogAsync($"_SYSTEMD_UNIT={unit}").ConfigureAwait(false) is [_, ..] own
+                ? own
+                : await ReadLogAsync($"--unit={unit}").ConfigureAwait(false);
+            var log = SafeText.Of(string.Join(" / ", SecretText.Of(lines)));
+            return log.Length == 0 ? $"{unit} does not run" : $"{unit} does not run ({log})";
+        }
+
+        async Task<IReadOnlyList<string>> ReadLogAsync(string match)
+        {
+            var read = new ObservingCommand("journalctl", "--quiet", "--output=cat", "--lines=3", match)
+            {
+                User = "root",
+                AcceptedExitCodes = [0, 1],
+            };
+            return (await node.RunAsync(read, cancellation).ConfigureAwait(false)).Lines;
+        }
+    }
+}
