@@ -33,7 +33,9 @@ public sealed class ConfigurationUndoPlanTests
     {
         var folder = new FolderToRestore("/etc/patroni", "/etc/patroni", ["/etc/patroni/config.yml"]);
         var steps = ConfigurationRestorePlan.Steps(
-            Run, [.. nodes.Select(node => new NodeToRestore(node, new ArchiveToRestore("/a", ""), [folder], 1, []))]);
+            Run,
+            [.. nodes.Select(node => new NodeToRestore(node, new ArchiveToRestore("/a", ""), [folder], 1, []))],
+            applies: false);
         return RunHistory.Begin(RunExecutorTests.Plan(Run, 0) with { Steps = steps });
     }
 
