@@ -61,7 +61,7 @@ internal static class ReadCauses
     private static async Task<string?> FindWaitingAsync(
         DeploymentSession deployment, DeploymentState state, ServerReading server, Deadline deadline)
     {
-        if (state.Topology.PgBackRest is not { Stanza: var stanza } || !RepositoryRules.Unread(state).Any()
+        if (state.Topology.PgBackRest is not { Stanza: var stanza }
             || state.Node(server.Name).State != NodeState.Reachable || server == state.Primary
             || state.IsFollowing(server))
         {
@@ -72,7 +72,7 @@ internal static class ReadCauses
         var calls = await deadline
             .AskAsync(node.Name, "Listing processes", stop => ArchiveCalls.FindLateAsync(node, stanza, stop))
             .ConfigureAwait(false);
-        return calls.Value?.Contains(ArchiveCalls.Get) is true ? server.Name : null;
+        return calls.Value?.ContainsKey(ArchiveCalls.Get) is true ? server.Name : null;
     }
 
     private static async Task<List<(string, RepositorySettings)>> FindUnmountedAsync(

@@ -120,11 +120,20 @@ public sealed class PgBackRestClient
     public Task<StanzaContent> ReadAllStanzasAsync(INode node, int? repository, CancellationToken cancellation) =>
         SeparatelyAsync(node, repository, patience: null, Reader(node).ReadAllStanzasAsync, cancellation);
 
-    /// <summary>Whether a repository answers a node within a time. An error is an answer.</summary>
+    /// <summary>
+    /// Whether a node can list and read a repository within a time. A file server's directories may still be cached
+    /// when it has stopped serving files. An error is an answer.
+    /// </summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     internal async Task<bool> AnswersAsync(INode node, int repository, TimeSpan limit, CancellationToken cancellation)
     {
-        var command = On(node).Stanzas(repository) with { TimeLimit = limit };
+        ObservingCommand[] probes = [On(node).Stanzas(repository), On(node).ProbeArchive(repository)];
+        var asking = probes.Select(probe => AnswersAsync(node, probe with { TimeLimit = limit }, cancellation));
+        return !(await Task.WhenAll(asking).ConfigureAwait(false)).Contains(false);
+    }
+
+    private static async Task<bool> AnswersAsync(INode node, ObservingCommand command, CancellationToken cancellation)
+    {
         var (result, failure) = await DrException.TryAsync(() => node.RunAsync(command, cancellation))
             .ConfigureAwait(false);
         if (result is null)

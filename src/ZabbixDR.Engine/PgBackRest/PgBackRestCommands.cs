@@ -185,6 +185,15 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     public ObservingCommand Stanzas(int? repository) =>
         Query(Question("stanzas", repository), [.. Repository(repository), .. Quiet, "repo-ls", "backup"]);
 
+    /// <summary>Asks the archive for a file that it never has, as a promotion does. The exit code is then 1.</summary>
+    public ObservingCommand ProbeArchive(int repository) =>
+        new(Program, [.. FetchSegment(repository).Skip(1), "FFFFFFFF.history", "/dev/null"])
+        {
+            User = User,
+            TimeLimit = QueryLimit,
+            AcceptedExitCodes = [1, .. OwnCodes],
+        };
+
     /// <summary>Reads the content of the repositories for every stanza.</summary>
     public ObservingCommand InfoOfAll(int? repository) =>
         Query(Question("info-of-all", repository), [.. Repository(repository), "--output=json", .. Quiet, "info"]);

@@ -140,7 +140,8 @@ internal static class LostPrimary
             return null;
         }
 
-        var repositories = RepositoryRules.Names(RepositoryRules.Unread(state));
+        var unread = RepositoryRules.Unread(state).ToList();
+        var repositories = RepositoryRules.Names(unread.Count > 0 ? unread : RepositoryRules.In(state.Topology));
         return scenario with
         {
             Title = $"{scenario.Title}; {next} waits for {repositories}",

@@ -23,6 +23,44 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
 
     [PowerShellFact]
     [Trait("Category", "Campaign")]
+    public async Task A_failover_gets_past_a_repository_that_can_be_listed_but_not_read()
+    {
+        const string BlockReads =
+            """
+            cd /mnt/backup/pgbackrest/archive/zabbix-cluster
+            for file in archive.info archive.info.copy; do mv $file $file.kept; mkfifo -m 666 $file; done
+            """;
+        await ConnectAsync(Lab.TopologyFile);
+
+        var said = await LoseSiteWithStorageAsync(() => Lab.ExecCheckedAsync("pg-siteB", "sh", "-ec", BlockReads));
+
+        Assert.DoesNotContain("last error", said, StringComparison.Ordinal);
+    }
+
+    [PowerShellFact]
+    [Trait("Category", "Campaign")]
+    public async Task A_failover_ends_the_calls_that_hang_although_the_repository_answers()
+    {
+        // Only the standby's calls get this configuration file, which is a pipe.
+        const string HangCalls =
+            """
+            mkfifo -m 666 /var/tmp/pipe.conf
+            mv /usr/bin/pgbackrest /usr/local/lib/pgbackrest
+            cat >/usr/bin/pgbackrest <<'END'
+            #!/bin/sh
+            case $* in *pg_wal/RECOVERY*) set -- --config=/var/tmp/pipe.conf "$@" ;; esac
+            exec /usr/local/lib/pgbackrest "$@"
+            END
+            chmod 755 /usr/bin/pgbackrest
+            """;
+        await ConnectAsync(Lab.TopologyFile);
+
+        await LoseSiteWithStorageAsync(
+            () => Lab.ExecCheckedAsync("pg-siteB", "sh", "-ec", HangCalls), "from which archive-get does not return");
+    }
+
+    [PowerShellFact]
+    [Trait("Category", "Campaign")]
     public async Task With_the_restore_command_of_the_module_Patroni_fails_over_by_itself()
     {
         await ConnectAsync(AtSiteA());

@@ -109,7 +109,7 @@ internal sealed record PromoteSurvivor : RunStep
         });
 
     public override IEnumerable<AwaitedService> Awaits() =>
-        Servers.Select(server => new AwaitedService(server, NodeRole.Postgres, HasAlternative: true));
+        Servers.Select(name => new AwaitedService(name, NodeRole.Postgres, HasAlternative: true) { IsPromoted = true });
 
     public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(
         _committed is null ? StepState.NotDone("nothing was committed yet") : StepState.Done(_committed));

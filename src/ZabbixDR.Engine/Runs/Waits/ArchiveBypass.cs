@@ -1,10 +1,10 @@
 namespace ZabbixDR.Engine.Runs.Waits;
 
 /// <summary>
-/// Gets servers past a dead repository while a step waits for them. It acts only where something is late and the
-/// repository does not answer a question of its own: it detaches the mount, if there is one, and ends the calls of
-/// pgBackRest. restore_command cannot be changed instead: patroni.yml may have it, and a call that waits does not see
-/// the change.
+/// Gets servers past a dead repository while a step waits for them. If something is late and a repository cannot be
+/// read, it detaches the mount, if there is one, and ends the calls of pgBackRest. A call of archive-get that hangs is
+/// ended even if every repository answers. restore_command cannot be changed instead: patroni.yml may have it, and a
+/// call that waits does not see the change.
 /// </summary>
 /// <param name="Servers">The nodes to watch. Those without PostgreSQL are left out.</param>
 internal sealed record ArchiveBypass(IEnumerable<string> Servers)

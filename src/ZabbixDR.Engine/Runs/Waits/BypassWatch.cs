@@ -15,12 +15,14 @@ internal sealed class BypassWatch : IAsyncDisposable
 {
     private const int MostForSlowNode = 30;
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_slowestCall = TimeSpan.FromSeconds(15);
 
     // Other file systems may hold more than backups.
     private static readonly string[] s_remote = ["nfs", "cifs", "smb", "fuse", "ceph", "autofs"];
 
     private readonly CancellationTokenSource _end = new();
     private readonly ConcurrentDictionary<string, bool> _told = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<(string Node, int Repository), bool> _bypassed = new();
     private readonly ArchiveBypass _bypass;
     private readonly DeploymentSession _deployment;
     private readonly RunNodes _nodes;
@@ -41,26 +43,24 @@ internal sealed class BypassWatch : IAsyncDisposable
 
     private PgBackRestClient Client => _deployment.PgBackRest;
 
+    private List<RepositorySettings> Repositories => [.. _deployment.Topology.PgBackRest!.Repositories];
+
     public async ValueTask DisposeAsync()
     {
         await _end.CancelAsync().ConfigureAwait(false);
         await _watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _end.Dispose();
-        foreach (var (node, repository) in (await _unread.ConfigureAwait(false)).SelectMany(found => found))
+        var unread = (await _unread.ConfigureAwait(false)).SelectMany(found => found);
+        foreach (var (node, repository) in unread.Except(_bypassed.Keys))
         {
-            if (!_told.Keys.Any(text => text.StartsWith(Waits(node, repository), StringComparison.Ordinal)))
-            {
-                Warn($"{node} cannot read repository {repository}. {_bypass.Consequence}");
-            }
+            Warn($"{node} cannot read repository {repository}. {_bypass.Consequence}");
         }
     }
-
-    private static string Waits(string node, int repository) => $"{node} waits for repository {repository},";
 
     // A repository that fails at once, or a restore_command with a time limit, makes no call late.
     private async Task<(string Node, int Repository)[]> FindUnreadAsync(INode node)
     {
-        var all = _deployment.Topology.PgBackRest!.Repositories.Select(one => one.Number).ToList();
+        var all = Repositories.ConvertAll(one => one.Number);
         var asking = all.Select(one => Client.FindsStanzaAsync(node, one, _bypass.Patience, CancellationToken.None));
         var found = await Task.WhenAll(asking).ConfigureAwait(false);
         return [.. all.Where((_, index) => !found[index]).Select(one => (node.Name, one))];
@@ -68,7 +68,7 @@ internal sealed class BypassWatch : IAsyncDisposable
 
     private async Task WatchAsync(INode node, CancellationToken end)
     {
-        var isFirst = true;
+        var (isFirst, hasHung) = (true, false);
         await Poll.Every(s_pause).UntilAsync(CheckAsync, end).ConfigureAwait(false);
 
         async Task<bool> CheckAsync()
@@ -76,12 +76,21 @@ internal sealed class BypassWatch : IAsyncDisposable
             try
             {
                 var asked = ElapsedTimer.StartNew();
-                if (await ArchiveCalls.FindLateAsync(node, Client.Stanza, end).ConfigureAwait(false) is [_, ..]
-                    || (_bypass.ReloadsSystemd && !isFirst))
+                var late = await ArchiveCalls.FindLateAsync(node, Client.Stanza, end).ConfigureAwait(false);
+
+                // On an overloaded node every answer is late, also that of a working repository.
+                var slowness = TimeSpan.FromSeconds(Math.Min(asked.Elapsed.TotalSeconds * 10, MostForSlowNode));
+                var limit = _bypass.Patience + slowness;
+                var mayWait = late.Count > 0 || (_bypass.ReloadsSystemd && !isFirst);
+                var dead = mayWait ? await FindDeadAsync(node, limit, end).ConfigureAwait(false) : [];
+                if (dead.Count > 0)
                 {
-                    // On an overloaded node every answer is late, also that of a sound repository.
-                    var slowness = TimeSpan.FromSeconds(Math.Min(asked.Elapsed.TotalSeconds * 10, MostForSlowNode));
-                    await BypassAsync(node, _bypass.Patience + slowness, end).ConfigureAwait(false);
+                    await BypassAsync(node, dead, end).ConfigureAwait(false);
+                }
+                else if (late.TryGetValue(ArchiveCalls.Get, out var age) && Hangs(age, limit, hasHung))
+                {
+                    hasHung = true;
+                    await EndHangingAsync(node, end).ConfigureAwait(false);
                 }
             }
             catch (DrException failure)
@@ -94,6 +103,13 @@ internal sealed class BypassWatch : IAsyncDisposable
         }
     }
 
+    /// <summary>
+    /// Whether a call of archive-get hangs although every repository answers. A slow call may still bring commits, so
+    /// the first one gets more time. A promotion makes several calls, so the later ones do not.
+    /// </summary>
+    internal static bool Hangs(TimeSpan age, TimeSpan limit, bool hasHung) =>
+        age >= limit && (hasHung || age >= s_slowestCall);
+
     private void Warn(string text)
     {
         if (_told.TryAdd(text, true))
@@ -104,33 +120,61 @@ internal sealed class BypassWatch : IAsyncDisposable
 
     private async Task<List<RepositorySettings>> FindDeadAsync(INode node, TimeSpan limit, CancellationToken end)
     {
-        var all = _deployment.Topology.PgBackRest!.Repositories.ToList();
+        var all = Repositories;
         var asking = all.Select(one => Client.AnswersAsync(node, one.Number, limit, end));
         var answers = await Task.WhenAll(asking).ConfigureAwait(false);
         return [.. all.Where((_, index) => !answers[index])];
     }
 
-    private async Task BypassAsync(INode node, TimeSpan limit, CancellationToken end)
+    private async Task BypassAsync(INode node, List<RepositorySettings> dead, CancellationToken end)
     {
-        var dead = await FindDeadAsync(node, limit, end).ConfigureAwait(false);
         var isDetached = false;
         foreach (var repository in dead)
         {
             var mount = await DetachAsync(node, repository, end).ConfigureAwait(false);
-            var detached = mount is null ? "" : $"{mount} is unmounted there: mount it when its storage is back. ";
             isDetached |= mount is not null;
-            Warn($"{Waits(node.Name, repository.Number)} which does not answer. "
-                + $"It continues without it. {detached}{_bypass.Consequence}".TrimEnd());
+            WarnOfBypass(node, [repository], "which does not answer", mount);
         }
 
         string[] calls = _bypass.NeedsPush && !isDetached ? [ArchiveCalls.Get] : [ArchiveCalls.Get, ArchiveCalls.Push];
-        var command = ArchiveCalls.End(Client.Stanza, Client.UserOn(node.Definition), calls);
         while (dead.Count > 0)
         {
             var again = FindDeadAsync(node, _bypass.Patience, end);
-            await Task.WhenAll(again, _nodes.Change(node.Name).RunAsync(command, end)).ConfigureAwait(false);
+            await Task.WhenAll(again, EndCallsAsync(node, calls, end)).ConfigureAwait(false);
             dead = await again.ConfigureAwait(false);
         }
+    }
+
+    // A repository can answer from a cache, or hang for one file only. The call does not tell which one it waits for.
+    private async Task EndHangingAsync(INode node, CancellationToken end)
+    {
+        const string Cause = "from which archive-get does not return";
+        WarnOfBypass(node, Repositories, Cause, mount: null);
+        if (!ArchiveCalls.HadToKill(await EndCallsAsync(node, [ArchiveCalls.Get], end).ConfigureAwait(false)))
+        {
+            return;
+        }
+
+        // PostgreSQL has ended with the call. At its next start, it would wait for the same mount.
+        foreach (var repository in Repositories)
+        {
+            if (await DetachAsync(node, repository, end).ConfigureAwait(false) is { } mount)
+            {
+                WarnOfBypass(node, [repository], Cause, mount);
+            }
+        }
+    }
+
+    private Task<CommandResult> EndCallsAsync(INode node, string[] calls, CancellationToken end) =>
+        _nodes.Change(node.Name).RunAsync(ArchiveCalls.End(Client.Stanza, Client.UserOn(node.Definition), calls), end);
+
+    private void WarnOfBypass(INode node, List<RepositorySettings> repositories, string cause, string? mount)
+    {
+        repositories.ForEach(one => _bypassed[(node.Name, one.Number)] = true);
+        var numbers = string.Join(" or ", repositories.Select(one => one.Number));
+        var detached = mount is null ? "" : $"{mount} is unmounted there: mount it when its storage is back. ";
+        Warn($"{node.Name} waits for repository {numbers}, {cause}. "
+            + $"It continues without it. {detached}{_bypass.Consequence}".TrimEnd());
     }
 
     /// <returns>The mount point; null if the repository is on no mount of its own on this node.</returns>

@@ -44,7 +44,11 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         lines = [.. lines.Select((line, index) => index > 0 ? WithSilentLogin(lines[index - 1], line) : line)];
         var last = lines.Max(TimeOf);
         var over = lines.FindLastIndex(line => Recovered().IsMatch(line) || last - TimeOf(line) > within);
-        var errors = lines[(over + 1)..].FindAll(IsError);
+
+        // Patroni logs each etcd member that does not answer, and goes on with another one.
+        var lastLoop = lines.FindLastIndex(PatroniLoop().IsMatch);
+        var errors = lines.Where((line, index) => index > over && IsError(line)
+            && !(index < lastLoop && OfOneEtcdMember().IsMatch(line) && !IsOfKnownCause(line))).ToList();
         var newest = errors.Max(TimeOf);
         errors.RemoveAll(line => newest - TimeOf(line) > s_episode);
 
@@ -176,6 +180,14 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
 
     [GeneratedRegex(@"\b(INFO|WARNING|ERROR|CRITICAL): \S")]
     private static partial Regex OfPatroni();
+
+    // Patroni has read the cluster's keys when it logs these (ha.py).
+    [GeneratedRegex(@"INFO: (Lock owner: |no action\. |promoted self|following a different leader)")]
+    private static partial Regex PatroniLoop();
+
+    // dcs/etcd.py and dcs/etcd3.py.
+    [GeneratedRegex("Failed to get list of machines from|Request to server .* failed|watchprefix failed")]
+    private static partial Regex OfOneEtcdMember();
 
     [GeneratedRegex(@"ERROR: \[\d+\]|repo\d+: \[\w+Error\]")]
     private static partial Regex OfPgBackRest();

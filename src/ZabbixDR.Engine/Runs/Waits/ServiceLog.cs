@@ -24,6 +24,9 @@ internal sealed partial record ServiceLog(string Unit)
     /// <summary>The log file that the configuration names; null if there is none.</summary>
     public string? File { get; init; }
 
+    /// <summary>Whether the errors of a standby that cannot stream are left out.</summary>
+    public bool IgnoresStream { get; init; }
+
     private string? Owner { get; init; }
 
     // With logging_collector, PostgreSQL names its current log file there.
@@ -78,8 +81,8 @@ internal sealed partial record ServiceLog(string Unit)
         var (journal, files) = await ReadAsync(node, within, RecentLines, cancellation).ConfigureAwait(false);
         var start = isRestarting ? -1 : journal.FindLastIndex(StartOrStop().IsMatch);
         var ofFiles = files.Select(text =>
-            IsOfZabbix ? ZabbixServerLog.ErrorIn(text, isRestarting) : ServiceError.In(text.Split('\n'), within));
-        return Choose(ServiceError.In(journal[(start + 1)..]), [.. ofFiles.OfType<ServiceError>()]);
+            IsOfZabbix ? ZabbixServerLog.ErrorIn(text, isRestarting) : ErrorIn(text.Split('\n'), within));
+        return Choose(ErrorIn(journal.Skip(start + 1), null), [.. ofFiles.OfType<ServiceError>()]);
     }
 
     /// <summary>The lines near the end of the logs that have a text. They are not fit to be shown.</summary>
@@ -110,6 +113,9 @@ internal sealed partial record ServiceLog(string Unit)
         var read = await Task.WhenAll(commands.Select(one => node.RunAsync(one, cancellation))).ConfigureAwait(false);
         return ([.. read[0].Lines], read.Skip(1).SelectMany(one => one.Output.Split('\f')));
     }
+
+    internal ServiceError? ErrorIn(IEnumerable<string> lines, TimeSpan? within) => ServiceError.In(
+        [.. lines.Where(line => !(IgnoresStream && new ServiceError(line, IsPermanent: false).IsOfStream))], within);
 
     // What fails before a service opens its log file is in the journal, and the file is then of an earlier start.
     // Otherwise the file has the service's own words, and the journal only their effect.

@@ -17,7 +17,10 @@ public sealed class ServiceWatch
         _services =
         [
             .. services.Select(one => (
-                new WatchedService(deployment, deployment.Nodes.Get(one.Node), one.Role, areAwaited),
+                new WatchedService(deployment, deployment.Nodes.Get(one.Node), one.Role, areAwaited)
+                {
+                    IgnoresStream = one.IsPromoted,
+                },
                 one.HasAlternative)),
         ];
     }

@@ -20,6 +20,11 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
     private ServiceLog? _log;
     private ServiceError? _last;
     private int _foundDown;
+    private bool _wasRead;
+    private ServiceError? _beforeWait;
+
+    /// <summary>Whether the errors of a standby that cannot stream are left out.</summary>
+    public bool IgnoresStream { get; init; }
 
     /// <summary>Reads the service. If that fails, the failure is its error.</summary>
     public async Task<WaitReport> ReadAsync(CancellationToken cancellation)
@@ -33,7 +38,8 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
     {
         // A standby that cannot stream would follow a busy primary through the archive forever.
         hasProgress &= error is not { IsOfStream: true } || error == _last;
-        _last = error;
+        _beforeWait = _wasRead ? _beforeWait : error;
+        (_last, _wasRead) = (error, true);
         _foundDown = isDown ? _foundDown + 1 : 0;
         if (error is { IsPermanent: true } && !hasProgress)
         {
@@ -45,9 +51,12 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
         }
 
         var name = $"{unit} on {node.Name}{(isDown ? " does not run" : "")}";
+
+        // A running service logs an error again as long as it matters. An earlier one counts only if it names a cause.
+        var isOver = !isDown && error is { IsSpecific: false } && error == _beforeWait;
         string[] errors = (error, isDown) switch
         {
-            (not null, _) => [$"{name}, last error: {error.Line}"],
+            (not null, _) when !isOver => [$"{name}, last error: {error.Line}"],
             (_, true) => [name],
             _ => [],
         };
@@ -63,7 +72,8 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
         }
 
         var unit = _log.Unit;
-        var error = await _log.ReadErrorAsync(node, s_recent, isRestarting: true, cancellation).ConfigureAwait(false);
+        var error = await (_log with { IgnoresStream = IgnoresStream })
+            .ReadErrorAsync(node, s_recent, isRestarting: true, cancellation).ConfigureAwait(false);
         if (role == NodeRole.ZabbixServer && error is not null)
         {
             error = error with { Line = $"{error.Line}. {ZabbixServerLog.RemedyFor(error)}" };

@@ -37,18 +37,34 @@ public sealed class SeparateReadsTests
             "      1 pgbackrest --stanza=zabbix archive-push pg_wal/000000040000000000000009",
             "     90 pgbackrest --stanza=zabbix2 archive-push pg_wal/000000040000000000000009",
             "     90 pgbackrest --stanza=zabbix --repo=2 --delta restore",
+            "     95 pgbackrest --stanza=zabbix archive-get:async 000000040000000000000009",
         ];
 
-        Assert.Equal([ArchiveCalls.Get], ArchiveCalls.Late(processes, "zabbix"));
+        var (call, age) = Assert.Single(ArchiveCalls.Late(processes, "zabbix"));
+        Assert.Equal((ArchiveCalls.Get, 71), (call, (int)age.TotalSeconds));
     }
 
     [Theory]
     [InlineData("--repo=1", true)]
     [InlineData("--lock-path=/run/pgbackrest", true)]
-    [InlineData("--repo=1 --no-archive-async", false)]
+    [InlineData("--repo=1 --no-archive-async", true)]
+    [InlineData("--repo=1 --lock-path=/run/pgbackrest", true)]
+    [InlineData("--io-timeout=5 --no-archive-async --repo=1", false)]
     [InlineData("--repo=1 --pg1-path=/data.new --lock-path=/var/lib/zabbixdr/server-1/lock", false)]
     public void A_plain_restore_command_may_name_its_repository(string options, bool isLate) => Assert.Equal(
         isLate, ArchiveCalls.Late([$"71 pgbackrest --stanza=z {options} archive-get 00000005.history x"], "z").Any());
+
+    [Fact]
+    public void A_call_for_one_repository_with_a_time_limit_is_left_to_that_limit()
+    {
+        const string Call = "pgbackrest --stanza=z --repo=1 --no-archive-async archive-get 00000005.history x";
+
+        Assert.Empty(ArchiveCalls.Late([$"9 timeout --foreground -s KILL 15 {Call}", $"9 {Call}"], "z"));
+    }
+
+    [Fact]
+    public void A_call_may_have_its_stanza_from_the_environment() =>
+        Assert.Single(ArchiveCalls.Late(["9 pgbackrest archive-get 00000005.history x"], "z"));
 
     private static SeparateReads Reads(int hanging) => new(
         [1, 2],

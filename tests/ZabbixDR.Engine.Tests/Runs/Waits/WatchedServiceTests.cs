@@ -35,6 +35,47 @@ public sealed class WatchedServiceTests
     }
 
     [Fact]
+    public void An_error_from_before_the_wait_is_shown_only_if_it_is_logged_again_or_names_a_cause()
+    {
+        Assert.Equal([0, 0, 1], Shown("1 ERROR: timed out", "1 ERROR: timed out", "2 ERROR: timed out"));
+        Assert.Equal([1], Shown("FATAL:  could not write: No space left on device"));
+
+        static IEnumerable<int> Shown(params string[] lines)
+        {
+            var service = new WatchedService(null!, s_node, NodeRole.Postgres, isAwaited: true);
+            return [.. lines.Select(line => service.Evaluate("patroni", new(line, false), false, false).Errors.Count)];
+        }
+    }
+
+    [Fact]
+    public void A_lost_etcd_member_is_no_error_once_Patroni_has_gone_on_with_another()
+    {
+        const string Lost = "ERROR: Failed to get list of machines from https://etcd-1:2379/v3: MaxRetryError(timeout)";
+        const string Loop = "INFO: Lock owner: pg-b; I am pg-b";
+
+        Assert.Null(ServiceError.In([Lost, Loop]));
+        Assert.Equal(Lost, ServiceError.In([Loop, Lost])?.Line);
+    }
+
+    [Fact]
+    public void A_wait_for_a_promotion_does_not_show_that_the_lost_primary_refuses_the_stream()
+    {
+        string[] log = ["FATAL:  could not connect to the primary server: Connection refused"];
+
+        Assert.NotNull(new ServiceLog("patroni").ErrorIn(log, null));
+        Assert.Null(new ServiceLog("patroni") { IgnoresStream = true }.ErrorIn(log, null));
+    }
+
+    [Theory]
+    [InlineData(10, 6, false, false)]
+    [InlineData(15, 6, false, true)]
+    [InlineData(6, 6, true, true)]
+    [InlineData(20, 30, true, false)]
+    public void A_slow_call_of_archive_get_gets_more_time_until_one_has_hung(
+        int age, int limit, bool hasHung, bool expected) =>
+        Assert.Equal(expected, BypassWatch.Hangs(TimeSpan.FromSeconds(age), TimeSpan.FromSeconds(limit), hasHung));
+
+    [Fact]
     public void Statements_and_passwords_are_not_shown()
     {
         Assert.Null(ServiceError.In(["ERROR:  syntax error at \"x\"", "STATEMENT:  SELECT 'cluster ID mismatch'"]));

@@ -65,7 +65,8 @@ public abstract class StorageGround(LabFixture fixture, ITestOutputHelper output
 
     /// <summary>Loses site A with the storage, and fails over as advised. No confirmed row may be lost.</summary>
     /// <returns>What the failover printed.</returns>
-    private protected async Task<string> LoseSiteWithStorageAsync(Func<Task> loseStorage)
+    private protected async Task<string> LoseSiteWithStorageAsync(
+        Func<Task> loseStorage, string cause = "which does not answer")
     {
         await using var rows = await ConfirmedRows.BeginAsync(Lab, TimeSpan.FromSeconds(0.5));
         Assert.True(await rows.GrowsAsync(Patience));
@@ -78,7 +79,7 @@ public abstract class StorageGround(LabFixture fixture, ITestOutputHelper output
         var said = await TypeAsync("Invoke-DrFailover -To B");
 
         output.WriteLine($"The first row came {(await first).TotalSeconds:0} s after the command.");
-        Assert.Contains("waits for repository 1, which does not answer", said, StringComparison.Ordinal);
+        Assert.Contains($"waits for repository 1, {cause}", said, StringComparison.Ordinal);
         Assert.Contains("has every confirmed commit", said, StringComparison.Ordinal);
         Assert.True(rows.Count > before, "no row is written");
         Assert.Equal((0, "pg-siteB"), (await rows.CountLostAsync(), await Lab.LeaderAsync()));

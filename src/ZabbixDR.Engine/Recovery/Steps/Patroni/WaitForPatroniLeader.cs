@@ -75,7 +75,7 @@ internal sealed record WaitForPatroniLeader : RunStep
     }
 
     public override IEnumerable<AwaitedService> Awaits() => ServerNames().Where(RunNodes.IsReached)
-        .Select(server => new AwaitedService(server, NodeRole.Postgres, HasAlternative: true));
+        .Select(server => new AwaitedService(server, NodeRole.Postgres, HasAlternative: true) { IsPromoted = true });
 
     public override Task<StepState> LookAsync(CancellationToken cancellation) =>
         Task.FromResult(_end is null ? StepState.NotDone("nothing was committed yet") : StepState.Done(_end));

@@ -51,7 +51,7 @@ internal sealed record WaitForPrimary : NodeStep
 
     public override IEnumerable<Prerequisite> Needs() => [new PatroniLoginNeeded(Node!), new PsqlLoginNeeded(Node!)];
 
-    public override IEnumerable<AwaitedService> Awaits() => [new(Node!, NodeRole.Postgres)];
+    public override IEnumerable<AwaitedService> Awaits() => [new(Node!, NodeRole.Postgres) { IsPromoted = true }];
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         (await ReadAsync(cancellation).ConfigureAwait(false)).State;
