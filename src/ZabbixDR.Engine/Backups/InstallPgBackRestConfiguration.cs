@@ -50,6 +50,9 @@ public sealed class InstallPgBackRestConfiguration
     /// <summary>The removed (-) and added (+) lines, without secrets.</summary>
     public IReadOnlyList<string> Difference { get; }
 
+    /// <summary>The settings that the node loses, and what overrides the new file.</summary>
+    public IReadOnlyList<string> Warnings { get; private init; } = [];
+
     /// <summary>Whether the file needs no change, owner and mode included.</summary>
     public bool IsRight { get; }
 
@@ -80,14 +83,23 @@ public sealed class InstallPgBackRestConfiguration
         // Read as pgBackRest's user: through a planted link, root would copy a file that this user may not read.
         var sources = await PgBackRestSources.ReadAsync(node, files, user, cancellation).ConfigureAwait(false);
         var wanted = await PgBackRestEntries.OfAsync(deployment, node, cancellation).ConfigureAwait(false);
-        var entries = WithoutIncluded(node, sources, wanted);
+        var settings = deployment.Topology.PgBackRest!;
+        var entries = WithoutIncluded(node, sources, settings.Stanza, wanted);
         var file = sources.Main is null
             ? null
             : await NodeFiles.StatAsync(node, sources.Path, cancellation).ConfigureAwait(false);
         var content = merge && sources.Main is { } main
-            ? ConfigurationContent.Merged(main, entries)
+            ? ConfigurationMerge.Of(main, sources.Elsewhere, settings.Stanza, wanted)
             : ConfigurationContent.Whole(entries);
-        return new InstallPgBackRestConfiguration(deployment, node, sources, file, content);
+        var (variables, _) = await DrException
+            .TryAsync(() => PgBackRestEnvironment.FindConflictsAsync(deployment.Topology, node, wanted, cancellation))
+            .ConfigureAwait(false);
+        var warnings = Losses(settings, sources, content, wanted)
+            .Concat((variables ?? []).Select(variable => $"{variable} overrides {sources.Path}. Remove it."));
+        return new InstallPgBackRestConfiguration(deployment, node, sources, file, content)
+        {
+            Warnings = [.. warnings.Select(warning => $"{node.Name}: {warning}")],
+        };
     }
 
     /// <summary>The result where the file needs no change.</summary>
@@ -150,26 +162,45 @@ public sealed class InstallPgBackRestConfiguration
     }
 
     // pgBackRest refuses an option that is set in two files, so the new file leaves out the options of included files.
+    // One in a section that pgBackRest prefers would override the new file.
     private static List<ConfigurationEntry> WithoutIncluded(
-        INode node, PgBackRestSources sources, IReadOnlyList<ConfigurationEntry> entries)
+        INode node, PgBackRestSources sources, string stanza, IReadOnlyList<ConfigurationEntry> entries)
     {
         var elsewhere = ConfigurationText.Parse(sources.Elsewhere);
-        var missing = new List<ConfigurationEntry>();
         foreach (var entry in entries)
         {
-            if (elsewhere.Find(entry.Section, entry.Name) is not { } value)
+            var sections = entry.Commands.Select(command => elsewhere.SectionInEffect(stanza, command, entry.Name));
+            foreach (var section in sections.OfType<string>().Where(one => !entry.IsMetBy(Find(elsewhere, one))))
             {
-                missing.Add(entry);
+                var file = sources.Included.First(one => Find(ConfigurationText.Parse(one.Text), section) is not null);
+                throw ConfigurationElsewhere(node, file.Path, entry with { Section = section });
             }
-            else if (!entry.IsMetBy(value))
-            {
-                var file = sources.Included.First(
-                    one => ConfigurationText.Parse(one.Text).Find(entry.Section, entry.Name) is not null);
-                throw ConfigurationElsewhere(node, file.Path, entry);
-            }
+
+            string? Find(ConfigurationText text, string section) => text.Find(section, entry.Name);
         }
 
-        return missing;
+        return [.. entries.Where(entry => elsewhere.Find(entry.Section, entry.Name) is null)];
+    }
+
+    private static IEnumerable<string> Losses(
+        PgBackRestSettings settings,
+        PgBackRestSources sources,
+        ConfigurationText content,
+        IReadOnlyList<ConfigurationEntry> entries)
+    {
+        var after = ConfigurationText.Parse($"{content}{sources.Elsewhere}");
+        var losses = new ConfigurationLosses(ConfigurationText.Parse(sources.Whole ?? ""), after, settings.Stanza);
+        if (losses.Removed(entries) is [_, ..] removed)
+        {
+            yield return $"the new {sources.Path} drops settings that the topology does not have: "
+                + $"{SafeText.Of(string.Join(", ", removed))}. -Merge keeps those that still apply.";
+        }
+
+        var own = settings.Repositories.Where(one => entries.Any(entry => entry.Name == $"repo{one.Number}-path"));
+        foreach (var change in own.SelectMany(one => losses.OfRetention(one.Number)))
+        {
+            yield return change;
+        }
     }
 
     // Only in its final place does pgBackRest read the file together with all other sources.
@@ -246,7 +277,7 @@ public sealed class InstallPgBackRestConfiguration
             node.Name,
             "Preparing pgBackRest's configuration",
             $"{path} sets [{entry.Section}] {entry.Name} to another value than the topology, "
-            + "and pgBackRest refuses an option that is set in two files",
+            + "and the main file cannot override it",
             $"Change it there to {entry}, remove it there, or correct {entry.Key} in the topology file. "
             + "Nothing was changed.");
 

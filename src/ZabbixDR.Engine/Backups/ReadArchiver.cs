@@ -41,6 +41,6 @@ public static class ReadArchiver
             var sources = await PgBackRestSources.ReadAsync(node, files, user, cancellation).ConfigureAwait(false);
             return sources.Whole ?? "";
         }).ConfigureAwait(false);
-        return text is null ? null : PgBackRestFile.Parse(text).ArchivePushQueueMax;
+        return text is null ? null : PgBackRestFile.Parse(text, topology.PgBackRest?.Stanza).ArchivePushQueueMax;
     }
 }

@@ -1,36 +1,98 @@
+using System.Globalization;
+using ZabbixDR.Engine.PgBackRest.Config;
+
 namespace ZabbixDR.Engine.Backups;
 
 /// <summary>
-/// What the retention removes next. It counts full sets; the sets that build on one go with it
-/// (src/command/expire/expire.c).
+/// What the retention removes next. The sets that build on a set go with it (src/command/expire/expire.c).
 /// </summary>
 /// <param name="Sets">The sets that will be removed, of the sets in question.</param>
-/// <param name="When">When they will be removed; null where none of them will.</param>
+/// <param name="When">When they or their WAL will be removed; null where nothing will.</param>
 /// <param name="FirstLeft">
-/// The oldest set that stays, of the sets in question; null where none is removed or none stays.
+/// The oldest set that stays with its WAL, of the sets in question; null where nothing is removed or none stays.
 /// </param>
 internal sealed record RetentionExpiry(IReadOnlyList<string> Sets, string? When, PgBackRestBackup? FirstLeft)
 {
     /// <summary>Computes the next expiry.</summary>
     /// <param name="backups">All sets of the repository, oldest first.</param>
-    /// <param name="full">The number of full sets to keep; null where the topology does not say.</param>
+    /// <param name="retention">The repository's retention.</param>
     /// <param name="asked">The sets in question, oldest first.</param>
+    /// <param name="now">The time from which days are counted.</param>
     public static RetentionExpiry Next(
-        IReadOnlyList<PgBackRestBackup> backups, int? full, IReadOnlyList<PgBackRestBackup> asked)
+        IReadOnlyList<PgBackRestBackup> backups,
+        Retention retention,
+        IReadOnlyList<PgBackRestBackup> asked,
+        DateTimeOffset now)
     {
-        if (full is not { } kept)
+        if (retention is { FullText: null, Diff: null, Archive: null })
         {
-            return new RetentionExpiry([], "not known: the topology has no pgbackrest.retention.full", null);
+            return new RetentionExpiry([], "not known: no retention was found", null);
         }
 
-        var fulls = backups.Where(backup => backup.Type == PgBackRestBackupType.Full).ToList();
-        var going = fulls.Take(Math.Max(0, fulls.Count + 1 - kept)).Select(backup => backup.Label)
-            .ToHashSet(StringComparer.Ordinal);
-        bool Goes(PgBackRestBackup backup) => going.Contains(backup.Label) || backup.References.Any(going.Contains);
-        var sets = asked.Where(Goes).Select(backup => backup.Label).ToList();
-        return sets.Count == 0
-            ? new RetentionExpiry([], null, null)
-            : new RetentionExpiry(
-                sets, $"with the next full backup: {kept} are kept", asked.FirstOrDefault(backup => !Goes(backup)));
+        var fulls = backups.Where(set => set.Type == PgBackRestBackupType.Full).ToList();
+        var kept = Without(backups, ExpiredFulls(fulls, retention, now));
+        var diffs = Beyond(kept.Where(set => set.Type != PgBackRestBackupType.Incr), retention.Diff);
+        kept = Without(kept, diffs.Where(set => set.Type == PgBackRestBackupType.Diff));
+        var when = $"with the next full backup: {Rules(retention)}";
+        var withoutWal = WithoutWal(kept, retention);
+        if (asked.Except(kept).Union(asked.Intersect(withoutWal)).Any())
+        {
+            return Of(kept, when);
+        }
+
+        // The oldest full backup goes when the next one alone reaches back far enough.
+        if (retention.Days is not { } days || fulls is not [var oldest, var second, ..] || !asked.Contains(oldest)
+            || days > (DateTimeOffset.MaxValue - second.StoppedAt).TotalDays)
+        {
+            return new RetentionExpiry([], null, null);
+        }
+
+        var date = second.StoppedAt.AddDays(days).UtcDateTime.ToString("u", CultureInfo.InvariantCulture);
+        return Of(Without(backups, [oldest]), $"with the first backup after {date}: {Rules(retention)}");
+
+        RetentionExpiry Of(List<PgBackRestBackup> left, string text) => new(
+            [.. asked.Except(left).Select(set => set.Label)],
+            text,
+            asked.Intersect(left).Except(withoutWal).FirstOrDefault());
+    }
+
+    // By time, the newest full backup that is older than the period stays: a recovery to its beginning needs it.
+    private static IEnumerable<PgBackRestBackup> ExpiredFulls(
+        List<PgBackRestBackup> fulls, Retention retention, DateTimeOffset now) => retention.Days is { } days
+        ? fulls.Where(set => (now - set.StoppedAt).TotalDays > days).SkipLast(1)
+        : Beyond(fulls, retention.Full);
+
+    private static List<PgBackRestBackup> WithoutWal(List<PgBackRestBackup> kept, Retention retention)
+    {
+        var counted = kept.Where(set => retention.ArchiveType switch
+        {
+            PgBackRestBackupType.Full => set.Type == PgBackRestBackupType.Full,
+            PgBackRestBackupType.Diff => set.Type != PgBackRestBackupType.Incr,
+            _ => true,
+        }).ToList();
+        var beyond = Beyond(counted, retention.Archive).Count();
+        return beyond == 0 ? [] : [.. kept.TakeWhile(set => set != counted.ElementAtOrDefault(beyond))];
+    }
+
+    // The next full backup takes one of the places.
+    private static IEnumerable<PgBackRestBackup> Beyond(IEnumerable<PgBackRestBackup> sets, int? places) =>
+        places is { } count ? sets.SkipLast(count - 1) : [];
+
+    private static List<PgBackRestBackup> Without(
+        IEnumerable<PgBackRestBackup> sets, IEnumerable<PgBackRestBackup> expired)
+    {
+        var labels = expired.Select(set => set.Label).ToHashSet(StringComparer.Ordinal);
+        return [.. sets.Where(set => !labels.Contains(set.Label) && !set.References.Any(labels.Contains))];
+    }
+
+    private static string Rules(Retention retention)
+    {
+        string?[] rules =
+        [
+            retention.FullText,
+            retention.Diff is { } diff ? $"{diff} differential" : null,
+            retention.ShortensWindow ? $"the WAL of {retention.ArchiveText}" : null,
+        ];
+        return $"the retention is {string.Join(", ", rules.OfType<string>().DefaultIfEmpty("unlimited"))}";
     }
 }

@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.PgBackRest.Repository;
+
 namespace ZabbixDR.Engine.Observation;
 
 /// <summary>Where the repositories stand, and what a loss does to them.</summary>
@@ -46,6 +48,6 @@ internal static class RepositoryRules
         {
             RepositoryType.Posix => repository.Site is null && node.Name == repository.Host,
             RepositoryType.Nfs => repository.Server == node.Name || repository.Server == node.Address,
-            _ => repository.Endpoint == node.Name || repository.Endpoint == node.Address,
+            _ => S3Address.Of(repository).Host is var host && (host == node.Name || host == node.Address),
         });
 }

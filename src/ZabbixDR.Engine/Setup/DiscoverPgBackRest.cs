@@ -41,8 +41,15 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
         var settings = new PgBackRestSettings { Stanza = stanza, HostUser = hostUser, Repository = first };
         return numbers is not [1] ? settings with { OtherRepositories = repositories[1..] } : settings with
         {
-            Repository = first with { RetentionFull = null, RetentionDiff = null, CipherPass = null },
+            Repository = first with
+            {
+                RetentionFull = null,
+                RetentionDays = null,
+                RetentionDiff = null,
+                CipherPass = null,
+            },
             RetentionFull = first.RetentionFull,
+            RetentionDays = first.RetentionDays,
             RetentionDiff = first.RetentionDiff,
             CipherPass = first.CipherPass,
         };
@@ -71,13 +78,17 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
         var key = isOnly ? "pgbackrest.repository" : $"pgbackrest.repositories.{number}";
         var suffix = number == 1 ? "" : string.Create(CultureInfo.InvariantCulture, $"_{number}");
         var cipherKey = isOnly ? "pgbackrest.cipherPass" : $"{key}.cipherPass";
+
+        // Where pgBackRest's backup has done the expiring, the retention may be in that command's section only.
+        var retention = file.Retention.FullText is null ? file.RetentionOfBackup : file.Retention;
         var repository = new RepositorySettings
         {
             Number = number,
             Type = RepositoryType.Posix,
             Path = file.RepositoryPath,
-            RetentionFull = file.RetainsByTime ? null : file.RetentionFull,
-            RetentionDiff = file.RetentionDiff,
+            RetentionFull = retention.Full,
+            RetentionDays = retention.Days,
+            RetentionDiff = file.Retention.Diff ?? file.RetentionOfBackup.Diff,
             CipherPass = file.IsEncrypted
                 ? found.Secret(cipherKey, "The repository's passphrase", DraftDefaults.CipherPassVariable + suffix)
                 : null,
@@ -95,6 +106,17 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
             return repository;
         }
 
+        return InBucket(repository, file, key, suffix);
+    }
+
+    private RepositorySettings InBucket(RepositorySettings repository, PgBackRestFile file, string key, string suffix)
+    {
+        if (file.StorageHost is { } host)
+        {
+            found.Warn(key, $"pgBackRest connects to {host} instead of the endpoint, which the topology file cannot "
+                + "describe. Run Install-PgBackRestConfiguration only with -Merge.");
+        }
+
         var hasKeys = file.KeyType is null or RepositorySettings.SharedKeys;
         return repository with
         {
@@ -105,6 +127,7 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
             Key = hasKeys ? found.Secret($"{key}.key", "The access key", $"BACKUP_S3_KEY{suffix}") : null,
             KeySecret = hasKeys ? found.Secret($"{key}.keySecret", "Its secret", $"BACKUP_S3_SECRET{suffix}") : null,
             KeyType = file.KeyType,
+            Role = file.Role,
             UriStyle = file.UriStyle,
             StoragePort = file.StoragePort,
             CaFile = file.StorageCaFile,

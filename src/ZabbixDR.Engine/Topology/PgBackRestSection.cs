@@ -23,7 +23,7 @@ internal sealed class PgBackRestSection(
         }
 
         var repositories = WithHosts(ReadRepositories(section), section);
-        var (full, diff) = ReadRetention(section);
+        var (full, days, diff) = ReadRetention(section);
         var settings = new PgBackRestSettings
         {
             Stanza = section.RequiredName("stanza") ?? "",
@@ -32,6 +32,7 @@ internal sealed class PgBackRestSection(
             Repository = repositories is [var first, ..] ? first : new RepositorySettings { Type = default, Path = "" },
             OtherRepositories = repositories.Count > 1 ? [.. repositories.Skip(1)] : [],
             RetentionFull = full,
+            RetentionDays = days,
             RetentionDiff = diff,
             CipherPass = secret(section, "cipherPass"),
             Options = ReadOptions(section),
@@ -111,7 +112,7 @@ internal sealed class PgBackRestSection(
             return new RepositorySettings { Type = default, Path = "", Number = number };
         }
 
-        var (full, diff) = ReadRetention(section);
+        var (full, days, diff) = ReadRetention(section);
         var settings = OfType(section, type.Value) with
         {
             Number = number,
@@ -120,6 +121,7 @@ internal sealed class PgBackRestSection(
             Bundle = section.Flag("bundle"),
             Block = section.Flag("block"),
             RetentionFull = full,
+            RetentionDays = days,
             RetentionDiff = diff,
             CipherPass = secret(section, "cipherPass"),
         };
@@ -224,11 +226,22 @@ internal sealed class PgBackRestSection(
         return mount;
     }
 
-    private static (int? Full, int? Diff) ReadRetention(YamlSection section)
+    private static (int? Full, int? Days, int? Diff) ReadRetention(YamlSection section)
     {
-        var retention = section.Section("retention");
-        var read = (retention?.Integer("full", 1, MostKept), retention?.Integer("diff", 1, MostKept));
-        retention?.RejectOthers();
-        return read;
+        if (section.Section("retention") is not { } retention)
+        {
+            return default;
+        }
+
+        var (full, days) = (retention.Integer("full", 1, MostKept), retention.Integer("days", 1, MostKept));
+        var diff = retention.Integer("diff", 1, MostKept);
+        if (full is not null && days is not null)
+        {
+            retention.Error("days", () => $"{retention.Path} has full and days. pgBackRest keeps full backups "
+                + "either by number or by days: remove one of them.");
+        }
+
+        retention.RejectOthers();
+        return (full, days, diff);
     }
 }

@@ -17,7 +17,7 @@ internal static class PgBackRestText
             text.Value("configFile", settings.ConfigFile);
             text.Value("hostUser", settings.HostUser == PgBackRestSettings.DefaultHostUser ? null : settings.HostUser);
             WriteRepositories(text, settings);
-            WriteRetention(text, settings.RetentionFull, settings.RetentionDiff);
+            WriteRetention(text, settings.RetentionFull, settings.RetentionDays, settings.RetentionDiff);
             text.Secret("cipherPass", settings.CipherPass);
             WriteOptions(text, settings.Options);
         });
@@ -66,17 +66,18 @@ internal static class PgBackRestText
         text.Flag("verifyTls", repository.VerifyTls);
         text.Flag("bundle", repository.Bundle);
         text.Flag("block", repository.Block);
-        WriteRetention(text, repository.RetentionFull, repository.RetentionDiff);
+        WriteRetention(text, repository.RetentionFull, repository.RetentionDays, repository.RetentionDiff);
         text.Secret("cipherPass", repository.CipherPass);
     }
 
-    private static void WriteRetention(YamlWriter text, int? full, int? diff)
+    private static void WriteRetention(YamlWriter text, int? full, int? days, int? diff)
     {
-        if (full is not null || diff is not null)
+        if ((full ?? days ?? diff) is not null)
         {
             text.Section("retention", null, () =>
             {
                 text.Value("full", full);
+                text.Value("days", days);
                 text.Value("diff", diff);
             });
         }

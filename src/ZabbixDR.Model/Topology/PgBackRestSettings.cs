@@ -28,7 +28,8 @@ public sealed record PgBackRestSettings
 
     private RepositorySettings WithDefaults(RepositorySettings one) => one with
     {
-        RetentionFull = one.RetentionFull ?? RetentionFull,
+        RetentionFull = one.RetentionDays is null ? one.RetentionFull ?? RetentionFull : one.RetentionFull,
+        RetentionDays = one.RetentionFull is null ? one.RetentionDays ?? RetentionDays : one.RetentionDays,
         RetentionDiff = one.RetentionDiff ?? RetentionDiff,
         CipherPass = one.CipherPass ?? CipherPass,
     };
@@ -43,6 +44,9 @@ public sealed record PgBackRestSettings
 
     /// <summary>The number of full backups to keep; null for the value in pgbackrest.conf.</summary>
     public int? RetentionFull { get; init; }
+
+    /// <summary>The days to which a recovery must reach back, instead of <see cref="RetentionFull"/>.</summary>
+    public int? RetentionDays { get; init; }
 
     /// <summary>The number of differential backups to keep; null for the value in pgbackrest.conf.</summary>
     public int? RetentionDiff { get; init; }

@@ -59,7 +59,7 @@ public sealed record RepositorySettings
     /// <summary>The required type of the file system at <see cref="Mount"/>; null for any type.</summary>
     public string? FileSystem { get; init; }
 
-    /// <summary>The S3 endpoint.</summary>
+    /// <summary>The S3 endpoint. It may have a port, and http:// for a store without TLS.</summary>
     public string? Endpoint { get; init; }
 
     /// <summary>The S3 bucket.</summary>
@@ -83,7 +83,7 @@ public sealed record RepositorySettings
     /// <summary>pgBackRest's <c>repo-s3-role</c> for key type auto; null for the role of the instance.</summary>
     public string? Role { get; init; }
 
-    /// <summary>The port of the S3 endpoint; null for 443.</summary>
+    /// <summary>The port of the S3 endpoint; null for the one in the endpoint, or that of its scheme.</summary>
     public int? StoragePort { get; init; }
 
     /// <summary>
@@ -105,6 +105,9 @@ public sealed record RepositorySettings
 
     /// <summary>The number of full backups to keep; null for the value in pgbackrest.conf.</summary>
     public int? RetentionFull { get; init; }
+
+    /// <summary>The days to which a recovery must reach back, instead of <see cref="RetentionFull"/>.</summary>
+    public int? RetentionDays { get; init; }
 
     /// <summary>The number of differential backups to keep; null for the value in pgbackrest.conf.</summary>
     public int? RetentionDiff { get; init; }

@@ -82,7 +82,8 @@ public sealed class DiscoveryTests
     public async Task The_stanza_is_that_of_the_data_directory_and_has_all_its_repositories()
     {
         const string Text = "[other]\npg1-path=/o\nrepo1-path=/no\n[ours]\npg1-path=/data\n"
-            + "[global]\nrepo1-path=/one\nrepo2-path=/two\nrepo2-cipher-type=aes-256-cbc\n";
+            + "[global]\nrepo1-path=/one\nrepo2-path=/two\nrepo2-cipher-type=aes-256-cbc\n"
+            + "repo1-retention-full=30\nrepo1-retention-full-type=time\n[ours:backup]\nrepo2-retention-full=4\n";
         var request = new DiscoveryRequest("/t.yaml", "local", new AccessSettings()) { SecretDirectory = "/s" };
         await using var ssh = new DiscoveredHosts(request, new SessionAccess());
         var found = new DiscoveredDeployment(request, ssh, PlatformLayout.Debian, new Progress<OperationMessage>());
@@ -94,5 +95,7 @@ public sealed class DiscoveryTests
         Assert.Equal(
             ["/one ", "/two file:/s/BACKUP_ENCRYPTION_KEY_2"],
             settings.Repositories.Select(one => $"{one.Path} {one.CipherPass}"));
+        Assert.Equal(
+            [(null, 30), (4, null)], settings.Repositories.Select(one => (one.RetentionFull, one.RetentionDays)));
     }
 }

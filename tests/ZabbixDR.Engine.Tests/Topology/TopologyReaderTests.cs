@@ -680,6 +680,23 @@ public sealed class TopologyReaderTests
         found => found.Message.Contains("1 to 600 whole seconds", StringComparison.Ordinal));
 
     // The text is a megabyte at most. Work that grew with its square or worse would allocate far more than this.
+    [Fact]
+    public void A_repository_that_is_kept_by_days_does_not_inherit_a_number_of_backups()
+    {
+        var topology = Read(With("repository: { type: posix, path: /b, retention: { days: 30 } }")).Require();
+
+        var repository = Assert.Single(topology.PgBackRest!.Repositories);
+        Assert.Equal((null, 30, 14), (repository.RetentionFull, repository.RetentionDays, repository.RetentionDiff));
+    }
+
+    [Fact]
+    public void A_retention_has_a_number_of_backups_or_days_but_not_both()
+    {
+        var read = Read(Whole.Replace("full: 4,", "full: 4, days: 30,", StringComparison.Ordinal));
+
+        Assert.Contains("has full and days", read.Diagnostics.Single(IsError).Message, StringComparison.Ordinal);
+    }
+
     private static TopologyReadResult ReadCheaply(string text)
     {
         var before = GC.GetAllocatedBytesForCurrentThread();

@@ -3,6 +3,7 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest.Repository;
 
 namespace ZabbixDR.Engine.Backups.Buckets;
 
@@ -19,12 +20,10 @@ internal sealed class Bucket : IDisposable
 
     private Bucket(BucketRoute route, AWSCredentials keys, string node, RepositorySettings repository)
     {
-        var endpoint = new UriBuilder($"https://{repository.Endpoint!.Split("://")[^1]}");
-        endpoint.Port = repository.StoragePort ?? endpoint.Port;
         (_route, _node, _name) = (route, node, repository.Bucket!);
         _client = new AmazonS3Client(keys, new AmazonS3Config
         {
-            ServiceURL = endpoint.Uri.ToString(),
+            ServiceURL = new Uri(S3Address.Of(repository).Url).ToString(),
             AuthenticationRegion = repository.Region,
             ForcePathStyle = repository.UriStyle == "path",
             HttpClientFactory = route,

@@ -5,6 +5,7 @@ using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Streams;
+using ZabbixDR.Engine.PgBackRest.Repository;
 
 namespace ZabbixDR.Engine.Backups.Buckets;
 
@@ -37,6 +38,11 @@ internal sealed class BucketRoute : HttpClientFactory, IDisposable
     public static async Task<BucketRoute> OpenAsync(
         INode node, string? user, RepositorySettings repository, CancellationToken cancellation)
     {
+        if (!S3Address.Of(repository).UsesTls)
+        {
+            return new BucketRoute(node, new());
+        }
+
         if (repository.VerifyTls is false)
         {
             return new BucketRoute(node, new() { RemoteCertificateValidationCallback = (_, _, _, _) => true });

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest.Repository;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 
@@ -9,7 +10,6 @@ internal sealed record ObjectStoreOnNode
 {
     // For the connection, and again for the answer.
     private const int AnswerSeconds = 10;
-    private const string UsualPort = "443";
     private const string UsualStyle = "host";
 
     private readonly IReadOnlyDictionary<string, string?> _options;
@@ -22,21 +22,25 @@ internal sealed record ObjectStoreOnNode
 
     public string? Region => _options["s3-region"];
 
-    public string Port => _options["storage-port"] ?? UsualPort;
+    /// <summary>Where the node connects to. repo-storage-host overrides the endpoint.</summary>
+    public S3Address Address => S3Address.Of(StorageHost ?? Endpoint ?? "", Port);
+
+    public string? StorageHost { get; private init; }
+
+    private int? Port =>
+        int.TryParse(_options["storage-port"], CultureInfo.InvariantCulture, out var port) ? port : null;
 
     public bool IsPathStyle => (_options["s3-uri-style"] ?? UsualStyle) == "path";
 
     /// <summary>Reads the options. Those of the stanza override the global ones.</summary>
     public static ObjectStoreOnNode Of(PgBackRestOnNode configuration, string stanza, RepositorySettings repository)
     {
-        string? Option(string name)
-        {
-            var option = $"repo{repository.Number}-{name}";
-            return configuration.Text.Find(stanza, option) ?? configuration.Text.Find("global", option);
-        }
-
+        string? Option(string name) => configuration.Text.InEffect(stanza, null, $"repo{repository.Number}-{name}");
         var names = Expected(repository).Keys;
-        return new ObjectStoreOnNode(names.ToDictionary(name => name, Option, StringComparer.Ordinal));
+        return new ObjectStoreOnNode(names.ToDictionary(name => name, Option, StringComparer.Ordinal))
+        {
+            StorageHost = Option("storage-host"),
+        };
     }
 
     /// <summary>The differences from the topology file.</summary>
@@ -65,7 +69,7 @@ internal sealed record ObjectStoreOnNode
             (2 * AnswerSeconds).ToString(CultureInfo.InvariantCulture),
             .. _options["storage-ca-file"] is { } authority ? ["--cacert", authority] : Array.Empty<string>(),
             .. _options["storage-verify-tls"] == "n" ? ["--insecure"] : Array.Empty<string>(),
-            $"https://{Endpoint}:{Port}/",
+            Address.Url,
         ]);
 
     private static Dictionary<string, string?> Expected(RepositorySettings repository) => new(StringComparer.Ordinal)
@@ -79,9 +83,9 @@ internal sealed record ObjectStoreOnNode
         ["storage-verify-tls"] = repository.VerifyTls is { } verify ? verify ? "y" : "n" : null,
     };
 
-    private static string? Usual(string option) => option switch
+    private string? Usual(string option) => option switch
     {
-        "storage-port" => UsualPort,
+        "storage-port" => S3Address.Of(Endpoint ?? "", null).Port.ToString(CultureInfo.InvariantCulture),
         "s3-uri-style" => UsualStyle,
         "storage-verify-tls" => "y",
         _ => null,

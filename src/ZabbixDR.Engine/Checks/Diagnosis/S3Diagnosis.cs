@@ -120,7 +120,7 @@ internal sealed class S3Diagnosis : ICheck
         }
 
         var error = asked.Error.Trim().Split('\n')[^1];
-        return OfCurl(look, asked.ExitCode, store.Endpoint!, $"{store.Endpoint}:{store.Port}", error);
+        return OfCurl(look, asked.ExitCode, store.Address.Host, $"{store.Address}", error);
     }
 
     // The exit codes of curl(1).
@@ -147,7 +147,8 @@ internal sealed class S3Diagnosis : ICheck
         35 or 56 => look.Fault(
             "no-tls",
             $"{address} does not speak TLS correctly: {error}",
-            "pgBackRest always uses TLS. Check repo-storage-port, and which service listens there."),
+            "Check repo-storage-port, and which service listens there. "
+            + "A store without TLS needs http:// before its endpoint, and pgBackRest 2.58 or later."),
         127 => look.Doubt(
             "curl-missing",
             "curl is not installed, so the connection to the store cannot be checked",
@@ -181,12 +182,12 @@ internal sealed class S3Diagnosis : ICheck
     private static async Task<DrCheck?> CheckUriStyleAsync(
         Look look, ObjectStoreOnNode store, CancellationToken cancellation)
     {
-        if (store.IsPathStyle)
+        if (store.IsPathStyle || store.StorageHost is not null)
         {
             return null;
         }
 
-        var host = $"{store.Bucket}.{store.Endpoint}";
+        var host = $"{store.Bucket}.{store.Address.Host}";
         var resolved = await look.RunAsync(new ObservingCommand("getent", "ahosts", host), cancellation)
             .ConfigureAwait(false);
         return resolved.ExitCode == 0 ? null : look.Fault(

@@ -106,7 +106,7 @@ internal sealed class StanzaDiagnosis : ICheck
     {
         const string All = "all.stop";
         var (stanza, user) = (deployment.PgBackRest.Stanza, deployment.Topology.Postgres!.User);
-        var directory = configuration.Text.Find("global", "lock-path") ?? DefaultLockPath;
+        var directory = configuration.Text.InEffect(deployment.PgBackRest.Stanza, null, "lock-path") ?? DefaultLockPath;
         var list = new ObservingCommand("ls", "--", directory) { User = user };
         var listed = await look.RunAsync(list, cancellation).ConfigureAwait(false);
         var file = listed.Lines.FirstOrDefault(name => name == $"{stanza}.stop" || name == All);

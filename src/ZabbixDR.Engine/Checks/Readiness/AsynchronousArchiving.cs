@@ -49,9 +49,8 @@ internal sealed class AsynchronousArchiving : NodeCheck<ArchivePush>
         CheckContext context, INode node, CancellationToken cancellation)
     {
         var own = await PgBackRestOnNode.ReadAsync(context.Deployment, node, cancellation).ConfigureAwait(false);
-        var (text, stanza) = (own.Text, context.Deployment.PgBackRest.Stanza);
-        string[] sections = [$"{stanza}:archive-push", stanza, "global:archive-push", "global"];
-        var setting = sections.Select(section => text.Find(section, "archive-async")).OfType<string>().FirstOrDefault();
+        var stanza = context.Deployment.PgBackRest.Stanza;
+        var setting = own.Text.InEffect(stanza, "archive-push", "archive-async");
         var archiver = await context.Deployment.Postgres.GetArchiverAsync(node, cancellation).ConfigureAwait(false);
         var numbers = context.Deployment.Topology.PgBackRest!.Repositories.Select(one => one.Number);
         var target = new ArchivingTarget(stanza, null) { Repositories = [.. numbers] };

@@ -20,6 +20,9 @@ namespace ZabbixDR.Engine.Checks.Settings;
 /// <check id="pgbackrest.config.owner">The file belongs to pgBackRest's user and has mode 0640.</check>
 /// </checks>
 /// <checks commands="Test-PgBackRestConfiguration Test-DrTopology">
+/// <check id="pgbackrest.config.environment">
+/// No PGBACKREST_ variable in /etc/environment or Patroni's unit contradicts the topology.
+/// </check>
 /// <check id="pgbackrest.config.secret">A secret on the node is the one of the topology.</check>
 /// </checks>
 public static class ComparePgBackRestConfiguration
@@ -29,6 +32,7 @@ public static class ComparePgBackRestConfiguration
     private const string SecretId = Prefix + "secret";
     private const string DuplicateId = Prefix + "duplicate";
     private const string AcceptedId = Prefix + "accepted";
+    private const string EnvironmentId = Prefix + "environment";
     private const string NodesId = Prefix + "nodes";
 
     /// <summary>Compares the configurations.</summary>
@@ -67,10 +71,15 @@ public static class ComparePgBackRestConfiguration
         return found.Count > 1 ? [.. checks, .. CompareNodes(names, found)] : checks;
     }
 
-    /// <summary>Compares the secrets of the topology with those in a node's configuration.</summary>
-    internal static Task<IReadOnlyList<DrCheck>> CompareSecretsAsync(
+    /// <summary>Compares the topology with a node's secrets, and with the variables that override its file.</summary>
+    internal static async Task<IReadOnlyList<DrCheck>> CompareSecretsAndVariablesAsync(
         DeploymentSession deployment, INode node, string path, CancellationToken cancellation) =>
-        Comparison.OrUnknownAsync(SecretId, node.Name, () => SecretsAsync(deployment, node, path, cancellation));
+    [
+        .. await Comparison.OrUnknownAsync(
+            SecretId, node.Name, () => SecretsAsync(deployment, node, path, cancellation)).ConfigureAwait(false),
+        .. await Comparison.OrUnknownAsync(
+            EnvironmentId, node.Name, () => EnvironmentAsync(deployment, node, cancellation)).ConfigureAwait(false),
+    ];
 
     private static async Task<(List<DrCheck>? Checks, PgBackRestOnNode? Configuration)> CompareAsync(
         DeploymentSession deployment, INode node, TimeSpan timeLimit, CancellationToken cancellation)
@@ -82,7 +91,7 @@ public static class ComparePgBackRestConfiguration
         var reader = client.ConfigurationOn(node);
         var access = await reader.DescribeAsync(path, cancellation).ConfigureAwait(false);
         var entries = await PgBackRestEntries.WithoutSecretsAsync(deployment, node, cancellation).ConfigureAwait(false);
-        var secrets = await CompareSecretsAsync(deployment, node, path, cancellation).ConfigureAwait(false);
+        var secrets = await CompareSecretsAndVariablesAsync(deployment, node, path, cancellation).ConfigureAwait(false);
         var accepted = await Comparison.OrUnknownAsync(
             AcceptedId,
             name,
@@ -93,8 +102,7 @@ public static class ComparePgBackRestConfiguration
                 Comparison.Pass(FileId, name, null, path),
                 Comparison.Same(Prefix + "owner", name, $"{user}:{user} 640", access),
                 .. entries.Where(entry => entry is { IsDefault: false, IsSecret: false })
-                    .Select(entry => Keyed(
-                        entry, Option(name, entry, ValueOf(entry, configuration.Text, client.Stanza)))),
+                    .Select(entry => Keyed(entry, Option(name, entry, entry.ValueIn(configuration.Text, client.Stanza)))),
                 .. secrets,
                 Duplicates(name, configuration.Text),
                 .. accepted,
@@ -104,9 +112,29 @@ public static class ComparePgBackRestConfiguration
 
     private static TopologyCheck Keyed(ConfigurationEntry entry, DrCheck check) => new(check) { Key = entry.Key };
 
-    // An option in the stanza's section overrides the global one.
-    private static string? ValueOf(ConfigurationEntry entry, ConfigurationText text, string stanza) =>
-        text.Find(stanza, entry.Name) ?? text.Find(entry.Section, entry.Name);
+    private static async Task<IReadOnlyList<DrCheck>> EnvironmentAsync(
+        DeploymentSession deployment, INode node, CancellationToken cancellation)
+    {
+        const string Expected = "no variable that contradicts the topology file";
+        var entries = await PgBackRestEntries.WithoutSecretsAsync(deployment, node, cancellation).ConfigureAwait(false);
+        var (conflicts, failure) = await DrException
+            .TryAsync(() => PgBackRestEnvironment.FindConflictsAsync(deployment.Topology, node, entries, cancellation))
+            .ConfigureAwait(false);
+        var actual = string.Join(", ", conflicts ?? []);
+        var check = conflicts switch
+        {
+            null when failure!.Kind == DrErrorKind.Permission =>
+                Verdict.Skipped(node.Name, "the login user cannot read Patroni's settings") with { Id = EnvironmentId },
+            null => Comparison.Unknown(EnvironmentId, node.Name, failure!),
+            [] => Comparison.Pass(EnvironmentId, node.Name, Expected, Expected),
+            _ => Comparison.Fail(
+                EnvironmentId, node.Name, Expected, actual, $"pgBackRest prefers {actual} to its configuration") with
+            {
+                Remediation = "Remove the variable, or correct the topology file.",
+            },
+        };
+        return [check];
+    }
 
     private static DrCheck Option(string node, ConfigurationEntry entry, string? value)
     {
@@ -149,7 +177,7 @@ public static class ComparePgBackRestConfiguration
         [
             .. entries.Where(entry => entry.IsSecret)
                 .Select(entry => Keyed(
-                    entry, Secret(node.Name, entry, ValueOf(entry, configured, deployment.PgBackRest.Stanza)))),
+                    entry, Secret(node.Name, entry, entry.ValueIn(configured, deployment.PgBackRest.Stanza)))),
         ];
     }
 

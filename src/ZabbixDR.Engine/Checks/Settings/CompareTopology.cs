@@ -53,8 +53,8 @@ public static class CompareTopology
             check => check is { Id: NodeComparison.PgBackRestFileId, Status: CheckStatus.Pass });
         var secrets = file is null
             ? []
-            : await ComparePgBackRestConfiguration.CompareSecretsAsync(deployment, node, file.Actual!, cancellation)
-                .ConfigureAwait(false);
+            : await ComparePgBackRestConfiguration
+                .CompareSecretsAndVariablesAsync(deployment, node, file.Actual!, cancellation).ConfigureAwait(false);
         var logins = await LoginTrials.OnAsync(deployment, node, cancellation).ConfigureAwait(false);
         return [.. checks, .. secrets, .. logins];
     }

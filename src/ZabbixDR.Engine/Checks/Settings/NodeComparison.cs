@@ -32,8 +32,6 @@ namespace ZabbixDR.Engine.Checks.Settings;
 /// <check id="pgbackrest.repository">The repository has the type and the path of the topology.</check>
 /// <check id="pgbackrest.repository.bucket">The repository has the bucket of the topology.</check>
 /// <check id="pgbackrest.repository.host">The node uses the repository host of the topology.</check>
-/// <check id="pgbackrest.retention.diff">The retention of differential backups is that of the topology.</check>
-/// <check id="pgbackrest.retention.full">The retention of full backups is that of the topology.</check>
 /// <check id="pgbackrest.stanza">pgBackRest's configuration has the stanza of the topology.</check>
 /// </checks>
 internal sealed class NodeComparison(DrTopology topology)
@@ -191,12 +189,15 @@ internal sealed class NodeComparison(DrTopology topology)
             return [Comparison.Same(PgBackRestFileId, node.Name, expected, null)];
         }
 
-        var file = PgBackRestFile.Parse(text, settings.Stanza, settings.Repository.Number);
+        PgBackRestFile Of(RepositorySettings one) => PgBackRestFile.Parse(text, settings.Stanza, one.Number);
         return
         [
             Comparison.Pass(PgBackRestFileId, node.Name, sources.Path, sources.Path),
-            .. CompareStanza(node, settings, paths, file),
-            .. CompareRepository(node, settings, file),
+            .. CompareStanza(node, settings, paths, Of(settings.Repository)),
+            .. settings.Repositories.SelectMany(one => CompareRepository(node, one, Of(one))
+                .Select(check => settings.OtherRepositories.Count == 0
+                    ? check
+                    : check with { Finding = $"repository {one.Number}: {check.Finding}" })),
         ];
     }
 
@@ -214,13 +215,12 @@ internal sealed class NodeComparison(DrTopology topology)
         }
     }
 
-    private IEnumerable<DrCheck> CompareRepository(INode node, PgBackRestSettings settings, PgBackRestFile file)
+    private IEnumerable<DrCheck> CompareRepository(INode node, RepositorySettings repository, PgBackRestFile file)
     {
-        var repository = settings.Repositories.First();
         if (repository.Host is { } host && host != node.Name)
         {
             // Only the repository host knows the path and the retention. Another repository host knows nothing of it.
-            var address = topology.Nodes.First(other => other.Name == host).Address;
+            var address = topology.Nodes.First(one => one.Name == host).Address;
             return node.Definition.Roles.Contains(NodeRole.Postgres)
                 ? [Same("repository.host", address, file.RepositoryHost)]
                 : [];
@@ -230,12 +230,14 @@ internal sealed class NodeComparison(DrTopology topology)
         DrCheck[] bucket = repository.Bucket is null
             ? []
             : [Same("repository.bucket", repository.Bucket, file.Bucket)];
+
+        // With a repository host, pgBackRest takes the type and the path from there.
+        var actual = file.RepositoryHost is { } other ? $"on {other}" : $"{file.RepositoryType} {file.RepositoryPath}";
         return
         [
-            Same("repository", $"{type} {repository.Path}", $"{file.RepositoryType} {file.RepositoryPath}"),
+            Same("repository", $"{type} {repository.Path}", actual),
             .. bucket,
-            Same("retention.full", Text(repository.RetentionFull), Text(file.RetentionFull)),
-            Same("retention.diff", Text(repository.RetentionDiff), Text(file.RetentionDiff)),
+            .. RetentionComparison.Of(node.Name, repository, file),
             Same("cipherPass", Encrypted(repository.CipherPass is not null), Encrypted(file.IsEncrypted)),
         ];
 

@@ -188,7 +188,7 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
         DeploymentSession deployment, INode node, CancellationToken stop)
     {
         var own = await PgBackRestOnNode.ReadAsync(deployment, node, stop).ConfigureAwait(false);
-        var folder = own.Text.Find("global", "lock-path") ?? "/tmp/pgbackrest";
+        var folder = own.Text.InEffect(deployment.PgBackRest.Stanza, "archive-push", "lock-path") ?? "/tmp/pgbackrest";
         var account = deployment.PgBackRest.UserOn(node.Definition);
         var names = await NodeFiles.NamesAsync(node, folder, stop, account).ConfigureAwait(false);
         return [.. names.Intersect(["all.stop", $"{deployment.PgBackRest.Stanza}.stop"]).Select(

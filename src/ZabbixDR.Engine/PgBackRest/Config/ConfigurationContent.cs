@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.PgBackRest.Config;
 /// <summary>The content of a node's pgbackrest.conf according to the topology.</summary>
 internal static class ConfigurationContent
 {
-    private const string Global = "global";
+    private const string Global = ConfigurationText.Global;
     private const int DefaultPort = 5432;
 
     /// <summary>The options.</summary>
@@ -31,18 +31,6 @@ internal static class ConfigurationContent
         var text = ConfigurationText.Parse(
             "# Written by ZabbixDR from the topology file: Install-PgBackRestConfiguration.\n");
         foreach (var entry in entries)
-        {
-            text.Set(entry.Section, entry.Name, entry.Value);
-        }
-
-        return text;
-    }
-
-    /// <summary>An existing file with these options set, and everything else unchanged.</summary>
-    public static ConfigurationText Merged(string old, IEnumerable<ConfigurationEntry> entries)
-    {
-        var text = ConfigurationText.Parse(old);
-        foreach (var entry in entries.Where(entry => !entry.IsMetBy(text.Find(entry.Section, entry.Name))))
         {
             text.Set(entry.Section, entry.Name, entry.Value);
         }
@@ -137,11 +125,32 @@ internal static class ConfigurationContent
                 Option("storage-verify-tls", Text(repository.VerifyTls), "verifyTls"),
                 Option("bundle", Text(repository.Bundle), "bundle") ?? bundled,
                 Option("block", Text(repository.Block), "block"),
-                Option("retention-full", Text(repository.RetentionFull), "pgbackrest.retention.full"),
-                Option("retention-diff", Text(repository.RetentionDiff), "pgbackrest.retention.diff"),
             }.OfType<ConfigurationEntry>(),
+            .. OfRetention(repository),
             .. OfCipher(repository, secret),
         ];
+    }
+
+    // The type says what the number counts, so neither is set without the other.
+    private static IEnumerable<ConfigurationEntry> OfRetention(RepositorySettings repository)
+    {
+        ConfigurationEntry Option(string name, string value, string key) => new(
+            Global, $"repo{repository.Number}-retention-{name}", value, $"pgbackrest.retention.{key}", false);
+        if (repository.RetentionFull is { } full)
+        {
+            yield return Option("full", Text(full), "full");
+            yield return Option("full-type", "count", "full") with { IsImplied = true };
+        }
+        else if (repository.RetentionDays is { } days)
+        {
+            yield return Option("full", Text(days), "days");
+            yield return Option("full-type", "time", "days");
+        }
+
+        if (repository.RetentionDiff is { } diff)
+        {
+            yield return Option("diff", Text(diff), "diff");
+        }
     }
 
     // An option that the topology does not set gets the default given here, or none.

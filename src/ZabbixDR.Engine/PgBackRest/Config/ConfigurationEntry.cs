@@ -13,6 +13,13 @@ internal sealed record ConfigurationEntry(string Section, string Name, string Va
     /// <summary>Whether pgBackRest uses this value if the option is not set.</summary>
     public bool IsImplied { get; init; }
 
+    /// <inheritdoc cref="OptionNames.CommandsOf"/>
+    public IReadOnlyList<string?> Commands => OptionNames.CommandsOf(Name);
+
+    /// <summary>The value in effect in a file. Where commands differ, it is one that is not acceptable.</summary>
+    public string? ValueIn(ConfigurationText text, string stanza) =>
+        Commands.Select(command => text.InEffect(stanza, command, Name)).OrderBy(IsMetBy).First();
+
     /// <summary>Whether the file's value is acceptable.</summary>
     /// <param name="value">The value in the file; null if the option is not set.</param>
     public bool IsMetBy(string? value) => value == Value || (value is null ? IsImplied : IsDefault);

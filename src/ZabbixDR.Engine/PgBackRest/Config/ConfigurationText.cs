@@ -3,10 +3,15 @@ namespace ZabbixDR.Engine.PgBackRest.Config;
 /// <summary>
 /// The text of a pgbackrest.conf. Setting one option leaves everything else as it is: comments, order, blank lines.
 /// The format is that of src/common/ini.c: lines are trimmed, comments begin with #, section names are in brackets.
+/// An option with a deprecated name is found under its current one.
 /// </summary>
 internal sealed class ConfigurationText
 {
+    /// <summary>The section that applies to all stanzas.</summary>
+    public const string Global = "global";
+
     private readonly List<string> _lines;
+    private List<(string, string, string)>? _options;
 
     private ConfigurationText(List<string> lines) => _lines = lines;
 
@@ -15,26 +20,29 @@ internal sealed class ConfigurationText
         new([.. text.TrimEnd('\n').Split('\n').Where((line, index) => index > 0 || line.Length > 0)]);
 
     /// <summary>The options in the order of the text. An option that is set twice is listed twice.</summary>
-    public IReadOnlyList<(string Section, string Name, string Value)> Options
-    {
-        get
-        {
-            var options = new List<(string, string, string)>();
-            var section = "";
-            foreach (var line in _lines)
-            {
-                section = SectionOf(line) ?? section;
-                if (OptionOf(line) is { } option)
-                {
-                    options.Add((section, option.Name, option.Value));
-                }
-            }
+    public IReadOnlyList<(string Section, string Name, string Value)> Options => _options ??= [.. ReadOptions()];
 
-            return options;
-        }
-    }
+    /// <summary>The stanzas that have options. [main:archive-push] has those of one command for stanza main.</summary>
+    public IReadOnlyList<string> Stanzas =>
+    [
+        .. Options.Select(option => option.Section).Distinct()
+            .Where(section => section != Global && !section.Contains(':', StringComparison.Ordinal)),
+    ];
 
-    /// <summary>An option's value; null if it is not set.</summary>
+    /// <summary>The value that a command uses; null if the option is not set for it.</summary>
+    /// <param name="stanza">The stanza.</param>
+    /// <param name="command">The command; null for one without a section of its own.</param>
+    /// <param name="name">The option.</param>
+    public string? InEffect(string stanza, string? command, string name) =>
+        SectionInEffect(stanza, command, name) is { } section ? Find(section, name) : null;
+
+    /// <summary>The section that <see cref="InEffect"/> takes its value from.</summary>
+    public string? SectionInEffect(string stanza, string? command, string name) =>
+        OptionNames.SectionsOf(name, stanza, command)
+            .Intersect(Options.Where(option => option.Name == name).Select(option => option.Section))
+            .FirstOrDefault();
+
+    /// <summary>An option's value in one section; null if it is not set there.</summary>
     public string? Find(string section, string name) =>
         Options.LastOrDefault(option => option.Section == section && option.Name == name).Value;
 
@@ -43,6 +51,7 @@ internal sealed class ConfigurationText
     /// </summary>
     public void Set(string section, string name, string value)
     {
+        _options = null;
         var (current, end) = ("", -1);
         for (var index = 0; index < _lines.Count; index++)
         {
@@ -70,6 +79,13 @@ internal sealed class ConfigurationText
         _lines.Insert(end + 1, $"{name}={value}");
     }
 
+    public void Remove(string section, string name)
+    {
+        var current = "";
+        _lines.RemoveAll(line => (current = SectionOf(line) ?? current) == section && OptionOf(line)?.Name == name);
+        _options = null;
+    }
+
     /// <summary>The lines that only one of the two texts has, for display: secrets are masked.</summary>
     public IReadOnlyList<string> DifferenceTo(ConfigurationText other) =>
     [
@@ -78,6 +94,19 @@ internal sealed class ConfigurationText
     ];
 
     public override string ToString() => string.Concat(_lines.Select(line => line + "\n"));
+
+    private IEnumerable<(string, string, string)> ReadOptions()
+    {
+        var section = "";
+        foreach (var line in _lines)
+        {
+            section = SectionOf(line) ?? section;
+            if (OptionOf(line) is { } option)
+            {
+                yield return (section, option.Name, option.Value);
+            }
+        }
+    }
 
     private static List<string> Missing(List<string> from, List<string> there)
     {
@@ -95,6 +124,6 @@ internal sealed class ConfigurationText
 
     private static (string Name, string Value)? OptionOf(string line) =>
         line.Trim() is [not ('#' or '['), ..] text && text.Split('=', 2) is [var name, var value]
-            ? (name.Trim(), value.Trim())
+            ? (OptionNames.Current(name.Trim()), value.Trim())
             : null;
 }

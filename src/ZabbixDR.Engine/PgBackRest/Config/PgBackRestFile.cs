@@ -9,7 +9,6 @@ namespace ZabbixDR.Engine.PgBackRest.Config;
 /// </summary>
 public sealed record PgBackRestFile
 {
-    private const string Global = "global";
     private const string DefaultPath = "/var/lib/pgbackrest";
 
     /// <summary>The stanzas in the file.</summary>
@@ -42,14 +41,14 @@ public sealed record PgBackRestFile
     /// <summary>The repository's path.</summary>
     public string RepositoryPath { get; init; } = DefaultPath;
 
-    /// <summary>The number of full backups to keep.</summary>
-    public int? RetentionFull { get; init; }
+    /// <summary>The retention that expire applies.</summary>
+    internal Retention Retention { get; init; } = new(null, null, null);
 
-    /// <summary>Whether <see cref="RetentionFull"/> counts days instead.</summary>
-    public bool RetainsByTime { get; init; }
+    /// <summary>The retention that backup applies afterwards. A section of either command can set another.</summary>
+    internal Retention RetentionOfBackup { get; init; } = new(null, null, null);
 
-    /// <summary>The number of differential backups to keep.</summary>
-    public int? RetentionDiff { get; init; }
+    /// <summary>The host that is connected to instead of the S3 endpoint; null for the endpoint.</summary>
+    public string? StorageHost { get; init; }
 
     /// <summary>Whether the repository is encrypted.</summary>
     public bool IsEncrypted { get; init; }
@@ -65,6 +64,9 @@ public sealed record PgBackRestFile
 
     /// <summary>The S3 key type.</summary>
     public string? KeyType { get; init; }
+
+    /// <summary>The role for the S3 key type auto.</summary>
+    public string? Role { get; init; }
 
     /// <summary>The S3 URI style.</summary>
     public string? UriStyle { get; init; }
@@ -95,19 +97,16 @@ public sealed record PgBackRestFile
     /// <param name="repository">The number of the repository to describe.</param>
     public static PgBackRestFile Parse(string text, string? stanza = null, int repository = 1)
     {
-        var options = Options(SafeText.Of(text));
-        var stanzas = options.Keys.Select(key => key.Section).Where(IsStanza).Distinct().ToList();
-        stanza ??= stanzas.FirstOrDefault() ?? "";
-        string? In(string section, string name) => options.GetValueOrDefault((section, name));
-        string? Of(string name) => In(stanza, name) ?? In(Global, name);
+        var options = ConfigurationText.Parse(SafeText.Of(text));
+        var stanzas = options.Stanzas;
+        stanza ??= stanzas.Count > 0 ? stanzas[0] : "";
+        string? OfCommand(string command, string name) => options.InEffect(stanza, command, name);
+        string? Of(string name) => OfCommand("backup", name);
         string? OfRepository(string name) => Of($"repo{repository}-{name}");
 
-        // The order of precedence in pgBackRest's user guide, configuration.
-        string? OfCommand(string command, string name) =>
-            In($"{stanza}:{command}", name) ?? In(stanza, name) ?? In($"{Global}:{command}", name) ?? In(Global, name);
-
-        var numbers = options.Keys.Select(key => NumberOf(key.Name)).OfType<int>().Distinct()
-            .DefaultIfEmpty(1).ToList();
+        var numbers = options.Options.Where(option => option.Section.Split(':')[0] is var scope
+                && (scope == stanza || scope == ConfigurationText.Global))
+            .Select(option => NumberOf(option.Name)).OfType<int>().Distinct().DefaultIfEmpty(1).ToList();
         bool IsLocal(int number) =>
             Of($"repo{number}-type") is null or "posix" or "cifs" && Of($"repo{number}-host") is null;
         return new PgBackRestFile
@@ -115,46 +114,32 @@ public sealed record PgBackRestFile
             Stanzas = stanzas,
             RepositoryHost = OfRepository("host"),
             RepositoryHostUser = OfRepository("host-user"),
-            RetainsByTime = OfRepository("retention-full-type") == "time",
             Repositories = [.. numbers.Order()],
-            StoragePort = Number(OfRepository("storage-port") ?? OfRepository("s3-port")),
-            StorageCaFile = OfRepository("storage-ca-file") ?? OfRepository("s3-ca-file"),
-            VerifiesTls = (OfRepository("storage-verify-tls") ?? OfRepository("s3-verify-tls")
-                ?? OfRepository("s3-verify-ssl")) != "n",
+            StoragePort = Number(OfRepository("storage-port")),
+            StorageHost = OfRepository("storage-host"),
+            StorageCaFile = OfRepository("storage-ca-file"),
+            VerifiesTls = OfRepository("storage-verify-tls") != "n",
             BacksUpFromStandby = OfCommand("backup", "backup-standby") == "y",
             RepositoryType = OfRepository("type") ?? "posix",
             RepositoryPath = OfRepository("path") ?? DefaultPath,
-            RetentionFull = Number(OfRepository("retention-full")),
-            RetentionDiff = Number(OfRepository("retention-diff")),
+            Retention = Retention.In(options, stanza, repository),
+            RetentionOfBackup = Retention.In(options, stanza, repository, "backup"),
             IsEncrypted = OfRepository("cipher-type") is not (null or "none"),
             Endpoint = OfRepository("s3-endpoint"),
             Bucket = OfRepository("s3-bucket"),
             Region = OfRepository("s3-region"),
             KeyType = OfRepository("s3-key-type"),
+            Role = OfRepository("s3-role"),
             UriStyle = OfRepository("s3-uri-style"),
             ArchivePushQueueMax = Size(OfCommand("archive-push", "archive-push-queue-max")),
             ExpiresAfterBackup = OfCommand("backup", "expire-auto") != "n",
             FirstRepository = numbers.Min(),
             LocalRepositories = numbers.Where(IsLocal)
                 .ToDictionary(number => number, number => Of($"repo{number}-path") ?? DefaultPath),
-            DataDirectories = options.Where(option => option.Key.Name == "pg1-path")
-                .ToDictionary(option => option.Key.Section, option => option.Value, StringComparer.Ordinal),
+            DataDirectories = stanzas.Select(name => (Name: name, Path: options.Find(name, "pg1-path")))
+                .Where(one => one.Path is not null)
+                .ToDictionary(one => one.Name, one => one.Path!, StringComparer.Ordinal),
         };
-    }
-
-    // [main:archive-push] holds options of one command for stanza main.
-    private static bool IsStanza(string section) =>
-        section != Global && !section.Contains(':', StringComparison.Ordinal);
-
-    private static Dictionary<(string Section, string Name), string> Options(string text)
-    {
-        var options = new Dictionary<(string, string), string>();
-        foreach (var (section, name, value) in ConfigurationText.Parse(text).Options.Where(one => !IsSecret(one.Name)))
-        {
-            options[(section, WithNumber(name))] = value;
-        }
-
-        return options;
     }
 
     private static int? NumberOf(string name)
@@ -162,14 +147,6 @@ public sealed record PgBackRestFile
         var dash = name.IndexOf('-', StringComparison.Ordinal);
         return dash > 4 && name.StartsWith("repo", StringComparison.Ordinal) ? Number(name[4..dash]) : null;
     }
-
-    // Older versions have options without a number: "repo-path" is repo1-path, and "pg-path" is pg1-path.
-    private static string WithNumber(string key) => key switch
-    {
-        _ when key.StartsWith("repo-", StringComparison.Ordinal) => $"repo1-{key[5..]}",
-        _ when key.StartsWith("pg-", StringComparison.Ordinal) => $"pg1-{key[3..]}",
-        _ => key,
-    };
 
     /// <summary>Whether an option's value must not be shown: passphrases, keys and tokens of any storage.</summary>
     internal static bool IsSecret(string name) =>

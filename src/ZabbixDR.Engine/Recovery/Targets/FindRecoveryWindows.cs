@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;
@@ -7,11 +8,9 @@ namespace ZabbixDR.Engine.Recovery.Targets;
 
 /// <summary>Computes the recovery windows from the repository listings and the state of the cluster.</summary>
 /// <param name="read">The listings and the state of the cluster.</param>
-/// <param name="retentionFull">
-/// The number of full backup sets to keep; null if the topology does not specify it.
-/// </param>
+/// <param name="retention">The retention of a repository, by its number.</param>
 /// <param name="set">The label of a backup set to include even if it has page errors; null for none.</param>
-internal sealed class FindRecoveryWindows(RepositoriesRead read, int? retentionFull, string? set)
+internal sealed class FindRecoveryWindows(RepositoriesRead read, Func<int, Retention> retention, string? set)
 {
     /// <summary>Computes the windows.</summary>
     /// <param name="edge">Finds the last commit of a span.</param>
@@ -126,7 +125,7 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, int? retentionF
     private PgRecoveryWindow Describe(
         RepositoryContent content, WalArchive archive, RecoverySpan span, WindowEdge edge, PgTimelineBranch branch)
     {
-        var expiry = RetentionExpiry.Next(content.Backups, retentionFull, span.Backups);
+        var expiry = RetentionExpiry.Next(content.Backups, retention(content.Repository), span.Backups, Clock.Now);
         return new PgRecoveryWindow
         {
             Stanza = span.Backups[0].Stanza,

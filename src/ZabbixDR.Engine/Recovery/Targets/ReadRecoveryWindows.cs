@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;
 
@@ -34,9 +35,46 @@ public static class ReadRecoveryWindows
     {
         var read = await ReadRepositories.RunAsync(deployment, repository, timeLimit, cancellation)
             .ConfigureAwait(false);
-        return await new FindRecoveryWindows(read, deployment.Topology.PgBackRest?.RetentionFull, set)
-            .RunAsync((content, archive, span) => EdgeAsync(deployment, read, content, archive, span, cancellation))
+        return await ComputeAsync(deployment, read, [], set, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Reads the windows, and computes their expiry from pgBackRest's configuration instead of the topology. Only that
+    /// has the retention of WAL.
+    /// </summary>
+    public static async Task<RecoveryWindows> WithConfiguredRetentionAsync(
+        DeploymentSession deployment, int? repository, TimeSpan timeLimit, CancellationToken cancellation)
+    {
+        var read = await ReadRepositories.RunAsync(deployment, repository, timeLimit, cancellation)
             .ConfigureAwait(false);
+        var configured = new Dictionary<int, Retention>();
+        foreach (var number in read.Repositories.Select(content => content.Repository))
+        {
+            var host = deployment.Topology.PgBackRest!.Repositories.FirstOrDefault(one => one.Number == number)?.Host;
+            var node = host is null ? read.Node! : deployment.Nodes.Get(host);
+            var (own, _) = await DrException.TryAsync(() => PgBackRestOnNode.ReadAsync(deployment, node, cancellation))
+                .ConfigureAwait(false);
+            if (own is not null)
+            {
+                configured[number] = Retention.In(own.Text, deployment.PgBackRest.Stanza, number);
+            }
+        }
+
+        return await ComputeAsync(deployment, read, configured, null, cancellation).ConfigureAwait(false);
+    }
+
+    private static Task<RecoveryWindows> ComputeAsync(
+        DeploymentSession deployment,
+        RepositoriesRead read,
+        Dictionary<int, Retention> configured,
+        string? set,
+        CancellationToken cancellation)
+    {
+        var stated = deployment.Topology.PgBackRest!.Repositories.ToDictionary(one => one.Number, Retention.Of);
+        Retention RetentionOf(int number) =>
+            configured.GetValueOrDefault(number) ?? stated.GetValueOrDefault(number) ?? new(null, null, null);
+        return new FindRecoveryWindows(read, RetentionOf, set)
+            .RunAsync((content, archive, span) => EdgeAsync(deployment, read, content, archive, span, cancellation));
     }
 
     /// <summary>Searches an archived segment.</summary>

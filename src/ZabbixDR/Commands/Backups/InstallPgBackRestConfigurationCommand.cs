@@ -18,6 +18,8 @@ namespace ZabbixDR.Commands.Backups;
 /// <para>-WhatIf shows the lines that would change on each node, without secrets. Before a new file replaces the old
 /// one, pgBackRest on that node must read every repository with it. If the new passphrase or keys do not open a
 /// repository, nothing is written (RepositoryNotOpened).</para>
+/// <para>A warning names each setting that the node would lose, a retention that changes between days and backups, and
+/// a PGBACKREST_ variable that overrides the file.</para>
 /// <para>A copy of the old file stays beside the new one. The new file belongs to the database user and has mode 0640.
 /// A second run changes nothing.</para>
 /// <para>Repository hosts come first, because the other nodes reach the repository through them. They connect with
@@ -46,7 +48,8 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
 {
     /// <summary>
     /// Keeps options that the topology does not know, comments, and the order of lines. Without -Merge, the file
-    /// contains only the options of the topology.
+    /// contains only the options of the topology. With it, each option is set in the section that pgBackRest takes it
+    /// from.
     /// </summary>
     [Parameter]
     public SwitchParameter Merge { get; set; }
@@ -86,6 +89,7 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
     private async Task InstallAsync(INode node, CancellationToken cancellation)
     {
         var install = await InstallPgBackRestConfiguration.PrepareAsync(Deployment, node, Merge, cancellation);
+        install.Warnings.ToList().ForEach(WriteWarning);
         if (install.IsRight)
         {
             WriteObject(install.Unchanged());

@@ -58,7 +58,8 @@ public sealed class GetPgRecoveryWindowCommand : DeploymentCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var read = await ReadRecoveryWindows.RunAsync(Deployment, Repository, Timeout, cancellation);
+        var read = await ReadRecoveryWindows.WithConfiguredRetentionAsync(
+            Deployment, Repository, Timeout, cancellation);
         WriteObject(read.Windows, enumerateCollection: true);
         foreach (var failure in read.Failures)
         {

@@ -87,6 +87,15 @@ public sealed class ObjectStoreTests
         Assert.Equal("own", Of(text).Bucket);
     }
 
+    [Theory]
+    [InlineData("s3-endpoint=http://store:9000", "http://store:9000/")]
+    [InlineData("s3-endpoint=http://store", "http://store:80/")]
+    [InlineData("s3-endpoint=https://[fd00::1]:9000/", "https://[fd00::1]:9000/")]
+    [InlineData("s3-endpoint=store:9000\nrepo2-s3-port=9001", "https://store:9001/")]
+    [InlineData("s3-endpoint=store\nrepo2-storage-host=http://gateway", "http://gateway:80/")]
+    public void The_store_is_asked_with_the_scheme_and_the_port_that_pgBackRest_uses(string options, string url) =>
+        Assert.Equal(url, Read($"repo2-{options}").Ask().Arguments[^1]);
+
     private static ObjectStoreOnNode Read(params string[] options) =>
         Of("[global]\n" + string.Join('\n', options) + "\n[main]\npg1-path=/data\n");
 

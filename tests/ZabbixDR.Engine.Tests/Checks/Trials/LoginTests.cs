@@ -157,7 +157,7 @@ public sealed class LoginTests
 
         var options = PgBackRestServers.Options(text, "main").Select(option => $"{option.Key}={option.Value}");
 
-        Assert.Equal("pg1-path=/data pg1-socket-path=/run pg2-host=b", string.Join(' ', options));
+        Assert.Equal("pg1-path=/data pg1-socket-path=/run pg1-host-user=ssh pg2-host=b", string.Join(' ', options));
     }
 
     [Theory]

@@ -30,8 +30,8 @@ public sealed class PgBackRestFileTests
             (
                 file.RepositoryType,
                 file.RepositoryPath,
-                file.RetentionFull!.Value,
-                file.RetentionDiff!.Value,
+                file.Retention.Full!.Value,
+                file.Retention.Diff!.Value,
                 file.IsEncrypted));
         Assert.Equal("/var/lib/postgresql/17/main", file.DataDirectories["zabbix-cluster"]);
     }

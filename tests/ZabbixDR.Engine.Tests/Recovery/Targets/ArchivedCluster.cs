@@ -136,7 +136,7 @@ internal sealed class ArchivedCluster
         }
 
         return new FindRecoveryWindows(
-            new RepositoriesRead(null, repositories, [], Waiting) { Cluster = Cluster }, 2, set)
+            new RepositoriesRead(null, repositories, [], Waiting) { Cluster = Cluster }, _ => new(2, null, null), set)
             .RunAsync((_, archive, span) =>
             {
                 var last = _wal[span.Last].MaxBy(commit => commit.Time);

@@ -1,0 +1,48 @@
+using System.Globalization;
+using ZabbixDR.Engine.PgBackRest.Config;
+
+namespace ZabbixDR.Engine.Checks.Settings;
+
+/// <summary>Compares a repository's retention in the topology file with the one that pgBackRest applies.</summary>
+/// <checks commands="Test-DrTopology">
+/// <check id="pgbackrest.retention.archive">WAL is kept as long as the full backups that it belongs to.</check>
+/// <check id="pgbackrest.retention.diff">The retention of differential backups is that of the topology.</check>
+/// <check id="pgbackrest.retention.full">
+/// The retention of full backups is that of the topology, in the same unit: backups or days.
+/// </check>
+/// </checks>
+internal static class RetentionComparison
+{
+    private const string ArchiveId = "pgbackrest.retention.archive";
+    private const string DiffId = "pgbackrest.retention.diff";
+    private const string FullId = "pgbackrest.retention.full";
+
+    public static IEnumerable<DrCheck> Of(string node, RepositorySettings repository, PgBackRestFile file)
+    {
+        // A number of backups is shown bare, unless it is compared with days.
+        var stated = Retention.Of(repository);
+        var hasDays = (stated.Days ?? file.Retention.Days ?? file.RetentionOfBackup.Days) is not null;
+        yield return Compare(FullId, retention => hasDays ? retention.FullText : Text(retention.Full));
+        yield return Compare(DiffId, retention => Text(retention.Diff));
+        if (Array.Find([file.Retention, file.RetentionOfBackup], one => one.ShortensWindow) is { } shorter)
+        {
+            yield return Comparison.Warn(
+                ArchiveId,
+                node,
+                shorter.FullText ?? "every full backup",
+                shorter.ArchiveText!,
+                $"the WAL of only {shorter.ArchiveText} is kept, so older backups allow no point-in-time recovery",
+                $"If that is not intended, remove repo{repository.Number}-retention-archive and its -type.");
+        }
+
+        // The module expires with a command of its own, which does not read the section of backup.
+        DrCheck Compare(string id, Func<Retention, string?> text)
+        {
+            var (expire, backup) = (text(file.Retention), text(file.RetentionOfBackup));
+            var both = $"{expire ?? "absent"} for expire, {backup ?? "absent"} for backup";
+            return Comparison.Same(id, node, text(stated), expire == backup ? expire : both);
+        }
+    }
+
+    private static string? Text(int? number) => number?.ToString(CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,61 @@
+namespace ZabbixDR.Engine.PgBackRest.Config;
+
+/// <summary>What a host loses with a new configuration. The warnings name no value that could be a secret.</summary>
+/// <param name="before">The text of all files before the change.</param>
+/// <param name="after">The text of all files after it.</param>
+/// <param name="stanza">The stanza.</param>
+internal sealed class ConfigurationLosses(ConfigurationText before, ConfigurationText after, string stanza)
+{
+    /// <summary>The options that are removed, or that get the module's default: <c>[global] exclude</c>.</summary>
+    /// <param name="entries">The options of the topology, which replace the host's on purpose.</param>
+    public IReadOnlyList<string> Removed(IReadOnlyList<ConfigurationEntry> entries) =>
+    [
+        .. before.Options.Where(option => !IsKept(option) && !IsStated(option.Section, option.Name, entries))
+            .Select(option => $"[{option.Section}] {option.Name}").Distinct(),
+    ];
+
+    /// <summary>The changes to a repository's retention that the changed lines do not make obvious.</summary>
+    public IEnumerable<string> OfRetention(int repository)
+    {
+        var (old, @new) = (Retention.In(before, stanza, repository), Retention.In(after, stanza, repository));
+        old = old.FullText is null ? Retention.In(before, stanza, repository, "backup") : old;
+        var name = $"repository {repository}";
+        if (old.FullText is not null && Retention.In(after, stanza, repository, "backup").FullText is null
+            && @new.FullText is null)
+        {
+            yield return $"{name} loses its retention of {old.FullText}, so no full backup expires any more. "
+                + "Set pgbackrest.retention in the topology file.";
+        }
+        else if (old.FullText is not null && @new.FullText is not null && old.Days.HasValue != @new.Days.HasValue)
+        {
+            yield return $"{name} keeps {@new.FullText} instead of {old.FullText}. The next backup applies that.";
+        }
+
+        if (@new.ShortensWindow && @new != old)
+        {
+            yield return $"{name} keeps the WAL of only {@new.ArchiveText} (repo{repository}-retention-archive). "
+                + "Older backups allow no point-in-time recovery.";
+        }
+    }
+
+    private bool IsKept((string Section, string Name, string Value) option)
+    {
+        var (scope, command) = ScopeOf(option.Section);
+        return after.Options.Contains(option) || (scope == stanza
+            && (after.InEffect(stanza, command, option.Name) == option.Value
+                || before.SectionInEffect(stanza, command, option.Name) != option.Section));
+    }
+
+    private bool IsStated(string section, string name, IReadOnlyList<ConfigurationEntry> entries)
+    {
+        var (scope, command) = ScopeOf(section);
+        return scope == stanza && entries.Any(entry =>
+            entry.Name == name && !entry.IsDefault && (command is null || entry.Commands.Contains(command)));
+    }
+
+    private (string Stanza, string? Command) ScopeOf(string section)
+    {
+        var parts = section.Split(':', 2);
+        return (parts[0] == ConfigurationText.Global ? stanza : parts[0], parts.ElementAtOrDefault(1));
+    }
+}

@@ -1,0 +1,65 @@
+using System.Globalization;
+
+namespace ZabbixDR.Engine.PgBackRest.Config;
+
+/// <summary>What pgBackRest keeps in one repository (src/command/expire/expire.c). Null sets no limit.</summary>
+/// <param name="Full">The number of full backups.</param>
+/// <param name="Days">The days to which a recovery must reach back, instead of <paramref name="Full"/>.</param>
+/// <param name="Diff">The number of differential backups. Full backups count as such too.</param>
+internal sealed record Retention(int? Full, int? Days, int? Diff)
+{
+    /// <summary>The number of backups from which the WAL is kept without a gap; null for all that are kept.</summary>
+    public int? Archive { get; init; }
+
+    /// <summary>The backups that <see cref="Archive"/> counts: those of this type, and of the larger ones.</summary>
+    public PgBackRestBackupType ArchiveType { get; init; } = PgBackRestBackupType.Full;
+
+    /// <summary>Whether WAL expires earlier than the full backups that it belongs to.</summary>
+    public bool ShortensWindow => Archive is { } archive
+        && (ArchiveType != PgBackRestBackupType.Full || Full is not { } full || archive < full);
+
+    /// <summary>The retention of full backups with its unit; null if there is none.</summary>
+    public string? FullText => (Full, Days) switch
+    {
+        ({ } full, _) => Counted(full, "full backup"),
+        (_, { } days) => Counted(days, "day"),
+        _ => null,
+    };
+
+    /// <summary>The retention of WAL with its unit; null if it has none of its own.</summary>
+    public string? ArchiveText => Archive is not { } archive ? null : Counted(archive, ArchiveType switch
+    {
+        PgBackRestBackupType.Full => "full backup",
+        PgBackRestBackupType.Diff => "full or differential backup",
+        _ => "backup",
+    });
+
+    public static Retention Of(RepositorySettings repository) =>
+        new(repository.RetentionFull, repository.RetentionDays, repository.RetentionDiff);
+
+    /// <summary>Reads the retention that a command applies: expire, or backup with its own expiry.</summary>
+    public static Retention In(ConfigurationText text, string stanza, int repository, string command = "expire")
+    {
+        string? Option(string name) => text.InEffect(stanza, command, $"repo{repository}-retention-{name}");
+        int? Number(string name) =>
+            int.TryParse(Option(name), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+        var (full, diff) = (Number("full"), Number("diff"));
+        var type = Option("archive-type") switch
+        {
+            "diff" => PgBackRestBackupType.Diff,
+            "incr" => PgBackRestBackupType.Incr,
+            _ => PgBackRestBackupType.Full,
+        };
+        var retention = Option("full-type") == "time" ? new Retention(null, full, diff) : new(full, null, diff);
+        return retention with
+        {
+            // src/config/load.c.
+            Archive = Number("archive") ?? (type == PgBackRestBackupType.Diff ? diff : null),
+            ArchiveType = type,
+        };
+    }
+
+    private static string Counted(int number, string unit) =>
+        string.Create(CultureInfo.InvariantCulture, $"{number} {unit}{(number == 1 ? "" : "s")}");
+}

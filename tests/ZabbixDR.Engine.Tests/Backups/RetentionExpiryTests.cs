@@ -1,0 +1,56 @@
+using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.Tests.Recovery.Copy.Drill;
+
+namespace ZabbixDR.Engine.Tests.Backups;
+
+public sealed class RetentionExpiryTests
+{
+    private static readonly DateTimeOffset s_start = new(2026, 3, 1, 0, 0, 0, TimeSpan.Zero);
+
+    // A full backup each week, and a differential one three days later. The label has the day.
+    private static readonly PgBackRestBackup[] s_sets =
+        [Set(0, null), Set(3, "0"), Set(7, null), Set(10, "7"), Set(14, null), Set(17, "14")];
+
+    [Theory]
+    [InlineData(4, null, null, "", null)]
+    [InlineData(3, null, null, "0 3", "7")]
+    [InlineData(4, null, 4, "3", "0")]
+    [InlineData(null, 3, null, "0 3 7 10", "14")]
+    [InlineData(null, 10, null, "0 3", "7")]
+    public void The_next_full_backup_expires_by_number_or_by_days(
+        int? full, int? days, int? diff, string expired, string? firstLeft)
+    {
+        var expiry = Next(new(full, days, diff));
+
+        Assert.Equal((expired, firstLeft), (string.Join(' ', expiry.Sets), expiry.FirstLeft?.Label));
+    }
+
+    [Fact]
+    public void By_days_the_oldest_backup_goes_when_the_second_one_reaches_back_far_enough()
+    {
+        var expiry = Next(new(null, 30, null));
+
+        Assert.Equal(["0", "3"], expiry.Sets);
+        Assert.Equal("with the first backup after 2026-04-07 00:00:00Z: the retention is 30 days", expiry.When);
+        Assert.Empty(Next(new(null, 9999999, null)).Sets);
+    }
+
+    [Fact]
+    public void A_shorter_retention_of_WAL_moves_the_start_of_the_window_and_removes_no_set()
+    {
+        var expiry = Next(new(9, null, null) { Archive = 2 });
+
+        Assert.Equal((0, "14"), (expiry.Sets.Count, expiry.FirstLeft?.Label));
+    }
+
+    private static RetentionExpiry Next(Retention retention) =>
+        RetentionExpiry.Next(s_sets, retention, s_sets, s_start.AddDays(18));
+
+    private static PgBackRestBackup Set(int day, string? full) => DrillSamples.Set($"{day}", s_start) with
+    {
+        StoppedAt = s_start.AddDays(day),
+        Type = full is null ? PgBackRestBackupType.Full : PgBackRestBackupType.Diff,
+        References = full is null ? [] : [full],
+    };
+}
