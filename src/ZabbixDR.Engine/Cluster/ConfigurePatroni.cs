@@ -30,6 +30,12 @@ public sealed class ConfigurePatroni
     /// <summary>The changes, one setting a line; empty where the configuration already has them all.</summary>
     public IReadOnlyList<string> Changes => _patch.Lines;
 
+    /// <summary>The settings that stay in the configuration, but lose their effect.</summary>
+    public IEnumerable<string> Warnings =>
+        new RecoverySettings(_found.Document, null).IgnoredBy(new(_patch.Result, null)).Select(setting =>
+            $"Patroni then ignores {setting}: a recovery setting in postgresql.parameters replaces the whole of "
+            + "recovery_conf. Keep all of them in one of the two sections.");
+
     /// <summary>The same changes as objects.</summary>
     internal IReadOnlyList<PgSettingChange> Settings => _patch.Changes;
 

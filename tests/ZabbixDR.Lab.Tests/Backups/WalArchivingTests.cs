@@ -106,6 +106,21 @@ public sealed class WalArchivingTests(LabFixture fixture) : IAsyncLifetime
         }
     }
 
+    [Theory]
+    [Trait("Category", "Campaign")]
+    [InlineData("restore_command: pgbackrest --stanza=zabbix-cluster archive-get %f %p")]
+    [InlineData("recovery_target_timeline: latest")]
+    public async Task The_standby_gets_the_limited_restore_command_beside_a_recovery_parameter(string parameter)
+    {
+        await EditAsync("--apply", $"postgresql:\n  parameters:\n    {parameter}\n");
+
+        var standby = s_hosts.Except([Enable("").Leader]).Single();
+
+        var command = await fixture.Lab.QueryAsync(standby, "postgres", "SHOW restore_command");
+        Assert.Contains("timeout --foreground", command, StringComparison.Ordinal);
+        Assert.Empty(Enable("").Changes);
+    }
+
     // Many guides put these settings into the file.
     [Theory]
     [Trait("Category", "Campaign")]

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
@@ -57,24 +58,49 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
         return (patroni, altered.ToDictionary(one => one.Key, one => ShownValue.Of(one.Key, one.Value)));
     }
 
-    /// <summary>The conflicting settings in the configuration file and the environment of Patroni.</summary>
-    internal IEnumerable<string> Find(PatroniOnNode patroni)
+    /// <summary>Checks the restore_command that a node gets once the dynamic configuration is changed.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="patroni">Its configuration.</param>
+    /// <param name="before">The dynamic configuration.</param>
+    /// <param name="after">The same after the change.</param>
+    /// <returns>A warning if the node's own command has no time limit; otherwise null.</returns>
+    /// <exception cref="DrException"><c>ArchivingOverridden</c>.</exception>
+    public string? CheckRestoreCommand(string node, PatroniOnNode? patroni, JsonObject before, JsonObject after)
     {
-        foreach (var name in s_settings)
+        var (old, changed) = (new RecoverySettings(before, patroni), new RecoverySettings(after, patroni));
+        if (old.IgnoredBy(changed).ToList() is [_, ..] ignored)
         {
-            if (patroni.Text("postgresql", "parameters", name) is { } value && !Agrees(name, value))
-            {
-                yield return Show($"postgresql.parameters.{name}", value);
-            }
+            throw ArchivingOverridden(
+                node,
+                "another node has a recovery setting in postgresql.parameters, so restore_command must go there, "
+                + $"and Patroni would then ignore {string.Join(", ", ignored)} on this one",
+                "Move the recovery settings of all nodes to the same section, then run patronictl reload.");
         }
 
-        // This replaces the same section of the dynamic configuration as a whole (patroni/config.py).
-        if (patroni.Has("postgresql", "recovery_conf")
-            && !target.IsGet(patroni.Text("postgresql", "recovery_conf", "restore_command")))
+        var command = changed.RestoreCommand;
+        var remove = command is null or { Section: RecoverySettings.RecoveryConf }
+            ? "postgresql.recovery_conf"
+            : $"{command}";
+        var remedy = $"Remove {remove} from the file, then run patronictl reload.";
+        if (!target.IsGet(command?.Value))
         {
-            yield return "postgresql.recovery_conf without this stanza's restore_command";
+            var finding = $"{patroni?.Path} has {remove} without this stanza's restore_command";
+            throw ArchivingOverridden(node, finding, remedy);
         }
+
+        return RestoreCommand.CanHang(command!.Value)
+            ? $"{node}: {patroni?.Path} has a restore_command without a time limit, "
+                + $"so a dead repository blocks a promotion. {remedy}"
+            : null;
     }
+
+    // Patroni takes wal_level only from the dynamic configuration (patroni/config.py, CMDLINE_OPTIONS).
+    private IEnumerable<string> Find(PatroniOnNode patroni) =>
+        from section in DynamicArchiving.RoleSections.Prepend(RecoverySettings.Parameters)
+        from name in s_settings.Except(["wal_level"])
+        let value = patroni.Text("postgresql", section, name)
+        where value is not null && !Agrees(name, value)
+        select Show($"postgresql.{section}.{name}", value);
 
     private bool Agrees(string name, string value) => name switch
     {

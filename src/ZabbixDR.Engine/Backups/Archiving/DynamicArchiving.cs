@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Backups.Archiving;
 
@@ -10,50 +11,94 @@ namespace ZabbixDR.Engine.Backups.Archiving;
 internal static class DynamicArchiving
 {
     private const string Method = "pgbackrest";
+    private const string Get = "restore_command";
+
+    /// <summary>The sections whose settings override those in parameters, for a server with that role.</summary>
+    public static IReadOnlyList<string> RoleSections { get; } = ["parameters_primary", RecoverySettings.OfReplicas];
 
     /// <summary>The settings that are missing or wrong.</summary>
     /// <param name="configuration">The dynamic configuration.</param>
     /// <param name="target">The settings for the stanza.</param>
-    /// <param name="hasMethod">Whether patroni.yml on each node says how pgBackRest creates a replica.</param>
-    public static JsonObject Of(JsonObject configuration, ArchivingTarget target, bool hasMethod)
+    /// <param name="nodes">patroni.yml of each node; null where it has none.</param>
+    public static JsonObject Of(JsonObject configuration, ArchivingTarget target, IReadOnlyList<PatroniOnNode?> nodes)
     {
-        var (parameters, recovery, postgresql) = (new JsonObject(), new JsonObject(), new JsonObject());
-        if (Parameter("wal_level")?.ToLowerInvariant() is not (null or "replica" or "logical" or "hot_standby"))
+        var postgresql = new JsonObject();
+        foreach (var section in RoleSections.Prepend(RecoverySettings.Parameters))
         {
-            parameters["wal_level"] = "replica";
+            string? Current(string name) => Text(configuration, "postgresql", section, name);
+            foreach (var (name, value) in Corrections(Current, target))
+            {
+                if (section == RecoverySettings.Parameters || Current(name) is not null)
+                {
+                    Set(section, name, value);
+                }
+            }
         }
 
-        if (!ArchivingTarget.IsOn(Parameter("archive_mode")))
+        var used = nodes.Select(own => new RecoverySettings(configuration, own)).ToList();
+        var shared = new RecoverySettings(configuration, null);
+        var inParameters = used.Append(shared).Any(settings => settings.InParameters.Count > 0);
+        var place = inParameters ? RecoverySettings.Parameters : RecoverySettings.RecoveryConf;
+
+        // Options of the present command are kept, also where Patroni has ignored it so far.
+        var wanted = target.GetInsteadOf(shared.RestoreCommand?.Value
+            ?? Text(configuration, "postgresql", RecoverySettings.RecoveryConf, Get));
+        place = shared.RestoreCommand?.Section == RecoverySettings.OfReplicas ? RecoverySettings.OfReplicas : place;
+        if (Text(configuration, "postgresql", place, Get) != wanted)
         {
-            parameters["archive_mode"] = "on";
+            Set(place, Get, wanted);
         }
 
-        var push = Parameter("archive_command");
+        if (!nodes.All(own => own?.Has("postgresql", Method) == true))
+        {
+            AddReplicaMethod(postgresql, configuration, target, nodes);
+        }
+
+        return postgresql.Count == 0 ? [] : new JsonObject { ["postgresql"] = postgresql };
+
+        void Set(string section, string name, JsonNode value) =>
+            (postgresql[section] ??= new JsonObject())[name] = value;
+    }
+
+    private static IEnumerable<(string Name, JsonNode Value)> Corrections(
+        Func<string, string?> current, ArchivingTarget target)
+    {
+        if (current("wal_level")?.ToLowerInvariant() is not (null or "replica" or "logical" or "hot_standby"))
+        {
+            yield return ("wal_level", "replica");
+        }
+
+        if (!ArchivingTarget.IsOn(current("archive_mode")))
+        {
+            yield return ("archive_mode", "on");
+        }
+
+        var push = current("archive_command");
         if (push != target.PushInsteadOf(push))
         {
-            parameters["archive_command"] = target.PushInsteadOf(push);
+            yield return ("archive_command", target.PushInsteadOf(push));
         }
 
-        if (!target.IsTimeout(ArchivingTarget.Seconds(Parameter("archive_timeout"))))
+        if (!target.IsTimeout(ArchivingTarget.Seconds(current("archive_timeout"))))
         {
-            parameters["archive_timeout"] = (int)(target.Timeout ?? ArchivingTarget.DefaultTimeout).TotalSeconds;
+            yield return ("archive_timeout", (int)(target.Timeout ?? ArchivingTarget.DefaultTimeout).TotalSeconds);
         }
+    }
 
-        var get = Text(configuration, "postgresql", "recovery_conf", "restore_command");
-        if (get != target.GetInsteadOf(get))
-        {
-            recovery["restore_command"] = target.GetInsteadOf(get);
-        }
-
-        Add("parameters", parameters);
-        Add("recovery_conf", recovery);
-        if (!hasMethod && Find(configuration, "postgresql", "create_replica_methods") is null)
+    private static void AddReplicaMethod(
+        JsonObject postgresql, JsonObject configuration, ArchivingTarget target, IReadOnlyList<PatroniOnNode?> nodes)
+    {
+        // The list would override one under its deprecated name, in patroni.yml too.
+        const string Deprecated = "create_replica_method";
+        if (Find(configuration, "postgresql", "create_replica_methods") is null
+            && Find(configuration, "postgresql", Deprecated) is null
+            && !nodes.Any(own => own?.Has("postgresql", Deprecated) == true))
         {
             // Patroni tries the methods in this order.
             postgresql["create_replica_methods"] = new JsonArray(Method, "basebackup");
         }
 
-        if (!hasMethod && !target.IsRestore(Text(configuration, "postgresql", Method, "command")))
+        if (!target.IsRestore(Text(configuration, "postgresql", Method, "command")))
         {
             postgresql[Method] = new JsonObject
             {
@@ -61,18 +106,6 @@ internal static class DynamicArchiving
                 ["keep_data"] = true,
                 ["no_params"] = true,
             };
-        }
-
-        return postgresql.Count == 0 ? [] : new JsonObject { ["postgresql"] = postgresql };
-
-        string? Parameter(string name) => Text(configuration, "postgresql", "parameters", name);
-
-        void Add(string section, JsonObject settings)
-        {
-            if (settings.Count > 0)
-            {
-                postgresql[section] = settings;
-            }
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
@@ -58,6 +59,9 @@ public sealed class EnableWalArchiving
 
     private IReadOnlyList<PgWalArchivingNode> Nodes { get; init; } = [];
 
+    // What Patroni's configuration gives each node while it is a standby.
+    private Dictionary<string, string> RestoreCommands { get; init; } = [];
+
     /// <summary>Reads every node and determines the changes. Changes nothing.</summary>
     /// <exception cref="DrException">
     /// <c>ArchivingUnprepared</c>, with the reason of each node; <c>RepositoryUnready</c>; <c>SectionMissing</c>, those
@@ -70,19 +74,22 @@ public sealed class EnableWalArchiving
         {
             Repositories = [.. deployment.Topology.PgBackRest!.Repositories.Select(one => one.Number)],
         };
-        var (hasMethod, warnings, nodes) = await CheckNodesAsync(deployment, target, cancellation)
-            .ConfigureAwait(false);
+        var nodes = await ReadNodesAsync(deployment, new(target), cancellation).ConfigureAwait(false);
         var leader = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
         await RequireStanzaAsync(deployment, leader, request.TimeLimit, cancellation).ConfigureAwait(false);
         var current = await deployment.Patroni.GetConfigurationAsync(leader, cancellation).ConfigureAwait(false);
-        var desired = DynamicArchiving.Of(current, target, hasMethod);
+        var desired = DynamicArchiving.Of(current, target, [.. nodes.Select(one => one.Patroni)]);
+        var after = PatroniPatch.Between(current, desired).Result;
+        var warnings = CheckNodes(nodes, target, current, after);
         var configuration = await ConfigurePatroni.PrepareAsync(deployment, desired, cancellation)
             .ConfigureAwait(false);
         var pending = await PendingAsync(deployment, cancellation).ConfigureAwait(false);
         return new EnableWalArchiving(deployment, request, target, leader, configuration, pending)
         {
             Warnings = warnings,
-            Nodes = nodes,
+            Nodes = [.. nodes.Select(one => one.Node)],
+            RestoreCommands = nodes.ToDictionary(
+                one => one.Node.Node, one => new RecoverySettings(after, one.Patroni).RestoreCommand!.Value),
         };
     }
 
@@ -103,9 +110,13 @@ public sealed class EnableWalArchiving
         return string.Join('\n', lines);
     }
 
-    /// <summary>The result if there is nothing to change.</summary>
-    public Task<PgWalArchiving> ReportAsync(CancellationToken cancellation) =>
-        ResultAsync(_leader, [], [], _pending, cancellation);
+    /// <summary>The result if there is nothing to change. It verifies that PostgreSQL has the settings.</summary>
+    /// <exception cref="DrException"><c>ArchivingNotInEffect</c>.</exception>
+    public async Task<PgWalArchiving> ReportAsync(CancellationToken cancellation)
+    {
+        var pending = await WaitForSettingsAsync(cancellation).ConfigureAwait(false);
+        return await ResultAsync(_leader, [], [], pending, cancellation).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// Changes the configuration, does the restarts, and verifies that a segment arrives in every repository. After a
@@ -147,40 +158,52 @@ public sealed class EnableWalArchiving
             .ConfigureAwait(false);
     }
 
-    private static async Task<(bool HasMethod, List<string> Warnings, List<PgWalArchivingNode> Nodes)> CheckNodesAsync(
-        DeploymentSession deployment, ArchivingTarget target, CancellationToken cancellation)
+    private static async Task<List<(PgWalArchivingNode Node, PatroniOnNode? Patroni)>> ReadNodesAsync(
+        DeploymentSession deployment, ArchivingOverrides overrides, CancellationToken cancellation)
     {
-        var overrides = new ArchivingOverrides(target);
         var outcomes = deployment.Patroni.Nodes.ForEachAsync(
             (node, stop) => overrides.RequireNoneAsync(deployment, node, stop),
             NodeFanOut.DefaultThrottleLimit,
             cancellation);
-        var (failures, warnings, haveMethod) = (new List<DrException>(), new List<string>(), true);
-        var nodes = new List<PgWalArchivingNode>();
+        var (failures, nodes) = (new List<DrException>(), new List<(PgWalArchivingNode, PatroniOnNode?)>());
         await foreach (var outcome in outcomes.ConfigureAwait(false))
         {
-            var (patroni, altered) = outcome.Value;
-            haveMethod &= patroni?.Has("postgresql", RestoreMethods.Name) == true;
-            var faults = patroni is not null ? RestoreMethods.Faults(patroni, target) : [];
-            warnings.AddRange(faults.Select(fault => $"{outcome.Node.Name}: {fault.Finding}. {fault.Remedy}"));
-            if (RestoreCommand.CanHang(patroni?.Text("postgresql", "recovery_conf", "restore_command")))
-            {
-                warnings.Add($"{outcome.Node.Name}: {patroni!.Path} has a restore_command without a time limit, "
-                    + "so a dead repository blocks a promotion. Remove postgresql.recovery_conf from the file, "
-                    + "then run patronictl reload.");
-            }
-
+            var ((patroni, altered), name) = (outcome.Value, outcome.Node.Name);
             if (outcome.Failure is { } failure)
             {
                 failures.Add(failure);
             }
             else
             {
-                nodes.Add(new() { Node = outcome.Node.Name, ConfigFile = patroni?.Path, AlterSystem = altered! });
+                nodes.Add((new() { Node = name, ConfigFile = patroni?.Path, AlterSystem = altered! }, patroni));
             }
         }
 
-        return failures.Count == 0 ? (haveMethod, warnings, nodes) : throw ArchivingUnprepared(failures);
+        return failures.Count == 0 ? nodes : throw ArchivingUnprepared(failures);
+    }
+
+    private static List<string> CheckNodes(
+        List<(PgWalArchivingNode Node, PatroniOnNode? Patroni)> nodes,
+        ArchivingTarget target,
+        JsonObject before,
+        JsonObject after)
+    {
+        var (failures, warnings) = (new List<DrException>(), new List<string?>());
+        foreach (var (node, patroni) in nodes)
+        {
+            var faults = patroni is not null ? RestoreMethods.Faults(patroni, target) : [];
+            warnings.AddRange(faults.Select(fault => $"{node.Node}: {fault.Finding}. {fault.Remedy}"));
+            try
+            {
+                warnings.Add(new ArchivingOverrides(target).CheckRestoreCommand(node.Node, patroni, before, after));
+            }
+            catch (DrException failure)
+            {
+                failures.Add(failure);
+            }
+        }
+
+        return failures.Count == 0 ? [.. warnings.OfType<string>()] : throw ArchivingUnprepared(failures);
     }
 
     // Without a stanza every push fails, and WAL accumulates on the primary.
@@ -232,7 +255,7 @@ public sealed class EnableWalArchiving
                 "archive_timeout" => _target.IsTimeout(ArchivingTarget.Seconds(setting.Value)),
 
                 // Patroni sets restore_command only on a server in recovery.
-                _ => !isStandby || _target.IsGet(setting.Value),
+                _ => !isStandby || setting.Value == RestoreCommands[node.Name],
             }));
             if (wrong.Key is not null)
             {
@@ -347,6 +370,6 @@ public sealed class EnableWalArchiving
         node,
         "Waiting for the archiving settings",
         $"{finding} after {limit.TotalSeconds:0} s, and Patroni reports no pending restart",
-        "The setting does not come from Patroni. Look up its source there in pg_settings.sourcefile, "
-        + "and read Patroni's log.");
+        "If patroni.yml was edited there, run patronictl reload. Otherwise the setting does not come from Patroni: "
+        + "look up its source in pg_settings.sourcefile, and read Patroni's log.");
 }

@@ -31,5 +31,6 @@ internal sealed class RestoreCommandLimit : StateCheck
         Expected,
         "no time limit",
         $"if a repository hangs, {standby} is not promoted until somebody runs Invoke-DrFailover",
-        "Run Enable-PgWalArchiving. Before PostgreSQL 14, Patroni then restarts each standby.");
+        "Run Enable-PgWalArchiving. It names a setting in patroni.yml that is in the way. "
+            + "Before PostgreSQL 14, Patroni then restarts each standby.");
 }

@@ -94,6 +94,7 @@ public sealed class SetPatroniConfigurationCommand : PatroniClusterCmdlet
             return;
         }
 
+        change.Warnings.ToList().ForEach(WriteWarning);
         var action = $"Change Patroni's dynamic configuration: {string.Join("; ", change.Changes)}";
         if (AskToChange(change.Found.Scope, action) is { } permit)
         {

@@ -1,16 +1,19 @@
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Backups.Archiving;
+using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.Tests.Nodes;
 
 namespace ZabbixDR.Engine.Tests.Backups.Archiving;
 
 public sealed class DynamicArchivingTests
 {
+    private const string Plain = "pgbackrest --stanza=main archive-get %f %p";
     private static readonly ArchivingTarget s_target = new("main", null);
 
     [Fact]
     public void An_empty_configuration_gets_everything_and_a_complete_one_nothing()
     {
-        var desired = DynamicArchiving.Of([], s_target, hasMethod: false);
+        var desired = DynamicArchiving.Of([], s_target, [null]);
 
         var get = JsonValue.Create(RestoreCommand.For("pgbackrest --stanza=main", [1])).ToJsonString();
         Assert.Equal(
@@ -21,7 +24,7 @@ public sealed class DynamicArchivingTests
             "pgbackrest":{"command":"pgbackrest --stanza=main --delta --type=standby restore","keep_data":true,"no_params":true}}}
             """.ReplaceLineEndings("").Replace("\"GET\"", get, StringComparison.Ordinal),
             desired.ToJsonString());
-        Assert.Empty(DynamicArchiving.Of(desired, s_target, hasMethod: false));
+        Assert.Empty(DynamicArchiving.Of(desired, s_target, [null]));
     }
 
     [Theory]
@@ -35,7 +38,7 @@ public sealed class DynamicArchivingTests
         var configuration = Complete();
         configuration["postgresql"]!["parameters"]![name] = JsonNode.Parse(value);
 
-        var postgresql = Assert.Single(DynamicArchiving.Of(configuration, s_target, hasMethod: true)).Value;
+        var postgresql = Assert.Single(DynamicArchiving.Of(configuration, s_target, [null])).Value;
 
         var parameter = Assert.Single(Assert.Single(postgresql!.AsObject()).Value!.AsObject());
         Assert.Equal((name, expected), (parameter.Key, parameter.Value!.ToString()));
@@ -50,10 +53,75 @@ public sealed class DynamicArchivingTests
         configuration["postgresql"]!["parameters"]!["archive_timeout"] = JsonNode.Parse(value);
         var timeout = requested is { } seconds ? TimeSpan.FromSeconds(seconds) : (TimeSpan?)null;
 
-        Assert.Empty(DynamicArchiving.Of(configuration, new ArchivingTarget("main", timeout), hasMethod: true));
+        Assert.Empty(DynamicArchiving.Of(configuration, new ArchivingTarget("main", timeout), [null]));
         var other = new ArchivingTarget("main", TimeSpan.FromSeconds(30));
-        Assert.NotEmpty(DynamicArchiving.Of(configuration, other, hasMethod: true));
+        Assert.NotEmpty(DynamicArchiving.Of(configuration, other, [null]));
     }
 
-    private static JsonObject Complete() => (JsonObject)DynamicArchiving.Of([], s_target, hasMethod: false).DeepClone();
+    [Theory]
+    [InlineData("""{"parameters":{"restore_command":"PLAIN"}}""", "", "parameters")]
+    [InlineData("""{"parameters":{"recovery_target_timeline":"latest"}}""", "", "parameters")]
+    [InlineData("""{"parameters_replica":{"restore_command":"PLAIN"}}""", "", "parameters_replica")]
+    [InlineData("{}", "parameters: { recovery_min_apply_delay: 1h }", "parameters")]
+    [InlineData("""{"parameters":{"restore_command":"PLAIN"}}""", "recovery_conf: { trigger_file: x }", "parameters")]
+    [InlineData("{}", "", "recovery_conf")]
+    public async Task The_restore_command_is_written_where_Patroni_takes_it_from(string shared, string own, string to)
+    {
+        var (before, node) = (Shared(shared), await NodeAsync(own));
+
+        var after = PatroniPatch.Between(before, DynamicArchiving.Of(before, s_target, [node])).Result;
+
+        var command = new RecoverySettings(after, node).RestoreCommand!;
+        Assert.Equal((to, s_target.GetInsteadOf(Plain)), (command.Section, command.Value));
+        Assert.Null(new ArchivingOverrides(s_target).CheckRestoreCommand("a", node, before, after));
+        Assert.Empty(DynamicArchiving.Of(after, s_target, [node]));
+    }
+
+    [Theory]
+    [InlineData("parameters", "Remove postgresql.parameters.restore_command from")]
+    [InlineData("recovery_conf", "Remove postgresql.recovery_conf from")]
+    public async Task A_command_without_a_limit_in_patroni_yml_is_named(string section, string expected)
+    {
+        var node = await NodeAsync($"{section}: {{ restore_command: '{Plain}' }}");
+        var after = DynamicArchiving.Of([], s_target, [node]);
+
+        var warning = new ArchivingOverrides(s_target).CheckRestoreCommand("a", node, [], after);
+
+        Assert.Contains(expected, warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_delay_of_one_standby_is_not_turned_off_for_the_parameters_of_another()
+    {
+        var delayed = await NodeAsync("recovery_conf: { recovery_min_apply_delay: 1h }");
+        var other = await NodeAsync("parameters: { recovery_target_timeline: latest }");
+        var after = DynamicArchiving.Of([], s_target, [delayed, other]);
+
+        var refusal = Assert.Throws<DrException>(
+            () => new ArchivingOverrides(s_target).CheckRestoreCommand("a", delayed, [], after));
+
+        Assert.Contains("recovery_conf.recovery_min_apply_delay", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_section_for_one_role_is_corrected_and_a_deprecated_list_of_methods_is_not_overridden()
+    {
+        var shared = Shared("""{"parameters_primary":{"archive_timeout":0},"create_replica_method":["basebackup"]}""");
+
+        var desired = DynamicArchiving.Of(shared, s_target, [null])["postgresql"]!;
+
+        Assert.Equal("""{"archive_timeout":60}""", desired["parameters_primary"]!.ToJsonString());
+        Assert.Null(desired["create_replica_methods"]);
+    }
+
+    private static JsonObject Shared(string postgresql) =>
+        new() { ["postgresql"] = JsonNode.Parse(postgresql.Replace("PLAIN", Plain, StringComparison.Ordinal)) };
+
+    private static Task<PatroniOnNode?> NodeAsync(string postgresql) => PatroniOnNode.ReadAsync(
+        new TextNode(new("a", "A", "local", null, []), ("/p.yml", $"postgresql: {{ {postgresql} }}")),
+        new("postgres", null),
+        "/p.yml",
+        CancellationToken.None);
+
+    private static JsonObject Complete() => (JsonObject)DynamicArchiving.Of([], s_target, [null]).DeepClone();
 }
