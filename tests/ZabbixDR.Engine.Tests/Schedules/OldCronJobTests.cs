@@ -17,6 +17,8 @@ public sealed class OldCronJobTests
     {
         ["/opt/any.sh"] =
             "#!/bin/sh\nS=zabbix-cluster # it's ours\nexec pgbackrest --stanza $S --type=${1:-diff} backup",
+        ["psql"] = "#!/usr/bin/perl\nuse strict;\n",
+        ["notify"] = "#!/usr/bin/env bash\ngetopts a b\n",
         ["/opt/loop.sh"] = $"{Full}\n/opt/loop.sh",
         ["/opt/etcd.sh"] = """
             set -euo pipefail
@@ -59,6 +61,25 @@ public sealed class OldCronJobTests
     }
 
     [Theory]
+    [InlineData("[ $(psql -Atc 'select pg_is_in_recovery()') = f ]")]
+    [InlineData("""[ "$(psql -h /tmp -tAXc "SELECT NOT pg_is_in_recovery();")" = 't' ]""")]
+    [InlineData("sudo -u postgres /usr/bin/psql -t -c 'show transaction_read_only' | tr -d ' ' | grep -q off")]
+    [InlineData("curl -sfo /dev/null http://127.0.0.1:8008/primary")]
+    [InlineData("patronictl list | grep $(hostname) | grep -q Leader")]
+    public async Task A_query_for_the_primary_is_no_work_of_its_own(string guard)
+    {
+        var found = Assert.Single(await FindAsync($"0 3 * * 0 postgres if {guard}; then {Full}; fi"));
+
+        Assert.Null(found.WhyNeeded(s_topology, [Installed(DrScheduledJob.FullBackup)]));
+    }
+
+    [Theory]
+    [InlineData(Full + " && psql -c 'select pg_is_in_recovery(); vacuum'", "also runs psql")]
+    [InlineData(Full + " && psql -c 'select pg_is_in_recovery()' -f report.sql", "also runs psql")]
+    [InlineData(Full + " && curl -s https://monitor.example.org/ping", "also runs curl")]
+    [InlineData(Full + " && notify", "also runs notify")]
+    [InlineData("env PGBACKREST_REPO1_RETENTION_FULL=9 " + Full, "of its own")]
+    [InlineData(Full + " --retention-full=9", "of its own")]
     [InlineData(Full + " && pg_dump other", "also runs pg_dump")]
     [InlineData(Full + "; echo \"$(zabbix_sender -k done)\"", "also runs zabbix_sender")]
     [InlineData(Full + "; pgbackrest --stanza=other backup", "another purpose or stanza")]

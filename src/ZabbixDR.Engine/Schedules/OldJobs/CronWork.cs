@@ -12,9 +12,12 @@ internal sealed class CronWork(CronHost host)
     // What a backup script needs around its backup.
     private static readonly string[] s_helpers =
     [
-        ":", "[", "[[", "basename", "case", "cat", "date", "dirname", "du", "echo", "exit", "false", "grep", "hostname",
-        "logger", "ls", "mkdir", "printf", "set", "sleep", "test", "true", "umask", "uname",
+        ":", "[", "[[", "basename", "case", "cat", "cut", "date", "dirname", "du", "echo", "exit", "false", "grep",
+        "head", "hostname", "jq", "logger", "ls", "mkdir", "printf", "set", "sleep", "tail", "test", "tr", "true",
+        "umask", "uname", "wc",
     ];
+
+    private static readonly string[] s_shells = ["sh", "ash", "bash", "dash", "ksh", "zsh"];
 
     // Programs that run another one, each with its options that take a value.
     private static readonly Dictionary<string, string[]> s_launchers = new(StringComparer.Ordinal)
@@ -42,6 +45,7 @@ internal sealed class CronWork(CronHost host)
     private readonly List<string> _targets = [];
     private readonly List<string> _touched = [];
     private string _folder = "";
+    private int _backups;
 
     /// <summary>The scheduled jobs that do the same.</summary>
     public SortedSet<DrScheduledJob> Jobs { get; } = [];
@@ -104,6 +108,7 @@ internal sealed class CronWork(CronHost host)
             case "tar" or "cp" or "rsync":
                 TakeCopy(program, words[1..]);
                 break;
+            case var _ when RoleQuery.Is(program, [.. words.Skip(1)]):
             case var _ when TakeHousekeeping(program, words.Skip(1).ToArray()):
                 break;
             case var _ when depth < Deepest && s_launchers.TryGetValue(program, out var valued):
@@ -129,7 +134,11 @@ internal sealed class CronWork(CronHost host)
             {
                 return ReadAsync(words[index + 1], depth + 1);
             }
-            else if (!word.StartsWith('-') && !word.Contains('=', StringComparison.Ordinal))
+            else if (word.Split('=', 2) is [[not '-', ..] name, var value])
+            {
+                ShellText.Assign(_variables, name, value);
+            }
+            else if (!word.StartsWith('-'))
             {
                 if (!hasOperand)
                 {
@@ -148,7 +157,8 @@ internal sealed class CronWork(CronHost host)
         // Each read is a command on the node. So inside a script, only a path or NAME.sh is taken for another script.
         var isName = SafeName.Is(program);
         var isScript = isName && depth < Deepest && (depth == 0 || words[0] is ['/', ..] or [.., '.', 's', 'h']);
-        if (!isScript || await host.ReadScript(words[0]).ConfigureAwait(false) is not { } script)
+        var script = isScript ? await host.ReadScript(words[0]).ConfigureAwait(false) : null;
+        if (script is null || !IsForShell(script))
         {
             More ??= $"it also runs {(isName ? program : "another command")}";
             return;
@@ -160,7 +170,24 @@ internal sealed class CronWork(CronHost host)
             _variables[$"{index}"] = words[index];
         }
 
+        var (reason, backups) = (More, _backups);
         await ReadAsync(script, depth + 1).ConfigureAwait(false);
+
+        // Many programs are shell scripts. Their inner commands mean nothing to the reader of the job.
+        if (reason is null && More is not null && _backups == backups)
+        {
+            More = $"it also runs {program}";
+        }
+    }
+
+    // Debian's psql, for one, is a Perl script. A file without #! is run by the shell.
+    private static bool IsForShell(string script) => !script.StartsWith("#!", StringComparison.Ordinal)
+        || script.Split('\n', 2)[0].Split(['/', ' ', '\t', '\r']).Intersect(s_shells).Any();
+
+    private void Add(params IEnumerable<DrScheduledJob> jobs)
+    {
+        Jobs.UnionWith(jobs);
+        _backups++;
     }
 
     // False for a program that is not of this kind.
@@ -189,7 +216,7 @@ internal sealed class CronWork(CronHost host)
 
     private void TakeSnapshot(string[] words)
     {
-        Jobs.Add(DrScheduledJob.EtcdSnapshot);
+        Add(DrScheduledJob.EtcdSnapshot);
         var endpoints = Option(words, "--endpoints")
             ?? _variables.GetValueOrDefault("ETCDCTL_ENDPOINTS", "127.0.0.1:2379");
         More ??= endpoints.Split(',', '\n').All(host.IsOurEtcd) ? null : "its endpoint may be another etcd";
@@ -212,10 +239,12 @@ internal sealed class CronWork(CronHost host)
         {
             var (types, repository) = ((Option(words, "--type") ?? "incr").Split('\n'), Option(words, "--repo"));
             var backups = types.Select(type => type == "full" ? DrScheduledJob.FullBackup : DrScheduledJob.DiffBackup);
-            Jobs.UnionWith(command == "verify" ? [DrScheduledJob.Verify] : backups);
+            Add(command == "verify" ? [DrScheduledJob.Verify] : backups);
             var file = settings.ConfigFile ?? PgBackRestSources.DefaultFile;
             var isElsewhere = (Option(words, "--config") ?? file) != file
                 || words.Any(word => word is ['-', '-', 'r', 'e', 'p', 'o', not '=', ..])
+                || words.Any(word => word.StartsWith("--retention-", StringComparison.Ordinal))
+                || _variables.Keys.Any(IsSettingOfItsOwn)
                 || (repository is not null && settings.Repositories.All(one => $"{one.Number}" != repository));
             More ??= command switch
             {
@@ -226,6 +255,9 @@ internal sealed class CronWork(CronHost host)
             };
         }
     }
+
+    private static bool IsSettingOfItsOwn(string variable) =>
+        variable.Split('_') is ["PGBACKREST", ['R', 'E', 'P', 'O', ..] or "RETENTION" or "CONFIG", ..];
 
     // Scripts often copy the files into a folder first, and then pack that folder.
     private void TakeCopy(string program, string[] words)
@@ -246,7 +278,7 @@ internal sealed class CronWork(CronHost host)
         {
             if (s_archived.Any(archived => IsBelow(source, archived)))
             {
-                Jobs.Add(DrScheduledJob.Configuration);
+                Add(DrScheduledJob.Configuration);
             }
             else if (!isTar || !_targets.Exists(staged => IsBelow(staged, source)))
             {

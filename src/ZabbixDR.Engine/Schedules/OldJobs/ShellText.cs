@@ -9,7 +9,7 @@ namespace ZabbixDR.Engine.Schedules.OldJobs;
 internal static partial class ShellText
 {
     private const int LongestValue = 4096;
-    private const string Inner = @"\$\((?<inner>[^()]*)\)|`(?<inner>[^`]*)`";
+    private const string Inner = """\$\((?<inner>(?>'[^']*'|"[^"]*"|\\.|[^()])*)\)|`(?<inner>[^`]*)`""";
     private const string Word = $$"""(?>'[^']*'|"(?>{{Inner}}|\\.|[^"\\])*"|{{Inner}}|\\.|[^\s;&|()<>])+""";
 
     private static readonly string[] s_keywords =
