@@ -101,6 +101,13 @@ public sealed class InitializeStanza
         }
 
         var found = await client.StanzasAsync(leader, cancellation).ConfigureAwait(false);
+        foreach (var empty in deployment.Topology.PgBackRest.Repositories
+            .ExceptBy(found.Select(stanza => stanza.Repository), one => one.Number))
+        {
+            var host = RepositoryHost.Of(deployment, empty) ?? leader;
+            await RepositoryGuard.DemandMountOfFstabAsync(host, empty, cancellation).ConfigureAwait(false);
+        }
+
         var work = new InitializeStanza(deployment, leader, place, configured, found, upgrade, timeLimit);
         work.RequireFit();
         return work;

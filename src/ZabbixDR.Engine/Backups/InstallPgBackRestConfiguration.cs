@@ -128,8 +128,8 @@ public sealed class InstallPgBackRestConfiguration
         var kept = _old is null ? null : await CopyOldAsync(node, cancellation).ConfigureAwait(false);
         await WriteAsync(node, Path, cancellation).ConfigureAwait(false);
         await RequireAcceptedAsync(node, cancellation).ConfigureAwait(false);
-        var unmounted = await FindUnmountedAsync(cancellation).ConfigureAwait(false);
-        var empty = tried.Where(one => one is { HasStanza: false, Failure: null }).Select(one => one.Number);
+        var empty = tried.Where(one => one is { HasStanza: false, Failure: null }).Select(one => one.Number).ToList();
+        var unmounted = await FindUnmountedAsync(empty, cancellation).ConfigureAwait(false);
         return new PgBackRestConfiguration
         {
             Node = Node.Name,
@@ -142,7 +142,7 @@ public sealed class InstallPgBackRestConfiguration
         };
     }
 
-    private async Task<List<int>> FindUnmountedAsync(CancellationToken cancellation)
+    private async Task<List<int>> FindUnmountedAsync(List<int> empty, CancellationToken cancellation)
     {
         var unmounted = new List<int>();
         foreach (var repository in RepositoryHost.ReachedBy(_deployment.Topology, Node.Definition))
@@ -150,6 +150,10 @@ public sealed class InstallPgBackRestConfiguration
             try
             {
                 await RepositoryGuard.DemandAsync(Node, repository, cancellation).ConfigureAwait(false);
+                if (empty.Contains(repository.Number))
+                {
+                    await RepositoryGuard.DemandMountOfFstabAsync(Node, repository, cancellation).ConfigureAwait(false);
+                }
             }
             catch (DrException failure) when (failure.Kind == DrErrorKind.Precondition)
             {

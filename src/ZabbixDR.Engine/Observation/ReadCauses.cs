@@ -26,7 +26,7 @@ internal static class ReadCauses
             ? deadline.AskAsync(null, "Listing the WAL archive", stop => ListAsync(deployment, state, stop))
             : Task.FromResult<Fact<IReadOnlyList<RepositoryContent>>>(default);
         var waiting = Task.WhenAll(state.Servers.Select(one => FindWaitingAsync(deployment, state, one, deadline)));
-        var unmounted = Task.WhenAll(state.Nodes.Select(node => FindUnmountedAsync(deployment, node, deadline)));
+        var unmounted = Task.WhenAll(state.Nodes.Select(one => FindUnmountedAsync(deployment, state, one, deadline)));
         await Task.WhenAll(nodes, cutOff, archives, waiting, unmounted).ConfigureAwait(false);
         return new DeploymentState(state.Readings with
         {
@@ -76,7 +76,7 @@ internal static class ReadCauses
     }
 
     private static async Task<List<(string, RepositorySettings)>> FindUnmountedAsync(
-        DeploymentSession deployment, NodeReading reading, Deadline deadline)
+        DeploymentSession deployment, DeploymentState state, NodeReading reading, Deadline deadline)
     {
         var (node, missing) = (deployment.Nodes.Get(reading.Name), new List<(string, RepositorySettings)>());
         var repositories = RepositoryHost.ReachedBy(deployment.Topology, reading.Node);
@@ -89,6 +89,20 @@ internal static class ReadCauses
             if (mounts.Value is [var top, ..] && top.Directory != directory)
             {
                 missing.Add((node.Name, one));
+            }
+        }
+
+        var unread = RepositoryRules.Unread(state).Select(one => one.Number).ToList();
+        foreach (var one in repositories.Where(one => unread.Contains(one.Number)
+            && reading.State == NodeState.Reachable))
+        {
+            var read = await deadline.AskAsync(node.Name, "Reading fstab", async stop => one with
+            {
+                Mount = await RepositoryGuard.FindMissingMountAsync(node, one, stop).ConfigureAwait(false),
+            }).ConfigureAwait(false);
+            if (read.Value is { Mount: not null } unmounted)
+            {
+                missing.Add((node.Name, unmounted));
             }
         }
 

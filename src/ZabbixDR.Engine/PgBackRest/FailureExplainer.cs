@@ -97,8 +97,14 @@ internal sealed class FailureExplainer(PgBackRestCommands commands, INode node)
         }
 
         var answer = Encoding.UTF8.GetString(ConsoleLine.Split(result.Bytes).Answer);
-        return (result with { Output = answer }).Lines is [_, ..] stanzas
-            ? PgBackRestErrors.StanzaMissing(node.Name, stanza, repository, stanzas)
-            : PgBackRestErrors.RepositoryMissing(node.Name, stanza, repository);
+        if ((result with { Output = answer }).Lines is [_, ..] stanzas)
+        {
+            return PgBackRestErrors.StanzaMissing(node.Name, stanza, repository, stanzas);
+        }
+
+        var unmounted = commands.Repositories.FirstOrDefault(one => one.Number == (repository ?? one.Number)) is { } own
+            ? await RepositoryGuard.FindMissingMountAsync(node, own, cancellation).ConfigureAwait(false)
+            : null;
+        return PgBackRestErrors.RepositoryMissing(node.Name, stanza, repository, unmounted);
     }
 }

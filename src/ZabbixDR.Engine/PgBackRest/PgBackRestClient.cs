@@ -34,7 +34,10 @@ public sealed class PgBackRestClient
         _hostUser = settings.HostUser;
         _repositories = [.. settings.Repositories.Select(repository => repository.Number)];
         var configFile = settings.ConfigFile == PgBackRestSources.DefaultFile ? null : settings.ConfigFile;
-        _commands = new PgBackRestCommands(settings.Stanza, user, configFile);
+        _commands = new PgBackRestCommands(settings.Stanza, user, configFile)
+        {
+            Repositories = [.. settings.Repositories],
+        };
         _configFiles = settings.ConfigFile is { } file ? [file] : PlatformLayout.Debian.PgBackRestConfigFiles;
     }
 

@@ -31,6 +31,9 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     private static readonly string[] s_keepAll = ["--no-expire-auto"];
     private static readonly string[] s_fromPrimary = ["--no-backup-standby"];
 
+    /// <summary>The repositories of the topology.</summary>
+    public IReadOnlyList<RepositorySettings> Repositories { get; init; } = [];
+
     /// <summary>The time limit of a query.</summary>
     public TimeSpan QueryLimit { get; init; } = DefaultQueryLimit;
 

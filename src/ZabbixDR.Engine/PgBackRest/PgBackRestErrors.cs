@@ -100,11 +100,17 @@ internal static partial class PgBackRestErrors
             "Correct pgbackrest.stanza in the topology file, or create the stanza with pgbackrest stanza-create.");
 
     /// <error>The repository's directory is missing or empty.</error>
-    public static DrException RepositoryMissing(string node, string stanza, int? repository) => DrException.Of(
-        DrErrorKind.NotFound, node, $"Looking for the stanza {stanza}",
-        $"{Named(repository)} is empty: its directory is missing or has no files",
-        "If it should have backups, this is the wrong storage: check that the right one is mounted. "
-            + "Run pgbackrest stanza-create only in a new repository.");
+    public static DrException RepositoryMissing(string node, string stanza, int? repository, string? unmounted = null)
+    {
+        var (cause, remedy) = unmounted is null
+            ? ("its directory is missing or has no files",
+                "If it should have backups, this is the wrong storage: check that the right one is mounted. "
+                + "Run pgbackrest stanza-create only in a new repository.")
+            : ($"/etc/fstab has a file system for {unmounted}, which is not mounted", $"Mount it: mount {unmounted}.");
+        return DrException.Of(
+            DrErrorKind.NotFound, node, $"Looking for the stanza {stanza}", $"{Named(repository)} is empty: {cause}",
+            remedy);
+    }
 
     /// <error>The stanza has no readable backup.info.</error>
     public static DrException StanzaIncomplete(string node, string stanza, int repository, string message) =>

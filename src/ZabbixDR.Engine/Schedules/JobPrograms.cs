@@ -47,7 +47,8 @@ internal sealed class JobPrograms(DeploymentSession deployment)
             ? [file]
             : PlatformLayout.Debian.PgBackRestConfigFiles;
         var configuration = ShellQuoting.Quote([string.Join(' ', [.. files, $"{PgBackRestSources.Folder}/*.conf"])]);
-        var functions = $"configuration={configuration}\n{NodeScript.Read("backup-jobs.sh")}\n";
+        var stanza = ShellQuoting.Quote([deployment.Topology.PgBackRest.Stanza]);
+        var functions = $"configuration={configuration} stanza={stanza}\n{NodeScript.Read("backup-jobs.sh")}\n";
         var jobs = string.Join('\n', host.Jobs.Select(time => Job(host.Node, time.Job)));
         return new HostFile(PathOn(host), Program(functions, jobs));
     }

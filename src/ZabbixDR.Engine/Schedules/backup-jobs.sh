@@ -47,7 +47,12 @@ back_up() {
     case $result in
     0) ;;
     50) not_now "another pgBackRest works on the stanza" ;;
-    *) failed=1 && return ;;
+    *)
+        if grep -q FileMissingError "$log" && tail -n 5 "$log" | grep -q 'has a stanza-create been performed'; then
+            echo "ERROR: the repository has no stanza. If it had backups, mount its storage: do not run stanza-create."
+        fi
+        failed=1 && return
+        ;;
     esac
     order=$(eval "$2" | grep -o '"error":[a-z]*' | sed 's/.*://; s/null/false/' | uniq | tr '\n' ' ')
     case $order in
@@ -56,8 +61,20 @@ back_up() {
     '') failed=1 && echo "ERROR: the new backup cannot be read. Nothing was expired." && return ;;
     *) echo "Nothing was expired: a backup with page errors is newer than one without." && return ;;
     esac
+    [ "$(expire_auto)" = n ] || eval "$3" || failed=1
+}
+
+# Prints expire-auto from the section that pgBackRest's backup prefers.
+expire_auto() {
     # shellcheck disable=SC2086
-    grep -qsE '^ *expire-auto *= *n' $configuration || eval "$3" || failed=1
+    grep -hsE '^[[:blank:]]*(\[|expire-auto)' $configuration | tr -d ' \t\r' | awk -F = -v stanza="$stanza" '
+        /^\[/ { section = $0; next }
+        { value[section] = $2 }
+        END {
+            split("[global] [global:backup] [" stanza "] [" stanza ":backup]", sections, " ")
+            for (i = 1; i <= 4; i++) if (sections[i] in value) found = value[sections[i]]
+            print found
+        }'
 }
 
 # verify ends with 0 also when files are missing or damaged. Only its report tells.

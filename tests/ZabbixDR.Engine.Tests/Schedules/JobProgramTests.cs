@@ -100,6 +100,16 @@ public sealed class JobProgramTests : IDisposable
     }
 
     [Fact]
+    public async Task The_setting_of_another_stanza_does_not_turn_expiry_off()
+    {
+        var configuration = InFolder("pgbackrest.conf");
+        File.WriteAllText(configuration, "[other]\nexpire-auto=n\n");
+
+        Assert.Equal(0, await RunAsync(settings: $"configFile: {configuration}"));
+        Assert.Contains("expire", Calls, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Another_pgBackRest_is_no_failure_and_a_failed_backup_is_one()
     {
         _programs.Add("pgbackrest", "exit 50");

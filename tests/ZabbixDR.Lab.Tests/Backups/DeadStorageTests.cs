@@ -208,6 +208,28 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
         });
     }
 
+    [PowerShellFact]
+    [Trait("Category", "Campaign")]
+    public async Task A_mount_that_only_fstab_names_is_advised_and_no_stanza_is_created_below_it()
+    {
+        await ConnectAsync(Lab.TopologyFile);
+        await OnServersAsync(
+            """
+            mkdir /srv/share
+            mount --bind --make-private /mnt/backup /srv/share
+            echo '/srv/share /mnt/backup none bind,noauto 0 0' >>/etc/fstab
+            umount -l /mnt/backup
+            install -d -o postgres /mnt/backup/pgbackrest
+            """);
+
+        foreach (var command in new[] { "Invoke-PgBackRestBackup Full", "Initialize-PgBackRestStanza" })
+            Assert.Contains("Mount it: mount /mnt/backup", (await TryAsync(command)).Error, StringComparison.Ordinal);
+
+        await AdviceAsync("mount /mnt/backup");
+        await OnServersAsync("rmdir /mnt/backup/pgbackrest; mount /mnt/backup");
+        await TypeAsync("Invoke-PgBackRestBackup Full");
+    }
+
     private static string Next(string advice) => advice.Split(": ")[^1];
 
     private Task UntilAsync(string command, string expected) => Wait.UntilAsync(

@@ -71,6 +71,21 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
     }
 
     [Fact]
+    public async Task A_number_of_backups_does_not_become_a_number_of_days()
+    {
+        await using var kept = await NodeFileKept.OfAsync(fixture.Lab, Configuration, "pg-siteB");
+        await fixture.Lab.ExecCheckedAsync(
+            "pg-siteB", "sed", "-i", "/^pg1-path/a repo1-retention-full-type=time", Configuration);
+
+        var run = fixture.Session.Run("Install-PgBackRestConfiguration pg-siteB -Merge -Confirm:$false").Require();
+
+        Assert.Contains("2 full backups instead of 2 days", Assert.Single(run.Warnings), StringComparison.Ordinal);
+        var help = await _pgBackRest.RunAsync(
+            "pg-siteB", "--stanza=zabbix-cluster", "help", "expire", "repo1-retention-full-type");
+        Assert.Matches(@"current:\s+(repo1: )?count", help.Output);
+    }
+
+    [Fact]
     public async Task A_passphrase_that_does_not_open_the_repository_is_refused_and_nothing_is_left_behind()
     {
         var secret = Path.Combine(fixture.Lab.OperatorFolder, "another-pass");

@@ -102,7 +102,8 @@ public static class ComparePgBackRestConfiguration
                 Comparison.Pass(FileId, name, null, path),
                 Comparison.Same(Prefix + "owner", name, $"{user}:{user} 640", access),
                 .. entries.Where(entry => entry is { IsDefault: false, IsSecret: false })
-                    .Select(entry => Keyed(entry, Option(name, entry, entry.ValueIn(configuration.Text, client.Stanza)))),
+                    .Select(entry => Keyed(
+                        entry, Option(name, entry, entry.ValueIn(configuration.Text, client.Stanza)))),
                 .. secrets,
                 Duplicates(name, configuration.Text),
                 .. accepted,

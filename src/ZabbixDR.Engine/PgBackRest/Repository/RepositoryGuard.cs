@@ -33,6 +33,54 @@ public static class RepositoryGuard
         Judge(node.Name, repository, table.Output);
     }
 
+    /// <summary>
+    /// Checks a repository that seems to have no stanza, where the topology names no mount: the node's fstab may.
+    /// A repository that has the stanza is not checked, since an old line of fstab says nothing against it.
+    /// </summary>
+    /// <exception cref="DrException"><c>RepositoryNotMounted</c>, and those of <see cref="INode"/>.</exception>
+    internal static async Task DemandMountOfFstabAsync(
+        INode node, RepositorySettings repository, CancellationToken cancellation)
+    {
+        if (await FindMissingMountAsync(node, repository, cancellation).ConfigureAwait(false) is { } directory)
+        {
+            throw RepositoryNotMounted(node.Name, repository, directory);
+        }
+    }
+
+    /// <summary>
+    /// The mount point that fstab has for a repository without one in the topology, if nothing is mounted there.
+    /// </summary>
+    /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
+    internal static async Task<string?> FindMissingMountAsync(
+        INode node, RepositorySettings repository, CancellationToken cancellation)
+    {
+        if (await FindInFstabAsync(node, repository, cancellation).ConfigureAwait(false) is not { } entry)
+        {
+            return null;
+        }
+
+        // Another file system may be mounted further down instead.
+        var mounts = await FindAboveAsync(node, repository.Path, cancellation).ConfigureAwait(false);
+        return mounts is [var top, ..] && top.Directory.Length < entry.Directory.Length ? entry.Directory : null;
+    }
+
+    // The nearest line above the repository. That of the root file system does not count.
+    private static async Task<FileSystemEntry?> FindInFstabAsync(
+        INode node, RepositorySettings repository, CancellationToken cancellation)
+    {
+        var isOnNode = repository.Host is null || repository.Host == node.Name;
+        if (!isOnNode || repository is not { Type: RepositoryType.Posix, Mount: null })
+        {
+            return null;
+        }
+
+        var read = new ObservingCommand("cat", "--", FileSystemEntry.Table) { AcceptedExitCodes = [0, 1] };
+        var table = (await node.RunAsync(read, cancellation).ConfigureAwait(false)).Output;
+        var parts = repository.Path.Split('/', StringSplitOptions.RemoveEmptyEntries);
+        return parts.Select((_, skipped) => FileSystemEntry.Find(table, $"/{string.Join('/', parts[..^skipped])}"))
+            .FirstOrDefault(entry => entry is not null);
+    }
+
     /// <summary>The file system that is mounted on a directory of a node; null if there is none.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     internal static async Task<MountedFileSystem?> FindAsync(
@@ -110,10 +158,14 @@ public static class RepositoryGuard
             [.. fields[5].Split(','), .. fields[dash + 3].Split(',')]);
     }
 
+    private static string SourceOf(RepositorySettings repository) => repository.Mount is null
+        ? $"its line from {FileSystemEntry.Table}"
+        : "pgbackrest.repository.mount from the topology file";
+
     private static string Checking(RepositorySettings repository) =>
         $"Checking the mount of repository {repository.Number}";
 
-    /// <error>Nothing is mounted where the topology expects the repository.</error>
+    /// <error>Nothing is mounted where the topology or /etc/fstab expects the repository.</error>
     private static DrException RepositoryNotMounted(string node, RepositorySettings repository, string directory) =>
         DrException.Of(
             DrErrorKind.Precondition,
@@ -124,8 +176,7 @@ public static class RepositoryGuard
             repository.Type == RepositoryType.Nfs
                 ? "Mount it with Mount-PgBackRestRepository. "
                     + $"If that fails, check the connection to {repository.Server} (TCP 2049)."
-                : $"Mount it: mount {directory}. "
-                    + "If nothing should be mounted there, remove pgbackrest.repository.mount from the topology file.")
+                : $"Mount it: mount {directory}. If nothing should be mounted there, remove {SourceOf(repository)}.")
             .Advising(repository.Type == RepositoryType.Nfs ? [RepairCmdlets.Mount] : []);
 
     /// <error>Another file system is mounted than the topology expects.</error>

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.Tests.Nodes;
 
 namespace ZabbixDR.Engine.Tests.PgBackRest.Repository;
 
@@ -19,6 +20,24 @@ public sealed class RepositoryGuardTests
         45 28 0:54 / /srv/covered rw - ext4 /dev/vdc rw
 
         """;
+
+    [Theory]
+    [InlineData("nas:/export /mnt/backup/ nfs defaults 0 0", "", "/mnt/backup")]
+    [InlineData("nas:/export /mnt/backup nfs defaults 0 0", "/mnt/backup", null)]
+    [InlineData("nas:/export /mnt nfs defaults 0 0", "/mnt/backup", null)]
+    [InlineData("nas:/export /mnt/back nfs defaults 0 0", "", null)]
+    [InlineData("/dev/sda1 / ext4 defaults 0 0", "", null)]
+    public async Task Without_a_mount_in_the_topology_fstab_tells_what_is_missing(
+        string fstab, string mounted, string? expected)
+    {
+        var table = "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n"
+            + (mounted.Length > 0 ? $"2 1 0:9 / {mounted} rw - nfs4 nas:/export rw\n" : "");
+        var node = new TextNode(
+            new("a", "A", "local", null, []), ("/etc/fstab", fstab), ("/proc/self/mountinfo", table));
+        var repository = new RepositorySettings { Type = RepositoryType.Posix, Path = "/mnt/backup/pgbackrest" };
+
+        Assert.Equal(expected, await RepositoryGuard.FindMissingMountAsync(node, repository, CancellationToken.None));
+    }
 
     [Theory]
     [InlineData("/mnt/backup", null)]

@@ -84,7 +84,7 @@ internal sealed record TakeFullBackup : UnitStep
         var console = Read(said);
         if (!end.Succeeded && MayFail)
         {
-            var finding = BackupFailed(end, console.Error ?? "").Finding;
+            var finding = (await ExplainAsync(end, console.Error ?? "", cancellation).ConfigureAwait(false)).Finding;
             messages?.Report(new OperationMessage(
                 IsWarning: true,
                 $"{finding}. The recovered data has no backup. Repair archiving (Debug-DrDeployment), "
@@ -96,15 +96,26 @@ internal sealed record TakeFullBackup : UnitStep
 
         if (!end.Succeeded)
         {
-            // An earlier step may have unmounted the repository. pgBackRest then reports only a missing stanza.
             var repository = Deployment.Topology.PgBackRest!.Repositories.Single(one => one.Number == Repository);
             await RepositoryGuard.DemandAsync(Seen, repository, cancellation).ConfigureAwait(false);
-            throw BackupFailed(end, console.Error ?? "");
+            throw await ExplainAsync(end, console.Error ?? "", cancellation).ConfigureAwait(false);
         }
 
         var label = console.NewLabel ?? throw BackupFailed(end, "it named no new set");
         _done = await VerifyAsync(label, cancellation).ConfigureAwait(false);
         await ForgetAsync(cancellation).ConfigureAwait(false);
+    }
+
+    // An earlier step may have unmounted the repository. pgBackRest then reports only a missing stanza, and its hint
+    // would create one on the node's own disk.
+    private async Task<DrException> ExplainAsync(UnitReading end, string said, CancellationToken cancellation)
+    {
+        var (content, _) = PgBackRestErrors.IsGone(said)
+            ? await DrException.TryAsync(() => Deployment.PgBackRest.ReadAsync(Seen, Repository, cancellation))
+                .ConfigureAwait(false)
+            : default;
+        return content?.Failures.FirstOrDefault(failure => failure.Kind == DrErrorKind.NotFound)
+            ?? BackupFailed(end, said);
     }
 
     private async Task<string?> FindAsync(CancellationToken cancellation)
