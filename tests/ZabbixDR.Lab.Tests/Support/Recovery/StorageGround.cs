@@ -32,7 +32,7 @@ public abstract class StorageGround(LabFixture fixture, ITestOutputHelper output
     {
         _shell ??= await OperatorShell.OpenAsync(Lab, ModuleSession.Manifest, topology, default);
         if (Lab.FileServer.IsRunning) _shell.Limit = TimeSpan.FromMinutes(30);
-        await TypeAsync($"$WarningPreference = 'Continue'; $null = Connect-DrDeployment '{topology}' 3>$null");
+        await TypeAsync($"$global:WarningPreference = 'Continue'; $null = Connect-DrDeployment '{topology}' 3>$null");
     }
 
     /// <returns>What the command printed, with its warnings.</returns>
