@@ -6,6 +6,8 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>The state of the deployment as the user gets it.</summary>
 internal static class DescribeStatus
 {
+    private static readonly NodeRole[] s_services = [NodeRole.Postgres, NodeRole.Etcd, NodeRole.ZabbixServer];
+
     public static DrStatus Of(DeploymentState state)
     {
         var losses = Losses(state);
@@ -53,17 +55,51 @@ internal static class DescribeStatus
         var etcd = state.Readings.Etcd.FirstOrDefault(one => one.Name == node);
         string?[] services =
         [
-            etcd is null ? null : ServiceText.Of(state, etcd),
+            etcd is null ? null : Named("etcd", ServiceText.Of(state, etcd)),
             member is null ? null : ServiceText.Of(member, isSafe, state.IsFollowing(server!)),
-            state.Zabbix.ReportOf(node) is { } report ? ServiceText.Of(report) : null,
-            state.Node(node).IsBare || state.Zabbix.IsUnconfigured(node) ? "a new host, or an emptied one" : null,
+            state.Zabbix.ReportOf(node) is { } report ? Named("Zabbix", ServiceText.Of(report)) : null,
+            DescribeBare(state, node),
         ];
         return string.Join("; ", services.OfType<string>()) is { Length: > 0 } text ? text : null;
+
+        // "leader" or "standby" alone would be read as the state of the host's other service.
+        string Named(string service, string words) =>
+            state.Node(node).Node.Roles.Count(role => s_services.Contains(role)) < 2
+            || words.Contains(service, StringComparison.Ordinal)
+                ? words
+                : $"{service} {words}";
     }
 
     /// <summary>Why a repository could not be read; null if all could.</summary>
     public static DrException? BackupFailure(DeploymentState state) =>
         state.Backups.Unknown ?? (state.Backups.Value?.Failures is [var first, ..] ? first : null);
+
+    /// <summary>The services of a node without data or configuration; null if that is none, or all of them.</summary>
+    public static string? BareServices(DeploymentState state, string node)
+    {
+        var reading = state.Node(node);
+        var all = reading.Node.Roles.Intersect(s_services).ToList();
+        var bare = all.FindAll(
+            role => reading.IsBareFor(role) || (role == NodeRole.ZabbixServer && state.Zabbix.IsUnconfigured(node)));
+        return bare.Count == 0 || bare.Count == all.Count ? null : string.Join(" and ", bare.Select(NameOf));
+
+        static string NameOf(NodeRole role) => role switch
+        {
+            NodeRole.Postgres => "PostgreSQL",
+            NodeRole.Etcd => "etcd",
+            _ => "Zabbix",
+        };
+    }
+
+    private static string? DescribeBare(DeploymentState state, string node)
+    {
+        if (BareServices(state, node) is { } services)
+        {
+            return $"no data or no configuration of {services}";
+        }
+
+        return state.Node(node).IsBare || state.Zabbix.IsUnconfigured(node) ? "a new host, or an emptied one" : null;
+    }
 
     // Without a quorum, Patroni stops the servers: they still have the data.
     private static List<(string Name, CommitLoss Loss)> Losses(DeploymentState state)

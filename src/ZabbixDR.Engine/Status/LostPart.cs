@@ -15,7 +15,7 @@ internal static class LostPart
 
     private static DrScenario? NewHosts(Situation now) => now.Bare is not [_, ..] bare
         ? null
-        : Paused(now) ?? Of(now, $"No data or no configuration on {string.Join(", ", bare)}") with
+        : Paused(now) ?? Of(now, $"No data or no configuration on {now.BareNames}") with
         {
             Next = NextCommand.Rebuild(now.State, bare),
         };

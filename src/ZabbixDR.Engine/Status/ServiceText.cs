@@ -15,7 +15,7 @@ internal static class ServiceText
         { Alarms: [var alarm, ..] } => $"etcd has raised the alarm {alarm}",
         { IsLearner: true } => "learner",
         var endpoint when !QuorumRules.IsProvenBy(endpoint) => "no quorum",
-        { IsLeader: true } => state.Node(member.Name).Node.Roles.Count > 1 ? "etcd leader" : "leader",
+        { IsLeader: true } => "leader",
         _ => "healthy",
     };
 

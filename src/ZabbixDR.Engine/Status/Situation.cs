@@ -52,6 +52,10 @@ internal sealed class Situation
     public IReadOnlyList<NodeReading> Bare =>
         [.. State.Nodes.Where(node => node.IsBare || State.Zabbix.IsUnconfigured(node.Name))];
 
+    /// <summary>Their names. Where a host still has the data of one service, the other one is named.</summary>
+    public string BareNames => string.Join(", ", Bare.Select(
+        node => DescribeStatus.BareServices(State, node.Name) is { } services ? $"{node} ({services})" : $"{node}"));
+
     /// <summary>
     /// About the last moment at which the database took writes: the servers of Zabbix write there every 5 s. If no
     /// database can be read, the last moment at which a member of Patroni saw etcd.
@@ -114,7 +118,7 @@ internal sealed class Situation
         IEnumerable<string?> lines =
         [
             .. sites,
-            Bare.Count == 0 ? null : $"without data or configuration: {string.Join(", ", Bare)}",
+            Bare.Count == 0 ? null : $"without data or configuration: {BareNames}",
             State.Readings.Etcd.Count == 0 ? null : EtcdEvidence(),
             .. Servers.Select(one => $"{one}: {DescribeStatus.ServicesOf(State, one.Name) ?? "not known"}"),
             .. State.Zabbix.Reports.Where(server => !IsSilent(server))
