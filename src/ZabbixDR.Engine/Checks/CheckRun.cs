@@ -130,9 +130,9 @@ public static class CheckRun
         {
             return [Verdict.Unknown(failure)];
         }
-        catch (Exception odd) when (NodeErrors.IsUnreadable(odd))
+        catch (Exception odd) when (NodeErrors.IsUnexpected(odd))
         {
-            return [Verdict.Unknown(NodeErrors.AnswerUnreadable(null, odd))];
+            return [Verdict.Unknown(NodeErrors.Unexpected(null, odd))];
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {

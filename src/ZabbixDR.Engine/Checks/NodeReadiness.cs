@@ -79,7 +79,7 @@ public static class NodeReadiness
         return results;
     }
 
-    private static async Task<DrCheck> AskAsync(
+    internal static async Task<DrCheck> AskAsync(
         CheckContext context, NodeCheck check, INode node, CancellationToken cancellation)
     {
         try
@@ -89,6 +89,11 @@ public static class NodeReadiness
         catch (DrException failure)
         {
             return Verdict.Unknown(failure) with { Node = node.Name };
+        }
+        catch (Exception error) when (NodeErrors.IsUnexpected(error))
+        {
+            // The node has answered, and its other checks still count.
+            return Verdict.Unknown(NodeErrors.Unexpected(node.Name, error));
         }
     }
 

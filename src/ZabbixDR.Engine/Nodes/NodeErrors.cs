@@ -37,11 +37,25 @@ internal static class NodeErrors
     /// <summary>True if sudo did not run the command because it had no terminal.</summary>
     public static bool IsTerminalMissing(DrException failure) => failure.Id == nameof(SudoNeedsTerminal);
 
-    /// <summary>True for the errors of reading a number, a time or JSON in an answer that has another form.</summary>
-    public static bool IsUnreadable(Exception error) =>
-        error is FormatException or OverflowException or ArgumentException or IndexOutOfRangeException or JsonException;
+    /// <summary>True for the exceptions that, raised for one node, must not end the work on the others.</summary>
+    public static bool IsUnexpected(Exception error) =>
+        IsOfParser(error) || error is ArgumentException or IndexOutOfRangeException;
 
-    /// <summary>What a node answers wrongly must not end the work on the others.</summary>
+    /// <summary>Only a parser's error proves that an answer is malformed. Any other one is the module's own.</summary>
+    public static DrException Unexpected(string? node, Exception cause) =>
+        IsOfParser(cause) ? AnswerUnreadable(node, cause) : InternalError(node, cause);
+
+    private static bool IsOfParser(Exception error) => error is FormatException or OverflowException or JsonException;
+
+    /// <error>ZabbixDR's own code failed while it examined the deployment. That says nothing about the node.</error>
+    private static DrException InternalError(string? node, Exception cause) => DrException.Of(
+        DrErrorKind.InvalidData,
+        node,
+        "ZabbixDR's evaluation",
+        $"an internal error occurred ({cause.GetType().Name}: {cause.Message})",
+        "This is a defect in ZabbixDR, and no finding about the node. Report it with this text and the command.",
+        cause);
+
     /// <error>The output of a program on a node does not have the expected form.</error>
     public static DrException AnswerUnreadable(string? node, Exception cause) => DrException.Of(
         DrErrorKind.InvalidData,

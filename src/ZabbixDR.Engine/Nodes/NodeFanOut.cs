@@ -66,9 +66,9 @@ public static class NodeFanOut
         {
             return new NodeOutcome<T>(node, default, failure);
         }
-        catch (Exception odd) when (NodeErrors.IsUnreadable(odd))
+        catch (Exception odd) when (NodeErrors.IsUnexpected(odd))
         {
-            return new NodeOutcome<T>(node, default, NodeErrors.AnswerUnreadable(node.Name, odd));
+            return new NodeOutcome<T>(node, default, NodeErrors.Unexpected(node.Name, odd));
         }
         finally
         {

@@ -47,9 +47,9 @@ internal sealed class Deadline : IDisposable
         {
             return new(null, failure);
         }
-        catch (Exception odd) when (NodeErrors.IsUnreadable(odd))
+        catch (Exception odd) when (NodeErrors.IsUnexpected(odd))
         {
-            return new(null, NodeErrors.AnswerUnreadable(node, odd));
+            return new(null, NodeErrors.Unexpected(node, odd));
         }
         catch (OperationCanceledException cause) when (!_cancellation.IsCancellationRequested)
         {

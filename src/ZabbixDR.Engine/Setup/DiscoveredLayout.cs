@@ -14,15 +14,13 @@ internal static partial class DiscoveredLayout
         var nodes = new List<(string Ip, DrTopologyNode Node)>();
         foreach (var host in hosts)
         {
-            // No command needs the name of a proxy or repository host, so these share their host's node.
             var name = SafeName.From(host.Name);
-            var same = nodes.FindIndex(one => host.Role is NodeRole.Proxy or NodeRole.Repository
-                ? one.Ip == host.Ip
-                : IsNamed(one.Node, name) && (one.Ip == host.Ip || host.Role == NodeRole.Etcd));
-            if (same >= 0)
+            if (FindNode(nodes, host, name) is >= 0 and var same)
             {
+                // A member of etcd with another name than its node is recognized by its address alone.
                 var (ip, node) = nodes[same];
-                nodes[same] = (ip, node with { Roles = [.. node.Roles.Union([host.Role])] });
+                var address = host.Role == NodeRole.Etcd && node.Name != name ? host.Address : node.Address;
+                nodes[same] = (ip, node with { Address = address, Roles = [.. node.Roles.Union([host.Role])] });
                 continue;
             }
 
@@ -38,6 +36,18 @@ internal static partial class DiscoveredLayout
         {
             Database = hosts.FirstOrDefault(host => host.Database is not null && sites[host.Ip] == name)?.Database,
         };
+    }
+
+    // The lock, the journal and the configuration files exist once on a host, so one node has all of its roles. It
+    // keeps the first name, which is Patroni's. etcd may use a second network: there, the name alone decides.
+    private static int FindNode(List<(string Ip, DrTopologyNode Node)> nodes, DiscoveredHost host, string name)
+    {
+        var named = nodes.FindIndex(
+            one => IsNamed(one.Node, name) && (one.Ip == host.Ip || host.Role == NodeRole.Etcd));
+        return named >= 0 ? named : nodes.FindIndex(one => one.Ip == host.Ip && MayShare(one.Node));
+
+        bool MayShare(DrTopologyNode node) => host.Role is NodeRole.Proxy or NodeRole.Repository
+            || (node.SshPort == host.SshPort && !node.Roles.Contains(host.Role));
     }
 
     private static bool IsNamed(DrTopologyNode node, string name) =>

@@ -220,7 +220,7 @@ internal static class TopologyRules
         }
     }
 
-    // Two nodes on one host are allowed, since its etcd member and its Patroni member may have different names.
+    // Two nodes on one host are only a warning: earlier releases wrote them where its members have different names.
     private static void CheckAddresses(DrTopology topology, YamlSection root)
     {
         var byAddress = topology.Nodes.Where(node => node.Address.Length > 0)

@@ -1,7 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>A node in the topology file.</summary>
-/// <param name="Name">The name of the node. It is also the name of its etcd or Patroni member.</param>
+/// <param name="Name">The name of the node, and of its Patroni member or else of its etcd member.</param>
 /// <param name="Site">The site of the node.</param>
 /// <param name="Address">
 /// The IP address, the host name, or a Host in ssh_config(5); <c>local</c> for the management host.

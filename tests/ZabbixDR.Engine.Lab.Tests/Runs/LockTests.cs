@@ -158,6 +158,22 @@ public sealed class LockTests(EngineLabFixture fixture) : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task Two_nodes_on_one_host_share_its_lock()
+    {
+        var text = await File.ReadAllTextAsync(fixture.Lab.TopologyFile);
+        await using var session = Open(text.Replace("address: 10.77.1.11", "address: 10.77.1.21"));
+        var nodes = await ReachAsync(session, new Told());
+
+        await nodes.TakeAsync(First, null, CancellationToken.None);
+        await nodes.Change("etcd-1").RunAsync(Touch("etcd"), CancellationToken.None);
+        await nodes.Change("pg-siteA").RunAsync(Touch("postgres"), CancellationToken.None);
+        await nodes.ReleaseAsync(CancellationToken.None);
+
+        Assert.Equal("2\n", await fixture.ShellAsync("pg-siteA", "ls /var/tmp/zdr-fenced-* | wc -l"));
+        Assert.Null((await NodeLock.ReadAsync(fixture.Changing("pg-siteA"), CancellationToken.None)).Run);
+    }
+
     private static ChangingCommand Touch(string mark) => new("touch", $"/var/tmp/zdr-fenced-{mark}");
 
     private static Task<RunNodes> ReachAsync(DeploymentSession session, Told told) =>
@@ -173,6 +189,11 @@ public sealed class LockTests(EngineLabFixture fixture) : IAsyncLifetime
             text = text.Replace($"  {host.Name}:\n", $"  {host.Name}:\n    sshPort: 1\n", StringComparison.Ordinal);
         }
 
+        return Open(text);
+    }
+
+    private DeploymentSession Open(string text)
+    {
         var file = Path.Combine(Path.GetDirectoryName(fixture.Lab.TopologyFile)!, $"{Guid.NewGuid():N}.yaml");
         File.WriteAllText(file, text);
         _files.Add(file);

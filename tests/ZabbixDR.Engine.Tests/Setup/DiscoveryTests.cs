@@ -30,6 +30,28 @@ public sealed class DiscoveryTests
     }
 
     [Fact]
+    public void One_host_is_one_node_whatever_its_services_call_themselves()
+    {
+        var (_, nodes) = DiscoveredLayout.Of(
+        [
+            new("db1", "db1.example", NodeRole.Postgres) { Ip = "10.1.0.1" },
+            new("db2", "10.1.0.2", NodeRole.Postgres),
+            new("etcd1", "10.1.0.1", NodeRole.Etcd),
+            new("db2", "10.9.0.2", NodeRole.Etcd),
+            new("etcd3", "10.1.0.3", NodeRole.Etcd),
+            new("zabbix", "z.example", NodeRole.ZabbixServer) { Ip = "10.1.0.3" },
+            new("behind", "10.1.0.2", NodeRole.ZabbixServer) { SshPort = 2222 },
+        ]);
+
+        Assert.Equal(
+            [
+                "db1 10.1.0.1 Postgres,Etcd", "db2 10.1.0.2 Postgres,Etcd", "etcd3 10.1.0.3 Etcd,ZabbixServer",
+                "behind 10.1.0.2 ZabbixServer",
+            ],
+            nodes.Select(node => $"{node.Name} {node.Address} {string.Join(',', node.Roles)}"));
+    }
+
+    [Fact]
     public void Rows_that_Zabbix_keeps_of_former_names_are_no_servers()
     {
         ZabbixHaNode[] rows =

@@ -8,6 +8,7 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 internal sealed class NodeMachine : NodeCheck<(string MachineId, string FirstNode)>
 {
     private const string Remedy = "Correct address or machineId of the node in the topology file. "
+        + "A host with several services is one node with all their roles. "
         + "A cloned host needs a new machine id: systemd-machine-id-setup.";
 
     private readonly ConcurrentDictionary<string, string> _nodes = new(StringComparer.Ordinal);

@@ -62,8 +62,14 @@ internal static class MemberComparison
         }
 
         var listed = members.Where(member => member.Name is { Length: > 0 })
-            .ToDictionary(member => member.Name!, member => Hosts(member.ClientUrls), StringComparer.Ordinal);
+            .DistinctBy(NameOf).ToDictionary(NameOf, member => Hosts(member.ClientUrls), StringComparer.Ordinal);
         return await CompareAsync(EtcdId, "etcd", nodes, listed, cancellation).ConfigureAwait(false);
+
+        // The only member on a node with several roles may have another name than that node.
+        string NameOf(EtcdMember member) =>
+            member is { Node: { } node, Mismatch: null } && members.Count(other => other.Node == node) == 1
+                ? node
+                : member.Name!;
 
         static IReadOnlyList<string> Hosts(IEnumerable<Uri> urls) =>
             [.. urls.Select(url => PatroniFile.HostAndPort(url.OriginalString).Host ?? url.OriginalString)];

@@ -88,7 +88,8 @@ public sealed class EtcdMemberList
             return $"The topology does not have it: {NoNode}.";
         }
 
-        if (member.Name.Length > 0 && member.Name != node.Name)
+        // A node with several roles has one name, and its services may each have their own.
+        if (member.Name.Length > 0 && member.Name != node.Name && node.Roles.Count == 1)
         {
             return $"Its name is {member.Name} in etcd, but {node.Name} in the topology.";
         }

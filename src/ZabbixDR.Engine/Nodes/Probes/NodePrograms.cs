@@ -14,12 +14,12 @@ public static class NodePrograms
         done
         """;
 
-    /// <summary>Returns the installed programs with their version lines.</summary>
+    /// <summary>Returns the installed programs with their version lines. Several roles may name the same one.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<IReadOnlyDictionary<string, string>> FindAsync(
         INode node, IEnumerable<string> names, CancellationToken cancellation)
     {
-        var command = new ObservingCommand("sh", ["-c", Script, "zabbixdr", .. names])
+        var command = new ObservingCommand("sh", ["-c", Script, "zabbixdr", .. names.Distinct()])
         {
             Title = "a script that looks for programs",
         };

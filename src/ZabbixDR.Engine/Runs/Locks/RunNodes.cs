@@ -44,6 +44,10 @@ internal sealed class RunNodes : IRunLock
     /// <summary>The names of all nodes that answered.</summary>
     public IEnumerable<string> Reached => _nodes.Keys;
 
+    // Two nodes on one host share its lock, which grants each fencing number only once.
+    private IEnumerable<IChangingNode> Hosts =>
+        _nodes.Values.DistinctBy(node => (node.Definition.Address, node.Definition.SshPort));
+
     /// <summary>Connects to all nodes, and verifies their identity.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="permit">The user's confirmation of the run.</param>
@@ -136,7 +140,7 @@ internal sealed class RunNodes : IRunLock
     }
 
     public Task AdmitAsync(IReadOnlyList<string> cmdlets, CancellationToken cancellation) =>
-        Task.WhenAll(Reached.Select(name => Change(name).RunAsync(LockAdvice.Write(_fence, cmdlets), cancellation)));
+        Task.WhenAll(Hosts.Select(host => Change(host.Name).RunAsync(LockAdvice.Write(_fence, cmdlets), cancellation)));
 
     private async Task<long> TakeOnceAsync(string run, string? instead, CancellationToken cancellation)
     {
@@ -151,8 +155,8 @@ internal sealed class RunNodes : IRunLock
         var taken = new ConcurrentBag<IChangingNode>();
         try
         {
-            await TakeAsync(_nodes.Values.First()).ConfigureAwait(false);
-            await Task.WhenAll(_nodes.Values.Skip(1).Select(TakeAsync)).ConfigureAwait(false);
+            await TakeAsync(Hosts.First()).ConfigureAwait(false);
+            await Task.WhenAll(Hosts.Skip(1).Select(TakeAsync)).ConfigureAwait(false);
         }
         catch
         {
@@ -211,7 +215,7 @@ internal sealed class RunNodes : IRunLock
     /// <inheritdoc/>
     public async Task ReleaseAsync(CancellationToken cancellation)
     {
-        await Task.WhenAll(_nodes.Values.Select(node => ReleaseAsync(node, cancellation))).ConfigureAwait(false);
+        await Task.WhenAll(Hosts.Select(node => ReleaseAsync(node, cancellation))).ConfigureAwait(false);
         _fence = 0;
     }
 

@@ -53,6 +53,19 @@ public sealed class EtcdMembershipTests
                 .Single().Mismatch);
 
     [Fact]
+    public void Only_on_a_node_with_several_roles_a_member_may_have_another_name()
+    {
+        var list = EtcdMemberList.Of(
+            [Entry(1, "etcd1", "10.0.0.1"), Entry(2, "etcd2", "10.0.0.2")],
+            [Node("db", "10.0.0.1") with { Roles = [NodeRole.Postgres, NodeRole.Etcd] }, Node("b", "10.0.0.2")],
+            "b");
+
+        Assert.Equal(
+            [("db", null), ("b", "Its name is etcd2 in etcd, but b in the topology.")],
+            list.Members.Select(member => (member.Node, member.Mismatch)));
+    }
+
+    [Fact]
     public void Its_id_goes_before_a_name()
     {
         var list = EtcdMemberList.Of([Entry(0xa, "b", "10.0.0.1"), Entry(0xb, "c", "10.0.0.2")], [], "b");

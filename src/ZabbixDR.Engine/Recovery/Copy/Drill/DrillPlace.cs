@@ -72,9 +72,9 @@ internal sealed record DrillPlace(
             {
                 reasons.Add($"{node.Name}: {failure.Message}");
             }
-            catch (Exception odd) when (NodeErrors.IsUnreadable(odd))
+            catch (Exception odd) when (NodeErrors.IsUnexpected(odd))
             {
-                reasons.Add(NodeErrors.AnswerUnreadable(node.Name, odd).Message);
+                reasons.Add(NodeErrors.Unexpected(node.Name, odd).Message);
             }
         }
 
