@@ -34,7 +34,7 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
     public async Task<string?> MissingOfEtcdAsync(CancellationToken cancellation)
     {
         var outcome = await ExecAsync(
-            "etcd-1", ["etcdctl", "--command-timeout=3s", "endpoint", "health"], cancellation);
+            lab.Plan.FirstMember.Name, ["etcdctl", "--command-timeout=3s", "endpoint", "health"], cancellation);
         if (outcome.Succeeded) return null;
         var lines = (outcome.Output + outcome.Error).Split('\n');
         return lines.FirstOrDefault(line => line.Contains("is unhealthy", StringComparison.Ordinal))
@@ -136,9 +136,19 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
         var seen = string.Join(
             "; ", members.Select(member => $"{member.Key} {member.Value?.ToString() ?? "does not answer"}"));
         if (await LeaderAsync(cancellation) is not { } leader) return $"Patroni has no leader: {seen}";
+        if (lab.Plan.Generation.IsColocated)
+            return await MissingOfStandbysAsync(leader, cancellation) ?? await FarBehindAsync(leader, cancellation);
         return members.Values.Any(member => member is { IsSyncStandby: true, IsRunning: true })
             ? await FarBehindAsync(leader, cancellation)
             : $"Patroni has no sync standby: {seen}";
+    }
+
+    /// <summary>Null if every other server streams from the primary.</summary>
+    public async Task<string?> MissingOfStandbysAsync(string primary, CancellationToken cancellation)
+    {
+        const string sql = "select count(*) from pg_stat_replication where state = 'streaming'";
+        var count = (await lab.TryQueryAsync(primary, "postgres", sql, cancellation)).Output.Trim();
+        return count == $"{lab.Plan.Servers - 1}" ? null : $"{count} of {lab.Plan.Servers - 1} standbys stream";
     }
 
     // Patroni refuses to hand the lead to a member that is as far behind as the members said last.
@@ -168,6 +178,7 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
     // Patroni with TLS drops a plain request, which curl reports with one of these exit codes.
     private async Task<CommandOutcome> GetAsync(string host, string path, CancellationToken cancellation)
     {
+        if (lab.Plan.Generation.IsColocated) return await CurlAsync("https");
         var plain = await CurlAsync("http");
         return plain.ExitCode is 52 or 56 ? await CurlAsync("https") : plain;
 

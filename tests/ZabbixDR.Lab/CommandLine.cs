@@ -15,7 +15,8 @@ internal static class CommandLine
 
     private static readonly Option<string> GenerationName = new Option<string>("--generation")
     {
-        Description = "What the hosts run: a Debian release, the shape of Rocky Linux 9, or the reference deployment.",
+        Description = "What the hosts run: a Debian release, the shape of Rocky Linux 9, the reference deployment, "
+            + "or a cluster with etcd on its database hosts.",
         DefaultValueFactory = _ => Generation.Default.Name,
     }.AcceptOnlyFromAmong([.. Generation.All.Select(generation => generation.Name)]);
 
@@ -27,7 +28,7 @@ internal static class CommandLine
 
     private static readonly Option<int> Servers = new Option<int>("--postgres")
     {
-        Description = "How many PostgreSQL hosts there are.",
+        Description = "How many PostgreSQL hosts there are. The generation colocated always has three.",
         DefaultValueFactory = _ => LabPlan.FewestServers,
     }.AcceptOnlyFromAmong("2", "3");
 
@@ -288,7 +289,8 @@ internal static class CommandLine
         var command = new Command(
             "test",
             "Builds everything and runs all tests but the extended suite, those of the lab on two fresh labs named "
-                + "test and test2 (or --name). Without --generation, the second is the reference deployment.")
+                + "test and test2 (or --name). Without --generation, the second is the reference deployment. "
+                + "With --generation colocated, only the tests of that generation run.")
         {
             unit, all, exhaustive, resume, filter, GenerationName, byCertificate,
         };
@@ -302,13 +304,11 @@ internal static class CommandLine
             var size = parsed.GetValue(all) ? TestSize.Extended : TestSize.Regular;
             var options = new TestOptions(
                 TestLab(parsed),
-                parsed.GetResult(GenerationName) is { Implicit: false }
-                    ? Generation.Find(parsed.GetValue(GenerationName)!)
-                    : null,
+                NamedGeneration(parsed),
                 parsed.GetValue(byCertificate),
                 parsed.GetValue(unit),
                 parsed.GetValue(exhaustive) ? TestSize.Exhaustive : size,
-                parsed.GetValue(filter));
+                parsed.GetValue(filter)).ForItsGeneration();
             return TestRun.RunAsync(options with { Resume = parsed.GetValue(resume) }, cancellation);
         });
         return command;
@@ -325,14 +325,16 @@ internal static class CommandLine
         };
         var module = new Option<string?>("--module") { Description = "The manifest of another build of the module." };
         var command = new Command(
-            "chaos", "Breaks a fresh lab named test (or --name), follows the module's advice, and checks its promises.")
+            "chaos",
+            "Breaks a fresh lab named test (or --name), follows the module's advice, and checks its promises. "
+                + "Without --generation, a seed that is a multiple of 3 runs on colocated.")
         {
             seed, failures, faults, module, GenerationName,
         };
         command.SetAction((parsed, cancellation) =>
         {
-            var generation = Generation.Find(parsed.GetValue(GenerationName)!);
-            var plan = ChaosPlan.Draw(parsed.GetValue(seed), parsed.GetValue(failures)) with
+            var generation = NamedGeneration(parsed) ?? ChaosPlan.GenerationOf(parsed.GetValue(seed));
+            var plan = ChaosPlan.Draw(parsed.GetValue(seed), parsed.GetValue(failures), generation) with
             {
                 Cells = FaultTable.Sample(FaultTable.Cells, generation, parsed.GetValue(faults), parsed.GetValue(seed)),
             };
@@ -340,6 +342,11 @@ internal static class CommandLine
         });
         return command;
     }
+
+    private static Generation? NamedGeneration(ParseResult parsed) =>
+        parsed.GetResult(GenerationName) is { Implicit: false }
+            ? Generation.Find(parsed.GetValue(GenerationName)!)
+            : null;
 
     // A lab that somebody works on is not taken for tests unless it is named.
     private static string TestLab(ParseResult parsed) =>

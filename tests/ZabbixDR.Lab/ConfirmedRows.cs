@@ -66,6 +66,9 @@ internal sealed class ConfirmedRows : IAsyncDisposable
         return int.Parse(there, CultureInfo.InvariantCulture);
     }
 
+    public async Task<bool> IsOnAsync(string server, int row) =>
+        await _lab.QueryAsync(server, "postgres", $"select count(*) > 0 from {Table} where id = {row}") == "t";
+
     /// <summary>The rows that were confirmed by now and that the primary does not have, in their order.</summary>
     public async Task<int[]> MissingAsync()
     {
@@ -94,7 +97,7 @@ internal sealed class ConfirmedRows : IAsyncDisposable
 
     private async Task WriteAsync(string leader, TimeSpan pause)
     {
-        var servers = _lab.Hosts.Where(host => host.Role == "postgres").Select(host => host.Name).ToList();
+        var servers = _lab.Plan.WithRole(LabPlan.PostgresRole).Select(host => host.Name).ToList();
         for (var gap = Stopwatch.StartNew(); !_stop.IsCancellationRequested;)
         {
             // A row whose answer was lost may be there, or not: it is written again.

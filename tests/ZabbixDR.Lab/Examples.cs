@@ -28,7 +28,11 @@ internal static class Examples
         ["logs"] = ["logs pg-siteA patroni", "logs etcd-1"],
         ["shell"] = ["shell"],
         ["demo"] = ["demo", "demo --script my-script.ps1"],
-        ["test"] = ["test", "test --unit", "test --filter FullyQualifiedName~Snapshot", "test --all"],
+        ["test"] =
+        [
+            "test", "test --unit", "test --filter FullyQualifiedName~Snapshot", "test --all",
+            "test --generation colocated",
+        ],
         ["chaos"] = ["chaos --seed 7", "chaos --seed 7 --failures 0 --faults 3"],
         ["matrix"] = ["matrix", "matrix --cell 'etcd/*'", "matrix --sample 3 --seed 7 --report wrong.md"],
         ["exec"] = ["exec etcd-1 -- etcdctl member list", "exec pg-siteA -- bash"],

@@ -33,7 +33,9 @@ internal sealed class LabFolder(LabPlan plan)
     public string HostName(LabHost host) => plan.HostName(host.Name);
 
     /// <summary>Variables for programs started on the host: etcdctl, patronictl and psql need no options.</summary>
-    public Dictionary<string, string> EnvironmentOf(LabHost host) => host.Role switch
+    public IEnumerable<KeyValuePair<string, string>> EnvironmentOf(LabHost host) => host.Roles.SelectMany(OfRole);
+
+    private Dictionary<string, string> OfRole(string role) => role switch
     {
         LabPlan.EtcdRole => new()
         {
@@ -50,7 +52,9 @@ internal sealed class LabFolder(LabPlan plan)
             ["PGPORT"] = $"{plan.Generation.PostgresPort}",
             ["PGTZ"] = "UTC",
             ["PGDATESTYLE"] = "ISO, MDY",
-            ["PGOPTIONS"] = plan.Generation.IsReference ? "" : $"-c search_path=public,{plan.Generation.ZabbixSchema}",
+            ["PGOPTIONS"] = plan.Generation.ZabbixSchema == "public"
+                ? ""
+                : $"-c search_path=public,{plan.Generation.ZabbixSchema}",
         },
     };
 

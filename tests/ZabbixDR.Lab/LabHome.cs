@@ -43,16 +43,19 @@ internal static class LabHome
         TreeFingerprint(generation),
         ClusterSetup.Revision,
         $"{generation.Paths}",
-        .. DescriptionTexts("hosts"),
+        .. DescriptionTexts("hosts", without: generation.IsColocated ? null : "hosts/colocated/"),
         .. DescriptionTexts("operator"),
     ]);
 
     /// <summary>Path and text of each file in a folder of the description, which may be missing.</summary>
-    public static IEnumerable<string> DescriptionTexts(string folder) => !Directory.Exists(Description(folder))
-        ? []
-        : Directory.EnumerateFiles(Description(folder), "*", SearchOption.AllDirectories)
+    public static IEnumerable<string> DescriptionTexts(string folder, string? without = null)
+    {
+        if (!Directory.Exists(Description(folder))) return [];
+        return Directory.EnumerateFiles(Description(folder), "*", SearchOption.AllDirectories)
+            .Where(file => without is null || !file.StartsWith(Description(without), StringComparison.Ordinal))
             .Order(StringComparer.Ordinal)
             .SelectMany(file => new[] { Path.GetRelativePath(AppContext.BaseDirectory, file), File.ReadAllText(file) });
+    }
 
     private static string Fingerprint(IEnumerable<string> parts) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', parts))))[..12];

@@ -85,7 +85,7 @@ internal static class Lifecycle
             await phases.RunAsync(
                 $"boot of {string.Join(", ", off.Select(host => host.Name))}", () => lab.StartAsync(off, cancellation));
         await phases.RunAsync(
-            "everything healthy, sync standby included", () => lab.WaitHealthyAsync(cancellation: cancellation));
+            "everything healthy", () => lab.WaitHealthyAsync(cancellation: cancellation));
     }
 
     /// <summary>A lab of the same name that stands on another home's files is not ours to take down.</summary>

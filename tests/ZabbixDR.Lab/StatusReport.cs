@@ -26,7 +26,9 @@ internal static class StatusReport
         {
             var machine = lab.Machine(host.Name);
             var state = !machine.IsRunning ? "off" : machine.IsHung ? "sshd hung" : "on";
-            var service = machine.IsRunning ? await ServiceAsync(lab, host, zabbix, cancellation) : "";
+            var services = await Task.WhenAll(host.Roles.Where(_ => machine.IsRunning)
+                .Select(role => ServiceAsync(lab, host, role, zabbix, cancellation)));
+            var service = string.Join("; ", services);
             Console.WriteLine($"  {host.Site}  {host.Name,-10} {host.Address,-11} {state,-10} {service}");
         }
 
@@ -42,10 +44,12 @@ internal static class StatusReport
     }
 
     private static async Task<string> ServiceAsync(
-        TwoSiteLab lab, LabHost host, IReadOnlyDictionary<string, string> zabbix, CancellationToken cancellation) =>
-            host.Role switch
+        TwoSiteLab lab, LabHost host, string role, IReadOnlyDictionary<string, string> zabbix,
+        CancellationToken cancellation) =>
+            role switch
             {
-                LabPlan.EtcdRole => await lab.Health.IsEtcdHealthyAsync(host, cancellation) ? "healthy" : "not healthy",
+                LabPlan.EtcdRole =>
+                    await lab.Health.IsEtcdHealthyAsync(host, cancellation) ? "etcd healthy" : "etcd not healthy",
                 LabPlan.PostgresRole =>
                     (await lab.Health.PatroniAsync(host.Name, cancellation))?.ToString() ?? "Patroni does not answer",
                 _ => zabbix.GetValueOrDefault(host.Name, "not seen by the database"),

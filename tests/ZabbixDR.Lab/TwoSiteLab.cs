@@ -143,7 +143,7 @@ public sealed class TwoSiteLab
         foreach (var host in Plan.HostOrSite(hostOrSite))
         {
             File.Delete(Machine(host.Name).Guest.Disk);
-            await new BareHost(Paths, saved, host).CreateAsync(cancellation);
+            await new BareHost(Plan, Paths, saved, host).CreateAsync(cancellation);
         }
 
         await StartAsync(hostOrSite, cancellation);
@@ -211,7 +211,7 @@ public sealed class TwoSiteLab
         Lifecycle.ResetAsync(this, Phases.Silent(), cancellation);
 
     /// <summary>
-    /// Waits until etcd, Patroni with a sync standby, and Zabbix with active and standby are all well.
+    /// Waits until etcd, Patroni with its standbys, and Zabbix with active and standby are all well.
     /// </summary>
     /// <exception cref="LabException">
     /// They were not within the limit, three minutes by default; the message says what was missing.
@@ -219,6 +219,24 @@ public sealed class TwoSiteLab
     public Task WaitHealthyAsync(TimeSpan? limit = null, CancellationToken cancellation = default) =>
         Wait.UntilAsync(
             $"lab {Plan.Name} to be healthy", limit ?? TimeSpan.FromMinutes(3), Health.MissingAsync, cancellation);
+
+    internal Task WaitForLeaderAsync(CancellationToken cancellation) => Wait.UntilAsync(
+        "a leader",
+        TimeSpan.FromMinutes(2),
+        async token => await Health.LeaderAsync(token) is null ? "no host leads" : null,
+        cancellation);
+
+    /// <summary>
+    /// A program of this machine as the management host runs it: on the router, and with the hosts' names if the
+    /// deployment uses them. The machine's own /etc/hosts stays as it is.
+    /// </summary>
+    internal ExternalCommand AsOperator(params IReadOnlyList<string> argv) => !Plan.Generation.IsColocated
+        ? Network.Inside(argv)
+        : Network.Inside(
+        [
+            "unshare", "--mount", "--propagation=slave", "sh", "-c", """mount --bind "$0" /etc/hosts && exec "$@" """,
+            Path.Combine(OperatorFolder, ZabbixDR.Lab.OperatorFolder.HostsName), .. argv,
+        ]);
 
     internal async Task StartAsync(IReadOnlyList<LabHost> hosts, CancellationToken cancellation)
     {
@@ -229,7 +247,7 @@ public sealed class TwoSiteLab
                 ? [record.Tree]
                 : [SavedState.LayerOf(record.Saved, host.Name), record.Tree];
             await Machine(host.Name).StartAsync(
-                layers, host.Role == LabPlan.PostgresRole ? Paths.Shared : null, cancellation);
+                layers, host.Has(LabPlan.PostgresRole) ? Paths.Shared : null, cancellation);
         }
 
         await Task.WhenAll(hosts.Select(host => Machine(host.Name).WaitBootedAsync(cancellation)));

@@ -56,7 +56,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
     public async Task A_pgBackRest_on_the_other_node_is_told_and_can_be_waited_for_in_bounded_time()
     {
         var leader = await fixture.Lab.LeaderAsync();
-        var standby = fixture.Lab.Hosts.Single(host => host.Role == "postgres" && host.Name != leader).Name;
+        var standby = fixture.Lab.Hosts.Single(host => host.Has("postgres") && host.Name != leader).Name;
         var before = await _pgBackRest.LabelsAsync(leader);
         var process = await _pgBackRest.StartExpireAndFreezeAsync(standby);
         var thawed = false;

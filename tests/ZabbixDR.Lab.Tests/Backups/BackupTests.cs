@@ -132,7 +132,7 @@ public sealed class BackupTests(LabFixture fixture)
     public async Task After_a_switchover_the_backup_runs_on_the_new_leader()
     {
         var old = await fixture.Lab.LeaderAsync();
-        var candidate = fixture.Lab.Hosts.Single(host => host.Role == "postgres" && host.Name != old).Name;
+        var candidate = fixture.Lab.Hosts.Single(host => host.Has("postgres") && host.Name != old).Name;
         await SwitchoverAsync(old, candidate);
         try
         {

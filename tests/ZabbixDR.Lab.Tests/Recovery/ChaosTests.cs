@@ -28,7 +28,7 @@ public sealed class ChaosTests(LabFixture fixture, ITestOutputHelper output) : I
     [Trait("Category", "Campaign")]
     public Task A_paused_strict_cluster_fails_over_to_a_standby_that_its_tag_bars()
     {
-        string[] names = ["synchronous_mode_strict=true", "nofailover: true on pg-siteB", "paused"];
+        string[] names = ["synchronous_mode_strict=true", "nofailover: true at the other site", "paused"];
         var plan = ChaosPlan.Draw(Seed, failures: 0) with
         {
             Settings = [.. names.Select(name => ChaosSetting.All.Single(setting => setting.Name == name))],

@@ -112,7 +112,7 @@ public sealed class PlanTests : IAsyncLifetime
         // Another snapshot under the same name, and another leader.
         ReplaceSnapshot();
         var old = await Lab.LeaderAsync();
-        var leader = Lab.Hosts.Single(host => host.Role == "postgres" && host.Name != old).Name;
+        var leader = Lab.Hosts.Single(host => host.Has("postgres") && host.Name != old).Name;
         await SwitchoverAsync(old, leader);
         try
         {

@@ -4,7 +4,7 @@ namespace ZabbixDR.Lab;
 /// A new host in the place of a lost one: the packages of the root tree and what an installation asks for, which is
 /// name, address, login and sudo rights. Its disks are empty, and its SSH host key is new.
 /// </summary>
-internal sealed class BareHost(LabFolder folder, string saved, LabHost host)
+internal sealed class BareHost(LabPlan plan, LabFolder folder, string saved, LabHost host)
 {
     private const string HostKey = "etc/ssh/ssh_host_ed25519_key";
 
@@ -44,9 +44,10 @@ internal sealed class BareHost(LabFolder folder, string saved, LabHost host)
     private async Task LearnKeyAsync(string key, CancellationToken cancellation)
     {
         var file = Path.Combine(folder.Operator, "known_hosts");
+        var address = plan.KnownAs(host);
         var others = (await File.ReadAllLinesAsync(file, cancellation))
-            .Where(line => !line.StartsWith(host.Address + " ", StringComparison.Ordinal));
-        string[] known = [.. others, $"{host.Address} {string.Join(' ', key.Split(' ')[..2])}"];
+            .Where(line => !line.StartsWith(address + " ", StringComparison.Ordinal));
+        string[] known = [.. others, $"{address} {string.Join(' ', key.Split(' ')[..2])}"];
         await File.WriteAllLinesAsync(file, known, cancellation);
     }
 

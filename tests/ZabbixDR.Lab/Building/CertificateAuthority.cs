@@ -20,10 +20,10 @@ internal sealed class CertificateAuthority : IDisposable
     private readonly X509Certificate2 _certificate;
     private readonly ECDsa _key;
 
-    public CertificateAuthority()
+    public CertificateAuthority(string name = "ZabbixDR lab")
     {
         _key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=ZabbixDR lab", _key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest($"CN={name}", _key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, critical: true));
         request.CertificateExtensions.Add(
             new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
@@ -42,13 +42,20 @@ internal sealed class CertificateAuthority : IDisposable
     public CertificatePair Pair => new(_certificate.ExportCertificatePem(), _key.ExportPkcs8PrivateKeyPem());
 
     /// <summary>For a server that is also a client of its peers, as an etcd member is.</summary>
-    public CertificatePair IssueServer(string name, string address, TimeSpan? life = null)
+    public CertificatePair IssueServer(string name, string address, TimeSpan? life = null) =>
+        IssueShared(name, [(name, address)], life);
+
+    /// <summary>As <see cref="IssueServer"/>, but one certificate that is valid for several hosts.</summary>
+    public CertificatePair IssueShared(
+        string name, IEnumerable<(string Name, string Address)> hosts, TimeSpan? life = null)
     {
         var names = new SubjectAlternativeNameBuilder();
-        names.AddDnsName(name);
-        names.AddDnsName("localhost");
-        names.AddIpAddress(IPAddress.Parse(address));
-        names.AddIpAddress(IPAddress.Loopback);
+        foreach (var host in hosts.Append((Name: "localhost", Address: $"{IPAddress.Loopback}")))
+        {
+            names.AddDnsName(host.Name);
+            names.AddIpAddress(IPAddress.Parse(host.Address));
+        }
+
         var until = _now + (life ?? Validity);
         return Issue($"CN={name}", until, names.Build(), new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2"));
     }

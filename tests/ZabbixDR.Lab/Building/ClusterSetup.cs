@@ -12,31 +12,41 @@ internal sealed class ClusterSetup(TwoSiteLab lab, LabSecrets secrets, Phases ph
 
     private readonly ReferenceSetup _reference = new(lab, cancellation);
 
+    private string First => lab.Plan.FirstServer.Name;
+
     public async Task RunAsync()
     {
-        await phases.RunAsync("etcd: three members, root user, authentication", SetUpEtcdAsync);
+        var zabbix = lab.Plan.WithRole(LabPlan.ZabbixRole).ToList();
+        await phases.RunAsync("etcd: three members", StartEtcdAsync);
+        if (!lab.Plan.Generation.IsColocated) await phases.RunAsync("etcd: root user, authentication", AddRootAsync);
         await (lab.Plan.Generation.IsReference ? AdoptDatabaseAsync() : BootstrapDatabaseAsync());
-        await phases.RunAsync("Zabbix: server at site A", () => EnableAsync("zbx-siteA", "zabbix-server"));
+        if (lab.Plan.Generation.IsColocated)
+            await phases.RunAsync(
+                "PgBouncer, HAProxy, keepalived", new ColocatedSetup(lab, cancellation).StartDatabasePathAsync);
+        await StartZabbixAsync(zabbix[0]);
         await phases.RunAsync("pgBackRest: full backup", () => PgBackRestAsync("--type=full", "backup"));
         foreach (var standby in lab.Plan.WithRole(LabPlan.PostgresRole).Skip(1))
             await phases.RunAsync(
                 $"{standby.Name}: standby", () => StartPatroniAsync(standby.Name, standby: true));
-        await phases.RunAsync("Zabbix: server at site B", () => EnableAsync("zbx-siteB", "zabbix-server"));
+        await StartZabbixAsync(zabbix[1]);
         await phases.RunAsync(
-            "everything healthy, sync standby included", () => lab.WaitHealthyAsync(cancellation: cancellation));
+            "everything healthy", () => lab.WaitHealthyAsync(cancellation: cancellation));
         if (lab.Plan.Generation.IsReference)
             await phases.RunAsync("cron jobs: a snapshot, tar archives", _reference.RunCronJobsAsync);
     }
 
+    private Task StartZabbixAsync(LabHost host) =>
+        phases.RunAsync($"Zabbix: server at site {host.Site}", () => EnableAsync(host.Name, "zabbix-server"));
+
     private async Task BootstrapDatabaseAsync()
     {
-        await phases.RunAsync("pg-siteA: Patroni's first leader", () => StartPatroniAsync("pg-siteA", standby: false));
+        await phases.RunAsync($"{First}: Patroni's first leader", () => StartPatroniAsync(First, standby: false));
         var data = lab.HostPaths.PostgresData;
 
         // pg_createcluster leaves none of initdb's there.
         if (lab.HostPaths.PostgresConfig != data)
             await CheckedAsync(
-                "pg-siteA", ["rm", $"{data}/postgresql.conf", $"{data}/pg_hba.conf", $"{data}/pg_ident.conf"]);
+                First, ["rm", $"{data}/postgresql.conf", $"{data}/pg_hba.conf", $"{data}/pg_ident.conf"]);
         await phases.RunAsync("pgBackRest: repository, stanza", CreateStanzaAsync);
         await phases.RunAsync("Zabbix: database", LoadZabbixAsync);
     }
@@ -44,20 +54,23 @@ internal sealed class ClusterSetup(TwoSiteLab lab, LabSecrets secrets, Phases ph
     private async Task AdoptDatabaseAsync()
     {
         await phases.RunAsync("firewall, PgBouncer, Patroni's etcd user", () => _reference.PrepareHostsAsync(secrets));
-        await phases.RunAsync("pg-siteA: initdb", () => _reference.CreateDatabaseAsync(secrets));
+        await phases.RunAsync($"{First}: initdb", () => _reference.CreateDatabaseAsync(secrets));
         await phases.RunAsync("Zabbix: database", LoadZabbixAsync);
         await phases.RunAsync("TimescaleDB: hypertables", _reference.HandOverAsync);
-        await phases.RunAsync("pg-siteA: Patroni adopts it", () => StartPatroniAsync("pg-siteA", standby: false));
+        await phases.RunAsync($"{First}: Patroni adopts it", () => StartPatroniAsync(First, standby: false));
         await phases.RunAsync("pgBackRest: repository, stanza", CreateStanzaAsync);
-        await phases.RunAsync("pg-siteA: archiving begins", _reference.BeginArchivingAsync);
+        await phases.RunAsync($"{First}: archiving begins", _reference.BeginArchivingAsync);
     }
 
-    private async Task SetUpEtcdAsync()
+    private async Task StartEtcdAsync()
     {
         await Task.WhenAll(lab.Plan.WithRole(LabPlan.EtcdRole).Select(member => EnableAsync(member.Name, "etcd")));
         await Wait.UntilAsync(
             "a quorum of etcd", TimeSpan.FromSeconds(30), lab.Health.MissingOfEtcdAsync, cancellation);
+    }
 
+    private async Task AddRootAsync()
+    {
         // The password comes from standard input, where nobody lists it.
         await CheckedAsync(
             "etcd-1",
@@ -73,7 +86,7 @@ internal sealed class ClusterSetup(TwoSiteLab lab, LabSecrets secrets, Phases ph
         await Wait.UntilAsync($"{host} to run as {(standby ? "standby" : "leader")}", StepLimit, async token =>
         {
             // pg_basebackup asks for a spread checkpoint, which takes minutes unless another one is asked for.
-            if (standby) await lab.QueryAsync("pg-siteA", "postgres", "checkpoint", token);
+            if (standby) await lab.QueryAsync(First, "postgres", "checkpoint", token);
             var member = await lab.Health.PatroniAsync(host, token);
             return member is { IsRunning: true } && member.IsLeader != standby ? null : $"Patroni says {member}";
         }, cancellation);
@@ -82,7 +95,7 @@ internal sealed class ClusterSetup(TwoSiteLab lab, LabSecrets secrets, Phases ph
     private async Task CreateStanzaAsync()
     {
         await CheckedAsync(
-            "pg-siteA",
+            First,
             [
                 "install", "--directory", "--owner=postgres", "--group=postgres", "--mode=2770",
                 "/mnt/backup/pgbackrest",
@@ -94,16 +107,16 @@ internal sealed class ClusterSetup(TwoSiteLab lab, LabSecrets secrets, Phases ph
     {
         // pg_stat_statements would keep the statement, with the password, in a file that the tests search for secrets.
         await lab.QueryAsync(
-            "pg-siteA",
+            First,
             "postgres",
             "set pg_stat_statements.track_utility = off; "
                 + $"create role zabbix login password '{secrets.Shared["zabbixPassword"]}'",
             cancellation);
-        await lab.QueryAsync("pg-siteA", "postgres", "create database zabbix owner zabbix", cancellation);
+        await lab.QueryAsync(First, "postgres", "create database zabbix owner zabbix", cancellation);
         var schema = lab.Plan.Generation.ZabbixSchema;
         await lab.QueryAsync(
-            "pg-siteA", "zabbix", $"create schema if not exists {schema} authorization zabbix", cancellation);
-        await CheckedAsync("pg-siteA",
+            First, "zabbix", $"create schema if not exists {schema} authorization zabbix", cancellation);
+        await CheckedAsync(First,
         [
             "runuser", "-u", "postgres", "--", "sh", "-c",
             $"zcat {ZabbixSql}schema.sql.gz {ZabbixSql}images.sql.gz {ZabbixSql}data.sql.gz | PGOPTIONS='-c "
@@ -112,12 +125,12 @@ internal sealed class ClusterSetup(TwoSiteLab lab, LabSecrets secrets, Phases ph
         ]);
 
         // The shortest that Zabbix takes: a test of its failover should not wait for a minute.
-        await lab.QueryAsync("pg-siteA", "zabbix", "update config set ha_failover_delay = '10s'", cancellation);
+        await lab.QueryAsync(First, "zabbix", "update config set ha_failover_delay = '10s'", cancellation);
     }
 
     private Task PgBackRestAsync(params string[] arguments) =>
         CheckedAsync(
-            "pg-siteA", ["runuser", "-u", "postgres", "--", "pgbackrest", "--stanza=zabbix-cluster", .. arguments]);
+            First, ["runuser", "-u", "postgres", "--", "pgbackrest", "--stanza=zabbix-cluster", .. arguments]);
 
     private Task EnableAsync(string host, string unit) =>
         CheckedAsync(host, ["systemctl", "--quiet", "enable", "--now", unit]);

@@ -19,8 +19,9 @@ internal sealed class HostFiles(LabPlan plan, string tree, LabSecrets secrets)
     public async Task WriteAsync(LabHost host, string upper, CancellationToken cancellation)
     {
         var values = ValuesFor(host);
-        var kind = plan.Generation.Kind;
-        string[] folders = ["common", host.Role, $"{kind}/common", $"{kind}/{host.Role}", $"{kind}/{host.Name}"];
+        string[] parts = ["common", .. host.Roles];
+        var folders = parts.Concat(
+            plan.Generation.Kinds.SelectMany(kind => parts.Append(host.Name).Select(part => $"{kind}/{part}")));
         foreach (var folder in folders.Select(name => LabHome.Description("hosts/" + name)).Where(Directory.Exists))
         {
             foreach (var file in Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))
@@ -87,8 +88,7 @@ internal sealed class HostFiles(LabPlan plan, string tree, LabSecrets secrets)
     {
         var etcd = plan.WithRole(LabPlan.EtcdRole).ToList();
         var paths = plan.Generation.Paths;
-        var isReference = plan.Generation.IsReference;
-        var servers = string.Join(',', plan.WithRole(LabPlan.PostgresRole).Select(node => node.Address));
+        var (databaseHost, databasePort) = DatabaseOf(host);
         var described = new Dictionary<string, string>
         {
             ["name"] = host.Name,
@@ -108,19 +108,22 @@ internal sealed class HostFiles(LabPlan plan, string tree, LabSecrets secrets)
             ["etcdData"] = paths.EtcdData,
             ["etcdRootPair"] = paths.EtcdRootPair,
             ["zabbixLogs"] = paths.ZabbixLogs,
-            ["allHosts"] = string.Join('\n', plan.Hosts.Select(HostsLine)),
-            ["etcdHosts"] = string.Join(',', etcd.Select(member => $"{member.Address}:2379")),
+            ["allHosts"] = string.Join('\n', plan.HostsFile()),
+            ["etcdName"] = plan.EtcdName(host),
+            ["etcdHosts"] = string.Join(',', etcd.Select(member => $"{plan.ConnectAddress(member)}:2379")),
             ["etcdInitialCluster"] = string.Join(
-                ',', etcd.Select(member => $"{member.Name}=https://{member.Address}:2380")),
-            ["databaseHost"] = isReference ? LabPlan.VirtualAddress(host.Site) : servers,
-            ["databasePort"] = isReference ? "6432" : $"{plan.Generation.PostgresPort}",
-            ["dbSchema"] = isReference ? "" : plan.Generation.ZabbixSchema,
+                ',', etcd.Select(member => $"{plan.EtcdName(member)}=https://{plan.ConnectAddress(member)}:2380")),
+            ["virtualAddress"] = LabPlan.VirtualAddress(host.Site),
+            ["databaseHost"] = databaseHost,
+            ["databasePort"] = $"{databasePort}",
+            ["dbSchema"] = plan.Generation.ZabbixSchema == "public" ? "" : plan.Generation.ZabbixSchema,
         };
         return described.Concat(secrets.Shared).Concat(secrets.PerHost[host.Name]).ToDictionary();
     }
 
-    private string HostsLine(LabHost host) =>
-        string.Join(' ', new[] { host.Address, plan.HostName(host.Name), host.Name }.Distinct());
+    private (string Host, int Port) DatabaseOf(LabHost host) => plan.DatabaseAt(host.Site) ?? (
+        string.Join(',', plan.WithRole(LabPlan.PostgresRole).Select(node => node.Address)),
+        plan.Generation.PostgresPort);
 
     /// <summary>Names and ids of a passwd(5) or group(5) file.</summary>
     private static Dictionary<string, uint> ReadIds(string file) => File.ReadLines(file)

@@ -44,6 +44,8 @@ internal sealed class LabSecrets
             ["dnsKey"] = NewPassword(),
         };
 
+        if (plan.Generation.IsColocated) AddSharedCertificates(shared, plan, authority);
+
         var perHost = new Dictionary<string, IReadOnlyDictionary<string, string>>();
         foreach (var host in plan.Hosts)
         {
@@ -79,6 +81,17 @@ internal sealed class LabSecrets
     {
         File.WriteAllText(file, text);
         File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+    }
+
+    // One certificate serves etcd and all its clients. A second CA signs that of Patroni, PostgreSQL and PgBouncer.
+    private static void AddSharedCertificates(
+        Dictionary<string, string> shared, LabPlan plan, CertificateAuthority authority)
+    {
+        using var second = new CertificateAuthority("ZabbixDR lab database");
+        var hosts = plan.Hosts.Select(host => (host.Name, host.Address)).ToList();
+        (shared["etcdCertificate"], shared["etcdKey"]) = authority.IssueShared("etcd", hosts);
+        (shared["tlsCertificate"], shared["tlsKey"]) = second.IssueShared("postgres", hosts);
+        (shared["tlsCaCertificate"], shared["tlsCaKey"]) = second.Pair;
     }
 
     private static string NewPassword() => RandomNumberGenerator.GetHexString(24, lowercase: true);

@@ -7,6 +7,9 @@ internal static class OperatorFolder
 {
     public const string TopologyName = "zabbixdr.yaml";
 
+    /// <summary>The management host's /etc/hosts, where the deployment uses host names.</summary>
+    public const string HostsName = "hosts";
+
     /// <summary>The host whose key differs in known_hosts.changed.</summary>
     private const string ChangedHost = "pg-siteB";
 
@@ -43,21 +46,29 @@ internal static class OperatorFolder
             In("known_hosts.changed"),
             KnownHosts(host => host.Name == ChangedHost ? otherHostKey.Public : null),
             cancellation);
-        await File.WriteAllTextAsync(In(TopologyName), Topology(plan), cancellation);
+        var isColocated = plan.Generation.IsColocated;
+        await File.WriteAllTextAsync(
+            In(TopologyName), isColocated ? ColocatedTopology(plan) : Topology(plan), cancellation);
+        if (isColocated)
+        {
+            Directory.CreateDirectory(In("patroni"));
+            await File.WriteAllTextAsync(In("patroni/ca.crt"), secrets.Shared["tlsCaCertificate"], cancellation);
+            await File.WriteAllLinesAsync(In(HostsName), ["127.0.0.1 localhost", .. plan.HostsFile()], cancellation);
+        }
 
         string In(string path) => Path.Combine(folder.Operator, path);
 
         IEnumerable<string> KnownHosts(Func<LabHost, string?> replaced) =>
             from host in plan.Hosts
             let key = replaced(host) ?? secrets.PerHost[host.Name]["hostPublicKey"]
-            select $"{host.Address} {string.Join(' ', key.Split(' ')[..2])}";
+            select $"{plan.KnownAs(host)} {string.Join(' ', key.Split(' ')[..2])}";
     }
 
     private static string Topology(LabPlan plan) => Template.Fill(
         File.ReadAllText(LabHome.Description("operator/" + TopologyName)),
         new Dictionary<string, string>
         {
-            ["sites"] = string.Join('\n', plan.Sites.Select(site => $"  {site}: {{{Database(plan, site)}}}")),
+            ["sites"] = Sites(plan),
             ["postgresPort"] = $"{plan.Generation.PostgresPort}",
             ["via"] = plan.Generation.IsReference ? "ssh" : "direct",
             ["restLogin"] = OfReference(plan, "\n    user: patroni_api\n    password: file:patroni-rest-password"),
@@ -73,8 +84,22 @@ internal static class OperatorFolder
             ["postgresVersion"] = $"{plan.Generation.PostgresVersion}",
         });
 
+    private static string ColocatedTopology(LabPlan plan) => Template.Fill(
+        File.ReadAllText(LabHome.Description("hosts/colocated/" + TopologyName)),
+        new Dictionary<string, string>
+        {
+            ["sites"] = Sites(plan),
+            ["nodes"] = string.Join('\n', plan.Hosts.Select(host =>
+                $"  {host.Name}:\n    site: {host.Site}\n    address: {plan.ConnectAddress(host)}\n"
+                    + $"    roles: [{string.Join(", ", host.Roles)}]")),
+            ["postgresVersion"] = $"{plan.Generation.PostgresVersion}",
+        });
+
+    private static string Sites(LabPlan plan) =>
+        string.Join('\n', plan.Sites.Select(site => $"  {site}: {{{Database(plan, site)}}}"));
+
     private static string Database(LabPlan plan, string site) =>
-        site == "C" ? "" : OfReference(plan, $" database: {{ address: {LabPlan.VirtualAddress(site)}, port: 6432 }} ");
+        plan.DatabaseAt(site) is var (host, port) ? $" database: {{ address: {host}, port: {port} }} " : "";
 
     private static string OfReference(LabPlan plan, string text) => plan.Generation.IsReference ? text : "";
 }

@@ -15,7 +15,7 @@ internal sealed class ReferenceSetup(TwoSiteLab lab, CancellationToken cancellat
     public async Task PrepareHostsAsync(LabSecrets secrets)
     {
         await OnAsync(lab.Hosts, "systemctl -q enable --now nftables");
-        await OnAsync(lab.Hosts.Where(host => host.Role != LabPlan.EtcdRole), "rm /usr/local/bin/etcd{,ctl}");
+        await OnAsync(lab.Hosts.Where(host => !host.Has(LabPlan.EtcdRole)), "rm /usr/local/bin/etcd{,ctl}");
         await OnAsync(lab.Plan.WithRole(LabPlan.PostgresRole), "systemctl -q enable --now pgbouncer");
         await OnAsync("etcd-1", $"""
             etcdctl user add patroni --interactive=false <<<{secrets.Shared["etcdPatroniPassword"]}

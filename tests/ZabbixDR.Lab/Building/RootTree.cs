@@ -160,7 +160,9 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
         // Its name has PHP's version. Here it gets one without.
         foreach (var link in Directory.EnumerateFiles($"{units}/multi-user.target.wants", "php*-fpm.service"))
             File.Move(link, $"{units}/php-fpm.service");
-        foreach (var unit in MaskedUnits())
+
+        // A copy has the masks already, apart from those that its shape has removed.
+        foreach (var unit in MaskedUnits().Where(_ => generation.Shapes.Count == 0))
         {
             File.Delete(Path.Combine(units, unit));
             File.CreateSymbolicLink(Path.Combine(units, unit), "/dev/null");

@@ -7,8 +7,6 @@ namespace ZabbixDR.Lab;
 internal sealed class SavedState(
     TwoSiteLab lab, string tree, string saved, Phases phases, CancellationToken cancellation)
 {
-    private static readonly TimeSpan LeaderLimit = TimeSpan.FromMinutes(2);
-
     private static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(1);
 
     private readonly LabFolder _folder = lab.Paths;
@@ -66,14 +64,12 @@ internal sealed class SavedState(
             "hosts of etcd and PostgreSQL boot", () => lab.StartAsync([.. lab.Hosts.Except(zabbix)], cancellation));
         if (lab.Plan.Generation.IsReference)
             await phases.RunAsync("Patroni starts", new ReferenceSetup(lab, cancellation).ResumeAsync);
-        await phases.RunAsync("PostgreSQL has a leader", () => Wait.UntilAsync(
-            "a leader",
-            LeaderLimit,
-            async token => await lab.Health.LeaderAsync(token) is null ? "no host leads" : null,
-            cancellation));
+        if (lab.Plan.Generation.IsColocated)
+            await phases.RunAsync("Patroni starts", new ColocatedSetup(lab, cancellation).ResumeAsync);
+        await phases.RunAsync("PostgreSQL has a leader", () => lab.WaitForLeaderAsync(cancellation));
         await phases.RunAsync("hosts of Zabbix boot", () => lab.StartAsync(zabbix, cancellation));
         await phases.RunAsync(
-            "everything healthy, sync standby included", () => lab.WaitHealthyAsync(cancellation: cancellation));
+            "everything healthy", () => lab.WaitHealthyAsync(cancellation: cancellation));
     }
 
     /// <summary>What is kept beside the hosts' layers.</summary>
@@ -96,20 +92,22 @@ internal sealed class SavedState(
     /// </summary>
     private async Task StopAsync()
     {
-        await StopAsync("zabbix-server", "zbx-siteA", "zbx-siteB");
-        await StopAsync("patroni", [.. lab.Plan.WithRole(LabPlan.PostgresRole).Skip(1).Select(host => host.Name)]);
-        await StopAsync("patroni", "pg-siteA");
+        var (plan, generation) = (lab.Plan, lab.Plan.Generation);
+        await StopAsync("zabbix-server", plan.WithRole(LabPlan.ZabbixRole));
+        await StopAsync("patroni", plan.WithRole(LabPlan.PostgresRole).Skip(1));
+        await StopAsync("patroni", [plan.FirstServer]);
 
-        // ReferenceSetup.ResumeAsync starts it.
-        foreach (var server in lab.Plan.WithRole(LabPlan.PostgresRole).Where(_ => lab.Plan.Generation.IsReference))
+        // There, the ResumeAsync of the generation's setup starts it.
+        var isResumed = generation.IsReference || generation.IsColocated;
+        foreach (var server in plan.WithRole(LabPlan.PostgresRole).Where(_ => isResumed))
             await lab.ExecCheckedAsync(server.Name, "systemctl", "--quiet", "disable", "patroni");
-        await StopAsync("etcd", "etcd-1", "etcd-2", "etcd-3");
+        await StopAsync("etcd", plan.WithRole(LabPlan.EtcdRole));
         await lab.PowerOffAsync(cancellation);
     }
 
-    private async Task StopAsync(string unit, params string[] hosts) =>
+    private async Task StopAsync(string unit, IEnumerable<LabHost> hosts) =>
         await Task.WhenAll(hosts.Select(
-            host => lab.ExecCheckedAsync(host, ["systemctl", "stop", unit], StopLimit, null, cancellation)));
+            host => lab.ExecCheckedAsync(host.Name, ["systemctl", "stop", unit], StopLimit, null, cancellation)));
 
     private async Task KeepAsync()
     {

@@ -10,12 +10,6 @@ namespace ZabbixDR.Lab;
 internal sealed partial record ChaosPlan(
     string Etcd3Site, string[] Order, ChaosSetting[] Settings, ChaosFailure[] Failures)
 {
-    private static readonly string[] s_nodes =
-        ["etcd-1", "etcd-2", "etcd-3", "pg-siteA", "pg-siteB", "zbx-siteA", "zbx-siteB"];
-
-    private static readonly string[] s_losses =
-        ["site A", "site A", "site B", "site B", "link A-B", "pg-siteA", "pg-siteB", "etcd-1", "zbx-siteA"];
-
     /// <summary>The site whose loss makes the repository's mount hang; null if it stands at neither.</summary>
     public string? StorageSite { get; init; }
 
@@ -25,20 +19,32 @@ internal sealed partial record ChaosPlan(
     /// <summary>The cells of the matrix that are caused and undone before the settings apply.</summary>
     public FaultCell[] Cells { get; init; } = [];
 
-    public static ChaosPlan Draw(int seed, int failures)
+    /// <summary>The generation of a seed, unless one is named. Every third has hosts with several roles.</summary>
+    public static Generation GenerationOf(int seed) => seed % 3 == 0 ? Generation.Colocated : Generation.Default;
+
+    public static ChaosPlan Draw(int seed, int failures, Generation? generation = null)
     {
         var random = new Random(seed);
+        var lab = new LabPlan("chaos", generation ?? Generation.Default, OneOf(["A", "B", "C"]));
+        string[] losses =
+        [
+            "site A", "site A", "site B", "site B", "link A-B",
+            .. lab.WithRole(LabPlan.PostgresRole).Take(2).Select(host => host.Name),
+            AtSiteA(LabPlan.EtcdRole), AtSiteA(LabPlan.ZabbixRole),
+        ];
         return new ChaosPlan(
-            OneOf(["A", "B", "C"]),
-            [.. s_nodes.OrderBy(_ => random.Next())],
+            lab.Etcd3Site,
+            [.. lab.Hosts.Select(host => host.Name).OrderBy(_ => random.Next())],
             [.. ChaosSetting.All.OrderBy(_ => random.Next()).Take(3)],
-            [.. Enumerable.Range(0, failures).Select(_ => new ChaosFailure(OneOf(s_losses), random.Next(3) == 0))])
+            [.. Enumerable.Range(0, failures).Select(_ => new ChaosFailure(OneOf(losses), random.Next(3) == 0))])
         {
             StorageSite = new[] { null, "A", "B" }[random.Next(3)],
             IsArchivingEnabled = random.Next(2) == 0,
         };
 
         string OneOf(string[] values) => values[random.Next(values.Length)];
+
+        string AtSiteA(string role) => lab.WithRole(role).First(host => host.Site == "A").Name;
     }
 
     /// <summary>A topology with its nodes in the order of this plan, and its repository at its site.</summary>

@@ -41,12 +41,12 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
     public static async Task<IReadOnlyList<string>> RunAsync(
         TwoSiteLab lab, ChaosPlan plan, string module, Action<string> say, CancellationToken cancellation)
     {
-        say($"{plan}");
+        say($"{lab.Plan.Generation.Name}; {plan}");
         var topology = Path.Combine(lab.OperatorFolder, "chaos.yaml");
         var text = await File.ReadAllTextAsync(lab.TopologyFile, cancellation);
         var halves = await MatrixRun.RunAsync([lab], plan.Cells, module, half => say($"{half}"), cancellation);
 
-        // A cell may move the primary, and the settings expect it at site A.
+        // A cell may move the primary, and the settings expect it on the first server.
         if (plan.Cells.Length > 0) await lab.ResetAsync(cancellation);
         await File.WriteAllTextAsync(topology, plan.Reshape(text), cancellation);
         await using var shell = await OperatorShell.OpenAsync(lab, module, topology, cancellation);

@@ -33,8 +33,7 @@ internal sealed class ChaosWitness(TwoSiteLab lab, ConfirmedRows rows, Cancellat
     public async Task<string?> MissingAsync()
     {
         if (await ServingAsync(TimeSpan.FromSeconds(45)) is not { } primary) return "the service does not run";
-        if (await AskAsync(primary, "select count(*) from pg_stat_replication where state = 'streaming'") != "1")
-            return "no standby streams";
+        if (await lab.Health.MissingOfStandbysAsync(primary, cancellation) is { } standbys) return standbys;
         if ((await lab.Health.ZabbixNodesAsync(primary, cancellation)).Count < 2) return "a Zabbix server is missing";
         return await lab.Health.MissingOfEtcdAsync(cancellation);
     }

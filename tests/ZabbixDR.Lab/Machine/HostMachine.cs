@@ -39,6 +39,7 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
         var root = folder.HostFolder(host.Name, "root");
         foreach (var needed in new[] { Upper, folder.HostFolder(host.Name, "work"), root })
             Directory.CreateDirectory(needed);
+        if (network.IsSetByHosts) await network.ClearAsync(host, cancellation);
         await network.SetLinkAsync(host, up: !Guest.IsWanted, cancellation);
         if (Guest.IsWanted)
         {
@@ -47,9 +48,10 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
             return;
         }
 
-
         IReadOnlyList<string> nspawn =
         [
+            // Only /proc/sys/net becomes writable, which belongs to the host's own network namespace.
+            .. network.IsSetByHosts ? ["env", "SYSTEMD_NSPAWN_API_VFS_WRITABLE=network"] : Array.Empty<string>(),
             Prerequisites.Nspawn, "--quiet", "--directory", root, "--boot", "--register=no", "--keep-unit",
             $"--network-namespace-path=/run/netns/{network.NamespaceOf(host)}",
             $"--machine={network.NamespaceOf(host)}", $"--hostname={folder.HostName(host)}",

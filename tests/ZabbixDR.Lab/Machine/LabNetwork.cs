@@ -69,6 +69,17 @@ internal sealed class LabNetwork(LabPlan plan)
     public Task SetLinkAsync(LabHost host, bool up, CancellationToken cancellation) =>
         IpAsync(cancellation, "-n", RouterNamespace, "link", "set", host.Name, up ? "up" : "down");
 
+    /// <summary>Whether the hosts change their network settings themselves, by sysctl and keepalived.</summary>
+    public bool IsSetByHosts => plan.Generation.IsColocated;
+
+    /// <summary>A host's namespace outlives it. This takes from it what a real host loses with its power.</summary>
+    public async Task ClearAsync(LabHost host, CancellationToken cancellation)
+    {
+        var (name, address) = (NamespaceOf(host), LabPlan.VirtualAddress(host.Site));
+        await IpAsync(cancellation, "-n", name, "address", "flush", "dev", "eth0", "to", $"{address}/32");
+        await IpAsync(cancellation, "netns", "exec", name, "sysctl", "-qw", "net.ipv4.ip_nonlocal_bind=0");
+    }
+
     /// <summary>Drops every packet between the two sites, both ways and without a word, as a dead line does.</summary>
     public async Task CutAsync(string site, string other, CancellationToken cancellation)
     {

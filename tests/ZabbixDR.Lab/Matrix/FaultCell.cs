@@ -76,6 +76,7 @@ internal sealed record FaultCell(Service Service, Fault Fault, string Cause)
     public string? WhyNotOn(Generation generation) => this switch
     {
         { NeverLatent: not null, NeverActive: not null } => NeverActive,
+        _ when generation.IsColocated => "The faults are written for hosts with one role.",
         { Service: Service.Pgbouncer } when !generation.IsReference => "Only the reference deployment has PgBouncer.",
         { Fault: Fault.OtherVersion } when generation.Release == "bookworm" => "The other version is Debian 12's.",
         { Name: "damaged-page" } when generation.PostgresVersion < 17 => "Only PostgreSQL 17 can evict one page.",

@@ -21,12 +21,21 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
             Shapes = ["reference", "rocky9"],
             Paths = HostPaths.OfReference(17),
         },
+        new("colocated", 17, "pgbouncer", "keepalived", "locales")
+        {
+            Release = "trixie",
+            Shapes = ["colocated"],
+            Paths = HostPaths.OfColocated(17),
+        },
     ];
 
     public static Generation Default => Find("trixie");
 
     /// <summary>The deployment that the public guide builds, with backups set up by hand.</summary>
     public static Generation Reference => Find("reference");
+
+    /// <summary>Three hosts that each run PostgreSQL, etcd, PgBouncer, HAProxy and keepalived; asynchronous.</summary>
+    public static Generation Colocated => Find("colocated");
 
     /// <summary>The default one, with an NFS server, a kernel that has an NFS client, and SELinux.</summary>
     internal static Generation WithNfs { get; } = new(
@@ -39,16 +48,23 @@ public sealed record Generation(string Name, int PostgresVersion, params string[
 
     public bool IsReference => this == Reference;
 
+    public bool IsColocated => this == Colocated;
+
     /// <summary>The folders of generations/ that change its root tree, in their order.</summary>
     public IReadOnlyList<string> Shapes { get; init; } = [];
 
-    /// <summary>The folder of hosts/ whose files add to those that all labs have, or replace them.</summary>
-    public string Kind => Shapes.Count == 0 ? "debian" : Name;
+    /// <summary>The folders of hosts/ whose files add to those that all labs have, or replace them.</summary>
+    public IReadOnlyList<string> Kinds => this switch
+    {
+        { IsColocated: true } => ["debian", Name],
+        { Shapes: [] } => ["debian"],
+        _ => [Name],
+    };
 
-    public int PostgresPort => IsReference ? 5432 : 5433;
+    public int PostgresPort => IsReference || IsColocated ? 5432 : 5433;
 
     /// <summary>The schema of Zabbix's tables.</summary>
-    public string ZabbixSchema => IsReference ? "public" : "zbx";
+    public string ZabbixSchema => IsReference || IsColocated ? "public" : "zbx";
 
     /// <summary>The Debian release that its packages come from.</summary>
     public string Release { get; init; } = Name;

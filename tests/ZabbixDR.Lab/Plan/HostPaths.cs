@@ -45,6 +45,14 @@ public sealed record HostPaths
         ZabbixLogs = "/var/log/zabbix-server",
     };
 
+    /// <summary>Debian with etcd set up by hand.</summary>
+    public static HostPaths OfColocated(int postgresVersion) => OfDebian(postgresVersion) with
+    {
+        EtcdFile = "/etc/etcd/etcd.conf",
+        EtcdData = "/var/lib/etcd",
+        EtcdRootPair = "/opt/lab/root",
+    };
+
     /// <summary>As the packages of PGDG and Zabbix have it on Rocky Linux 9.</summary>
     public static HostPaths OfRocky(int postgresVersion) => new()
     {

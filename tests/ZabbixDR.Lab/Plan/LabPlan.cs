@@ -6,8 +6,11 @@ namespace ZabbixDR.Lab;
 /// <param name="Name">Its key in the topology file.</param>
 /// <param name="Site">A, B or C.</param>
 /// <param name="Address">Its only address.</param>
-/// <param name="Role">etcd, postgres or zabbix-server: the folder of hosts/ that describes it.</param>
-public sealed record LabHost(string Name, string Site, string Address, string Role);
+/// <param name="Roles">etcd, postgres or zabbix-server: the folders of hosts/ that describe it.</param>
+public sealed record LabHost(string Name, string Site, string Address, params string[] Roles)
+{
+    public bool Has(string role) => Roles.Contains(role);
+}
 
 /// <summary>What a lab is to look like: which hosts, where, of which generation.</summary>
 public sealed partial record LabPlan
@@ -25,20 +28,8 @@ public sealed partial record LabPlan
             throw new LabException($"'{name}' cannot name a lab: up to 12 small letters and digits");
         if (servers is < FewestServers or > MostServers)
             throw new LabException($"a lab has {FewestServers} or {MostServers} PostgreSQL hosts, not {servers}");
-        (Name, Generation, Etcd3Site, Servers) = (name, generation, etcd3Site, servers);
-        Hosts =
-        [
-            new("etcd-1", "A", "10.77.1.11", EtcdRole),
-            new("etcd-2", "B", "10.77.2.12", EtcdRole),
-            new("etcd-3", etcd3Site, $"10.77.{SiteNumber(etcd3Site)}.13", EtcdRole),
-            new("pg-siteA", "A", "10.77.1.21", PostgresRole),
-            new("pg-siteB", "B", "10.77.2.22", PostgresRole),
-            .. servers == MostServers
-                ? [new LabHost("pg-siteB2", "B", "10.77.2.23", PostgresRole)]
-                : Array.Empty<LabHost>(),
-            new("zbx-siteA", "A", "10.77.1.31", ZabbixRole),
-            new("zbx-siteB", "B", "10.77.2.32", ZabbixRole),
-        ];
+        (Name, Generation, Etcd3Site) = (name, generation, etcd3Site);
+        Hosts = generation.IsColocated ? ColocatedHosts(etcd3Site) : SeparateHosts(etcd3Site, servers);
     }
 
     public string Name { get; }
@@ -49,16 +40,22 @@ public sealed partial record LabPlan
     public string Etcd3Site { get; }
 
     /// <summary>How many PostgreSQL hosts there are.</summary>
-    public int Servers { get; }
+    public int Servers => WithRole(PostgresRole).Count();
 
     public IReadOnlyList<LabHost> Hosts { get; }
+
+    /// <summary>The primary of the saved state.</summary>
+    public LabHost FirstServer => WithRole(PostgresRole).First();
+
+    /// <summary>The host on which the lab runs etcdctl.</summary>
+    public LabHost FirstMember => WithRole(EtcdRole).First();
 
     /// <summary>What tells the labs of one generation apart, as part of a file's name.</summary>
     public string Layout => $"etcd3{Etcd3Site}{(Servers == FewestServers ? "" : $"-pg{Servers}")}";
 
     public IReadOnlyList<string> Sites => [.. Hosts.Select(host => host.Site).Distinct().Order()];
 
-    public IEnumerable<LabHost> WithRole(string role) => Hosts.Where(host => host.Role == role);
+    public IEnumerable<LabHost> WithRole(string role) => Hosts.Where(host => host.Has(role));
 
     public LabHost Host(string name) => Hosts.FirstOrDefault(host => host.Name == name)
         ?? throw new LabException(
@@ -75,7 +72,35 @@ public sealed partial record LabPlan
     /// <summary>What a host calls itself.</summary>
     public string HostName(string host) => Generation.IsReference ? HaNodeName(host) + ".lab.test" : host;
 
-    /// <summary>Where the reference deployment's load balancer at a site leads to the primary.</summary>
+    /// <summary>What the others call a host in their configuration.</summary>
+    public string ConnectAddress(LabHost host) => Generation.IsColocated ? host.Name : host.Address;
+
+    /// <summary>The first field of a host's line in known_hosts.</summary>
+    public string KnownAs(LabHost host) => Generation.IsColocated ? $"{host.Name},{host.Address}" : host.Address;
+
+    /// <summary>The name of a host's etcd member. One colocated layout numbers them, as many people do.</summary>
+    public string EtcdName(LabHost host) => Generation.IsColocated && Etcd3Site == "A"
+        ? $"etcd-{WithRole(EtcdRole).ToList().IndexOf(host) + 1}"
+        : host.Name;
+
+    /// <summary>The lines of /etc/hosts.</summary>
+    public IEnumerable<string> HostsFile() =>
+    [
+        .. Hosts.Select(host => string.Join(' ', new[] { host.Address, HostName(host.Name), host.Name }.Distinct())),
+        .. WithRole(ZabbixRole).Where(_ => Generation.IsColocated)
+            .Select(host => $"{VirtualAddress(host.Site)} {VirtualName(host.Site)}"),
+    ];
+
+    /// <summary>Where the Zabbix server of a site connects to a load balancer; null if there is none.</summary>
+    public (string Host, int Port)? DatabaseAt(string site) => Generation switch
+    {
+        _ when site == "C" => null,
+        { IsReference: true } => (VirtualAddress(site), 6432),
+        { IsColocated: true } => (VirtualName(site), 5000),
+        _ => null,
+    };
+
+    /// <summary>Where the load balancer of a site leads to the primary.</summary>
     public static string VirtualAddress(string site) => $"10.77.{SiteNumber(site)}.200";
 
     /// <summary>The site's subnet in CIDR notation.</summary>
@@ -83,6 +108,38 @@ public sealed partial record LabPlan
 
     /// <summary>The router's address at the site, which the operator's packets come from.</summary>
     public static string Gateway(string site) => $"10.77.{SiteNumber(site)}.1";
+
+    private static LabHost[] SeparateHosts(string etcd3Site, int servers) =>
+    [
+        new("etcd-1", "A", "10.77.1.11", EtcdRole),
+        new("etcd-2", "B", "10.77.2.12", EtcdRole),
+        new("etcd-3", etcd3Site, $"10.77.{SiteNumber(etcd3Site)}.13", EtcdRole),
+        new("pg-siteA", "A", "10.77.1.21", PostgresRole),
+        new("pg-siteB", "B", "10.77.2.22", PostgresRole),
+        .. servers == MostServers
+            ? [new LabHost("pg-siteB2", "B", "10.77.2.23", PostgresRole)]
+            : Array.Empty<LabHost>(),
+        new("zbx-siteA", "A", "10.77.1.31", ZabbixRole),
+        new("zbx-siteB", "B", "10.77.2.32", ZabbixRole),
+    ];
+
+    // The third member of etcd runs on the second database host at B, on the Zabbix host at A, or alone at C.
+    private static LabHost[] ColocatedHosts(string etcd3Site)
+    {
+        return
+        [
+            new("pgnode01", "B", "10.77.2.21", PostgresRole, EtcdRole),
+            new("pgnode02", "B", "10.77.2.22", [PostgresRole, .. EtcdAt("B")]),
+            new("pgnode03", "A", "10.77.1.23", PostgresRole, EtcdRole),
+            new("zabbix01", "B", "10.77.2.31", ZabbixRole),
+            new("zabbix02", "A", "10.77.1.32", [ZabbixRole, .. EtcdAt("A")]),
+            .. EtcdAt("C").Select(role => new LabHost("witness", "C", "10.77.3.13", role)),
+        ];
+
+        string[] EtcdAt(string site) => site == etcd3Site ? [EtcdRole] : [];
+    }
+
+    private static string VirtualName(string site) => $"database{SiteNumber(site)}";
 
     private static int SiteNumber(string site) => site switch
     {

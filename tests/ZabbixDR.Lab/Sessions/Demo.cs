@@ -51,13 +51,13 @@ internal static class Demo
                 .RunAsync("module built and staged into out/ZabbixDR", () => Repository.StageModuleAsync(cancellation));
         if (Prerequisites.FindOnPath("pwsh") is not { } pwsh) return await InsideAsync(lab, [], cancellation);
         var start = $"Import-Module '{Repository.StagedModule}'; Connect-DrDeployment '{lab.TopologyFile}'";
-        return await lab.Network.Inside(pwsh, "-NoLogo", "-NoExit", "-Command", start).RunAttachedAsync(cancellation);
+        return await lab.AsOperator(pwsh, "-NoLogo", "-NoExit", "-Command", start).RunAttachedAsync(cancellation);
     }
 
     /// <summary>This program again, inside the lab's network and in the operator's folder.</summary>
     private static Task<int> InsideAsync(
         TwoSiteLab lab, IReadOnlyList<string> arguments, CancellationToken cancellation) =>
-        (lab.Network.Inside([.. ThisProgram.Argv, "session", "--name", lab.Plan.Name, .. arguments]) with
+        (lab.AsOperator([.. ThisProgram.Argv, "session", "--name", lab.Plan.Name, .. arguments]) with
         {
             WorkingDirectory = lab.OperatorFolder,
         })

@@ -37,7 +37,7 @@ internal sealed class OperatorShell : IAsyncDisposable
         TwoSiteLab lab, string module, string topology, CancellationToken cancellation)
     {
         // Without a terminal, ssh cannot ask for what a printed command lacks.
-        var process = (lab.Network.Inside("setsid", "pwsh", "-NoProfile", "-NonInteractive", "-Command", Loop) with
+        var process = (lab.AsOperator("setsid", "pwsh", "-NoProfile", "-NonInteractive", "-Command", Loop) with
         {
             WorkingDirectory = lab.OperatorFolder,
             Variables = new Dictionary<string, string>

@@ -42,7 +42,7 @@ internal sealed class SuiteProcess(TestOptions options, CancellationToken cancel
     /// <param name="isShared">Whether it passes by the classes that another lab has taken.</param>
     public async Task<CommandOutcome> RunAsync(string title, TwoSiteLab? lab, IReadOnlyList<string> argv, bool isShared)
     {
-        var command = (lab?.Network.Inside(argv) ?? new ExternalCommand(argv)) with
+        var command = (lab?.AsOperator(argv) ?? new ExternalCommand(argv)) with
         {
             Limit = Limit,
             WorkingDirectory = Repository.Root,

@@ -26,6 +26,13 @@ internal sealed record TestOptions(
     /// <summary>Whether the suites and extended classes that have passed before are not run again.</summary>
     public bool Resume { get; init; }
 
+    /// <summary>The other lab tests name hosts that a colocated lab lacks. Its own ones are all extended.</summary>
+    public TestOptions ForItsGeneration() => Generation is not { IsColocated: true } || UnitOnly ? this : this with
+    {
+        Size = Size == TestSize.Regular ? TestSize.Extended : Size,
+        Filter = Filter ?? $"{TestMethod.GenerationTrait}={Generation.Name}",
+    };
+
     /// <summary>Names the options that decide what a result shows. A run resumes only its own kind.</summary>
     public string Kind => Filter is not null
         ? "filtered"

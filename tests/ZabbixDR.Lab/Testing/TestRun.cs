@@ -99,8 +99,11 @@ internal sealed class TestRun
         await Prerequisites.EnsureEdgeAsync(_phases, _cancellation);
         await Prerequisites.EnsureBrowserAsync(_phases, _cancellation);
         await Prerequisites.EnsureOlderProgramsAsync(_phases, _cancellation);
-        if (HasExtended) await Prerequisites.EnsureNfsAsync(_phases, _cancellation);
-        if (HasExtended) await Prerequisites.EnsureXfsAsync(_phases, _cancellation);
+        if (HasExtended && _options.Generation is not { IsColocated: true })
+        {
+            await Prerequisites.EnsureNfsAsync(_phases, _cancellation);
+            await Prerequisites.EnsureXfsAsync(_phases, _cancellation);
+        }
 
         // A new machine fetches packages for the second lab for minutes, so that lab begins with the build.
         using var failed = CancellationTokenSource.CreateLinkedTokenSource(_cancellation);
@@ -258,13 +261,18 @@ internal sealed class TestRun
         return _options.Filter is null ? null : LeftOutTest.Filtered;
     }
 
-    private static string Kind(Generation generation) => generation.IsReference ? "reference" : "plain";
+    private static string Kind(Generation generation) =>
+        generation.IsReference || generation.IsColocated ? generation.Name : "plain";
 
     private static bool Takes(TwoSiteLab? lab, string? generation) =>
         generation is null || (lab is not null && Kind(lab.Plan.Generation) == generation);
 
-    private static string[] OfLab(TwoSiteLab? lab) =>
-        lab is null ? [] : [$"{GenerationTrait}!={(lab.Plan.Generation.IsReference ? "plain" : "reference")}"];
+    private static IEnumerable<string> OfLab(TwoSiteLab? lab) => lab?.Plan.Generation switch
+    {
+        null => [],
+        { IsColocated: true } own => [$"{GenerationTrait}={Kind(own)}"],
+        var own => Generation.All.Select(Kind).Except([Kind(own)]).Select(other => $"{GenerationTrait}!={other}"),
+    };
 
     private static string Title(string what, TwoSiteLab? lab) => lab is null ? what : $"{what} on {lab.Plan.Name}";
 

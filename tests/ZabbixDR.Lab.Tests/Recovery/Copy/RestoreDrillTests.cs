@@ -24,7 +24,7 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
     {
         await Lab.WaitHealthyAsync();
         _leader = await Lab.LeaderAsync();
-        _standby = Lab.Hosts.Single(host => host.Role == "postgres" && host.Name != _leader).Name;
+        _standby = Lab.Hosts.Single(host => host.Has("postgres") && host.Name != _leader).Name;
     }
 
     public async Task DisposeAsync()

@@ -20,7 +20,7 @@ public sealed class EtcdFreshTests : IAsyncLifetime
 
     private string Data => Lab.HostPaths.EtcdData;
 
-    private string[] Servers => [.. Lab.Hosts.Where(host => host.Role == "postgres").Select(host => host.Name)];
+    private string[] Servers => [.. Lab.Hosts.Where(host => host.Has("postgres")).Select(host => host.Name)];
 
     private string Password => File.ReadAllText(Path.Combine(Lab.OperatorFolder, "etcd-root-password")).Trim();
 

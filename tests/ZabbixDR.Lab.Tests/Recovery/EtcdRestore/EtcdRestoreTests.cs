@@ -555,7 +555,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
     }
 
     private string Standby(string leader) =>
-        Lab.Hosts.Single(host => host.Role == "postgres" && host.Name != leader).Name;
+        Lab.Hosts.Single(host => host.Has("postgres") && host.Name != leader).Name;
 
     private ScriptRun Restore() => _fixture.Session.Run("param($f) Restore-EtcdSnapshot $f -Confirm:$false", _snapshot);
 

@@ -78,7 +78,7 @@ public sealed class EtcdSettingsTests(LabFixture fixture) : IAsyncLifetime
 
         // Only a new process reads the new login, and the old password is gone.
         var user = Lab.Plan.Generation.IsReference ? "patroni" : "root";
-        foreach (var server in Lab.Hosts.Where(host => host.Role == "postgres"))
+        foreach (var server in Lab.Hosts.Where(host => host.Has("postgres")))
         {
             const string Edit = "/^etcd3:/,/^[a-z]/s/^  password: .*/  password: another/";
             await Lab.ExecCheckedAsync(server.Name, "sed", "-i", Edit, Lab.HostPaths.PatroniFile);

@@ -157,7 +157,7 @@ public sealed class UndoTests : IAsyncLifetime
             _fixture.Session.Run("param($id) Undo-DrRun $id -Confirm:$false", broken.Id).Require().As<DrRun>());
 
         Assert.Equal(DrRunStatus.Succeeded, undo.Status);
-        foreach (var server in Lab.Hosts.Where(host => host.Role == "postgres"))
+        foreach (var server in Lab.Hosts.Where(host => host.Has("postgres")))
         {
             Assert.DoesNotMatch(
                 "^T",

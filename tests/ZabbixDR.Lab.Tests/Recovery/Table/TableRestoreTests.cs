@@ -238,7 +238,7 @@ public sealed class TableRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     private async Task LeftNothingAsync()
     {
-        foreach (var host in Lab.Hosts.Where(host => host.Role == "postgres"))
+        foreach (var host in Lab.Hosts.Where(host => host.Has("postgres")))
         {
             var left = await Lab.ExecAsync(
                 host.Name, "sh", "-c",

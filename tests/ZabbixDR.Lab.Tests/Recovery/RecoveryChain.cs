@@ -1,0 +1,165 @@
+namespace ZabbixDR.Lab.Tests;
+
+/// <summary>
+/// A deployment is adopted and goes through each disaster, with no reset and no step by hand between them. A writer
+/// keeps its record outside of the cluster.
+/// </summary>
+public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDisposable
+{
+    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
+    private readonly string _folder = Directory.CreateTempSubdirectory("zabbixdr-chain-").FullName;
+    private readonly string? _stateHome = Environment.GetEnvironmentVariable("XDG_STATE_HOME");
+    private readonly ModuleSession _session = ModuleSession.Open();
+
+    // The rows that a recovery was asked to leave out, or that were never archived.
+    private int[] _lost = [];
+
+    protected TwoSiteLab Lab => fixture.Lab;
+
+    private protected ConfirmedRows Rows { get; private set; } = null!;
+
+    public async Task InitializeAsync()
+    {
+        Environment.SetEnvironmentVariable("XDG_STATE_HOME", _folder);
+        await Lab.WaitHealthyAsync();
+        Rows = await ConfirmedRows.BeginAsync(Lab, TimeSpan.FromSeconds(0.5));
+    }
+
+    public async Task DisposeAsync()
+    {
+        await (Rows?.DisposeAsync() ?? default);
+        Environment.SetEnvironmentVariable("XDG_STATE_HOME", _stateHome);
+        Directory.Delete(_folder, recursive: true);
+        await Lab.ResetAsync();
+    }
+
+    public void Dispose()
+    {
+        _session.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    /// <summary>Follows docs/getting-started.md.</summary>
+    protected async Task<DrTopology> AdoptAsync()
+    {
+        var (file, keys) = (Path.Combine(_folder, "zabbixdr.yaml"), Lab.OperatorFolder);
+        var found = Assert.Single(Run(
+            $"New-DrTopology {file} -FromNode {Lab.Plan.ConnectAddress(Lab.Plan.FirstServer)} -User zabbixdr "
+                + $"-IdentityFile {keys}/id_ed25519 -KnownHostsFile {keys}/known_hosts -SecretDirectory {_folder}")
+            .As<DrTopology>());
+        Supply(found.Etcd!.Password, "etcd-root-password");
+        Supply(found.Patroni!.RestPassword, "patroni-rest-password");
+        Supply(found.PgBackRest!.CipherPass, "pgbackrest-cipher-pass");
+
+        Run($"Connect-DrDeployment {file}");
+        RequireNoFailure("Test-DrTopology");
+        Run("Enable-PgWalArchiving; Invoke-PgBackRestBackup Full; Save-EtcdSnapshot; Backup-DrConfiguration");
+        RequireNoFailure("Test-DrReadiness");
+        Run("Invoke-PgRestoreDrill");
+        Assert.Equal(CheckStatus.Pass, Assert.Single(Run("Test-DrReadiness recovery.drill").As<DrCheck>()).Status);
+        await RequireServiceAsync();
+        return found;
+
+        void Supply(SecretReference? place, string secret)
+        {
+            if (place is not null)
+            {
+                File.Copy(Path.Combine(keys, secret), place.Name);
+            }
+        }
+    }
+
+    protected async Task RecoverToPointInTimeAsync()
+    {
+        var kept = Rows.Count;
+        var target = DateTimeOffset.UtcNow;
+        await Wait.UntilAsync("rows after the target", s_patience, () => Rows.Count > kept + 2 ? null : "few", default);
+        Run($"Restore-PgPointInTime '{target:O}'");
+        await RequireServiceAsync(lostAfter: kept);
+
+        // The row after the kept ones may have been under way at the target.
+        Assert.Contains(kept + 2, _lost);
+    }
+
+    /// <summary>Loses site B, which has the primary, for good. Then fails over, rebuilds it and fails back.</summary>
+    /// <param name="replicated">The last row that site A is known to have; null if it has every confirmed one.</param>
+    protected async Task LoseSiteBAsync(int? replicated = null)
+    {
+        await Lab.KillAsync("B");
+        Run("Invoke-DrFailover -To A -Fenced B");
+        await RequireServiceAsync(site: "A", lostAfter: replicated);
+
+        await Lab.ReplaceAsync("B");
+        Run("Restore-DrSite B");
+        await RequireServiceAsync(site: "A");
+
+        Run("Invoke-DrSwitchback B");
+        await RequireServiceAsync(site: "B");
+    }
+
+    protected async Task LoseEverythingAsync()
+    {
+        var archived = Rows.Count;
+        await ArchiveAsync(await Lab.LeaderAsync());
+        await Task.WhenAll(Lab.Plan.Sites.Select(site => Lab.KillAsync(site)));
+        foreach (var site in Lab.Plan.Sites)
+        {
+            await Lab.ReplaceAsync(site);
+        }
+
+        var first = Lab.Plan.FirstServer.Name;
+        Run($"Restore-DrCluster {first}");
+        await RequireServiceAsync(lostAfter: archived);
+        Assert.Equal(first, await Lab.LeaderAsync());
+        await Lab.WaitHealthyAsync();
+    }
+
+    protected void RequireNoFailure(string command)
+    {
+        var checks = Run(command).As<DrCheck>();
+        Assert.NotEmpty(checks);
+
+        // Assert.Empty cuts each finding after 50 characters.
+        var failures = checks.Where(check => check.Status is CheckStatus.Fail or CheckStatus.Error)
+            .Select(check => $"{check.Status} {check.Id} {check.Node}: {check.Finding}").ToList();
+        Assert.True(failures.Count == 0, string.Join('\n', failures.Prepend($"{command}:")));
+    }
+
+    /// <summary>The writer goes on, Zabbix stores new values, and no row is missing without a reason.</summary>
+    /// <param name="site">The site that must have the primary.</param>
+    /// <param name="lostAfter">The last row that must be kept by a recovery that may lose later ones.</param>
+    protected async Task RequireServiceAsync(string? site = null, int? lostAfter = null)
+    {
+        var since = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        Assert.True(await Rows.GrowsAsync(s_patience), "no row is written");
+        var leader = await Lab.LeaderAsync();
+        Assert.True(site is null || Lab.Plan.Host(leader).Site == site, $"{leader} is not at site {site}");
+        await UntilAsync("a value of Zabbix", leader, $"SELECT count(*) > 0 FROM history WHERE clock >= {since}");
+
+        var missing = await Rows.MissingAsync();
+        var gap = missing.Except(_lost).ToArray();
+        if (gap.Length > 0)
+        {
+            Assert.True(gap[0] > lostAfter, $"rows {gap[0]} to {gap[^1]} are lost");
+            Assert.Equal(Enumerable.Range(gap[0], gap.Length), gap);
+        }
+
+        Assert.Empty(_lost.Except(missing));
+        _lost = missing;
+    }
+
+    private async Task ArchiveAsync(string primary)
+    {
+        var segment = await Lab.QueryAsync(primary, "zabbix", "SELECT pg_walfile_name(pg_switch_wal())");
+        await UntilAsync("the archive", primary, $"SELECT last_archived_wal >= '{segment}' FROM pg_stat_archiver");
+    }
+
+    private Task UntilAsync(string what, string server, string query) => Wait.UntilAsync(
+        what,
+        s_patience,
+        async stop => await Lab.QueryAsync(server, "zabbix", query, stop) == "t" ? null : "not yet",
+        default);
+
+    private protected ScriptRun Run(string command) =>
+        _session.Run($"$ConfirmPreference = 'None'; {command}").Require();
+}
