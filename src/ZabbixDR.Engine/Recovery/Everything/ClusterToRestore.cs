@@ -40,8 +40,8 @@ internal sealed record ClusterToRestore(
     public IReadOnlyList<(INode Node, IReadOnlyList<string> Units)> Services { get; init; } = [];
 
     /// <summary>
-    /// The settings of the systems, with the firewalls. The first run has applied most of them. This one repeats that,
-    /// so that its waits can name a failure.
+    /// The firewalls and the kernel settings. The first run has applied the latter with the systems' other settings.
+    /// This one repeats that, so that its waits can name a failure.
     /// </summary>
     public IReadOnlyList<(INode Node, IReadOnlyList<SystemSetting> Settings)> SystemSettings { get; init; } = [];
 
@@ -84,11 +84,16 @@ internal sealed record ClusterToRestore(
             ],
             Users = users?.WithRolesIn(snapshot?.Content.Grants ?? []),
             Services = [.. hosts.Select(host => (host.Node, host.Services))],
-            SystemSettings =
-                [.. hosts.Select(host => (host.Node, SystemSetting.Of(host.ArchivedFiles, host.Services)))],
+            SystemSettings = [.. hosts.Select(host => (host.Node, SettingsOf(host)))],
             Snapshot = snapshot,
         };
     }
+
+    private static IReadOnlyList<SystemSetting> SettingsOf(NewHost host) =>
+    [
+        .. SystemSetting.Of(host.ArchivedFiles, host.Services)
+            .Where(setting => setting.Kind is SystemSettingKind.Firewall or SystemSettingKind.KernelSettings),
+    ];
 
     private static async Task<(RecoveryPath Path, string Loss)> FindPathAsync(
         DeploymentSession deployment, ClusterRestoreRequest request, CancellationToken cancellation)
