@@ -76,12 +76,19 @@ internal sealed class SshTransport : INodeTransport
     {
         await _commands.DisposeAsync().ConfigureAwait(false);
         await _bulk.DisposeAsync().ConfigureAwait(false);
-        await (_trial?.DisposeAsync() ?? default).ConfigureAwait(false);
+        if (_trial is not null)
+        {
+            await _trial.DisposeAsync().ConfigureAwait(false);
+        }
     }
 
     private async Task<ReconnectingSshClient> ReplaceTrialAsync(ReconnectingSshClient next)
     {
-        await (Interlocked.Exchange(ref _trial, next)?.DisposeAsync() ?? default).ConfigureAwait(false);
+        if (Interlocked.Exchange(ref _trial, next) is { } previous)
+        {
+            await previous.DisposeAsync().ConfigureAwait(false);
+        }
+
         return next;
     }
 
