@@ -171,7 +171,8 @@ public static class SwitchbackPlan
             null,
             $"Looking for a standby at site {site} that can take over without losing a commit",
             standbys.Count == 0 ? "the site has no PostgreSQL server" : string.Join("; ", states),
-            $"Nothing was changed. {remedy}");
+            $"Nothing was changed. {remedy}")
+            .Advising(RepairCmdlets.Switchover);
     }
 
     /// <error>The standby has too much WAL to replay for the failback.</error>
