@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Observation;
-using ZabbixDR.Engine.Zabbix;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
 
 namespace ZabbixDR.Engine.Tests.Status;

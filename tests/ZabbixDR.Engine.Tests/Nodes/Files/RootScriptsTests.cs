@@ -16,6 +16,7 @@ public sealed partial class RootScriptsTests
         ["as-owner.sh"] = "these are the functions",
         ["atomic-file.sh"] = "run by the folder's owner",
         ["MakeSeed.cs"] = "/run is root's",
+        ["apply-settings.sh"] = "/run is root's",
         ["make-seed.sh"] = "run by the data directory's owner",
         ["receive-files.sh"] = "run by the folder's owner",
         ["put-files.sh"] = "run by the folder's owner, or by root, which then only renames and links plain names",
