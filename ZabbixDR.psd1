@@ -103,6 +103,7 @@
         'Test-PgRecoveryTarget'
         'Test-ZabbixFrontend'
         'Undo-DrRun'
+        'Undo-ZabbixChange'
         'Uninstall-DrSchedule'
     )
     PrivateData            = @{

@@ -140,20 +140,7 @@ internal sealed class HistoryBenchmark(TwoSiteLab lab, string leader, string sta
         await lab.WaitHealthyAsync();
     }
 
-    private Candidate Module(string command) => new(
-        "ZabbixDR",
-        [
-            "nsenter", $"--net=/run/netns/{lab.NetworkNamespace}", "--",
-            ImportBenchmark.FindPwsh() ?? throw new InvalidOperationException("there is no pwsh on PATH"),
-            "-NoProfile", "-NonInteractive", "-Command",
-            "$ErrorActionPreference = 'Stop'; $ConfirmPreference = 'None'; "
-                + $"Import-Module '{Repository.StagedModule}'; "
-                + $"Connect-DrDeployment '{lab.TopologyFile}' -WarningAction Ignore; {command}",
-        ])
-    {
-        Environment = new Dictionary<string, string> { ["XDG_STATE_HOME"] = state },
-        Limit = s_limit,
-    };
+    private Candidate Module(string command) => ModuleCandidate.Of(lab, state, command);
 
     private string[] Psql(string statement) => [.. lab.Psql, "-d", "zabbix", "-c", statement];
 

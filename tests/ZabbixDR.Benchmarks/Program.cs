@@ -30,8 +30,8 @@ if (args is ["--help"] or ["-h"])
     Console.WriteLine("""
         Measures the figures of docs/benchmarks.md. Run as root. snapshot, snapshot-status and info need the lab's
         root tree (ZabbixDR.Lab up, once), and import needs no lab. readiness, report, first-command, configuration,
-        recovery, history, failover, site, cluster and ssh need a lab that is up: default, or the one that ZABBIXDR_LAB
-        names. history, failover, site and cluster reset it.
+        recovery, history, undo, failover, site, cluster and ssh need a lab that is up: default, or the one that
+        ZABBIXDR_LAB names. history, undo, failover, site and cluster reset it.
 
           --only A[,B]     those only; all by default
           --rounds N       how many pairs of runs; 5 by default, and one before that is thrown away
@@ -59,6 +59,7 @@ foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
     ("import", ImportBenchmark.RunAsync),
     ("recovery", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new DataDeleted(lab, gibibytes, onXfs))),
     ("history", rounds => HistoryBenchmark.RunAsync(rounds, rows)),
+    ("undo", UndoBenchmark.RunAsync),
     ("failover", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new QuorumLost(lab))),
     ("site", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new SiteReplaced(lab))),
     ("cluster", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new EverythingLost(lab))),

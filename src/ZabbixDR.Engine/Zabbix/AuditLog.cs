@@ -29,9 +29,7 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
     public Task<AuditEntries> OfTransactionsAsync(
         IEnumerable<uint> transactions, DateTimeOffset first, DateTimeOffset last, CancellationToken cancellation)
     {
-        var (from, to) = ((first - s_margin).ToUnixTimeSeconds(), (last + s_margin).ToUnixTimeSeconds());
-        var period = string.Create(CultureInfo.InvariantCulture, $"clock BETWEEN {from} AND {to}");
-        return ReadAsync(period, $"ARRAY[{string.Join(',', transactions)}]", cancellation);
+        return ReadAsync(Between(first, last), $"ARRAY[{string.Join(',', transactions)}]", cancellation);
     }
 
     /// <summary>Reads the deletions of hosts and templates, oldest first.</summary>
@@ -54,17 +52,47 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
         return [.. read.Entries.Where(entry => entry.Xid == transaction)];
     }
 
+    /// <summary>Reads the entries of one transaction, with the fields that each update changed.</summary>
+    /// <param name="transaction">Its number.</param>
+    /// <param name="time">Its time, roughly; null if unknown.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    public async Task<IReadOnlyList<DetailedAuditEntry>> WithDetailsAsync(
+        uint transaction, DateTimeOffset? time, CancellationToken cancellation)
+    {
+        var condition = time is { } at ? Between(at, at) : "TRUE";
+        var lines = await QueryAsync(condition, $"ARRAY[{transaction}]", withDetails: true, cancellation)
+            .ConfigureAwait(false);
+        var entries = lines.Where(line => line.StartsWith('{')).Select(line => new DetailedAuditEntry(
+            Parse(line), $"{JsonSerializer.Deserialize<JsonElement>(line).GetProperty("Details")}"));
+        return [.. entries.Where(one => one.Entry.Xid == transaction)];
+    }
+
+    private static string Between(DateTimeOffset first, DateTimeOffset last) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"clock BETWEEN {(first - s_margin).ToUnixTimeSeconds()} AND {(last + s_margin).ToUnixTimeSeconds()}");
+
+    private static ZabbixAuditEntry Parse(string line) =>
+        JsonSerializer.Deserialize<ZabbixAuditEntry>(SafeText.OfJson(line))!;
+
     private async Task<AuditEntries> ReadAsync(string condition, string transactions, CancellationToken cancellation)
     {
-        var variables = $"SELECT {SqlText.Literal(condition)} AS condition, "
-            + $"{SqlText.Literal(transactions)} AS transactions \\gset\n";
-        var lines = await new OwnerQuery(primary, server, schema)
-            .RunAsync("the search in Zabbix's audit log", variables + s_script, cancellation).ConfigureAwait(false);
-        var entries = lines.Where(line => line.StartsWith('{'))
-            .Select(line => JsonSerializer.Deserialize<ZabbixAuditEntry>(SafeText.OfJson(line))!);
+        var lines = await QueryAsync(condition, transactions, withDetails: false, cancellation).ConfigureAwait(false);
+        var entries = lines.Where(line => line.StartsWith('{')).Select(Parse);
         return new AuditEntries([.. entries], IsOff: lines.Contains("false"));
     }
+
+    private Task<IReadOnlyList<string>> QueryAsync(
+        string condition, string transactions, bool withDetails, CancellationToken cancellation)
+    {
+        var variables = $"SELECT {SqlText.Literal(condition)} AS condition, "
+            + $"{SqlText.Literal(transactions)} AS transactions, '{withDetails}' AS with_details \\gset\n";
+        return new OwnerQuery(primary, server, schema)
+            .RunAsync("the search in Zabbix's audit log", variables + s_script, cancellation);
+    }
 }
+
+/// <summary>An entry of Zabbix's audit log, and the JSON of its changed fields; empty if that is not known.</summary>
+internal sealed record DetailedAuditEntry(ZabbixAuditEntry Entry, string Details);
 
 /// <summary>Entries of Zabbix's audit log.</summary>
 /// <param name="Entries">The entries, oldest first.</param>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Zabbix;
 
@@ -8,7 +9,7 @@ namespace ZabbixDR.Engine.Zabbix;
 /// </summary>
 internal static class ValueTables
 {
-    private static readonly string s_query = EmbeddedText.Read("find-value-tables.sql");
+    private static readonly string s_query = Hypertables.Script + EmbeddedText.Read("find-value-tables.sql");
 
     /// <summary>The script for psql whose output <see cref="Parse"/> reads. It reads only the catalog.</summary>
     public static string Script(ZabbixSchema schema) => schema.SetVariable + s_query;

@@ -1,12 +1,10 @@
 -- Lists the tables of Zabbix's history and trends as JSON, on one line. It reads only the catalog, so a superuser may
 -- run it. Zabbix's upgrade to primary keys leaves a table with the suffix _old, which it no longer uses.
--- Variable of psql: schema, Zabbix's schema.
+-- Variables of psql: schema, Zabbix's schema; those of list-hypertables.sql.
 WITH tables AS (
     SELECT own.oid, relname, jsonb_agg(attname ORDER BY attnum) AS columns,
         CASE relkind WHEN 'p' THEN pg_get_partkeydef(own.oid) = 'RANGE (clock)' ELSE FALSE END AS is_partitioned,
-        EXISTS (SELECT FROM pg_trigger WHERE tgrelid = own.oid AND tgname = 'ts_insert_blocker') OR EXISTS (
-            SELECT FROM pg_inherits JOIN pg_class chunk ON chunk.oid = inhrelid
-            WHERE inhparent = own.oid AND chunk.relname ~ '^_hyper_\d+_\d+_chunk$') AS is_hypertable
+        own.oid = ANY (:'hypertables'::oid[]) AS is_hypertable
     FROM pg_class own JOIN pg_attribute ON attrelid = own.oid AND attnum > 0 AND NOT attisdropped
     WHERE relnamespace = quote_ident(:'schema')::regnamespace AND relkind IN ('r', 'p')
         AND relname ~ '^(history|trends)(_[a-z]+)?$' AND relname !~ '_old$'

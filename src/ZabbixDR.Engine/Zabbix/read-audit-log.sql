@@ -1,6 +1,7 @@
 -- Makes the query for OwnerQuery that prints entries of Zabbix's audit log as JSON, a line for each, after a
 -- line that says whether the log is on.
--- Variables of psql: schema, Zabbix's schema; condition, on the columns of auditlog; transactions, an array or NULL.
+-- Variables of psql: schema, Zabbix's schema; condition, on the columns of auditlog; transactions, an array or NULL;
+-- with_details.
 SELECT oid AS log, oid::regclass AS relation, relowner::regrole AS owner
 FROM pg_class WHERE oid = format('%I.auditlog', :'schema')::regclass \gset
 
@@ -28,7 +29,8 @@ SELECT format($$
     UNION ALL (
         SELECT json_build_object(
             'Time', to_timestamp(clock), 'User', username, 'Address', ip, 'Action', action, 'Resource', resourcetype,
-            'ResourceId', resourceid, 'Name', resourcename, 'RecordSet', recordsetid, 'Xid', xid)::text
+            'ResourceId', resourceid, 'Name', resourcename, 'RecordSet', recordsetid, 'Xid', xid,
+            'Details', CASE WHEN %s AND action = 1 THEN details ELSE '' END)::text
         FROM %s LEFT JOIN (%s) numbers (auditid, xid) USING (auditid)
         WHERE %s AND coalesce(xid = ANY (%s::bigint[]), true) ORDER BY clock, auditid)
-    $$, :'switch', :'relation', :'numbers', :'condition', :'transactions') AS query \gset
+    $$, :'switch', :'with_details', :'relation', :'numbers', :'condition', :'transactions') AS query \gset

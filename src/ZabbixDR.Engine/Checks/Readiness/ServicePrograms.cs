@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
@@ -27,8 +28,8 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
 
     public override string Tries => "Starts Patroni, PostgreSQL's programs, etcd, PgBouncer, pgBackRest and the Zabbix "
         + "server for their versions, as each service's account. Compares PostgreSQL with its data directory, etcd "
-        + "with the running members, pgBackRest with PostgreSQL, Zabbix with its database, and the nodes with "
-        + "each other.";
+        + "with the running members, pgBackRest with PostgreSQL, Zabbix with its database and with the versions "
+        + "that ZabbixDR knows, and the nodes with each other.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.OnlyObserves(topology);
 
@@ -118,13 +119,23 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
             return Verdict.Unknown(node, finding, "See Get-DrScenario.");
         }
 
-        return version.ToString(2) == database.ToString(2) ? null : Verdict.Fail(
+        return version.ToString(2) == database.ToString(2) ? AgainstModule(node, database) : Verdict.Fail(
             node,
             database.ToString(2),
             $"{version}",
             $"the Zabbix server's next start has version {version}, and the database has {database.ToString(2)}",
             $"Install Zabbix {database.ToString(2)} on {node}, or upgrade all servers and the database together.");
     }
+
+    private static DrCheck? AgainstModule(string? node, Version schema) => ZabbixVersion.IsKnown(schema)
+        ? null
+        : Verdict.Warn(
+            node,
+            ZabbixVersion.Known,
+            $"{schema}",
+            $"ZabbixDR does not know the tables of Zabbix {schema}, so it cannot restore hosts or history, or undo a "
+                + "change",
+            "Upgrade ZabbixDR. Backups and the other recoveries do not depend on it.");
 
     private static DrCheck? AgainstPostgres(DeploymentState state, string? node, Version version)
     {

@@ -91,7 +91,6 @@ internal sealed record InstalledService(IReadOnlyList<ProgramReading> Programs)
         };
     }
 
-    // dbversion.mandatory is 7000000 for Zabbix 7.0, and 6040000 for 6.4.
     private static async Task<Fact<Version>> ReadSchemaAsync(
         DeploymentSession deployment, DeploymentState state, CancellationToken stop)
     {
@@ -100,18 +99,8 @@ internal sealed record InstalledService(IReadOnlyList<ProgramReading> Programs)
             return default;
         }
 
-        return await DrException.TryAsync(async () =>
-        {
-            var session = await deployment.Postgres.OpenAsync(deployment.Nodes.Get(server.Name), null, stop)
-                .ConfigureAwait(false);
-            await using (session.ConfigureAwait(false))
-            {
-                var rows = await ZabbixSchema.FindAsync(session, stop).ConfigureAwait(false) is { } schema
-                    ? await session.CopyAsync($"{schema.Quoted}.dbversion", "mandatory", row => row.Read<int>(), stop)
-                        .ConfigureAwait(false)
-                    : [];
-                return rows is [var number] ? new Version(number / 1_000_000, number / 10_000 % 100) : null;
-            }
-        }).ConfigureAwait(false);
+        var node = deployment.Nodes.Get(server.Name);
+        return await DrException.TryAsync(() => ZabbixVersion.ReadAsync(deployment.Postgres, node, stop))
+            .ConfigureAwait(false);
     }
 }

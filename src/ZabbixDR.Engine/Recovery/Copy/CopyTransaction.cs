@@ -94,11 +94,18 @@ internal sealed class CopyTransaction(
     /// <param name="source">A table of the copy, or a query in parentheses.</param>
     /// <param name="table">The table in production.</param>
     /// <param name="cancellation">Ends it.</param>
-    public async Task CopyAsync(string preparation, string source, string table, CancellationToken cancellation)
+    public Task CopyAsync(string preparation, string source, string table, CancellationToken cancellation) =>
+        CopyAsync(rows => copy.ReadAsync(preparation, source, rows, cancellation), table, cancellation);
+
+    /// <summary>Copies rows to production that were read before, in the text format of COPY.</summary>
+    public Task CopyAsync(Stream source, string table, CancellationToken cancellation) =>
+        CopyAsync(rows => source.CopyToAsync(rows, cancellation), table, cancellation);
+
+    private async Task CopyAsync(Func<Stream, Task> read, string table, CancellationToken cancellation)
     {
         await SendAsync($"COPY {table} FROM STDIN;\n", cancellation).ConfigureAwait(false);
         using var rows = new RowCounter(_pipe!, Report);
-        await copy.ReadAsync(preparation, source, rows, cancellation).ConfigureAwait(false);
+        await read(rows).ConfigureAwait(false);
         await SendAsync($"\\.\nSELECT '{Mark[..^1]}', :ROW_COUNT;\n", cancellation).ConfigureAwait(false);
         var written = await _counts.Reader.ReadAsync(cancellation).ConfigureAwait(false);
         if (written != rows.Rows)

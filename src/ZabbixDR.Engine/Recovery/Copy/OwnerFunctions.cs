@@ -1,16 +1,20 @@
 using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Copy;
 
 /// <summary>The search for functions that a superuser would run for the owner of a table.</summary>
 internal static class OwnerFunctions
 {
+    /// <summary>Their query. It needs <see cref="Hypertables.Script"/>, and the variable tables.</summary>
+    public static readonly string Query = EmbeddedText.Read("find-functions.sql");
+
     /// <summary>Lists them. Its variable: tables, their names as JSON.</summary>
-    public static readonly string Script = EmbeddedText.Read("find-functions.sql");
+    public static readonly string Script = Hypertables.Script + Query;
 
     /// <summary>Ends a script if there are any. Its variable: tables, their names as JSON.</summary>
-    public static readonly string Refusal = EmbeddedText.Read("refuse-functions.sql")
-        .Replace("@functions@", Script, StringComparison.Ordinal);
+    public static readonly string Refusal = Hypertables.Script + EmbeddedText.Read("refuse-functions.sql")
+        .Replace("@functions@", Query, StringComparison.Ordinal);
 
     /// <summary>Ends a script if a hypertable names one. Its variable: tables, their names as JSON.</summary>
     public static readonly string ChunkRefusal = EmbeddedText.Read("refuse-chunk-functions.sql");

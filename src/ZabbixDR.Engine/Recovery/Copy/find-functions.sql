@@ -4,16 +4,13 @@
 -- superuser are safe if all types are a superuser's too; others of PostgreSQL's own can run any SQL (query_to_xml).
 -- With session_replication_role = replica, the only triggers that run are those listed here.
 -- A transaction that only reads opens check constraints for constraint exclusion alone.
--- Variable of psql: tables, their names as JSON.
+-- Variables of psql: tables, their names as JSON; those of list-hypertables.sql.
 WITH RECURSIVE tables (oid) AS (
     SELECT to_regclass(name)::oid FROM json_array_elements_text(:'tables') name
 
     -- TimescaleDB keeps the compressed rows of a hypertable in tables that do not inherit from it.
-    UNION SELECT oid FROM pg_class
-    WHERE relnamespace = to_regnamespace('_timescaledb_internal') AND relname ~ '^_?compress(ed)?_hyper'
-        AND relkind = 'r' AND EXISTS (
-            SELECT FROM json_array_elements_text(:'tables') name JOIN pg_inherits ON inhparent = to_regclass(name)
-                JOIN pg_class chunk ON chunk.oid = inhrelid AND chunk.relname ~ '^_hyper_')
+    UNION SELECT unnest(:'compressed_tables'::oid[]) WHERE EXISTS (
+        SELECT FROM json_array_elements_text(:'tables') name WHERE to_regclass(name) = ANY (:'hypertables'::oid[]))
     UNION SELECT inhrelid FROM pg_inherits JOIN tables ON inhparent = tables.oid
 ), parts (classid, objid, expression) AS (
     SELECT 'pg_class'::regclass, tables.oid, partexprs::text

@@ -158,9 +158,9 @@ internal sealed class FindHostMistakes(
         var text = await new PsqlScript("the list of Zabbix's hosts", copy).ReadAsync(primary, server, cancellation)
             .ConfigureAwait(false);
 
-        // Flag 2 marks a host prototype, and status 3 a template. 5 and 6 are the proxies of Zabbix 6.0.
+        // Flags 2 and 6 mark a host prototype, and status 3 a template. Status 5 and 6 are the proxies of Zabbix 6.0.
         var rows = text.Split('\n').Select(line => line.Split('\t'))
-            .Where(row => row is [_, not "2", not ("5" or "6"), _]).ToList();
+            .Where(row => row is [_, not ("2" or "6"), not ("5" or "6"), _]).ToList();
         return new Hosts(
             rows.ToDictionary(row => long.Parse(row[0], CultureInfo.InvariantCulture), row => row[3]),
             [.. rows.Select(row => row[3])],

@@ -1,11 +1,6 @@
-using System.Text.Json;
-using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
-using ZabbixDR.Engine.Runs.Locks;
-using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Host;
 
@@ -19,32 +14,13 @@ namespace ZabbixDR.Engine.Recovery.Host;
 /// </remarks>
 public sealed class RestoreHost
 {
-    private const string ServerNotReloaded =
-        "No Zabbix server could be told to read its configuration. It does so by itself, once in CacheUpdateFrequency. "
-        + "If the host was deleted less than that time ago, restart the active Zabbix server. Otherwise, problems that "
-        + "still exist may not be reported again.";
-
-    // Nearly each restore writes to these. Only the copy tells the other tables.
-    private static readonly string[] s_usualTables =
-    [
-        "hosts", "hosts_groups", "hosts_templates", "hstgrp", "group_prototype", "interface", "items", "triggers",
-        "functions", "problem", "changelog", "housekeeper", "ids", "actions",
-    ];
-
-    private readonly DeploymentSession _deployment;
-    private readonly INode _primary;
-    private readonly ZabbixSchema _schema;
+    private readonly ZabbixWriter _writer;
     private readonly HostMistake _mistake;
     private readonly RunDrill _drill;
     private readonly TimeSpan _preparation;
 
-    private RestoreHost(
-        DeploymentSession deployment, INode primary, ZabbixSchema schema, HostMistake mistake, RunDrill drill,
-        TimeSpan preparation) =>
-        (_deployment, _primary, _schema, _mistake, _drill, _preparation) =
-            (deployment, primary, schema, mistake, drill, preparation);
-
-    private PostgresSettings Server => _deployment.Topology.Postgres!;
+    private RestoreHost(ZabbixWriter writer, HostMistake mistake, RunDrill drill, TimeSpan preparation) =>
+        (_writer, _mistake, _drill, _preparation) = (writer, mistake, drill, preparation);
 
     private string When => _mistake.Time is { } time ? $", at {time:u}" : "";
 
@@ -54,7 +30,7 @@ public sealed class RestoreHost
         {_mistake.Action}
           as before: transaction {_mistake.Transaction}{When}
           from: {_drill.Set}, restored and recovered on {_drill.Node.Name}, in a temporary instance; removed afterwards
-          into: database {Server.Database} on {_primary.Name}
+          into: database {_writer.Server.Database} on {_writer.Primary.Name}
           Zabbix and PostgreSQL keep running.
         """;
 
@@ -62,7 +38,7 @@ public sealed class RestoreHost
     /// <returns>A restore for each transaction, the newest first.</returns>
     /// <exception cref="DrException">
     /// <c>HostTablesRunFunctions</c>, <c>NothingToRestore</c>, those of <see cref="FindHostMistakes"/>,
-    /// <see cref="FindPrimary"/> and <see cref="RunDrill.PrepareAsync"/>.
+    /// <see cref="ZabbixWriter.FindAsync"/> and <see cref="RunDrill.PrepareAsync"/>.
     /// </exception>
     public static async Task<IReadOnlyList<RestoreHost>> PrepareAsync(
         DeploymentSession deployment, HostRequest request, IProgress<OperationProgress>? progress,
@@ -70,31 +46,21 @@ public sealed class RestoreHost
     {
         var clock = ElapsedTimer.StartNew();
         progress?.Report(new OperationProgress("Reading Zabbix's audit log"));
-        var (primary, timeline, _, _) = await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
-        var server = deployment.Topology.Postgres!;
-        var schema = await FindSchemaAsync(primary, server, cancellation).ConfigureAwait(false);
-        var wal = new HostsInWal(deployment, schema.Name, progress, messages);
-        var find = new FindHostMistakes(primary, server, schema, wal, messages);
+        var writer = await ZabbixWriter.FindAsync(deployment, cancellation).ConfigureAwait(false);
+        var wal = new HostsInWal(deployment, writer.Schema.Name, progress, messages);
+        var find = new FindHostMistakes(writer.Primary, writer.Server, writer.Schema, wal, messages);
         var mistakes = request.Transaction is { } known
             ? [await find.ByTransactionAsync(known, request.Names, cancellation).ConfigureAwait(false)]
             : await find.ByNamesAsync(request.Names, cancellation).ConfigureAwait(false);
-        await RequireSafeAsync(primary, server, schema, cancellation).ConfigureAwait(false);
+        await writer.RequireSafeAsync(cancellation).ConfigureAwait(false);
 
         var restores = new List<RestoreHost>();
         foreach (var mistake in mistakes)
         {
             progress?.Report(new OperationProgress($"Finding transaction {mistake.Transaction} in the archive"));
-            var copy = request.Copy with
-            {
-                Target = RecoveryTarget.ToTransaction(mistake.Transaction, exclusive: true),
-                Near = mistake.Time,
-
-                // A timeline that the cluster has left may have a transaction with this number too.
-                Timeline = request.Copy.Timeline ?? timeline,
-                Keep = true,
-                Skipped = [PgDrillSubject.Amcheck, PgDrillSubject.Checksums],
-            };
-            var drill = await RunDrill.PrepareAsync(deployment, copy, cancellation).ConfigureAwait(false);
+            var drill = await writer
+                .PrepareCopyAsync(request.Copy, mistake.Transaction, mistake.Time, isBefore: true, cancellation)
+                .ConfigureAwait(false);
 
             // Without a time, neither the audit log nor a search has shown that it is the right kind of transaction.
             if (mistake.Time is null
@@ -104,7 +70,7 @@ public sealed class RestoreHost
                 throw HostErrors.NothingToRestore(mistake.Transaction);
             }
 
-            restores.Add(new RestoreHost(deployment, primary, schema, mistake, drill, clock.Elapsed));
+            restores.Add(new RestoreHost(writer, mistake, drill, clock.Elapsed));
             clock.Restart();
         }
 
@@ -127,19 +93,9 @@ public sealed class RestoreHost
         CancellationToken cancellation)
     {
         var clock = ElapsedTimer.StartNew();
-
-        // A server that still knows the host would take its old problems for reported. So it forgets the host first.
-        var hasForgotten = await ReloadZabbixServer.RunAsync(_deployment, permit, cancellation).ConfigureAwait(false);
-        var (drill, restored) = await new TemporaryCopy(_deployment, _drill).UseAsync(
-            permit, copy => LoadAsync(copy, permit, progress, cancellation), progress, messages, cancellation)
-            .ConfigureAwait(false);
-        var isWatching = await ReloadZabbixServer.RunAsync(_deployment, permit, cancellation).ConfigureAwait(false);
-        string[] unread = hasForgotten && isWatching ? [] : [ServerNotReloaded];
-        foreach (var warning in restored.Warnings.Concat(unread))
-        {
-            messages?.Report(new OperationMessage(IsWarning: true, warning));
-        }
-
+        var (drill, restored) = await _writer.WriteAsync(
+            _drill, (work, stop) => work.RestoreAsync(_mistake, progress, stop), permit, progress, messages,
+            cancellation).ConfigureAwait(false);
         return new ZabbixHostRestore
         {
             Hosts = restored.Hosts,
@@ -148,68 +104,9 @@ public sealed class RestoreHost
             Values = restored.Values,
             Transaction = _mistake.Transaction,
             Set = drill.Set,
-            Node = _primary.Name,
+            Node = _writer.Primary.Name,
             CopyNode = drill.Node,
             Elapsed = _preparation + clock.Elapsed,
         };
-    }
-
-    private static async Task<ZabbixSchema> FindSchemaAsync(
-        INode primary, PostgresSettings server, CancellationToken cancellation)
-    {
-        return await ZabbixSchema.FindAsync(AskAsync).ConfigureAwait(false)
-            ?? throw ZabbixContent.ZabbixTablesMissing(primary, server.Database);
-
-        Task<string> AskAsync(string[] statements) =>
-            new PsqlScript("the search for Zabbix's schema", string.Join(";\n", statements))
-                .ReadAsync(primary, server, cancellation);
-    }
-
-    // The transaction checks it again, while the tables are locked.
-    private static async Task RequireSafeAsync(
-        INode primary, PostgresSettings server, ZabbixSchema schema, CancellationToken cancellation)
-    {
-        const string Title = "the check of Zabbix's tables";
-        var values = await new PsqlScript(Title, ValueTables.Script(schema)).ReadAsync(primary, server, cancellation)
-            .ConfigureAwait(false);
-        var tables = s_usualTables.Concat(ValueTables.Parse(values).Select(table => table.Name))
-            .Select(table => $"{schema.Quoted}.{table}");
-        var script = OwnerFunctions.ChunkRefusal + OwnerFunctions.Script;
-        var functions = await new PsqlScript(Title, script, ("tables", JsonSerializer.Serialize(tables)))
-            .ReadAsync(primary, server, cancellation).ConfigureAwait(false);
-        if (functions.Length > 0)
-        {
-            throw HostErrors.HostTablesRunFunctions(primary, functions.ReplaceLineEndings(", "));
-        }
-    }
-
-    private async Task<HostTransaction.Result> LoadAsync(
-        DatabaseCopy database, ChangePermit permit, IProgress<OperationProgress>? progress,
-        CancellationToken cancellation)
-    {
-        // The schema may have had another name then.
-        var schemas = await database.AskAsync(ZabbixSchema.Query, cancellation).ConfigureAwait(false);
-        var then = ZabbixSchema.Parse(schemas.Split('\n')).FirstOrDefault(schema => schema.Oid == _schema.Oid);
-        var copy = then?.Owner is { } owner
-            ? database with { Role = owner }
-            : throw ZabbixContent.ZabbixTablesMissing(database.Node, Server.Database);
-        const string AllowTemporaryTables = "GRANT TEMPORARY ON DATABASE :\"DBNAME\" TO PUBLIC;\n";
-        var tables = ValueTables.Parse(
-            await database.AskAsync(AllowTemporaryTables + ValueTables.Script(then), cancellation)
-                .ConfigureAwait(false));
-
-        await WaitForHousekeeper.RunAsync(_deployment, progress, cancellation).ConfigureAwait(false);
-
-        // A recovery run that begins meanwhile is refused.
-        var primary = await SharedNode.OfAsync(
-            await _deployment.Nodes.ChangingAsync(_primary, permit, cancellation).ConfigureAwait(false), cancellation)
-            .ConfigureAwait(false);
-        using var transaction = new CopyTransaction(copy, primary, Server, progress);
-        var work = new HostTransaction(transaction, _mistake, then, _schema);
-        HostTransaction.Result? result = null;
-        await transaction.RunAsync(
-            async stop => result = await work.FillAsync(tables, progress, stop).ConfigureAwait(false), cancellation)
-            .ConfigureAwait(false);
-        return result!;
     }
 }

@@ -49,6 +49,7 @@ CREATE TEMP TABLE concerned ON COMMIT DROP AS
 WITH RECURSIVE reached (id) AS (
     SELECT id FROM deleted
     WHERE id IN (SELECT unnest(:'wanted'::int[])) OR :'everything' AND state = 'deleted' AND NOT is_there
+    UNION SELECT id FROM changes JOIN deleted USING (id) WHERE is_there
     UNION SELECT effect FROM reached JOIN edges ON cause = id
 )
 TABLE reached;

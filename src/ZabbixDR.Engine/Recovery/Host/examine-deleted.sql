@@ -1,17 +1,19 @@
 -- Compares the rows of find-deleted.sql with the database of now, and prints what can be asked for: a line of JSON
 -- for each deleted host and template, or else for each removed link to a template. Changes only temporary tables.
 -- The temporary table "deleted" has the rows. Their state is "deleted", "changed", or "group" for a host group that the
--- transaction left alone.
+-- transaction did not delete. The table "inserted" has the rows that will be removed (pair-rows.sql).
 -- Variable of psql, also for the other scripts of this transaction: schema, Zabbix's schema.
 SET LOCAL jit = off;
 CREATE TEMP TABLE warnings (warning text) ON COMMIT DROP;
 CREATE TEMP TABLE tables ON COMMIT DROP AS
 SELECT number, relname, to_regclass(format('%I.%I', :'schema', relname)) AS relation, count(*)
-FROM deleted GROUP BY number, relname;
+FROM (SELECT number, relname FROM deleted UNION ALL SELECT number, relname FROM inserted) touched
+GROUP BY number, relname;
 WITH dropped AS (DELETE FROM tables WHERE relation IS NULL RETURNING *)
 INSERT INTO warnings
 SELECT format('Rows of %s that were not restored: %s. The table no longer exists.', relname, count) FROM dropped;
 DELETE FROM deleted WHERE relname NOT IN (SELECT relname FROM tables);
+DELETE FROM inserted WHERE relname NOT IN (SELECT relname FROM tables);
 
 -- The kind of a key says what Zabbix does with a row when the row that it refers to is deleted.
 --   cascade: deletes it. reset, axis: empties the column. needed: refuses. own: it is the row's primary key.
@@ -62,7 +64,8 @@ CREATE TEMP TABLE used ON COMMIT DROP AS
 SELECT relation FROM tables UNION SELECT target::regclass FROM keys
 UNION SELECT relation FROM unnest(ARRAY[
     'hosts', 'hosts_groups', 'hosts_templates', 'hstgrp', 'group_prototype', 'items', 'triggers', 'problem',
-    'changelog', 'housekeeper', 'ids', 'actions']) name, to_regclass(format('%I.%I', :'schema', name)) relation
+    'changelog', 'housekeeper', 'ids', 'actions', :'trigger_states'
+]) name, to_regclass(format('%I.%I', :'schema', name)) relation
 WHERE relation IS NOT NULL;
 SELECT format('LOCK TABLE %s IN SHARE UPDATE EXCLUSIVE MODE', relation) FROM used ORDER BY relation \gexec
 SELECT json_agg(relation::text) AS tables FROM used \gset
@@ -88,11 +91,14 @@ SELECT id, relname, content->>'groupid' AS old, min(now.groupid) AS new
 FROM deleted JOIN :"schema".hstgrp now ON now.name = content->>'name'
 WHERE relname = 'hstgrp' AND to_jsonb(now.*)->'type' IS NOT DISTINCT FROM content->'type'
     AND content->>'groupid' NOT IN (SELECT groupid::text FROM :"schema".hstgrp)
+    AND now.groupid::text NOT IN (SELECT key->>'groupid' FROM inserted WHERE relname = 'hstgrp')
 GROUP BY id, relname, content
 UNION ALL SELECT id, relname, content->>'group_prototypeid', min(now.group_prototypeid)
 FROM deleted JOIN :"schema".group_prototype now ON now.hostid::text = content->>'hostid' AND now.name = content->>'name'
 WHERE relname = 'group_prototype' AND now.name <> ''
     AND content->>'group_prototypeid' NOT IN (SELECT group_prototypeid::text FROM :"schema".group_prototype)
+    AND now.group_prototypeid::text NOT IN (
+        SELECT key->>'group_prototypeid' FROM inserted WHERE relname = 'group_prototype')
 GROUP BY id, relname, content;
 UPDATE deleted SET content = content || patch FROM (
     SELECT deleted.id, jsonb_object_agg(columns[1], new) AS patch
@@ -125,7 +131,8 @@ ANALYZE refs;
 UPDATE deleted SET is_there = TRUE WHERE id IN (SELECT id FROM refs WHERE kind = 'own' AND is_there);
 UPDATE deleted SET is_there = TRUE FROM :"schema".hosts_templates now
 WHERE relname = 'hosts_templates' AND now.hostid::text = content->>'hostid'
-    AND now.templateid::text = content->>'templateid';
+    AND now.templateid::text = content->>'templateid'
+    AND now.hosttemplateid::text NOT IN (SELECT key->>'hosttemplateid' FROM inserted WHERE relname = 'hosts_templates');
 ALTER TABLE deleted ADD PRIMARY KEY (id);
 ANALYZE deleted;
 

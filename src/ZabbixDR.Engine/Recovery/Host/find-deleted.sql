@@ -1,40 +1,10 @@
--- Collects the rows that a transaction deleted, changed or locked, in the view "exported". The copy was recovered to
--- just before the transaction's commit. So its changes are undone, but PostgreSQL has left its number on each old row.
--- Values and events are not searched: no transaction of Zabbix deletes them together with a host. User rights are
--- calculated anew (restore-rights.sql), and the server assigns a proxy of a group itself (host_proxy).
--- Variables of psql: xid, the transaction; schema, Zabbix's schema.
-SET jit = off;
-
--- The tables that others refer to come first.
-CREATE TEMP TABLE tables AS
-WITH RECURSIVE searched AS (
-    SELECT oid, relname FROM pg_class own
-    WHERE relkind = 'r' AND relnamespace = quote_ident(:'schema')::regnamespace AND has_table_privilege(oid, 'SELECT')
-        AND NOT EXISTS (
-            SELECT FROM pg_class named WHERE named.oid IN (own.oid, pg_partition_root(own.oid)) AND (
-                named.relname ~ '^(history|trends|auditlog|events?|problem|alerts|acknowledges|ids|changelog)(_|$)'
-                OR named.relname ~ '^(housekeeper|hgset|host_hgset|permission|host_proxy)(_|$)'))
-), ranks (oid, rank) AS (
-    SELECT oid, 0 FROM searched
-    UNION SELECT conrelid, rank + 1 FROM ranks JOIN pg_constraint ON confrelid = ranks.oid
-    WHERE contype = 'f' AND conrelid <> confrelid AND rank < 20
-)
-SELECT oid, relname::text, row_number() OVER (ORDER BY max(rank), relname) AS number
-FROM searched JOIN ranks USING (oid) GROUP BY oid, relname;
-
--- A row that another transaction had locked meanwhile has a multixact instead.
-CREATE TEMP TABLE found (
-    id int GENERATED ALWAYS AS IDENTITY, relname text, place tid, state text DEFAULT 'deleted', content jsonb);
-SELECT format(
-    'INSERT INTO found (relname, place, content) SELECT %1$L, one.ctid, to_jsonb(one.*) FROM ONLY %2$s one '
-        || 'WHERE xmax = %3$L OR CASE WHEN xmax <> ''0'' AND mxid_age(xmax) BETWEEN 1 AND %4$s THEN EXISTS ('
-        || 'SELECT FROM pg_get_multixact_members(one.xmax) WHERE xid = %3$L AND mode IN (''upd'', ''nokeyupd'')) END',
-    tables.relname, oid::regclass, :'xid', mxid_age(relminmxid))
-FROM tables JOIN pg_class USING (oid) ORDER BY number \gexec
-CREATE INDEX ON found (relname, place);
-ANALYZE found;
+-- Collects the rows that a transaction deleted, changed or locked, in the view "exported". It follows find-rows.sql, in
+-- a copy that was recovered to just before the transaction's commit.
+-- Variable of psql: is_whole, whether the rows after the commit are known too (pair-rows.sql).
 
 -- A row was not deleted if one that stayed refers to it. But Zabbix empties some references before it deletes.
+\if :is_whole
+\else
 SELECT format(
     'UPDATE found SET state = ''changed'' FROM %s parent WHERE found.relname = %L AND parent.ctid = found.place '
         || 'AND EXISTS (SELECT FROM ONLY %s child WHERE %s AND NOT EXISTS (SELECT FROM found too '
@@ -49,6 +19,7 @@ WHERE contype = 'f' AND confdeltype NOT IN ('n', 'd') AND parent.relname IN (SEL
     AND own.attname NOT IN ('valuemapid', 'ymin_itemid', 'ymax_itemid')
     AND NOT (own.attname = 'templateid' AND conrelid = confrelid)
 GROUP BY pg_constraint.oid, parent.relname, parent.number, child.relname ORDER BY parent.number DESC \gexec
+\endif
 
 -- The groups of the hosts, since they may have been deleted later.
 UPDATE found SET state = 'group' WHERE relname = 'hstgrp' AND state = 'changed';

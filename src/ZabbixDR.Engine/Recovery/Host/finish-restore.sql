@@ -4,16 +4,16 @@
 -- Zabbix's triggers do not run, since they belong to the owner of the tables. They write to the change log, from which
 -- Zabbix servers learn of new rows. That is done here. A server that finds a row both deleted and added since it looked
 -- last takes it as deleted, so the deletion goes out of the log. Zabbix 6.0 has no such log, and reads all rows.
-SELECT to_regclass(format('%I.changelog', :'schema')) IS NOT NULL AS has_changelog \gset
 \if :has_changelog
 CREATE TEMP TABLE added ON COMMIT DROP AS
 SELECT DISTINCT logged[1]::int AS object, (content->>logged[2])::bigint AS objectid, operation
-FROM pg_trigger JOIN pg_proc ON pg_proc.oid = tgfoid JOIN tables ON tgrelid = relation
+FROM pg_trigger JOIN pg_proc ON pg_proc.oid = tgfoid JOIN pg_class ON pg_class.oid = tgrelid
     CROSS JOIN regexp_match(prosrc, 'into\s+changelog.*values\s*\((\d+),\s*new\.(\w+),\s*1', 'i') logged
-    JOIN restored USING (relname)
-WHERE NOT tgisinternal AND tgenabled <> 'D' AND logged IS NOT NULL;
+    JOIN restored ON restored.relname = pg_class.relname::text
+WHERE relnamespace = quote_ident(:'schema')::regnamespace
+    AND NOT tgisinternal AND tgenabled <> 'D' AND logged IS NOT NULL;
 DELETE FROM :"schema".changelog log USING added
-WHERE log.object = added.object AND log.objectid = added.objectid AND log.operation = 3;
+WHERE log.object = added.object AND log.objectid = added.objectid AND log.operation = 3 AND added.operation = 1;
 
 -- With all columns, so that none of their defaults is computed.
 INSERT INTO :"schema".changelog
@@ -29,27 +29,33 @@ SELECT id, is_there FROM deleted
 WHERE relname IN ('conditions', 'operations', 'opcommand_hst', 'optemplate') AND state = 'deleted';
 CREATE TEMP TABLE disabled ON COMMIT DROP AS
 SELECT actionid, name, now.xmin = :'xid' AND NOT EXISTS (
-    SELECT FROM of_actions WHERE NOT is_there AND id NOT IN (TABLE chosen)) AS is_whole
+    SELECT FROM of_actions WHERE NOT is_there AND id NOT IN (TABLE chosen)) AS is_complete
 FROM deleted JOIN :"schema".actions now ON actionid::text = content->>'actionid'
 WHERE relname = 'actions' AND content->>'status' = '0' AND now.status = 1
-    AND EXISTS (SELECT FROM of_actions JOIN chosen USING (id));
-UPDATE :"schema".actions SET status = 0 WHERE actionid IN (SELECT actionid FROM disabled WHERE is_whole);
+    AND EXISTS (SELECT FROM of_actions JOIN chosen USING (id)) AND NOT :is_whole;
+UPDATE :"schema".actions SET status = 0 WHERE actionid IN (SELECT actionid FROM disabled WHERE is_complete);
 INSERT INTO warnings
 SELECT format('Action %s was enabled before the deletion, and is disabled now. Check it, and enable it.', name)
-FROM disabled WHERE NOT is_whole;
+FROM disabled WHERE NOT is_complete;
 
 -- A trigger whose problem is gone must be able to report it again.
 CREATE TEMP VIEW new_rows AS SELECT relname, content FROM restored WHERE operation = 1;
-UPDATE :"schema".triggers SET value = 0
+UPDATE :"schema".:"trigger_states" SET value = 0
 WHERE value = 1
     AND NOT EXISTS (SELECT FROM :"schema".problem WHERE source = 0 AND object = 0 AND objectid = triggerid)
     AND triggerid IN (SELECT (content->>'triggerid')::bigint FROM new_rows WHERE relname = 'triggers');
 
 -- By these tasks, Zabbix would delete the values and events.
-DELETE FROM :"schema".housekeeper WHERE (field::text, value) IN (
-    SELECT field, (content->>key)::bigint FROM new_rows JOIN (VALUES
-        ('items', 'itemid', 'itemid'), ('items', 'itemid', 'lldruleid'), ('triggers', 'triggerid', 'triggerid')
-    ) tasks (relname, key, field) USING (relname));
+CREATE TEMP VIEW tasks AS
+SELECT field, object, (content->>key)::bigint AS objectid FROM new_rows JOIN (VALUES
+    ('items', 'itemid', 'itemid', 0), ('items', 'itemid', 'lldruleid', 0), ('triggers', 'triggerid', 'triggerid', 1),
+    ('services', 'serviceid', 'serviceid', 2)
+) known (relname, key, field, object) USING (relname);
+\if :has_object_tasks
+DELETE FROM :"schema".housekeeper WHERE (object, objectid) IN (SELECT object, objectid FROM tasks);
+\else
+DELETE FROM :"schema".housekeeper WHERE (field::text, value) IN (SELECT field, objectid FROM tasks);
+\endif
 
 -- Zabbix counts the ids itself.
 UPDATE :"schema".ids SET nextid = highest FROM (
@@ -83,4 +89,6 @@ SELECT jsonb_build_object(
     'Relinked', (
         SELECT coalesce(jsonb_agg(DISTINCT host), '[]') FROM linked WHERE host NOT IN (SELECT host FROM back)),
     'Rows', (SELECT count(*) FROM restored),
+    'Reverted', (SELECT count(*) FROM restored WHERE operation = 2),
+    'Removed', (SELECT count(*) FROM restored WHERE operation = 3),
     'Warnings', (SELECT coalesce(jsonb_agg(warning), '[]') FROM warnings));

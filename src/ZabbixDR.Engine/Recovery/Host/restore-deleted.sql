@@ -41,8 +41,7 @@ SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''%%'', %L; END', problem))
     WHERE now.templateid <> old.templateid OR now.hostid <> old.owner
 ) refused (problem) LIMIT 1 \gexec
 
--- The operation is that of Zabbix's change log: 1 for a new row, 2 for a changed one. Parents come first.
-CREATE TEMP TABLE restored (relname text, operation int, content jsonb) ON COMMIT DROP;
+-- Parents come first.
 SELECT format(
     'WITH new AS (INSERT INTO %1$s AS new OVERRIDING SYSTEM VALUE '
         || 'SELECT row.* FROM missing, jsonb_populate_record(NULL::%1$s, missing.content) row '
@@ -57,7 +56,8 @@ FROM tables LEFT JOIN pg_constraint ON conrelid = relation AND contype = 'p'
 ORDER BY number \gexec
 
 -- Unlinking empties templateid and valuemapid, and gives the objects of a template a uuid of their own. Deleting an
--- item resets the axis of a graph. Only these columns are set again, so that later changes stay.
+-- item resets the axis of a graph. Only these columns are set again, so that later changes stay. Where the whole
+-- transaction is undone, revert-rows.sql has set them.
 SELECT format(
     'WITH new AS (UPDATE %1$s now SET %3$I = old.%3$I %4$s '
         || 'FROM deleted JOIN chosen USING (id), jsonb_populate_record(NULL::%1$s, content) old '
@@ -68,7 +68,7 @@ SELECT format(
             WHEN kind = 'axis' THEN replace(columns[1], 'itemid', 'type') WHEN child = parent THEN 'uuid' END),
     (SELECT attname FROM pg_constraint JOIN pg_attribute ON attrelid = conrelid AND attnum = conkey[1]
         WHERE conrelid = relation AND contype = 'p'))
-FROM keys JOIN tables ON relname = child WHERE kind IN ('reset', 'axis') \gexec
+FROM keys JOIN tables ON relname = child WHERE kind IN ('reset', 'axis') AND NOT :is_whole \gexec
 ANALYZE restored;
 
 -- The server does not check foreign keys now.
@@ -79,4 +79,5 @@ SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''%%'', %L; END', format(
     child, parent,
     (SELECT string_agg(format('%s %s', own, value->>other), ', ') FROM unnest(columns, targets) pair (own, other)))))
 FROM refs JOIN keys USING (key) JOIN deleted USING (id)
-WHERE NOT refs.is_there AND (NOT deleted.is_there OR refs.kind IN ('reset', 'axis')) LIMIT 1 \gexec
+WHERE NOT refs.is_there AND (NOT deleted.is_there OR refs.kind IN ('reset', 'axis')
+    OR (id, columns[1]) IN (SELECT id, name FROM changes)) LIMIT 1 \gexec

@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
 
@@ -48,6 +49,14 @@ public static class PointInTimePlan
         var reading = ReadDeployment.ForChangeAsync(deployment, Parts, cancellation);
         await Task.WhenAll(fencing, reading).ConfigureAwait(false);
         var (off, state) = (await fencing.ConfigureAwait(false), await reading.ConfigureAwait(false));
+        if ((request.KeepHistory || request.SuspendRetention || request.HoldAlerts) && state.Primary is { } primary)
+        {
+            const string Instead = "Or recover without -KeepHistory, -SuspendRetention and -HoldAlerts.";
+            await ZabbixVersion
+                .RequireKnownAsync(deployment.Postgres, deployment.Nodes.Get(primary.Name), Instead, cancellation)
+                .ConfigureAwait(false);
+        }
+
         var facts = await RecoveryFacts.ReadAsync(deployment, state, off, request, run, cancellation)
             .ConfigureAwait(false);
         return Draft(deployment, state, facts, request).ToPlan(deployment, run, request);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
 
 namespace ZabbixDR.Engine.Recovery.Table;
@@ -10,9 +11,9 @@ namespace ZabbixDR.Engine.Recovery.Table;
 /// <param name="ask">Runs a script with variables there, and returns its output.</param>
 internal sealed class TableCatalog(INode node, Func<string, (string Name, string Value)[], Task<string>> ask)
 {
-    private static readonly string s_find = EmbeddedText.Read("find-table.sql")
+    private static readonly string s_find = Hypertables.Script + EmbeddedText.Read("find-table.sql")
         .Replace("@hypertable@", EmbeddedText.Read("find-hypertable.sql"), StringComparison.Ordinal)
-        .Replace("@functions@", OwnerFunctions.Script, StringComparison.Ordinal);
+        .Replace("@functions@", OwnerFunctions.Query, StringComparison.Ordinal);
 
     /// <summary>The request, or the one for public if a table without a schema is only there.</summary>
     public async Task<TableRequest> LocateAsync(TableRequest request) =>

@@ -22,8 +22,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>The work of Zabbix's housekeeper, the compression of chunks and the retention of chunks and partitions are
 /// marked, and -ExcludeHousekeeping leaves them out. The WAL does not say who made a change: a partition that was
 /// dropped by hand is marked as retention too. Chunks and partitions count for their parent table.</para>
-/// <para>To undo a transaction, pipe it into Restore-ZabbixHost, or with -Exclusive into Restore-PgPointInTime or
-/// Restore-PgTable.</para>
+/// <para>To undo a transaction, pipe it into Undo-ZabbixChange or Restore-ZabbixHost, or with -Exclusive into
+/// Restore-PgPointInTime or Restore-PgTable.</para>
 /// <para>WAL contains the numbers of files, not names. The names are from the primary's current catalogue. A relation
 /// that was dropped or rewritten since then has only the number of its file (tablespace, database, filenode), unless
 /// -NamesFrom gives a kept drill. A dropped table is several files: its own, and those of its indexes and its TOAST
@@ -32,10 +32,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Warnings tell which part of the time range cannot be seen: WAL gaps, the time before the archive begins, and
 /// WAL that the primary has not archived yet. If a transaction may have begun before the WAL that was read, IsPartial
 /// is true and its counts may be too low. An earlier -After shows all of it.</para>
-/// <para>The command changes nothing in the cluster. It needs the privileges of profile Operate. It fetches the
-/// segments one by one, at low priority, into a folder in /var/tmp of the node, and removes the folder at the end, also
-/// after Ctrl+C. It reads all WAL before it returns anything, because a restore may follow in the pipeline. Give the
-/// shortest time range that you can.</para>
+/// <para>The command changes no data. It needs the privileges of profile Operate. It fetches the segments one by one,
+/// at low priority, into a folder in /var/tmp of the node, and removes the folder at the end, also after Ctrl+C. It
+/// reads all WAL before it returns anything, because a restore may follow in the pipeline. Give the shortest time range
+/// that you can.</para>
 /// </remarks>
 /// <example>
 /// <code>Find-PgRecoveryTarget -After '2026-03-14 02:00+00' -Before '2026-03-14 03:00+00' -ExcludeHousekeeping</code>
@@ -63,6 +63,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <seealso cref="RestorePgPointInTimeCommand"/>
 /// <seealso cref="RestorePgTableCommand"/>
 /// <seealso cref="RestoreZabbixHostCommand"/>
+/// <seealso cref="UndoZabbixChangeCommand"/>
 [Cmdlet(VerbsCommon.Find, "PgRecoveryTarget")]
 [OutputType(typeof(PgWalTransaction))]
 public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
@@ -112,6 +113,12 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
     /// <summary>Leaves out the transactions that are marked as housekeeper, compression or retention.</summary>
     [Parameter]
     public SwitchParameter ExcludeHousekeeping { get; set; }
+
+    /// <summary>
+    /// Lets the primary archive its current WAL segment first, so that the commits of the last minutes are found too.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter ArchiveWal { get; set; }
 
     /// <summary>Also returns transactions that dropped, truncated and deleted nothing.</summary>
     [Parameter]
@@ -165,6 +172,7 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
         var search = new TransactionSearch(TargetTime.ParseOrAge(After, TimeZone, now), before)
         {
             All = All,
+            ArchiveWal = ArchiveWal,
             Table = NameFilter.Matcher(Table),
             Name = NameFilter.Matcher(Name),
             User = NameFilter.Matcher(User),

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
 
@@ -43,8 +44,10 @@ internal sealed partial record SchemaMismatch(string Text, bool IsTotal)
             return null;
         }
 
-        var schema = VersionOf(number);
-        var known = installed.Count == 0 && inUse is { } now ? [("the database in use", VersionOf(now))] : installed;
+        var schema = ZabbixVersion.Of(number);
+        var known = installed.Count == 0 && inUse is { } now
+            ? [("the database in use", ZabbixVersion.Of(now))]
+            : installed;
         var others = known.Where(server => server.Version != schema).ToList();
         var effect = others.Exists(server => server.Version > schema)
             ? "A newer server does not start on it in HA mode, and upgrades it otherwise"
@@ -67,10 +70,6 @@ internal sealed partial record SchemaMismatch(string Text, bool IsTotal)
         Text,
         "The data was not put into service. Recover again with -LeaveZabbixStopped, then install the version of "
             + "Zabbix that fits, and start it.");
-
-    // 7000000 is 7.0, and 6040000 is 6.4.
-    private static Version VersionOf(int mandatory) =>
-        new(Math.Max(mandatory, 0) / 1_000_000, Math.Max(mandatory, 0) / 10_000 % 100);
 
     [GeneratedRegex(@"\(Zabbix\) ([0-9]{1,3}\.[0-9]{1,3})\.[0-9]+(?![0-9]|alpha|beta)")]
     private static partial Regex Release();

@@ -8,9 +8,13 @@ FROM (VALUES
         WHERE status IN (0, 3)$$),
     -- Remote commands for proxies, and updates of problems, which would start escalations. Status 4 is "expired".
     ('Alerts', 'Tasks', $$UPDATE task SET status = 4 WHERE type IN (2, 4) AND status IN (1, 2)$$),
-    -- The housekeeper also leaves its queue alone for a table whose housekeeping is off.
-    ('Housekeeper', 'Housekeeper', $$UPDATE config
-        SET hk_history_mode = 0, hk_trends_mode = 0, hk_events_mode = 0, hk_services_mode = 0, hk_audit_mode = 0$$),
+    -- The housekeeper also leaves its queue alone for a table whose housekeeping is off. From 7.4 on, each
+    -- setting is a row.
+    ('Housekeeper', 'Housekeeper', CASE WHEN NOT EXISTS (
+        SELECT FROM pg_attribute WHERE attrelid = to_regclass('config') AND attname = 'hk_history_mode')
+        THEN $$UPDATE settings SET value_int = 0 WHERE name ~ '^hk_(history|trends|events|services|audit)_mode\Z'$$
+        ELSE $$UPDATE config SET hk_history_mode = 0, hk_trends_mode = 0, hk_events_mode = 0, hk_services_mode = 0,
+            hk_audit_mode = 0$$ END),
     -- The server reads its file of SNMP traps from this position, and gives each trap the present time.
     ('Traps', 'Traps', CASE WHEN EXISTS (
         SELECT FROM pg_attribute WHERE attrelid = to_regclass('globalvars') AND attname = 'snmp_lastsize')

@@ -1,5 +1,5 @@
 -- Parts for run-parts.sql: the properties of ZabbixSurvey. The numbers are those of Zabbix's include/zbxcommon.h,
--- zbxdbhigh.h and zbxtasks.h, and are the same in 6.0 and 7.0. No statement reads values or events.
+-- zbxdbhigh.h and zbxtasks.h, and are the same from 6.0 to 8.0. No statement reads values or events.
 SELECT name, format(
     $$SELECT coalesce(json_agg(json_build_object('Id', id, 'Name', name,
         'State', left(encode(sha256(convert_to(state, 'UTF8')), 'hex'), 12))), '[]')
@@ -36,12 +36,18 @@ UNION ALL VALUES
         FROM globalvars vars, to_jsonb(vars) fields, coalesce(fields ->> 'name', 'snmp_lastsize') variable
         WHERE variable LIKE 'snmp%'$$),
     ('Deletions', $$SELECT count(*) FROM housekeeper$$),
-    ('Periods', $$SELECT json_agg(subject || ' ' || period) FROM config, LATERAL (VALUES
-        ('history', hk_history_mode, CASE hk_history_global WHEN 1 THEN hk_history ELSE 'by item' END),
-        ('trends', hk_trends_mode, CASE hk_trends_global WHEN 1 THEN hk_trends ELSE 'by item' END),
-        ('events', hk_events_mode, hk_events_trigger),
-        ('services', hk_services_mode, hk_services),
-        ('audit', hk_audit_mode, hk_audit)) _ (subject, mode, period) WHERE mode = 1$$),
+    -- From 7.4 on, each setting is a row. Its type is 2 for a number.
+    ('Periods', format($$SELECT json_agg(subject || ' ' || CASE WHEN hk ->> override = '0'
+            THEN 'by item' ELSE hk ->> period END ORDER BY number)
+        FROM (%s) settings (hk), (VALUES
+            (1, 'history', 'hk_history', 'hk_history_global'), (2, 'trends', 'hk_trends', 'hk_trends_global'),
+            (3, 'events', 'hk_events_trigger', NULL), (4, 'services', 'hk_services', NULL),
+            (5, 'audit', 'hk_audit', NULL)) _ (number, subject, period, override)
+        WHERE hk ->> ('hk_' || subject || '_mode') = '1'$$, CASE WHEN EXISTS (
+            SELECT FROM pg_attribute WHERE attrelid = to_regclass('config') AND attname = 'hk_history_mode')
+        THEN $$SELECT to_jsonb(config) FROM config$$
+        ELSE $$SELECT jsonb_object_agg(name, CASE type WHEN 2 THEN value_int::text ELSE value_str END)
+            FROM settings$$ END)),
     ('WithoutPartition', $$SELECT json_agg(relname) FROM pg_class own
         JOIN pg_partitioned_table ON partrelid = own.oid AND partstrat = 'r' AND partnatts = 1 AND partdefid = 0
         JOIN pg_attribute ON attrelid = own.oid AND attnum = partattrs[0] AND attname = 'clock'

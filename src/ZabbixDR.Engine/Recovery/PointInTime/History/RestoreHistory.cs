@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.History;
 
@@ -65,6 +66,9 @@ public sealed class RestoreHistory
             ?? after ?? throw HistoryErrors.HistoryStartUnknown(data);
         var source = new HistorySource(data.Node, data.Path, data.Run, target) { Excluded = excluded };
         var primary = await CarryHistory.RequirePrimaryAsync(deployment, source, cancellation).ConfigureAwait(false);
+        await ZabbixVersion
+            .RequireKnownAsync(deployment.Postgres, primary, "Keep the directory until then.", cancellation)
+            .ConfigureAwait(false);
         await SharedNode.DemandFreeAsync(primary, "Carrying history", cancellation).ConfigureAwait(false);
         return new RestoreHistory(
             deployment,

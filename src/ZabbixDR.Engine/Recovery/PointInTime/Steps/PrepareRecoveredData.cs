@@ -37,7 +37,7 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
                 "(psql) UPDATE ha_node: the servers have stopped",
                 "(psql, to hold alerts back) DELETE FROM escalations; UPDATE alerts, task: failed, expired",
                 "(psql, to hold alerts back or keep the history) UPDATE globalvars: skip the SNMP traps that were read",
-                "(psql, to suspend retention) UPDATE config, part_config, cron.job, bgw_job",
+                "(psql, to suspend retention) UPDATE config or settings, part_config, cron.job, bgw_job",
             ],
             Idempotent = true,
             Proof = "PostgreSQL has accepted each statement that was asked for.",

@@ -40,6 +40,9 @@ public static class FindTransactions
         }
 
         var postgres = deployment.Postgres;
+        var isComplete = search.ArchiveWal
+            && await SwitchWalSegment.RunAsync(deployment, messages, cancellation).ConfigureAwait(false)
+            && search.Timeline is null;
         progress?.Report(new OperationProgress("reading the archive listings"));
         var limit = search.TimeLimit < ReadRepositories.DefaultTimeLimit
             ? search.TimeLimit
@@ -91,7 +94,7 @@ public static class FindTransactions
             done += stretch.Count;
         }
 
-        if (!gaps.IsBehind)
+        if (!gaps.IsBehind && !isComplete)
         {
             var (status, _) = await DrException.TryAsync(() => postgres.GetStatusAsync(read.Node!, cancellation))
                 .ConfigureAwait(false);

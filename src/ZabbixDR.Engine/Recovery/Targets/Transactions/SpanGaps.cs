@@ -60,8 +60,8 @@ internal sealed class SpanGaps(TransactionSearch search, WalToRead wal, IProgres
         }
         else if (wal.Stretches.Count == 0 || server.Lsn > end)
         {
-            Warn($"{seen}. The primary on {node} has not archived its later commits yet: run SELECT pg_switch_wal() "
-                + "there, or wait for archive_timeout, and search again (Get-PgArchiverStatus).");
+            Warn($"{seen}. The primary on {node} has not archived its later commits yet. To see them too, "
+                + "use Find-PgRecoveryTarget with -ArchiveWal.");
         }
     }
 

@@ -26,6 +26,9 @@ public sealed record TransactionSearch(DateTimeOffset After, DateTimeOffset Befo
     /// <summary>Whether to leave out housekeeping, compression and retention.</summary>
     public bool ExcludeHousekeeping { get; init; }
 
+    /// <summary>Whether the primary archives its current WAL segment first.</summary>
+    public bool ArchiveWal { get; init; }
+
     /// <summary>Whether to leave out what only Zabbix's tables tell: users, names and the housekeeper.</summary>
     internal bool IsWalOnly { get; init; }
 

@@ -15,18 +15,42 @@ internal static partial class ZabbixWords
     /// <param name="isAsked">Whether the user asked for a name. Such names are always shown.</param>
     public static string? Of(PgWalTransaction transaction, ZabbixTables tables, Func<string, bool> isAsked)
     {
-        var groups = transaction.Audit.GroupBy(entry => (entry.Action, entry.Resource))
-            .OrderBy(group => Rank(group.Key.Action)).ThenBy(group => Rank(group.Key.Resource))
-            .ThenBy(group => group.Key.Resource)
+        var discovered = DiscoveredHosts(transaction.Audit);
+        var groups = transaction.Audit.GroupBy(entry => Rank(entry, discovered)).OrderBy(group => group.Key)
             .Select((group, index) =>
                 (Entries: group.ToList(), Index: index, IsAsked: group.Any(one => isAsked(one.Name))))
             .ToList();
-        var shown = groups.Where(group => group.Index < MostParts || group.IsAsked)
-            .Select(group => Describe(group.Entries, group.Index == 0 || group.IsAsked, isAsked)).ToList();
+        var shown = groups.Where(group => group.Index < MostParts || group.IsAsked).Select(group => Describe(
+            group.Entries, discovered.Contains(group.Entries[0]), group.Index == 0 || group.IsAsked, isAsked)).ToList();
         string?[] parts = [Unlinking(transaction, tables), .. shown, shown.Count < groups.Count ? "…" : null];
         var text = string.Join("; ", parts.OfType<string>());
         return text.Length == 0 ? null : $"{transaction.User ?? "somebody"} {text}";
     }
+
+    /// <summary>
+    /// The deleted hosts that went with their prototype. The frontend logs them before the prototype, and the hosts
+    /// that the user chose after it (deleteForce in CHost.php and CHostPrototype.php).
+    /// </summary>
+    public static HashSet<ZabbixAuditEntry> DiscoveredHosts(IReadOnlyList<ZabbixAuditEntry> entries) =>
+    [
+        .. entries.Where(entry => entry.Action == ZabbixAuditAction.Delete).Reverse()
+            .SkipWhile(entry => entry.Resource != ZabbixAuditResource.HostPrototype)
+            .Where(entry => entry.Resource == ZabbixAuditResource.Host),
+    ];
+
+    /// <summary>
+    /// The same number for entries with the same action and kind of object. What the user chose has the lowest.
+    /// </summary>
+    public static int Rank(ZabbixAuditEntry entry, HashSet<ZabbixAuditEntry> discovered)
+    {
+        // A discovered host comes after its rule.
+        var resource = discovered.Contains(entry) ? 7 : 2 * Rank(entry.Resource);
+        return (((((Rank(entry.Action) * 100) + resource) * 1000) + (int)entry.Resource) * 100) + (int)entry.Action;
+    }
+
+    /// <summary>Objects of one kind: "host web01", or "3 hosts: web01, web02, web03".</summary>
+    public static string Objects(IReadOnlyList<ZabbixAuditEntry> entries, int mostNames) =>
+        Settings(entries[0].Resource) ?? Objects(entries, Noun(entries[0].Resource), mostNames, _ => false);
 
     // The log has no entry for the link between a host and a template. A deleted host or template loses its links too.
     private static string? Unlinking(PgWalTransaction transaction, ZabbixTables tables)
@@ -44,27 +68,26 @@ internal static partial class ZabbixWords
         return isCleared ? $"unlinked and cleared {what}" : $"unlinked {what}";
     }
 
-    private static string Describe(List<ZabbixAuditEntry> entries, bool withNames, Func<string, bool> isAsked)
+    private static string Describe(
+        List<ZabbixAuditEntry> entries, bool isDiscovered, bool withNames, Func<string, bool> isAsked)
     {
         var (action, resource) = (entries[0].Action, entries[0].Resource);
-        if (Whole(action, resource) is { } whole)
-        {
-            return whole;
-        }
+        var noun = isDiscovered ? "discovered host" : Noun(resource);
+        return Whole(action, resource)
+            ?? $"{Verb(action)} {Settings(resource) ?? Objects(entries, noun, withNames ? MostNames : 0, isAsked)}";
+    }
 
-        var (verb, noun) = (Verb(action), Noun(resource));
+    private static string Objects(
+        IReadOnlyList<ZabbixAuditEntry> entries, string noun, int mostNames, Func<string, bool> isAsked)
+    {
         var count = entries.DistinctBy(entry => (entry.ResourceId, entry.ResourceId is null ? entry.Name : "")).Count();
         var names = entries.Select(entry => entry.Name.Replace('\n', ' ')).Where(name => name.Length > 0).Distinct()
             .OrderByDescending(isAsked).ThenBy(name => name, StringComparer.OrdinalIgnoreCase).ToList();
-        if (count == 1 && withNames && names.Count > 0)
-        {
-            return $"{verb} {noun} {names[0]}";
-        }
-
-        var nouns = count == 1 ? noun : Plural(noun);
-        var counted = string.Create(CultureInfo.InvariantCulture, $"{verb} {count} {nouns}");
-        var more = names.Count > MostNames ? ", …" : "";
-        return withNames && names.Count > 0 ? $"{counted}: {string.Join(", ", names.Take(MostNames))}{more}" : counted;
+        var counted = string.Create(CultureInfo.InvariantCulture, $"{count} {(count == 1 ? noun : Plural(noun))}");
+        var more = names.Count > mostNames ? ", …" : "";
+        return mostNames == 0 || names.Count == 0 ? counted
+            : count == 1 ? $"{noun} {names[0]}"
+            : $"{counted}: {string.Join(", ", names.Take(mostNames))}{more}";
     }
 
     // What has neither a name nor a number.
@@ -74,9 +97,14 @@ internal static partial class ZabbixWords
         (ZabbixAuditAction.Logout, _) => "logged out",
         (ZabbixAuditAction.FailedLogin, _) => "failed to log in",
         (ZabbixAuditAction.Push, _) => "pushed values",
-        (_, ZabbixAuditResource.Settings) => $"{Verb(action)} the settings",
-        (_, ZabbixAuditResource.Housekeeping or ZabbixAuditResource.Authentication
-            or ZabbixAuditResource.Autoregistration) => $"{Verb(action)} the {Noun(resource)} settings",
+        _ => null,
+    };
+
+    private static string? Settings(ZabbixAuditResource resource) => resource switch
+    {
+        ZabbixAuditResource.Settings => "the settings",
+        ZabbixAuditResource.Housekeeping or ZabbixAuditResource.Authentication
+            or ZabbixAuditResource.Autoregistration => $"the {Noun(resource)} settings",
         _ => null,
     };
 

@@ -37,6 +37,24 @@ public sealed class ZabbixTransactionTests
         Assert.Empty(other);
     }
 
+    [Fact]
+    public void The_hosts_that_the_user_chose_come_before_those_that_they_had_discovered()
+    {
+        var deletion = Transaction(7, 0, "hosts:5") with
+        {
+            Audit =
+            [
+                Entry(ZabbixAuditResource.Host, "vm1", 1), Entry(ZabbixAuditResource.Host, "vm2", 2),
+                Entry(ZabbixAuditResource.HostPrototype, "{#VM}", 3), Entry(ZabbixAuditResource.LldRule, "vms", 4),
+                Entry(ZabbixAuditResource.Host, "web01", 5), Entry(ZabbixAuditResource.Host, "web02", 6),
+            ],
+        };
+
+        Assert.Equal(
+            "Admin deleted 2 hosts: web01, web02; deleted 1 LLD rule; deleted 2 discovered hosts; …",
+            Assert.Single(new TransactionFilter(s_search).ByAudit([deletion], s_tables)).Activity);
+    }
+
     [Theory]
     [InlineData(ZabbixAuditAction.Delete, ZabbixAuditResource.Proxy, "deleted 2 proxies: a, b")]
     [InlineData(ZabbixAuditAction.Add, ZabbixAuditResource.TemplateGroup, "added 2 template groups: a, b")]

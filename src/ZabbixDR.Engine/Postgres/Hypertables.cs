@@ -1,0 +1,10 @@
+using ZabbixDR.Engine.Files;
+
+namespace ZabbixDR.Engine.Postgres;
+
+/// <summary>Finds TimescaleDB's tables. Their names differ between versions, and an owner can choose them.</summary>
+internal static class Hypertables
+{
+    /// <summary>Sets psql's variables <c>hypertables</c> and <c>compressed_tables</c>. It prints nothing.</summary>
+    public static readonly string Script = EmbeddedText.Read("list-hypertables.sql");
+}

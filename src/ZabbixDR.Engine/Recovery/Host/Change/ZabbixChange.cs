@@ -1,0 +1,133 @@
+using System.Text.Json;
+using ZabbixDR.Engine.Recovery.Targets.Transactions;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Recovery.Host.Change;
+
+/// <summary>A transaction of Zabbix as its audit log tells it, and what an undo does, in Zabbix's words.</summary>
+internal sealed record ZabbixChange
+{
+    private const int MostLines = 6;
+    private const int MostNames = 5;
+
+    /// <param name="xid">The transaction.</param>
+    /// <param name="entries">Its entries of the audit log, in their order.</param>
+    public ZabbixChange(uint xid, IEnumerable<DetailedAuditEntry> entries)
+    {
+        Xid = xid;
+        Entries = [.. entries.Where(one => one.Entry.Action <= ZabbixAuditAction.Delete)];
+    }
+
+    public uint Xid { get; }
+
+    /// <summary>The entries that add, update or delete something; none if the log was off.</summary>
+    public IReadOnlyList<DetailedAuditEntry> Entries { get; }
+
+    /// <summary>What it created; null if it did more, or that is not known.</summary>
+    public string? OnlyCreated => Entries.Any(IsAdded) && Entries.All(one => IsAdded(one) || IsOfMembers(one))
+        ? $"it only created {string.Join("; ", Groups.Where(one => one.All(IsAdded)).Take(MostLines).Select(Objects))}"
+        : null;
+
+    /// <summary>What the undo does, such as "enable 3 hosts: web01, web02, web03".</summary>
+    public IReadOnlyList<string> Actions
+    {
+        get
+        {
+            List<string> lines = [.. Groups.Select(group => $"{group.Key.Verb} {Objects(group)}")];
+            return lines.Count switch
+            {
+                0 => ["set back what it deleted or changed; the audit log does not say what that is"],
+                > MostLines => [.. lines.Take(MostLines), "and what went with these"],
+                _ => lines,
+            };
+        }
+    }
+
+    /// <summary>Who can log in again afterwards.</summary>
+    public IEnumerable<string> Access => Entries.Count == 0
+        ? ["a user, a password or an API token, if the change removed one"]
+        : Entries.GroupBy(one => (Text: AccessOf(one), one.Entry.Resource)).Where(group => group.Key.Text is not null)
+            .Select(group => $"{group.Key.Text}{Objects(group)}");
+
+    /// <summary>The entries that the undo leaves in the audit log: those of the first action, reversed.</summary>
+    public IEnumerable<(ZabbixAuditAction Action, ZabbixAuditResource Resource, long? ResourceId, string Name)> Inverse
+        => (Groups.FirstOrDefault() ?? Enumerable.Empty<DetailedAuditEntry>())
+            .Select(one => (Reverse(one.Entry.Action), one.Entry.Resource, one.Entry.ResourceId, one.Entry.Name))
+            .DefaultIfEmpty((ZabbixAuditAction.Update, ZabbixAuditResource.Settings, null, ""));
+
+    private IEnumerable<IGrouping<(string Verb, int Rank), DetailedAuditEntry>> Groups
+    {
+        get
+        {
+            var discovered = ZabbixWords.DiscoveredHosts([.. Entries.Select(one => one.Entry)]);
+            return Entries.GroupBy(one => (Verb: VerbOf(one), Rank: ZabbixWords.Rank(one.Entry, discovered)))
+                .OrderBy(group => group.Key.Rank);
+        }
+    }
+
+    private static bool IsAdded(DetailedAuditEntry one) => one.Entry.Action == ZabbixAuditAction.Add;
+
+    // Zabbix logs a new host, template or user as an update of its groups too.
+    private static bool IsOfMembers(DetailedAuditEntry one) => one.Entry is
+    {
+        Action: ZabbixAuditAction.Update,
+        Resource: ZabbixAuditResource.HostGroup or ZabbixAuditResource.TemplateGroup or ZabbixAuditResource.UserGroup,
+    };
+
+    private static ZabbixAuditAction Reverse(ZabbixAuditAction action) => action switch
+    {
+        ZabbixAuditAction.Add => ZabbixAuditAction.Delete,
+        ZabbixAuditAction.Delete => ZabbixAuditAction.Add,
+        _ => action,
+    };
+
+    private static string Objects(IEnumerable<DetailedAuditEntry> entries) =>
+        ZabbixWords.Objects([.. entries.Select(one => one.Entry)], MostNames);
+
+    private static string VerbOf(DetailedAuditEntry one) => (one.Entry.Action, Fields(one).ToList()) switch
+    {
+        (ZabbixAuditAction.Delete, _) => "bring back",
+        (ZabbixAuditAction.Add, _) => "remove",
+
+        // An enabled object has status 0, but for these two.
+        (_, [("status" or "users_status", "0" or "1") field])
+            when one.Entry.Resource is not (ZabbixAuditResource.Sla or ZabbixAuditResource.Module) =>
+            field.Old == "0" ? "enable" : "disable",
+        (_, []) => "set back",
+        (_, var fields) => $"set back {NameList.Of(fields.Select(field => field.Name).Distinct(), most: 4)} of",
+    };
+
+    private static string? AccessOf(DetailedAuditEntry one)
+    {
+        var fields = Fields(one).ToList();
+        return (one.Entry.Action, one.Entry.Resource) switch
+        {
+            (ZabbixAuditAction.Delete, ZabbixAuditResource.User or ZabbixAuditResource.ApiToken) => "",
+            (ZabbixAuditAction.Update, ZabbixAuditResource.User) when Has("passwd") => "the old password of ",
+            (ZabbixAuditAction.Update, ZabbixAuditResource.User) when Has("usrgrps", "roleid") => "the old rights of ",
+            (ZabbixAuditAction.Update, ZabbixAuditResource.ApiToken)
+                when Has("token", "expires_at") || fields.Contains(("status", "0")) => "the old ",
+            (ZabbixAuditAction.Update, ZabbixAuditResource.UserGroup) when fields.Contains(("users_status", "0")) =>
+                "the logins of ",
+            _ => null,
+        };
+
+        bool Has(params string[] names) => fields.Exists(field => names.Contains(field.Name));
+    }
+
+    // The details are like {"host.status": ["update", "1", "0"], "host.tags[7]": ["delete"]} (CAudit.php).
+    private static IEnumerable<(string Name, string? Old)> Fields(DetailedAuditEntry one)
+    {
+        try
+        {
+            var details = JsonSerializer.Deserialize<Dictionary<string, JsonElement[]?>>(one.Details) ?? [];
+            return details.Select(field => (
+                SafeText.Of(field.Key.Split('.', '[').ElementAtOrDefault(1) ?? field.Key),
+                field.Value is [_, _, var old] ? $"{old}" : null));
+        }
+        catch (JsonException)
+        {
+            return [];
+        }
+    }
+}

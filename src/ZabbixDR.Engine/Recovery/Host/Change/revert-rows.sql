@@ -1,0 +1,89 @@
+-- Removes the rows that the transaction inserted, and gives changed columns their old values. That frees the names
+-- and keys for the deleted rows, which come afterwards. The temporary tables are those of find-conflicts.sql.
+SELECT format(
+    'WITH old AS (DELETE FROM %1$s now USING inserted, jsonb_populate_record(NULL::%1$s, inserted.key) sought '
+        || 'WHERE inserted.relname = %3$L AND %2$s RETURNING to_jsonb(now.*) AS content) '
+        || 'INSERT INTO restored SELECT %3$L, 3, content FROM old',
+    relation, (SELECT string_agg(format('now.%1$I = sought.%1$I', name), ' AND ') FROM unnest(columns) name), relname)
+FROM tables JOIN primary_keys USING (relname) WHERE relname IN (SELECT relname FROM inserted) \gexec
+
+CREATE TEMP TABLE patches ON COMMIT DROP AS
+SELECT relname, key, jsonb_object_agg(name, old) AS patch FROM fields GROUP BY relname, key;
+ANALYZE patches;
+SELECT format(
+    'WITH new AS (UPDATE %1$s now SET (%4$s) = (SELECT %4$s FROM jsonb_populate_record(now.*, patches.patch)) '
+        || 'FROM patches, jsonb_populate_record(NULL::%1$s, patches.key) sought '
+        || 'WHERE patches.relname = %3$L AND %2$s RETURNING to_jsonb(now.*) AS content) '
+        || 'INSERT INTO restored SELECT %3$L, 2, content FROM new',
+    relation, (SELECT string_agg(format('now.%1$I = sought.%1$I', name), ' AND ') FROM unnest(columns) name), relname,
+    names)
+FROM tables JOIN primary_keys USING (relname)
+    JOIN (SELECT relname, string_agg(DISTINCT quote_ident(name), ', ') AS names FROM fields GROUP BY relname) changed
+        USING (relname) \gexec
+ANALYZE restored;
+
+-- The server does not check foreign keys now. What Zabbix has recorded for a removed row goes with it. Configuration
+-- that was added since stays, so the row must stay too.
+CREATE TEMP TABLE referrers ON COMMIT DROP AS
+SELECT conrelid::regclass AS relation, child.relname::text AS child, parent.relname AS parent, format(
+        'FROM %s child, restored, jsonb_populate_record(NULL::%s, restored.content) parent '
+            || 'WHERE restored.relname = %L AND restored.operation = 3 AND %s',
+        conrelid::regclass, parent.relation, parent.relname,
+        string_agg(format('child.%I = parent.%I', own.attname, other.attname), ' AND ')) AS search,
+    child.relname ~ :'unsearched' OR child.relname ~ '_rt(data|name)$' AS is_recorded
+FROM pg_constraint JOIN pg_class child ON child.oid = conrelid JOIN tables parent ON parent.relation = confrelid
+    CROSS JOIN LATERAL unnest(conkey, confkey) pair (conkey, confkey)
+    JOIN pg_attribute own ON own.attrelid = conrelid AND own.attnum = pair.conkey
+    JOIN pg_attribute other ON other.attrelid = confrelid AND other.attnum = pair.confkey
+WHERE contype = 'f' AND conparentid = 0 AND parent.relname IN (SELECT relname FROM restored WHERE operation = 3)
+GROUP BY pg_constraint.oid, conrelid, child.relname, parent.relname, parent.relation;
+SELECT DISTINCT format('LOCK TABLE %s IN SHARE UPDATE EXCLUSIVE MODE', relation) FROM referrers \gexec
+SELECT coalesce(json_agg(relation::text), '[]') AS tables FROM referrers \gset
+@refuse-functions@
+CREATE TEMP TABLE obstacles (obstacle text) ON COMMIT DROP;
+SELECT CASE WHEN is_recorded THEN 'DELETE ' || regexp_replace(search, ' child, restored', ' child USING restored')
+    ELSE format(
+        'INSERT INTO obstacles SELECT format(''%%s needs %%s, which this change added'', '
+            || 'pg_temp.label(%L, to_jsonb(child.*)), pg_temp.label(%L, restored.content)) %s LIMIT 10',
+        child, parent, search) END
+FROM referrers \gexec
+
+-- Zabbix keeps these unique, and its database does not.
+INSERT INTO obstacles
+SELECT format('another host has the name %s now', CASE WHEN now.host = content->>'host' THEN now.host ELSE now.name END)
+FROM restored, LATERAL (
+    SELECT * FROM :"schema".hosts WHERE host = content->>'host'
+    UNION ALL SELECT * FROM :"schema".hosts WHERE name = content->>'name' AND name <> '') now
+WHERE relname = 'hosts' AND operation = 2 AND now.hostid::text <> content->>'hostid'
+    AND (now.flags | (content->>'flags')::int) & 2 = 0 AND (now.status > 3) = ((content->>'status')::int > 3)
+UNION SELECT format('another item has the key %s now', now.key_)
+FROM restored JOIN :"schema".items now ON now.hostid = (content->>'hostid')::bigint AND now.key_ = content->>'key_'
+WHERE relname = 'items' AND operation = 2 AND now.itemid::text <> content->>'itemid';
+
+-- A deleted row whose unique key is taken. One that was added again by hand, with the same content, is as good.
+SELECT format(
+    'INSERT INTO obstacles SELECT format(''there is another %%s now'', pg_temp.label(%2$L, missing.content)) '
+        || 'FROM missing, jsonb_populate_record(NULL::%1$s, missing.content) old, %1$s now '
+        || 'WHERE missing.relname = %2$L AND %3$s AND (%4$L OR to_jsonb(now.*) - %5$L::text[] <> '
+        || 'to_jsonb(old.*) - %5$L::text[]) LIMIT 10',
+    relation, relname, string_agg(format('now.%1$I = old.%1$I', attname), ' AND '),
+    EXISTS (SELECT FROM pg_constraint WHERE confrelid = relation), columns)
+FROM tables JOIN primary_keys USING (relname)
+    JOIN pg_index ON indrelid = relation AND indisunique AND NOT indisprimary AND indexprs IS NULL AND indpred IS NULL
+    JOIN pg_attribute ON attrelid = relation AND attnum = ANY (indkey)
+WHERE relname IN (SELECT relname FROM missing) GROUP BY indexrelid, relation, relname, columns \gexec
+
+-- Who can log in again.
+INSERT INTO warnings
+SELECT format('User %s is back, and can log in with the old password.', content->>'username')
+FROM missing WHERE relname = 'users'
+UNION ALL SELECT format('API token %s works again.', content->>'name')
+FROM missing WHERE relname = 'token' AND content->>'status' = '0'
+UNION ALL SELECT DISTINCT format(CASE relname
+    WHEN 'users' THEN 'The old password of %s works again.'
+    WHEN 'token' THEN 'The old secret, status or expiry of API %s applies again.'
+    ELSE 'The members of %s can log in again.' END, label)
+FROM fields
+WHERE (relname, name) IN (('users', 'passwd'), ('token', 'token'), ('token', 'status'), ('token', 'expires_at'))
+    OR (relname, name, old) = ('usrgrp', 'users_status', '0');
+SELECT to_json(obstacle) FROM obstacles GROUP BY obstacle ORDER BY obstacle;

@@ -1,0 +1,53 @@
+using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+
+namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
+
+/// <summary>Closes the primary's WAL segment, as archive_timeout does, so that a search sees all commits.</summary>
+internal static class SwitchWalSegment
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2);
+
+    /// <summary>Closes it, and waits for the archiver. A failure is a warning: the archive can still be read.</summary>
+    /// <returns>Whether the segment is archived.</returns>
+    public static async Task<bool> RunAsync(
+        DeploymentSession deployment, IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        var (why, failure) = await DrException.TryAsync(() => SwitchAsync(deployment, cancellation))
+            .ConfigureAwait(false);
+        if ((failure?.Message ?? why) is not { } reason)
+        {
+            return true;
+        }
+
+        messages?.Report(new OperationMessage(IsWarning: true, $"The current WAL segment was not archived. {reason}"));
+        return false;
+    }
+
+    // Returns why the segment is not archived.
+    private static async Task<string?> SwitchAsync(DeploymentSession deployment, CancellationToken cancellation)
+    {
+        var primary = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
+        var archiver = await deployment.Postgres.GetArchiverAsync(primary, cancellation).ConfigureAwait(false);
+        if (archiver.ArchiveMode == PgArchiveMode.Off)
+        {
+            return $"archive_mode is off on {primary.Name}: see Enable-PgWalArchiving.";
+        }
+
+        var server = deployment.Topology.Postgres!;
+        var arguments = Psql.Arguments(server, Psql.MaintenanceDatabase, "SELECT pg_walfile_name(pg_switch_wal())");
+        var said = await primary.RunAsync(new ObservingCommand("psql", arguments) { User = server.User }, cancellation)
+            .ConfigureAwait(false);
+        var segment = said.Lines[^1];
+        return await Poll.UpTo(s_pause).For(s_limit).UntilAsync(IsArchivedAsync, cancellation).ConfigureAwait(false)
+            ? null
+            : $"{segment} still waits on {primary.Name}: Debug-DrDeployment finds the cause.";
+
+        async Task<bool> IsArchivedAsync() =>
+            (await deployment.Postgres.GetWaitingWalAsync(primary, cancellation).ConfigureAwait(false))
+            .All(file => file.Name != segment);
+    }
+}

@@ -1,0 +1,65 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+
+namespace ZabbixDR.Engine.Zabbix;
+
+/// <summary>The version of Zabbix's database schema, and whether the module's SQL is written for it.</summary>
+internal static class ZabbixVersion
+{
+    /// <summary>The known versions, for a message.</summary>
+    public const string Known = "6.0 to 8.0";
+
+    private static readonly Version s_oldest = new(6, 0);
+    private static readonly Version s_newest = new(8, 0);
+
+    /// <summary>The version for dbversion.mandatory: 7000000 is 7.0, and 6040000 is 6.4.</summary>
+    public static Version Of(int mandatory) =>
+        new(Math.Max(mandatory, 0) / 1_000_000, Math.Max(mandatory, 0) / 10_000 % 100);
+
+    /// <summary>An odd minor version is the schema of a prerelease, which changes from build to build.</summary>
+    public static bool IsKnown(Version version) => version >= s_oldest && version <= s_newest && version.Minor % 2 == 0;
+
+    /// <summary>Reads it on a server; null if the database has no tables of Zabbix.</summary>
+    /// <exception cref="DrException">Those of <see cref="PostgresClient"/>.</exception>
+    public static async Task<Version?> ReadAsync(PostgresClient postgres, INode node, CancellationToken cancellation)
+    {
+        var session = await postgres.OpenAsync(node, null, cancellation).ConfigureAwait(false);
+        await using (session.ConfigureAwait(false))
+        {
+            var rows = await ZabbixSchema.FindAsync(session, cancellation).ConfigureAwait(false) is { } schema
+                ? await session
+                    .CopyAsync($"{schema.Quoted}.dbversion", "mandatory", row => row.Read<int>(), cancellation)
+                    .ConfigureAwait(false)
+                : [];
+            return rows is [var mandatory] ? Of(mandatory) : null;
+        }
+    }
+
+    /// <summary>
+    /// Refuses to write to the tables of an unknown version. A version that cannot be read is not refused: that table
+    /// may be a part of the damage.
+    /// </summary>
+    /// <param name="postgres">The client.</param>
+    /// <param name="node">A server with the database.</param>
+    /// <param name="instead">What the user can do instead, as a sentence.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    /// <exception cref="DrException"><c>ZabbixVersionUnknown</c>.</exception>
+    public static async Task RequireKnownAsync(
+        PostgresClient postgres, INode node, string instead, CancellationToken cancellation)
+    {
+        var (version, _) = await DrException.TryAsync(() => ReadAsync(postgres, node, cancellation))
+            .ConfigureAwait(false);
+        if (version is not null && !IsKnown(version))
+        {
+            throw ZabbixVersionUnknown(node, version, instead);
+        }
+    }
+
+    /// <error>The command writes to Zabbix's tables, and does not know the schema of this version.</error>
+    private static DrException ZabbixVersionUnknown(INode node, Version version, string instead) => DrException.Of(
+        DrErrorKind.Precondition,
+        node.Name,
+        "Checking the version of Zabbix's database",
+        $"it is {version}, and this ZabbixDR knows the tables of {Known}",
+        $"Upgrade ZabbixDR. {instead} Nothing was changed.");
+}

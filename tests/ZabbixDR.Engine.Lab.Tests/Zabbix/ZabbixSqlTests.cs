@@ -1,0 +1,219 @@
+using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.PointInTime.Examination;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Lab;
+
+namespace ZabbixDR.Engine.Lab.Tests.Zabbix;
+
+/// <summary>The SQL that writes to Zabbix's tables, on the schema of each version.</summary>
+[Collection(EngineLabTestGroup.Name)]
+[Trait(TestRun.GenerationTrait, "reference")]
+public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<PlainPostgres>
+{
+    private const string DeleteHost =
+        """
+        DELETE FROM functions; DELETE FROM triggers; DELETE FROM items WHERE hostid = 11; DELETE FROM host_tag;
+        DELETE FROM hosts WHERE hostid = 11
+        """;
+
+    private const string Disable = "UPDATE hosts SET status = 1 WHERE status = 0";
+
+    public static TheoryData<string> Versions => ["7.0", "7.2", "7.4", "8.0"];
+
+    [Theory]
+    [MemberData(nameof(Versions))]
+    public async Task A_host_comes_back_with_its_values_and_without_the_tasks_of_the_housekeeper(string version)
+    {
+        var tasks = version == "8.0"
+            ? ""
+            : "INSERT INTO housekeeper VALUES (1, 'history_uint', 'itemid', 101), (2, 'events', 'triggerid', 201)";
+        var change = await SampleChange.MakeAsync(postgres, version, $"{DeleteHost}; {tasks}");
+        await change.QueryAsync("DELETE FROM history_uint WHERE itemid = 101");
+
+        var result = await change.RestoreHostAsync("web01");
+
+        Assert.Equal(["web01"], result.Hosts);
+        Assert.Equal(change.Before, await change.DumpAsync());
+        var states = version == "8.0" ? "trigger_rtdata" : "triggers";
+        Assert.Equal("0", await change.QueryAsync($"SELECT value FROM {states}"));
+    }
+
+    [Theory]
+    [InlineData("7.0", "UPDATE config SET hk_history = '1d'")]
+    [InlineData("8.0", "UPDATE settings SET value_str = '1d' WHERE name = 'hk_history'")]
+    public async Task An_undo_reverts_updates_deletions_and_insertions_and_a_repeat_changes_nothing(
+        string version, string setting)
+    {
+        var change = await SampleChange.MakeAsync(
+            postgres,
+            version,
+            $$"""
+            {{Disable}}; {{setting}};
+            DELETE FROM hostmacro; INSERT INTO hostmacro (hostmacroid, hostid, macro) VALUES (2, 11, '{$PORT}');
+            DELETE FROM functions; DELETE FROM triggers; DELETE FROM items WHERE itemid = 101;
+            INSERT INTO host_tag (hosttagid, hostid, tag) VALUES (2, 12, 'new');
+            UPDATE users SET passwd = 'other' WHERE userid = 1; DELETE FROM users WHERE userid = 2;
+            DELETE FROM ugset
+            """);
+        await change.QueryAsync("DELETE FROM history_uint WHERE itemid = 101; DELETE FROM changelog");
+
+        var (first, second) = (await change.UndoAsync(), await change.UndoAsync());
+
+        Assert.Equal(change.Before, await change.DumpAsync());
+        Assert.Equal((4, 2, 0), (first.Reverted, first.Removed, second.Rows));
+        Assert.Equal(
+            ["User anna is back, and can log in with the old password.", "The old password of user Admin works again."],
+            first.Warnings);
+        Assert.Equal("0", await change.QueryAsync("SELECT count(*) FROM sessions"));
+        Assert.Equal(
+            "ZabbixDR|1|web01's :xid \\",
+            await change.QueryAsync("SELECT username, action, resourcename FROM auditlog"));
+        Assert.Equal(
+            "2:3 11:2 12:2 101:1 201:1 301:1",
+            await change.QueryAsync(
+                "SELECT string_agg(objectid || ':' || operation, ' ' ORDER BY objectid) FROM changelog"));
+    }
+
+    [Fact]
+    public async Task Later_changes_of_other_fields_and_the_state_of_a_host_are_kept()
+    {
+        var change = await SampleChange.MakeAsync(
+            postgres, "7.0", $"{Disable}; UPDATE hosts SET maintenance_status = 1 WHERE hostid = 11");
+        await change.QueryAsync(
+            """
+            UPDATE hosts SET name = 'renamed', maintenance_from = 5 WHERE hostid = 11;
+            DELETE FROM items WHERE hostid = 12; DELETE FROM hosts WHERE hostid = 12
+            """);
+
+        var result = await change.UndoAsync();
+
+        Assert.Equal(
+            "renamed|0|1",
+            await change.QueryAsync("SELECT name, status, maintenance_status FROM hosts WHERE hostid > 10"));
+        Assert.Equal(["Changed rows of hosts that were deleted since, and stay deleted: 1."], result.Warnings);
+    }
+
+    [Theory]
+    [InlineData("UPDATE hosts SET name = 'a' WHERE hostid = 11", "UPDATE hosts SET name = 'b' WHERE hostid = 11",
+        "host web01 (name)")]
+    [InlineData("DELETE FROM host_tag; INSERT INTO host_tag VALUES (2, 11, 'rack', '8')",
+        "UPDATE host_tag SET value = '9'", "host_tag rack (value)")]
+    [InlineData("DELETE FROM host_tag; INSERT INTO host_tag VALUES (2, 11, 'rack', '8')",
+        "DELETE FROM host_tag", "host_tag rack (replaced)")]
+    public async Task A_field_that_was_changed_again_is_named_and_only_force_overwrites_it(
+        string statements, string later, string conflict)
+    {
+        var change = await SampleChange.MakeAsync(postgres, "7.0", $"{Disable}; {statements}");
+        await change.QueryAsync(later);
+        var now = await change.DumpAsync();
+
+        var refusal = await Assert.ThrowsAsync<DrException>(() => change.UndoAsync());
+
+        Assert.Equal("ChangeConflicts", refusal.Id);
+        Assert.EndsWith($"changed again since: {conflict}", refusal.Finding, StringComparison.Ordinal);
+        Assert.Equal(now, await change.DumpAsync());
+        Assert.Contains(conflict, Assert.Single((await change.UndoAsync(true)).Warnings), StringComparison.Ordinal);
+        Assert.Equal(change.Before, await change.DumpAsync());
+    }
+
+    [Theory]
+    [InlineData("DELETE FROM hostmacro",
+        "INSERT INTO hostmacro (hostmacroid, hostid, macro, value) VALUES (2, 11, '{$PORT}', '81')",
+        "there is another macro {$PORT} now")]
+    [InlineData("UPDATE hosts SET host = 'a' WHERE hostid = 11", "UPDATE hosts SET host = 'web01' WHERE hostid = 12",
+        "another host has the name web01 now")]
+    [InlineData("UPDATE items SET key_ = 'a' WHERE itemid = 101",
+        "INSERT INTO items (itemid, hostid, key_) VALUES (103, 11, 'load')", "another item has the key load now")]
+    [InlineData("INSERT INTO hstgrp (groupid, name) VALUES (3, 'New')", "INSERT INTO hosts_groups VALUES (3, 12, 3)",
+        "hosts_groups needs group New, which this change added")]
+    [InlineData("UPDATE users SET roleid = 3; DELETE FROM user_ugset", "DELETE FROM role WHERE roleid = 1",
+        "needs the row of role that is gone")]
+    public async Task Force_does_not_delete_or_break_what_was_added_since(string statements, string later, string why)
+    {
+        var change = await SampleChange.MakeAsync(postgres, "7.0", statements);
+        await change.QueryAsync(later);
+        var now = await change.DumpAsync();
+
+        var refusal = await Assert.ThrowsAsync<DrException>(() => change.UndoAsync(overwrites: true));
+
+        Assert.Contains(why, refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(now, await change.DumpAsync());
+    }
+
+    [Theory]
+    [InlineData("UPDATE rights SET permission = 3; UPDATE permission SET permission = 3")]
+    [InlineData("DELETE FROM user_ugset; DELETE FROM ugset; DELETE FROM usrgrp")]
+    [InlineData("UPDATE role SET type = 3; DELETE FROM user_ugset; DELETE FROM ugset")]
+    [InlineData("""
+        INSERT INTO hosts_groups VALUES (3, 11, 2); INSERT INTO hgset VALUES (2, encode(sha256('1|2'), 'hex'));
+        INSERT INTO hgset_group VALUES (2, 1), (2, 2); UPDATE host_hgset SET hgsetid = 2 WHERE hostid = 11
+        """)]
+    public async Task The_calculated_user_rights_follow_the_undo(string statements)
+    {
+        var change = await SampleChange.MakeAsync(postgres, "7.0", statements);
+
+        await change.UndoAsync();
+
+        Assert.Equal(change.Before, await change.DumpAsync());
+    }
+
+    [Fact]
+    public async Task The_owner_of_the_audit_log_cannot_leave_code_for_the_commit_of_the_superuser()
+    {
+        const string Deferred =
+            """
+            CREATE FUNCTION late() RETURNS trigger LANGUAGE plpgsql
+                AS 'BEGIN RESET ROLE; ALTER ROLE zabbix SUPERUSER; RETURN NULL; END';
+            CREATE CONSTRAINT TRIGGER late AFTER INSERT ON auditlog INITIALLY DEFERRED
+                FOR EACH ROW EXECUTE FUNCTION late()
+            """;
+        var change = await SampleChange.MakeAsync(postgres, "7.0", Disable, Deferred);
+
+        var refusal = await Assert.ThrowsAsync<DrException>(() => change.UndoAsync());
+
+        Assert.Contains("security-restricted", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal("off", await change.QueryAsync("SHOW is_superuser"));
+    }
+
+    [Theory]
+    [MemberData(nameof(Versions))]
+    public async Task The_periods_of_the_housekeeper_are_read_and_it_is_turned_off(string version)
+    {
+        var server = new QueriedServer(postgres.Node, await postgres.CreateAsync(version), IsCopy: true);
+
+        var (before, unread) = await DataSurvey.ReadZabbixAsync(server, default);
+        var changed = await server.OnZabbixAsync<Dictionary<string, long>>(
+            EmbeddedText.Read("prepare-zabbix.sql"), new { Housekeeper = true, Alerts = true, Nodes = true }, default);
+
+        Assert.Empty(unread.Concat(changed.ListFailures()));
+        Assert.Equal(["history 31d", "trends by item", "events 365d", "services 365d", "audit 31d"], before.Periods!);
+        Assert.Null((await DataSurvey.ReadZabbixAsync(server, default)).Zabbix.Periods);
+    }
+
+    // Debian's edition cannot compress. The catalog gets the row that TimescaleDB writes for a compressed chunk.
+    [Fact]
+    public async Task A_function_on_compressed_rows_is_found_whatever_their_table_is_called()
+    {
+        var server = await postgres.CreateAsync("7.0");
+        await postgres.QueryAsync(
+            server.Database,
+            """
+            CREATE EXTENSION timescaledb;
+            SELECT create_hypertable('history_uint', 'clock', chunk_time_interval => 86400, migrate_data => true,
+                associated_table_prefix => 'own');
+            CREATE TABLE _timescaledb_internal.own_1_chunk_compressed (itemid bigint);
+            INSERT INTO _timescaledb_catalog.compression_settings (relid, compress_relid)
+            SELECT chunk, '_timescaledb_internal.own_1_chunk_compressed' FROM show_chunks('history_uint') chunk;
+            CREATE FUNCTION planted(bigint) RETURNS bigint LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN $1; END';
+            ALTER FUNCTION planted OWNER TO zabbix;
+            CREATE STATISTICS planted ON (planted(itemid)) FROM _timescaledb_internal.own_1_chunk_compressed;
+            """,
+            "postgres");
+
+        var found = await new PsqlScript("the test", OwnerFunctions.Script, ("tables", """["public.history_uint"]"""))
+            .ReadAsync(postgres.Node, server, default);
+
+        Assert.Equal("function public.planted(bigint)", found);
+    }
+}

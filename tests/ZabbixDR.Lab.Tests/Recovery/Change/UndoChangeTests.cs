@@ -1,0 +1,111 @@
+namespace ZabbixDR.Lab.Tests;
+
+/// <summary>Changes that were made through Zabbix's API are undone, and the API shows the result.</summary>
+[Collection(LabTestGroup.Name)]
+public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
+{
+    private const string Find = "Find-PgRecoveryTarget -After $since -User Admin -All -ArchiveWal";
+
+    private readonly FrontendApi _frontend = new(fixture.Lab);
+    private string _leader = "";
+
+    private TwoSiteLab Lab => fixture.Lab;
+
+    public async Task InitializeAsync()
+    {
+        await Lab.WaitHealthyAsync();
+        await _frontend.StartAsync();
+        _leader = await Lab.LeaderAsync();
+        fixture.Session.Run("Invoke-PgBackRestBackup Incr -Confirm:$false").Require();
+    }
+
+    public Task DisposeAsync() => _frontend.StopAsync();
+
+    [Fact]
+    public async Task A_mass_update_is_undone_and_a_later_change_of_one_of_its_hosts_is_kept()
+    {
+        var since = $"{DateTimeOffset.UtcNow:u}";
+        var hosts = await _frontend.CreateHostsAsync("undo01", "undo02", "undo03");
+        var named = string.Join(',', hosts.Select(host => $$"""{"hostid":"{{host}}"}"""));
+        await _frontend.AskAsync("host.massupdate", $$"""{"hosts":[{{named}}],"status":1}""");
+        await _frontend.AskAsync("host.update", $$"""{"hostid":"{{hosts[0]}}","description":"later"}""");
+        var found = fixture.Session.Run($"param($since) {Find} -Name undo02", since).Require().As<PgWalTransaction>();
+
+        var created = fixture.Session.Run("param($one) $one | Undo-ZabbixChange -Confirm:$false", found[0]);
+        var undone = fixture.Session.Run("param($one) $one | Undo-ZabbixChange -Confirm:$false", found[1]);
+
+        var rows = await QueryAsync("SELECT status, description FROM hosts WHERE host ~ '^undo' ORDER BY host");
+        var log = await _frontend.AskAsync("auditlog.get", """{"filter":{"username":"ZabbixDR"},"countOutput":true}""");
+        await _frontend.DeleteAsync("host", hosts);
+        Assert.StartsWith("ChangeOnlyCreates,", created.SingleError.FullyQualifiedErrorId, StringComparison.Ordinal);
+        var result = Assert.Single(undone.Require().As<ZabbixChangeUndo>());
+        Assert.Equal(["enable 3 hosts: undo01, undo02, undo03"], result.Actions);
+        Assert.Equal("0|later\n0|\n0|", rows);
+        Assert.NotEqual("0", $"{log}");
+    }
+
+    [Theory]
+    [Trait("Category", "Campaign")]
+    [InlineData(1)]
+    public async Task Each_kind_of_change_is_undone_as_if_it_had_never_been_made(int seed)
+    {
+        var objects = new SampleObjects(_frontend, await _frontend.IsZabbix6Async());
+        await objects.CreateAsync();
+        await SendAsync("1");
+        var made = await ChangeAllAsync(objects, new Random(seed));
+        await QueryAsync($"DELETE FROM history_uint WHERE itemid = {objects["load"]}");
+        var expected = await objects.DescribeAsync();
+
+        foreach (var (transaction, gone, added) in made)
+        {
+            fixture.Session.Run("param($one) $one | Undo-ZabbixChange -Confirm:$false", transaction).Require();
+
+            expected = [.. expected.Except(added), .. gone];
+            var actual = await objects.DescribeAsync();
+            Assert.True(
+                actual.SetEquals(expected),
+                $"{transaction}\nmissing: {string.Join('\n', expected.Except(actual))}\n"
+                    + $"extra: {string.Join('\n', actual.Except(expected))}");
+        }
+
+        await SendAsync("9");
+        await WaitForAsync($"SELECT count(*) = 2 FROM history_uint WHERE itemid = {objects["load"]}");
+        await WaitForAsync($"SELECT count(*) = 1 FROM problem WHERE source = 0 AND objectid = {objects["high"]}");
+        var seen = await _frontend.AskAsync("host.get", """{"output":["host"]}""", "anna");
+        Assert.Equal(4, seen.GetArrayLength());
+        await Lab.ResetAsync();
+    }
+
+    // Returns each transaction with the objects that it took away and added, in the order in which to undo them.
+    private async Task<(PgWalTransaction Transaction, string[] Gone, string[] Added)[]> ChangeAllAsync(
+        SampleObjects objects, Random random)
+    {
+        var changes = objects.Changes.ToArray();
+        random.Shuffle(changes);
+        var views = new List<HashSet<string>> { await objects.DescribeAsync() };
+        var since = $"{DateTimeOffset.UtcNow:u}";
+        foreach (var (method, parameters) in changes)
+        {
+            await objects.ChangeAsync(method, parameters);
+            views.Add(await objects.DescribeAsync());
+        }
+
+        var found = fixture.Session.Run($"param($since) {Find}", since).Require().As<PgWalTransaction>()
+            .Where(one => one.Audit.Any(entry => entry.Action <= ZabbixAuditAction.Delete)).ToList();
+        Assert.Equal(changes.Length, found.Count);
+        var made = found.Select((one, index) =>
+            (one, views[index].Except(views[index + 1]).ToArray(), views[index + 1].Except(views[index]).ToArray()))
+            .ToArray();
+        Assert.All(made, change => Assert.NotEmpty(change.Item2));
+        random.Shuffle(made);
+        return made;
+    }
+
+    private Task SendAsync(string value) => Trapper.SendAsync(Lab, "db01", "load", value);
+
+    private Task WaitForAsync(string query) => Wait.UntilAsync(
+        query, TimeSpan.FromMinutes(1), async _ => await QueryAsync(query) == "t" ? null : "not yet", default);
+
+    private Task<string> QueryAsync(string query) =>
+        Lab.QueryAsync(_leader, "zabbix", $"SET search_path = {Lab.Plan.Generation.ZabbixSchema}; {query}");
+}
