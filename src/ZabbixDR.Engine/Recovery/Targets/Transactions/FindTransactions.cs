@@ -40,6 +40,11 @@ public static class FindTransactions
         }
 
         var postgres = deployment.Postgres;
+        if (search.ArchiveWal)
+        {
+            progress?.Report(new OperationProgress("waiting until the current WAL segment is archived"));
+        }
+
         var isComplete = search.ArchiveWal
             && await SwitchWalSegment.RunAsync(deployment, messages, cancellation).ConfigureAwait(false)
             && search.Timeline is null;
