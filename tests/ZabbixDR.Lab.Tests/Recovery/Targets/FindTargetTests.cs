@@ -113,7 +113,7 @@ public sealed class FindTargetTests(LabFixture fixture, RepositoryCopy copy) : I
         var run = fixture.Session.Run("param($a) Find-PgRecoveryTarget -After $a", after).Require();
 
         Assert.Empty(run.Output);
-        Assert.Contains("pg_switch_wal()", Assert.Single(run.Warnings), StringComparison.Ordinal);
+        Assert.Contains("-ArchiveWal", Assert.Single(run.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
