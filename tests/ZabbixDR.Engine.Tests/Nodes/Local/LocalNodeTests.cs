@@ -261,7 +261,8 @@ public sealed class LocalNodeTests : IAsyncDisposable
 
         Assert.Equal(("CommandTimedOut", DrErrorKind.Timeout), (error.Id, error.Kind));
         Assert.Contains("did not end within 1 s", error.Message, StringComparison.Ordinal);
-        Assert.InRange(clock.Elapsed, TimeSpan.FromSeconds(1), Soon);
+        // Timers count coarser ticks than a stopwatch, so one can fire a few milliseconds early.
+        Assert.InRange(clock.Elapsed, TimeSpan.FromSeconds(0.9), Soon);
         await GoneAsync(mark);
     }
 
