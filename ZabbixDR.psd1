@@ -108,13 +108,9 @@
     )
     PrivateData            = @{
         PSData = @{
-            Tags         = @(
+            Tags = @(
                 'PSEdition_Core', 'Linux', 'Zabbix', 'PostgreSQL', 'Patroni', 'pgBackRest', 'etcd', 'Backup', 'Recovery'
             )
-            # Placeholders: whoever publishes the module replaces the three addresses.
-            ProjectUri   = 'https://example.org/zabbixdr'
-            LicenseUri   = 'https://example.org/zabbixdr/LICENSE'
-            ReleaseNotes = 'https://example.org/zabbixdr/CHANGELOG.md'
         }
     }
 }

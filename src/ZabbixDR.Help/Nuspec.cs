@@ -33,7 +33,8 @@ public static class Nuspec
             ("releaseNotes", gallery["ReleaseNotes"]),
             ("tags", string.Join(' ', ((object[])gallery["Tags"]!).Prepend("PSModule"))),
         ];
-        var metadata = elements.Select(element => new XElement(Schema + element.Name, element.Value));
+        var metadata = elements.Where(element => element.Value is not null)
+            .Select(element => new XElement(Schema + element.Name, element.Value));
         return new XDocument(new XElement(Schema + "package", new XElement(Schema + "metadata", metadata)));
     }
 }

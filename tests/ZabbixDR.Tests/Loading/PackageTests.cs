@@ -34,14 +34,16 @@ public sealed partial class PackageTests : IDisposable
     }
 
     [Fact]
-    public void The_package_says_that_it_is_a_module_for_PowerShell_7()
+    public void The_package_says_that_it_is_a_module_for_PowerShell_7_and_has_no_placeholder()
     {
         using var package = ZipFile.OpenRead(Path.Combine(s_packages, $"ZabbixDR.{s_version}.nupkg"));
         using var nuspec = package.GetEntry("ZabbixDR.nuspec")!.Open();
 
-        var tags = XDocument.Load(nuspec).Descendants().Single(element => element.Name.LocalName == "tags").Value;
+        var elements = XDocument.Load(nuspec).Descendants().ToList();
+        var tags = elements.Single(element => element.Name.LocalName == "tags").Value;
 
         Assert.StartsWith("PSModule PSEdition_Core ", tags, StringComparison.Ordinal);
+        Assert.All(elements, element => Assert.DoesNotMatch(@"^$|example\.org", element.Value));
     }
 
     [Fact]
