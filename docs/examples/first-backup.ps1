@@ -27,8 +27,7 @@ Backup-DrConfiguration | Out-Host
 Get-ZabbixHaNode | Format-Table
 
 # Could it be recovered now? The verdict, and what to fix first.
-# This lab has no scheduled jobs and no failsafe mode yet. Without -FailOnWarning @(), the verdict is NotReady.
-$readiness = Test-DrReadiness -Summary -FailOnWarning @()
+$readiness = Test-DrReadiness -Summary
 $readiness | Out-Host
 
 # The same as a page to hand over, with the sites, the recovery windows and the objectives.

@@ -41,7 +41,7 @@ internal static class CommandLine
             Kill(), Start(), Replace(), Cut(), Heal(), Delay(), Hang(), Resume(), StartEdge(),
             StorageCommands.S3(Name), StorageCommands.Nfs(Name),
             Exec(), Logs(), Shell(), DemoRun(), Test(), Chaos(), MatrixCommand.Create(Name),
-            DelayProcess(), Session(),
+            CaptureCommand.Create(TestLab), DelayProcess(), Session(),
         };
         root.Options.Add(Name);
         Examples.ShowIn(root);
@@ -248,19 +248,15 @@ internal static class CommandLine
 
     private static Command DemoRun()
     {
-        var script = new Option<string>("--script")
-        {
-            Description = "The script to run.",
-            DefaultValueFactory = _ => Repository.In(Demo.DefaultScript),
-        };
+        var script = new Option<string?>("--script") { Description = "A script to run in place of the examples." };
         var command = new Command(
             "demo",
-            "Builds the module, brings the lab up, and backs it up before your eyes; from nothing, in a few minutes.")
+            "Builds the module, brings the lab up and backs it up. Then drops a table, and brings it back.")
         {
             script, GenerationName, Etcd3Site, Servers,
         };
         command.SetAction(
-            (parsed, cancellation) => Demo.RunAsync(PlanOf(parsed), parsed.GetValue(script)!, cancellation));
+            (parsed, cancellation) => Demo.RunAsync(PlanOf(parsed), parsed.GetValue(script), cancellation));
         return command;
     }
 
@@ -356,9 +352,16 @@ internal static class CommandLine
     private static Command Session()
     {
         var script = new Option<string?>("--script");
-        var command = new Command("session") { script };
+        var examples = new Option<bool>("--examples");
+        var command = new Command("session") { script, examples };
         command.Hidden = true;
-        command.SetAction(parsed => Demo.RunSession(TwoSiteLab.Open(parsed.GetValue(Name)!), parsed.GetValue(script)));
+        command.SetAction(async (parsed, cancellation) =>
+        {
+            var lab = TwoSiteLab.Open(parsed.GetValue(Name)!);
+            return parsed.GetValue(examples)
+                ? await Demo.RunExamplesAsync(lab, cancellation)
+                : Demo.RunSession(lab, parsed.GetValue(script));
+        });
         return command;
     }
 

@@ -28,6 +28,7 @@ internal static class Examples
         ["logs"] = ["logs pg-siteA patroni", "logs etcd-1"],
         ["shell"] = ["shell"],
         ["demo"] = ["demo", "demo --script my-script.ps1"],
+        ["capture"] = ["capture", "capture --part site"],
         ["test"] =
         [
             "test", "test --unit", "test --filter FullyQualifiedName~Snapshot", "test --all",

@@ -3,15 +3,23 @@ using System.Globalization;
 namespace ZabbixDR.Lab;
 
 /// <summary>
-/// The module at work on the lab, from nothing: build, stage, bring up, and run a script that a reader can copy.
+/// The module at work on the lab, from nothing: build, stage, bring up, and run scripts that a reader can copy.
 /// </summary>
 internal static class Demo
 {
     public const string DefaultScript = "docs/examples/first-backup.ps1";
 
-    public static async Task<int> RunAsync(LabPlan plan, string script, CancellationToken cancellation)
+    public const string PrepareScript = "docs/examples/prepare.ps1";
+
+    public const string RestoreScript = "docs/examples/restore-table.ps1";
+
+    /// <summary>The table that <see cref="RestoreScript"/> brings back. No Zabbix server reads or writes it.</summary>
+    public const string Table = "widget_field";
+
+    /// <summary>Runs the examples, or a script of the user's in their place.</summary>
+    public static async Task<int> RunAsync(LabPlan plan, string? script, CancellationToken cancellation)
     {
-        if (!File.Exists(script)) throw new LabException($"no script {script}");
+        if (script is not null && !File.Exists(script)) throw new LabException($"no script {script}");
         var phases = Phases.OnConsole();
         var staging = phases.RunAsync(
             "module built and staged into out/ZabbixDR", () => Repository.StageModuleAsync(cancellation));
@@ -35,7 +43,8 @@ internal static class Demo
               down              leave nothing behind
 
             """);
-        var exitCode = await InsideAsync(lab, ["--script", Path.GetFullPath(script)], cancellation);
+        string[] arguments = script is null ? ["--examples"] : ["--script", Path.GetFullPath(script)];
+        var exitCode = await InsideAsync(lab, arguments, cancellation);
         var ending = exitCode == 0 ? "Done" : "Ended by an error";
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
@@ -63,7 +72,29 @@ internal static class Demo
         })
         .RunAttachedAsync(cancellation);
 
-    /// <summary>What runs there: the script, or a prompt that is connected already.</summary>
+    /// <summary>What the demo runs there: make the deployment ready, drop a table, and bring it back.</summary>
+    public static async Task<int> RunExamplesAsync(TwoSiteLab lab, CancellationToken cancellation)
+    {
+        DemoTopology.Write(lab);
+        Console.WriteLine("# This machine is the management host. The lab's topology file gives it no jobs.");
+        using var session = new HostedSession(Repository.StagedModule);
+        session.Run($"$null = Connect-DrDeployment '{lab.TopologyFile}' -WarningAction SilentlyContinue");
+        if (!Show(PrepareScript) || !Show(DefaultScript)) return 1;
+
+        const string Count = $"SELECT count(*) FROM {Table}";
+        var primary = await lab.LeaderAsync(cancellation);
+        var rows = await lab.QueryAsync(primary, "zabbix", $"{Count}; DROP TABLE {Table}", cancellation);
+        Console.WriteLine($"\n# A mistake on {primary}: DROP TABLE {Table}. All dashboards have lost their settings.");
+        if (!Show(RestoreScript)) return 1;
+
+        var restored = await lab.QueryAsync(primary, "zabbix", Count, cancellation);
+        Console.WriteLine($"# psql counts {restored} rows in {Table}. Before the mistake, it counted {rows}.");
+        return restored == rows ? 0 : 1;
+
+        bool Show(string script) => session.RunShown(Repository.In(script));
+    }
+
+    /// <summary>What else runs there: a script, or a prompt that is connected already.</summary>
     public static int RunSession(TwoSiteLab lab, string? script)
     {
         using var session = new HostedSession(Repository.StagedModule);

@@ -1,0 +1,87 @@
+namespace ZabbixDR.Lab;
+
+/// <summary>What happens on the lab for the manual's sample output, and which page shows which command.</summary>
+internal sealed class Scenes(TwoSiteLab lab, Phases phases, CancellationToken cancellation)
+{
+    private const string Start = "docs/getting-started.md";
+    private const string SiteLost = "docs/recovery/site-lost.md";
+    private const string HostsScript = "tests/ZabbixDR.Lab/Capture/change-hosts.ps1";
+
+    private readonly Terminal _terminal = new(lab, cancellation);
+
+    public static OrderedDictionary<string, Func<Scenes, Task>> Parts { get; } = new()
+    {
+        ["start"] = scenes => scenes.GetStartedAsync(),
+        ["data"] = scenes => scenes.DeleteDataAsync(),
+        ["site"] = scenes => scenes.LoseSiteAsync(),
+    };
+
+    /// <summary>Makes the deployment ready, as the demo does.</summary>
+    public Task PrepareAsync()
+    {
+        DemoTopology.Write(lab);
+        return phases.RunAsync("settings and first backups", () => _terminal.TypeAsync(
+            $"& '{Repository.In(Demo.PrepareScript)}'",
+            "Invoke-PgBackRestBackup Full; Save-EtcdSnapshot; Backup-DrConfiguration"));
+    }
+
+    private async Task GetStartedAsync()
+    {
+        await ShowAsync("Invoke-PgBackRestBackup -Type Full", Start);
+        await ShowAsync("Invoke-PgRestoreDrill", Start);
+        await ShowAsync("Test-DrReadiness -Summary", Start);
+        await _terminal.TypeAsync("Export-DrReport ./report.html");
+        await Prerequisites.EnsureBrowserAsync(phases, cancellation);
+        await phases.RunAsync("picture of the report", () => new ExternalCommand(
+            "chromium", "--headless", "--no-sandbox", "--disable-gpu", "--hide-scrollbars", "--window-size=1000,1100",
+            "--disable-background-networking", $"--user-data-dir={lab.Folder}/browser",
+            $"--screenshot={Repository.In("docs/report.png")}", $"file://{lab.OperatorFolder}/report.html")
+        {
+            Limit = TimeSpan.FromMinutes(2),
+        }.RunCheckedAsync(cancellation));
+    }
+
+    private async Task DeleteDataAsync()
+    {
+        await lab.Edge.StartAsync(phases, cancellation);
+        await InZabbixAsync("Create");
+        await InZabbixAsync("Delete");
+        await ShowAsync("Find-PgRecoveryTarget -After 6h -User Admin -ArchiveWal", "docs/recovery/data-deleted.md");
+        await ShowAsync("Restore-ZabbixHost web01", "docs/recovery/restore-host.md");
+
+        await InZabbixAsync("Disable");
+        await ShowAsync(
+            "$mistake = Find-PgRecoveryTarget -After 2h -User Admin -All -ArchiveWal", "docs/recovery/undo-change.md");
+
+        await lab.QueryAsync(await lab.LeaderAsync(cancellation), "zabbix", $"DROP TABLE {Demo.Table}", cancellation);
+        await ShowAsync(
+            "$mistake = Find-PgRecoveryTarget -After 1h -ExcludeHousekeeping -ArchiveWal",
+            "docs/recovery/restore-table.md");
+
+        await InZabbixAsync("Delete");
+        await ShowAsync(
+            "$mistake = Find-PgRecoveryTarget -After 6h -Name web01 -ArchiveWal", "docs/recovery/point-in-time.md");
+        await lab.Edge.StopAsync(cancellation);
+        await lab.WaitHealthyAsync(cancellation: cancellation);
+    }
+
+    private async Task LoseSiteAsync()
+    {
+        await lab.KillAsync("A", cancellation);
+
+        // By then the standby has noticed, as it has when a person looks.
+        await Task.Delay(TimeSpan.FromSeconds(30), cancellation);
+        await ShowAsync("Get-DrScenario", "README.md", SiteLost);
+        await ShowAsync("Invoke-DrFailover -To B -Fenced A", "README.md", SiteLost);
+    }
+
+    private Task<string> InZabbixAsync(string action) => _terminal.TypeAsync(
+        $"& '{Repository.In(HostsScript)}' {action} {lab.Plan.Host("zbx-siteA").Address}");
+
+    private Task ShowAsync(string firstCommand, params string[] pages) => phases.RunAsync(firstCommand, async () =>
+    {
+        var blocks = pages.Select(page => new ConsoleBlock(Repository.In(page), firstCommand)).ToList();
+        var screen = await _terminal.TypeAsync(blocks[0].Commands);
+        blocks.ForEach(block => block.Replace(screen));
+    });
+}
