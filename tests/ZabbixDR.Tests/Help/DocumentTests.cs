@@ -17,6 +17,7 @@ public sealed partial class DocumentTests
 
     public static TheoryData<string> Documents =>
         new(Pages.Concat(Directory.EnumerateFiles(Path.Combine(s_root, "src", "ZabbixDR", "en-US")))
+            .Concat(Directory.EnumerateFiles(s_docs, "*.ps1", SearchOption.AllDirectories))
             .Select(file => Path.GetRelativePath(s_root, file)));
 
     [Theory]
@@ -24,21 +25,39 @@ public sealed partial class DocumentTests
     public void Every_command_in_a_document_can_be_typed(string document)
     {
         var text = File.ReadAllText(Path.Combine(s_root, document));
-        var pattern = document.EndsWith(".md", StringComparison.Ordinal) ? CodeInMarkdown() : CodeInTopic();
+        var pattern = Path.GetExtension(document) switch
+        {
+            ".md" => CodeInMarkdown(),
+            ".ps1" => WholeFile(),
+            _ => CodeInTopic(),
+        };
+        var isProcedure = Path.GetDirectoryName(document) == Path.Combine("docs", "recovery");
 
-        Assert.Empty(
-            from code in pattern.Matches(text).Select(match => match.Groups["code"])
-            from fault in CommandFaults.Of(code.Value, Staged.Exported)
-            select $"{document}:{text[..code.Index].Count(letter => letter == '\n') + 1}: {fault}");
+        var faults =
+            from match in pattern.Matches(text)
+            let code = match.Groups["code"].Value.Replace(@"\|", "|", StringComparison.Ordinal)
+            let isComplete = !match.Groups["inline"].Success || (isProcedure && match.Groups["cell"].Success)
+            from fault in CommandFaults.Of(code, Staged.Exported).Concat(BindingFaults.Of(code, isComplete))
+            select $"{document}:{text[..match.Index].Count(letter => letter == '\n') + 1}: {fault}";
+        Assert.True(!faults.Any(), string.Join('\n', faults));
     }
 
     [Fact]
-    public void Every_link_to_a_file_leads_to_one() =>
-        Assert.Empty(
-            from page in Pages
-            from link in LinkToFile().Matches(File.ReadAllText(page)).Select(match => match.Groups["path"].Value)
-            where !Path.Exists(Path.Combine(Path.GetDirectoryName(page)!, link))
-            select $"{page}: {link}");
+    public void Every_link_leads_to_a_file_and_to_a_heading_in_it()
+    {
+        var broken =
+            from page in Pages.Append(Path.Combine(s_root, "CHANGELOG.md"))
+            from link in Link().Matches(File.ReadAllText(page))
+            let path = link.Groups["path"].Value
+            let file = path == "" ? page : Path.Combine(Path.GetDirectoryName(page)!, path)
+            where !Path.Exists(file) || (link.Groups["anchor"] is { Success: true } anchor && !Has(file, anchor.Value))
+            select $"{Path.GetRelativePath(s_root, page)}: {link}";
+        Assert.True(!broken.Any(), string.Join('\n', broken));
+
+        static bool Has(string file, string anchor) => Heading().Matches(File.ReadAllText(file)).Any(heading =>
+            Punctuation().Replace(heading.Groups[1].Value, "").Replace(' ', '-')
+                .Equals(anchor, StringComparison.OrdinalIgnoreCase));
+    }
 
     [Fact]
     public void The_list_of_all_commands_has_every_cmdlet()
@@ -48,16 +67,28 @@ public sealed partial class DocumentTests
         Assert.All(Staged.Exported, cmdlet => Assert.Contains($"| [{cmdlet.Name}](cmdlets/{cmdlet.Name}.md) |", list));
     }
 
-    // A block, or one of the module's commands within a sentence. An ellipsis stands for what is left out there.
+    // A block, a line of captured output, or a command within a sentence or a table. There it may lack parameters,
+    // except as the last cell of a row in a procedure. An ellipsis stands for what is left out.
     [GeneratedRegex(
-        @"^```powershell\n(?<code>.*?)^```$|`(?<code>[A-Z][a-z]+-[A-Z][^`…]*)`",
+        @"^```powershell\n(?<code>.*?)^```$|^PS> (?<code>[^\n]+)"
+            + @"|(?<inline>(?<=\| )(?<cell>(?=`[^`\n]+` \|$))|)`(?<code>[A-Z][a-z]+-[A-Z][^`…]*)`",
         RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex CodeInMarkdown();
 
     // An indented command, up to its explanation in the next column.
-    [GeneratedRegex(@"^ {8}(?<code>[A-Z][a-z]+-[A-Z].*?)(  .*)?$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^ {8}(?<code>[A-Z][a-z]+-[A-Z].*?)(?<inline>  .*)?$", RegexOptions.Multiline)]
     private static partial Regex CodeInTopic();
 
-    [GeneratedRegex(@"\]\((?!\w+:)(?<path>[^)#\s]+)")]
-    private static partial Regex LinkToFile();
+    [GeneratedRegex("(?<code>.+)", RegexOptions.Singleline)]
+    private static partial Regex WholeFile();
+
+    [GeneratedRegex(@"\]\((?!\w+:)(?<path>[^)#\s]*)(?:#(?<anchor>[^)\s]+))?")]
+    private static partial Regex Link();
+
+    [GeneratedRegex("^#+ (.+)$", RegexOptions.Multiline)]
+    private static partial Regex Heading();
+
+    // What GitHub leaves out of a heading's anchor.
+    [GeneratedRegex(@"[^\w -]")]
+    private static partial Regex Punctuation();
 }
