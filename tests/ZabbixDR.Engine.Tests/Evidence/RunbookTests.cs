@@ -40,7 +40,7 @@ public sealed partial class RunbookTests
         Assert.All(
             commands.SelectMany(command => command.Comments),
             comment => Assert.Matches("^(Type|Expect|Repeat until): ", comment));
-        Assert.DoesNotMatch(kind == "odd" ? "→|## With the module" : "→|## With the module|[{]{2}", text);
+        Assert.DoesNotMatch(kind == "odd" ? "→" : "→|[{]{2}", text);
         await BashAsync("""for line; do bash -nc "$line"; done""", [.. commands.Select(one => one.Text).Distinct()]);
     }
 
@@ -101,6 +101,20 @@ public sealed partial class RunbookTests
         Assert.Equal(["Commands for pg-b are missing. No route."], runbook.Gaps);
         Assert.Contains(runbook.Gaps[0], runbook.Pages[0].Text, StringComparison.Ordinal);
         Assert.Contains("No commands for pg-b", runbook.Pages[1].Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_frontend_is_named_only_if_the_topology_has_one()
+    {
+        var facts = Facts("Rocky");
+        var sites = facts.Topology.Sites.Select(site => site with { Frontend = new Uri($"https://{site.Name}.test") });
+        var named = facts with { Topology = facts.Topology with { Sites = [.. sites] } };
+
+        Assert.Contains("of the frontend. Without a", Page("Rocky", "site-A-lost"), StringComparison.Ordinal);
+        Assert.Contains(
+            "of the frontend. The surviving frontend: https://b.test/. Without a",
+            RunbookText.Of(named, DateTimeOffset.UnixEpoch).Pages.Single(page => page.Name == "site-A-lost").Text,
+            StringComparison.Ordinal);
     }
 
     [Fact]

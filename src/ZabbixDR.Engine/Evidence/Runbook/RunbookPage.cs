@@ -2,9 +2,9 @@ namespace ZabbixDR.Engine.Evidence.Runbook;
 
 /// <summary>The section of the runbook for one disaster.</summary>
 /// <param name="Name">The name of its file, without the extension.</param>
-/// <param name="Source">Its page in docs/recovery.</param>
+/// <param name="Source">Its template.</param>
 /// <param name="Values">What is filled in.</param>
-internal sealed record RunbookPage(string Name, ManualPage Source, RunbookValues Values)
+internal sealed record RunbookPage(string Name, Procedure Source, RunbookValues Values)
 {
     /// <summary>Its number in the index.</summary>
     public int Number { get; init; }
@@ -32,6 +32,6 @@ internal sealed record RunbookPage(string Name, ManualPage Source, RunbookValues
         ];
         return [.. pages.Select((page, index) => page with { Number = index + 1 })];
 
-        RunbookPage Page(string name) => new(name, new ManualPage(name), values);
+        RunbookPage Page(string name) => new(name, new Procedure(name), values);
     }
 }

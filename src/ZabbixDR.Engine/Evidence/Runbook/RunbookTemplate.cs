@@ -3,7 +3,7 @@ using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Evidence.Runbook;
 
-/// <summary>Fills a deployment's values into a text of the manual. docs/architecture.md has the notation.</summary>
+/// <summary>Fills a deployment's values into a template. docs/architecture.md has the notation.</summary>
 /// <param name="values">The values.</param>
 /// <param name="gaps">Receives the names of hosts for which a value is not known.</param>
 internal sealed partial class RunbookTemplate(RunbookValues values, ISet<string> gaps)
@@ -28,10 +28,14 @@ internal sealed partial class RunbookTemplate(RunbookValues values, ISet<string>
     private string FillPart(string part)
     {
         var pieces = Block().Split(part)
-            .Select((piece, index) => index % 2 == 0 ? Replace(piece, values, Prose) : FillBlock(piece)).ToList();
+            .Select((piece, index) => index % 2 == 0 ? FillProse(piece) : FillBlock(piece)).ToList();
         var blocks = pieces.Where((_, index) => index % 2 == 1).ToList();
         return blocks.Count > 0 && blocks.TrueForAll(block => block.Length == 0) ? "" : string.Concat(pieces);
     }
+
+    // A sentence about something that the deployment does not have is left out.
+    private string FillProse(string text) => Sentence().Replace(text, sentence =>
+        ValuesIn(sentence.Value, values).All(value => value is [_, ..]) ? Replace(sentence.Value, values, Prose) : "");
 
     // Hosts with the same commands share a block.
     private string FillBlock(string block)
@@ -102,8 +106,7 @@ internal sealed partial class RunbookTemplate(RunbookValues values, ISet<string>
     private static string Replace(string text, RunbookValues values, Func<IReadOnlyList<string>, string> show) =>
         Name().Replace(text, name => show(values.Of(name.Groups[1].Value) ?? []));
 
-    private static string Prose(IReadOnlyList<string> words) =>
-        Escape(string.Join(", ", words.DefaultIfEmpty("none in the topology")));
+    private static string Prose(IReadOnlyList<string> words) => Escape(string.Join(", ", words));
 
     private static string OneLine(string text) => SafeText.Of(text).ReplaceLineEndings(" ");
 
@@ -118,6 +121,9 @@ internal sealed partial class RunbookTemplate(RunbookValues values, ISet<string>
 
     [GeneratedRegex("^[^#\n].*(?:\n#.*)*", RegexOptions.Multiline)]
     private static partial Regex Command();
+
+    [GeneratedRegex(@".+?(?:\.(?= )|$)", RegexOptions.Multiline)]
+    private static partial Regex Sentence();
 
     [GeneratedRegex(@"\{\{(.+?)\}\}")]
     private static partial Regex Name();

@@ -25,10 +25,10 @@ internal sealed partial record RunbookText(IReadOnlyList<(string Name, string Te
         return new RunbookText([("README", Cover(facts, pages, gaps, now)), .. sections], gaps);
     }
 
-    // Paper has no links: one to another section gets its number, and one to the rest of the manual becomes text.
+    // Paper has no links, so one to another section gets its number.
     private static string Section(RunbookPage page, IReadOnlyList<RunbookPage> pages, ISet<string> unknown)
     {
-        var text = Link().Replace(page.Source.ByHand, link =>
+        var text = Link().Replace(page.Source.Text, link =>
             pages.FirstOrDefault(other => $"{other.Name}.md" == link.Groups["file"].Value) is { } target
                 ? $"[{link.Groups["text"]}]({target.Name}.md) (section {target.Number})"
                 : link.Groups["text"].Value);
@@ -67,7 +67,7 @@ internal sealed partial record RunbookText(IReadOnlyList<(string Name, string Te
 
         const string Rules = "How to type the commands";
         var template = new RunbookTemplate(new RunbookValues(facts), new HashSet<string>());
-        Line($"\n## {Rules}\n\n{template.Fill(new ManualPage("by-hand").Section(Rules), 0)}");
+        Line($"\n## {Rules}\n\n{template.Fill(Procedure.Shared(Rules), 0)}");
         Line("## People\n\n| who | telephone |\n|---|---|");
         Line("| Database | |\n| Network, power | |\n| Storage, backups | |\n| Who decides what may be lost | |");
         return text.ToString();

@@ -6,8 +6,9 @@ using ZabbixDR.Engine.Recovery.EtcdQuorum;
 namespace ZabbixDR.Engine.Evidence.Runbook;
 
 /// <summary>
-/// What the names in double braces stand for in the pages of docs/recovery. A value is a list of words. It is empty
-/// where the deployment has no such thing, and null where it is not known.
+/// What the names in double braces stand for in the templates. A value is a list of words. It is empty where the
+/// deployment has no such thing, and null where it is not known. The name of a condition is a clause, because the
+/// manual prints it in a sentence.
 /// </summary>
 /// <param name="Facts">The deployment.</param>
 internal sealed record RunbookValues(RunbookFacts Facts)
@@ -65,14 +66,16 @@ internal sealed record RunbookValues(RunbookFacts Facts)
             .Select(site => site.Frontend?.ToString())]),
         "etcd loses its quorum" => When(LosesQuorum),
         "etcd has users" => When(Topology.Etcd?.User is not null || PatroniUsers.Any()),
-        "etcd login is by certificate" => When(Topology.Etcd is { User: null, CertFile: not null }),
+        "a member of etcd survives" => When(Members.Except(Lost).Any()),
+        "the login to etcd is by certificate" => When(Topology.Etcd is { User: null, CertFile: not null }),
+        "the repository has a host" => Of("repository host"),
         "Patroni's etcd user" => [.. PatroniUsers.Where(user => user != "root").Take(1)],
         "Patroni's etcd prefix" => Known(Topology.Patroni is { } patroni ? $"{DcsKeys.Folder(patroni)}/" : null),
         "repositories" => [.. Repositories.Select(RunbookFacts.Describe)],
         "repository paths" =>
             [.. Repositories.Where(one => one.Host is null && one.Type != RepositoryType.S3).Select(one => one.Path)],
         "place of the archives" => [Facts.Archives],
-        "archives are encrypted" => When(Topology.Configuration?.Key is not null),
+        "the archives are encrypted" => When(Topology.Configuration?.Key is not null),
         _ => OfHost(name, Host ?? throw new ArgumentException($"There is no value '{name}'.", nameof(name))),
     };
 
@@ -104,7 +107,7 @@ internal sealed record RunbookValues(RunbookFacts Facts)
         "etcd's user" => [etcd.User],
         "etcd data directory" => [etcd.DataDirectory],
         "etcd WAL directory" => Optional(etcd.WalDirectory),
-        "etcd configuration file" => Optional(etcd.ConfigFile),
+        "etcd configuration file" or "etcd has a configuration file" => Optional(etcd.ConfigFile),
         "etcd program directory" => Optional(etcd.Program.LastIndexOf('/') is > 0 and var end
             && !s_onPath.Contains(etcd.Program[..end]) ? etcd.Program[..end] : null),
         "etcd CA file" => Optional(etcd.Certificates.CaFile),

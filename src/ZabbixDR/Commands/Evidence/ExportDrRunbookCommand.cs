@@ -6,7 +6,7 @@ namespace ZabbixDR.Commands.Evidence;
 
 /// <summary>Writes a printable runbook for this deployment, for somebody who does not have the module.</summary>
 /// <remarks>
-/// <para>Each disaster has a numbered section: the steps "By hand" of the manual, with the hosts, paths and units of
+/// <para>Each disaster has a numbered section: the manual's recovery by hand, with the hosts, paths and units of
 /// this deployment. Each command fits on paper, and says on which host to type it and what to expect. What changes,
 /// such as the primary or the newest backup, is looked up by a printed command.</para>
 /// <para>It reads the settings of etcd and Patroni, and changes nothing on the nodes. If a node cannot be read, its
