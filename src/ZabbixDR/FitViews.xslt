@@ -1,7 +1,10 @@
 <?xml version="1.0" encoding="utf-8"?>
 <!--
-  Stages ZabbixDR.Format.ps1xml. Each table and list gets a twin before it, which is thus the default view. The twin has
-  the same cells, and Pipeline/Output/ScreenText lays them out. Format-Table and Out-GridView still use the table.
+  Stages ZabbixDR.Format.ps1xml. PowerShell keeps the view of a script's first result for all of its output, and shows
+  other types as lists of properties. So all types get one default view, with an entry for each. The entries have the
+  cells of the tables and lists, and Pipeline/Output/ScreenText lays them out. A table's header is that of a group.
+  The tables and lists follow, for Format-Table, Format-List and Out-GridView. Out-of-band views are no alternative:
+  with them, Format-List NAME ignores the name.
 -->
 <xsl:stylesheet version="1.0" xmlns:xsl="http://www.w3.org/1999/XSL/Transform">
   <xsl:output method="xml" encoding="utf-8"/>
@@ -11,71 +14,117 @@
     <xsl:copy><xsl:apply-templates select="@*|node()"/></xsl:copy>
   </xsl:template>
 
-  <xsl:template match="View[count(.//TableRowEntry) = 1]">
-    <xsl:variable name="widths">
-      <xsl:for-each select=".//TableColumnHeader">
-        <xsl:if test="Alignment = 'Right'">-</xsl:if>
-        <xsl:value-of select="concat(sum(Width), '; ')"/>
-      </xsl:for-each>
-    </xsl:variable>
-    <View>
-      <Name><xsl:value-of select="Name"/>.Fitted</Name>
-      <xsl:copy-of select="OutOfBand|ViewSelectedBy"/>
-      <GroupBy>
-        <xsl:copy-of select="GroupBy/PropertyName|GroupBy/ScriptBlock"/>
-        <xsl:if test="not(GroupBy)"><ScriptBlock>1</ScriptBlock></xsl:if>
-        <xsl:call-template name="control">
-          <xsl:with-param name="script">
-            <xsl:for-each select="GroupBy">
-              <xsl:value-of select="concat($screen, 'Text($Host, &quot;   &quot; + ')"/>
-              <xsl:call-template name="label"/> + ': ' + <xsl:call-template name="value"/>) + "`n`n" +
-            </xsl:for-each>
-            <xsl:value-of select="concat($screen, 'Header($Host, @(', $widths, '), @(')"/>
-            <xsl:for-each select=".//TableColumnHeader"><xsl:call-template name="label"/>; </xsl:for-each>))
-          </xsl:with-param>
-        </xsl:call-template>
-      </GroupBy>
-      <xsl:call-template name="control">
-        <xsl:with-param name="script">
-          <xsl:value-of select="concat($screen, 'Row($Host, @(', $widths, '), @(')"/>
-          <xsl:for-each select=".//TableColumnItem"><xsl:call-template name="value"/>; </xsl:for-each>))
-        </xsl:with-param>
-      </xsl:call-template>
-    </View>
-    <xsl:copy-of select="."/>
+  <xsl:template match="ViewDefinitions">
+    <ViewDefinitions>
+      <View>
+        <Name>ZabbixDR</Name>
+        <ViewSelectedBy><xsl:copy-of select="View/ViewSelectedBy/TypeName"/></ViewSelectedBy>
+        <GroupBy>
+          <ScriptBlock>
+            $result = $_
+            switch ($result.PSObject.TypeNames -replace '^Deserialized\.') {
+            <xsl:apply-templates select="View/ViewSelectedBy/TypeName" mode="group"/>
+            }
+          </ScriptBlock>
+          <CustomControl>
+            <CustomEntries>
+              <xsl:apply-templates select="View[TableControl]" mode="header"/>
+              <CustomEntry><xsl:call-template name="nothing"/></CustomEntry>
+            </CustomEntries>
+          </CustomControl>
+        </GroupBy>
+        <CustomControl>
+          <CustomEntries>
+            <xsl:apply-templates select="View" mode="entry"/>
+            <CustomEntry><xsl:call-template name="nothing"/></CustomEntry>
+          </CustomEntries>
+        </CustomControl>
+      </View>
+      <xsl:copy-of select="View[not(CustomControl)]"/>
+    </ViewDefinitions>
   </xsl:template>
 
-  <xsl:template match="View[count(.//ListEntry) = 1]">
-    <View>
-      <Name><xsl:value-of select="Name"/>.Fitted</Name>
-      <xsl:copy-of select="OutOfBand|ViewSelectedBy|GroupBy"/>
-      <xsl:call-template name="control">
-        <xsl:with-param name="script">
-          <xsl:value-of select="concat($screen, 'List($Host, @(')"/>
-          <xsl:for-each select=".//ListItem">
-            <xsl:for-each select="ItemSelectionCondition">
-              if (<xsl:call-template name="expression"/>)
-            </xsl:for-each>
-            <xsl:if test="not(ItemSelectionCondition)">&amp; </xsl:if>
-            <xsl:text>{ </xsl:text><xsl:call-template name="label"/>; <xsl:call-template name="value"/> }
-          </xsl:for-each>)) + "`n"
-        </xsl:with-param>
-      </xsl:call-template>
-    </View>
-    <xsl:copy-of select="."/>
+  <!-- A group without a key has no header. -->
+  <xsl:template match="TypeName" mode="group">'<xsl:value-of select="."/>' { break }
   </xsl:template>
 
-  <xsl:template match="View/CustomControl//ExpressionBinding/ScriptBlock">
+  <!-- A group begins with each other table, and with each other value of the table's own GroupBy. -->
+  <xsl:template match="View[TableControl]//TypeName" mode="group">
+    <xsl:text>'</xsl:text><xsl:value-of select="."/>' { $_ = $result; '<xsl:value-of select="../../Name"/>
+    <xsl:text> '</xsl:text>
+    <xsl:for-each select="../../GroupBy"> + <xsl:call-template name="value"/></xsl:for-each>; break }
+  </xsl:template>
+
+  <xsl:template match="View[TableControl]" mode="header">
+    <xsl:call-template name="entry">
+      <xsl:with-param name="script">
+        <xsl:for-each select="GroupBy">
+          <xsl:value-of select="concat($screen, 'Text($Host, &quot;   &quot; + ')"/>
+          <xsl:call-template name="label"/> + ': ' + <xsl:call-template name="value"/>) + "`n`n" +
+        </xsl:for-each>
+        <xsl:value-of select="$screen"/>Header($Host, @(<xsl:call-template name="widths"/>), @(
+        <xsl:for-each select=".//TableColumnHeader"><xsl:call-template name="label"/>; </xsl:for-each>))
+      </xsl:with-param>
+    </xsl:call-template>
+  </xsl:template>
+
+  <xsl:template match="View[TableControl]" mode="entry">
+    <xsl:call-template name="entry">
+      <xsl:with-param name="script">
+        <xsl:value-of select="$screen"/>Row($Host, @(<xsl:call-template name="widths"/>), @(
+        <xsl:for-each select=".//TableColumnItem"><xsl:call-template name="value"/>; </xsl:for-each>))
+      </xsl:with-param>
+    </xsl:call-template>
+  </xsl:template>
+
+  <xsl:template match="View[ListControl]" mode="entry">
+    <xsl:call-template name="entry">
+      <xsl:with-param name="script">
+        <xsl:value-of select="concat($screen, 'List($Host, @(')"/>
+        <xsl:for-each select=".//ListItem">
+          <xsl:for-each select="ItemSelectionCondition">
+            if (<xsl:call-template name="expression"/>)
+          </xsl:for-each>
+          <xsl:if test="not(ItemSelectionCondition)">&amp; </xsl:if>
+          <xsl:text>{ </xsl:text><xsl:call-template name="label"/>; <xsl:call-template name="value"/> }
+        </xsl:for-each>)) + "`n"
+      </xsl:with-param>
+    </xsl:call-template>
+  </xsl:template>
+
+  <xsl:template match="View[CustomControl]" mode="entry">
+    <CustomEntry><xsl:call-template name="types"/><xsl:apply-templates select=".//CustomItem"/></CustomEntry>
+  </xsl:template>
+
+  <xsl:template match="ExpressionBinding/ScriptBlock">
     <ScriptBlock>
       <xsl:value-of select="$screen"/>Text($Host, ($_ | &amp; { process { <xsl:value-of select="."/> } }) -join "`n")
     </ScriptBlock>
   </xsl:template>
 
-  <xsl:template name="control">
+  <xsl:template name="entry">
     <xsl:param name="script"/>
-    <CustomControl><CustomEntries><CustomEntry><CustomItem>
-      <ExpressionBinding><ScriptBlock><xsl:value-of select="$script"/></ScriptBlock></ExpressionBinding>
-    </CustomItem></CustomEntry></CustomEntries></CustomControl>
+    <CustomEntry>
+      <xsl:call-template name="types"/>
+      <CustomItem>
+        <ExpressionBinding><ScriptBlock><xsl:value-of select="$script"/></ScriptBlock></ExpressionBinding>
+      </CustomItem>
+    </CustomEntry>
+  </xsl:template>
+
+  <xsl:template name="nothing">
+    <CustomItem><ExpressionBinding><ScriptBlock>''</ScriptBlock></ExpressionBinding></CustomItem>
+  </xsl:template>
+
+  <xsl:template name="types">
+    <EntrySelectedBy><xsl:copy-of select="ViewSelectedBy/TypeName"/></EntrySelectedBy>
+  </xsl:template>
+
+  <xsl:template name="widths">
+    <xsl:for-each select=".//TableColumnHeader">
+      <xsl:if test="Alignment = 'Right'">-</xsl:if>
+      <xsl:value-of select="concat(sum(Width), '; ')"/>
+    </xsl:for-each>
   </xsl:template>
 
   <xsl:template name="label">"<xsl:value-of select="Label|PropertyName[not(../Label)]"/>"</xsl:template>

@@ -79,7 +79,7 @@ Describe 'A result' {
             ([pscustomobject]@{ PSTypeName = "$_"; Mine = 1 } | & $format Mine | Out-String) -notmatch 'Mine'
         }
 
-        $ignoring | Should -Be 'ZabbixDR.DrDeployment'
+        $ignoring | Should -BeNullOrEmpty
     }
 }
 

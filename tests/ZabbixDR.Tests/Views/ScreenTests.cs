@@ -60,6 +60,23 @@ public sealed class ScreenTests
             lines.Where(line => line.Length > 0));
     }
 
+    // A script's output is one pipeline, in which PowerShell keeps the view of the first object.
+    [Theory]
+    [InlineData("$given")]
+    [InlineData("$given | ForEach-Object { $copier::Deserialize($copier::Serialize($_)) }")]
+    public void In_a_script_each_result_is_shown_as_at_the_prompt(string script)
+    {
+        using var session = ModuleSession.Open();
+        var results = Types(session).Select(type => Sample.Of(type))
+            .Where(result => result!.GetType().Name is not ("DrFinding" or "ReadinessCheck" or "TopologyCheck"))
+            .ToArray();
+        var alone = results.SelectMany(result => Show(session, result)).ToList();
+
+        var together = Show(session, $"$copier = [Management.Automation.PSSerializer]; {script}", results);
+
+        Assert.Equal(alone.Where(line => line.Length > 0), together.Where(line => line.Length > 0));
+    }
+
     // The tests have no real cultures. One with its own separators shows which formats depend on the culture.
     [Fact]
     public void Dates_and_times_are_the_same_in_every_culture()
