@@ -2,7 +2,7 @@
 $ErrorActionPreference = 'Stop'
 
 # Which transaction dropped something? -ArchiveWal includes the last seconds.
-$mistake = @(Find-PgRecoveryTarget -After 1m -ExcludeHousekeeping -ArchiveWal | Where-Object Relations)[-1]
+$mistake = @(Find-PgRecoveryTarget -After 1m -ExcludeHousekeeping -ArchiveWal | Where-Object IsDestructive)[-1]
 $mistake
 
 # Recover a copy to just before it, and take the table from there. Zabbix keeps running.
