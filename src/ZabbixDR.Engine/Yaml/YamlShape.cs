@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;
@@ -9,7 +10,7 @@ namespace ZabbixDR.Engine.Yaml;
 /// would end the process by a stack overflow. Only YamlDotNet's parser, which does not recurse, reads text before this
 /// check.
 /// </summary>
-internal static class YamlShape
+internal static partial class YamlShape
 {
     private const int DepthLimit = 64;
 
@@ -76,6 +77,10 @@ internal static class YamlShape
         {
             throw new YamlException(tab, tab, "this line is indented with a tab. Use spaces.", error);
         }
+        catch (Exception error) when (NoBreakSpace(text) is { } space)
+        {
+            throw new YamlException(space, space, "this is a no-break space (U+00A0). Use an ordinary space.", error);
+        }
         catch (Exception error) when (error is not YamlException)
         {
             var last = parser.Current?.End ?? Mark.Empty;
@@ -90,6 +95,15 @@ internal static class YamlShape
         text.Split('\n').Select((line, index) => (Line: index + 1, Content: line.TrimStart(' '), line.Length))
             .Where(one => one.Line >= fromLine && one.Content.StartsWith('\t'))
             .Select(one => (Mark?)new Mark(0, one.Line, one.Length - one.Content.Length + 1)).FirstOrDefault();
+
+    // Text from a web page has them in the indentation, or after a key's colon or a list's dash. YAML reads a letter.
+    private static Mark? NoBreakSpace(string text) =>
+        text.Split('\n').Select((line, index) => (Line: index + 1, Match: BeforeNoBreakSpace().Match(line)))
+            .Where(one => one.Match.Success)
+            .Select(one => (Mark?)new Mark(0, one.Line, one.Match.Length)).FirstOrDefault();
+
+    [GeneratedRegex(@"\A[ -]*(?:[\w.-]+:)?\u00A0")]
+    private static partial Regex BeforeNoBreakSpace();
 
     private static void Place(Stack<Collection> open, ParsingEvent node)
     {

@@ -29,6 +29,10 @@ public sealed class TypingTests
     [Theory]
     [InlineData("    site:", "\tsite:", ":8:1: error: This is not valid YAML: this line is indented with a tab")]
     [InlineData("    address:", "  \taddress:", ":9:3: error")]
+    [InlineData("site: A", "site:\u00A0A", ":8:10: error: This is not valid YAML: this is a no-break space")]
+    [InlineData("name: here", "name:\u00A0here", ":2:6: error: This is not valid YAML: this is a no-break space")]
+    [InlineData("roles: [", "roles:\u00A0[", ":10:11: error: This is not valid YAML: this is a no-break space")]
+    [InlineData("    address:", "\u00A0   address:", ":9:1: error: This is not valid YAML: this is a no-break space")]
     [InlineData("1d6h", "1M", "M can mean minutes or months")]
     [InlineData("A: {}", "A: {}, New York: {}", "Try New_York.")]
     public void A_mistake_is_told_with_its_place_and_cause(string right, string wrong, string said)

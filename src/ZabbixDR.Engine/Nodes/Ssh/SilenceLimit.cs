@@ -26,7 +26,14 @@ internal static class SilenceLimit
         var (option, value) = OperatingSystem.IsLinux()
             ? (18, (int)s_limit.TotalMilliseconds)
             : (OperatingSystem.IsWindows() ? 5 : 0x80, (int)s_limit.TotalSeconds);
-        socket.SetRawSocketOption(TcpLevel, option, BitConverter.GetBytes(value));
+        try
+        {
+            socket.SetRawSocketOption(TcpLevel, option, BitConverter.GetBytes(value));
+        }
+        catch (SocketException)
+        {
+            // Some systems refuse the option. The connection works without it, and each command has its own limit.
+        }
     }
 
     /// <summary>
