@@ -17,7 +17,7 @@ public sealed class InstallMonitoring
     private static readonly Version s_withTemplateGroups = new(6, 2);
 
     private static readonly string[] s_imported =
-        ["templates", "items", "triggers", "discoveryRules", "templateDashboards"];
+        ["templates", "items", "triggers", "discoveryRules", "valueMaps", "templateDashboards"];
 
     private readonly DrTopology _topology;
     private readonly FrontendLogin _login;

@@ -45,6 +45,20 @@ zabbix_export:
               tags:
                 - tag: check
                   value: silence
+        - uuid: e74e3773aac647f583ceb6fdfe42367d
+          name: 'Verdict as a level'
+          type: DEPENDENT
+          key: 'zabbixdr.verdict.level'
+          delay: '0'
+          description: 'For the dashboard: only a number can have thresholds, which colour it from Zabbix 6.4 on.'
+          valuemap:
+            name: Verdict
+          preprocessing:
+            - type: JAVASCRIPT
+              parameters:
+                - 'return { Ready: 0, ReadyWithWarnings: 1, Unknown: 2, NotReady: 3 }[value];'
+          master_item:
+            key: 'zabbixdr.verdict'
         - uuid: c372e65d0baf49af8d36e593a4c2dc4a
           name: 'Other receivers'
           type: TRAP
@@ -212,6 +226,14 @@ zabbix_export:
               units: s
               allowed_hosts: '{$ZABBIXDR.SENDERS}'
               description: 'How far back a point-in-time recovery can go.'
+      valuemaps:
+        - uuid: e167a7cfb7eb4ffab90ce1bf08556ef3
+          name: Verdict
+          mappings:
+            - { value: '0', newvalue: Ready }
+            - { value: '1', newvalue: 'Ready, with warnings' }
+            - { value: '2', newvalue: Unknown }
+            - { value: '3', newvalue: 'Not ready' }
       dashboards:
         - uuid: ec94e9881f474623b0de3ddd7dde6d5b
           name: Disaster recovery
@@ -226,7 +248,13 @@ zabbix_export:
                   fields:
                     - type: ITEM
                       name: itemid
-                      value: { host: ZabbixDR, key: zabbixdr.verdict }
+                      value: { host: ZabbixDR, key: zabbixdr.verdict.level }
+                    - { type: STRING, name: thresholds.color.0, value: 86CC89 }
+                    - { type: STRING, name: thresholds.threshold.0, value: '0' }
+                    - { type: STRING, name: thresholds.color.1, value: FFC859 }
+                    - { type: STRING, name: thresholds.threshold.1, value: '1' }
+                    - { type: STRING, name: thresholds.color.2, value: 'E45959' }
+                    - { type: STRING, name: thresholds.threshold.2, value: '2' }
                     - { type: INTEGER, name: show, value: '2' }
                     - { type: INTEGER, name: show, value: '3' }
                     - { type: INTEGER, name: value_size, value: '40' }

@@ -39,7 +39,7 @@ public sealed class MonitoringTests(LabFixture fixture) : IAsyncLifetime
         await MonitoredHost.UntilAsync("a value for each item", async () => (await _host.ValuesAsync()).All(
             item => item.Value.Length > 0 || item.Key.Split('[')[0] is "zabbixdr.job.age" or "zabbixdr.receivers"));
         var values = await _host.ValuesAsync();
-        Assert.Equal("NotReady", values["zabbixdr.verdict"]);
+        Assert.Equal(("NotReady", "3"), (values["zabbixdr.verdict"], values["zabbixdr.verdict.level"]));
         Assert.Equal("Missing", values["zabbixdr.job.result[verify,pg-siteA]"]);
         Assert.True(long.Parse(values["zabbixdr.repository.backup.age[1]"], CultureInfo.InvariantCulture) > 0);
         Assert.Contains("Remedy: Run Invoke-PgBackRestBackup", await _host.OpensAsync("backup.age"));

@@ -10,6 +10,7 @@ namespace ZabbixDR.Lab;
 internal sealed class HostFiles(LabPlan plan, string tree, LabSecrets secrets)
 {
     private const string ManifestName = "manifest";
+    private const string FrontendLocale = "usr/lib/locale/en_US.utf8";
 
     private const UnixFileMode OrdinaryFile = (UnixFileMode)0b110_100_100;
 
@@ -39,6 +40,14 @@ internal sealed class HostFiles(LabPlan plan, string tree, LabSecrets secrets)
             }
 
             await ApplyAsync(Path.Combine(folder, ManifestName), upper, values, cancellation);
+        }
+
+        // Zabbix's frontend shows an error on each widget without this locale. glibc always has C.utf8.
+        if (host.Roles.Contains(LabPlan.ZabbixRole) && !Path.Exists(Path.Combine(tree, FrontendLocale)))
+        {
+            await CreateFoldersAsync(upper, Path.GetDirectoryName(FrontendLocale)!, cancellation);
+            File.Delete(Path.Combine(upper, FrontendLocale));
+            File.CreateSymbolicLink(Path.Combine(upper, FrontendLocale), "C.utf8");
         }
     }
 
