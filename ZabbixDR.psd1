@@ -89,6 +89,7 @@
         'Save-EtcdSnapshot'
         'Send-DrMetric'
         'Set-PatroniConfiguration'
+        'Start-DrSchedule'
         'Suspend-PatroniCluster'
         'Test-DrConfigurationBackup'
         'Test-DrNode'

@@ -33,10 +33,26 @@ public static class JudgeRepositories
             .ConfigureAwait(false);
         var stanza = deployment.PgBackRest.Stanza;
         var checks = read.Failures.Select(failure => Unread(stanza, failure)).ToList();
+        var labels = read.Repositories.SelectMany(repository => repository.Backups).Select(backup => backup.Label);
+
+        // If a repository could not be read, the set may be there.
+        if (read.Failures.Count == 0 && request.Sets?.Except(labels).FirstOrDefault() is { } missing)
+        {
+            throw ReadBackups.BackupMissing(null, missing);
+        }
+
         foreach (var repository in read.Repositories)
         {
-            var now = Clock.Now;
-            var judge = new RepositoryJudge(stanza, repository, read.Waiting, request.ArchiveDelay, now);
+            var sets = request.Sets?.Intersect(repository.Backups.Select(backup => backup.Label)).ToList();
+            if (sets is [])
+            {
+                continue;
+            }
+
+            var judge = new RepositoryJudge(stanza, repository, read.Waiting, request.ArchiveDelay, Clock.Now)
+            {
+                Sets = sets,
+            };
             checks.AddRange(judge.Judge());
             if (request.Full)
             {

@@ -41,6 +41,9 @@ internal sealed class RepositoryJudge(
     private readonly List<(WalArchive Archive, RecoverySpans Spans)> _archives =
         [.. content.Archives.Select(archive => (archive, new RecoverySpans(archive, content.Backups)))];
 
+    /// <summary>The labels of the only backup sets whose faults count; null for all faults.</summary>
+    public IReadOnlyList<string>? Sets { get; init; }
+
     private bool IsAnySound => content.Backups.Any(backup => backup.HasPageErrors != true);
 
     /// <summary>Checks the file lists.</summary>
@@ -348,9 +351,13 @@ internal sealed class RepositoryJudge(
     private List<PgBackRestRepositoryCheck> OrPass(
         string id, IEnumerable<PgBackRestRepositoryCheck> bad, string well)
     {
-        var found = bad.ToList();
-        return found.Count > 0 ? found : [Check(id, CheckStatus.Pass, well)];
+        var found = bad.Where(Counts).ToList();
+        var finding = Sets is null ? well : $"no fault affects {string.Join(", ", Sets)}";
+        return found.Count > 0 ? found : [Check(id, CheckStatus.Pass, finding)];
     }
+
+    private bool Counts(PgBackRestRepositoryCheck fault) =>
+        Sets is null || Sets.Intersect([.. fault.SetsLost, .. fault.File?.Split('/') ?? []]).Any();
 
     private PgBackRestRepositoryCheck Check(string id, CheckStatus status, string finding) => new()
     {

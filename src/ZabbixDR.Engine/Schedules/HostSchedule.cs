@@ -172,6 +172,29 @@ public sealed class HostSchedule
         return [.. now.Jobs.Where(job => Jobs.Any(own => own.Job == job.Job))];
     }
 
+    /// <summary>Runs an installed job now, waits for its end, and reads the result.</summary>
+    /// <exception cref="DrException"><c>ScheduledJobMissing</c>, and those of <see cref="INode"/>.</exception>
+    public async Task<DrSchedule> RunJobAsync(DrScheduledJob job, ChangePermit permit, CancellationToken cancellation)
+    {
+        ArgumentNullException.ThrowIfNull(permit);
+        if (_timers is TaskTimers tasks)
+        {
+            await tasks.RunAsync(job, cancellation).ConfigureAwait(false);
+        }
+        else
+        {
+            // The job takes the node's lock itself, as it does at its time.
+            var node = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
+            var command = _timers.RunCommand(job, new JobPrograms(_deployment).PathOn(_host));
+            await node.RunAsync(command with { User = "root", TimeLimit = JobTimers.LongestRun }, cancellation)
+                .ConfigureAwait(false);
+        }
+
+        var now = await ReadAsync(_deployment, _host, cancellation).ConfigureAwait(false);
+        return now.Jobs.FirstOrDefault(one => one.Job == job)
+            ?? throw ScheduledJobErrors.ScheduledJobMissing(Node.Name, [job]);
+    }
+
     private async Task ApplyOnNodeAsync(ChangePermit permit, CancellationToken cancellation)
     {
         var changing = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
@@ -246,8 +269,9 @@ public sealed class HostSchedule
     private static DrScheduleState StateOf(List<HostFile> files, TimerState? timer) => timer switch
     {
         null => DrScheduleState.Missing,
-        _ when !files.TrueForAll(file => file.IsRight) => DrScheduleState.Changed,
+        _ when !files.TrueForAll(file => file.IsRight || file.IsUneditedProgram) => DrScheduleState.Changed,
         { IsActive: false } => DrScheduleState.Stopped,
+        _ when !files.TrueForAll(file => file.IsRight) => DrScheduleState.Outdated,
         _ => DrScheduleState.Installed,
     };
 
@@ -258,7 +282,8 @@ public sealed class HostSchedule
         var isWanted = host.Jobs.Any(job => job.Time is not null);
         return
         [
-            .. timers.Programs(programs, host, run).Select(file => isWanted ? file : file with { Text = null }),
+            .. timers.Programs(programs, host, run)
+                .Select(file => file with { Text = isWanted ? HostFile.WithChecksum(file.Text!) : null }),
             .. host.Jobs.SelectMany(time => timers.Of(time, programs.PathOn(host), run)),
         ];
     }

@@ -11,6 +11,9 @@ internal abstract class JobTimers(string deployment)
 {
     protected const string Origin = "# Install-DrSchedule wrote this file, and replaces it.";
 
+    /// <summary>The time after which systemd ends a job.</summary>
+    public static TimeSpan LongestRun { get; } = TimeSpan.FromDays(1);
+
     protected string Deployment => deployment;
 
     /// <summary>The Task Scheduler on Windows, systemd where it runs, else cron.</summary>
@@ -59,6 +62,10 @@ internal abstract class JobTimers(string deployment)
     /// <summary>Reads the state of installed jobs.</summary>
     public abstract Task<IReadOnlyDictionary<DrScheduledJob, TimerState>> ReadAsync(
         INode node, IReadOnlyList<JobTime> times, CancellationToken cancellation);
+
+    /// <summary>The command that runs a job now, and ends with it. The job's log has the result.</summary>
+    public virtual ChangingCommand RunCommand(DrScheduledJob job, string program) =>
+        new(program, JobPrograms.NameOf(job)) { AcceptedExitCodes = [.. Enumerable.Range(0, 126)] };
 
     /// <summary>Stops the timers of jobs, so that their files can be changed. Jobs that run go on.</summary>
     public virtual Task StopAsync(

@@ -31,10 +31,11 @@ internal sealed record ScheduledHost(INode Node, IReadOnlyList<JobTime> Jobs, bo
     }
 
     /// <summary>The command that starts an installed job now, and the file with the output of its last run.</summary>
-    public static (string Start, string Log) ByHand(DrSchedule job) =>
+    public static (string Start, string Log) ByHand(DrSchedule job) => (
+        $"Start-DrSchedule {job.Node} -Job {job.Job}",
         TaskService.Here is null || s_ofPgBackRest.Contains(job.Job)
-            ? ($"systemctl start {job.Unit}", JobRun.LogOf(job.Unit))
-            : ($"Start-ScheduledTask {job.Unit}", TaskTimers.LogOf(job.Unit));
+            ? JobRun.LogOf(job.Unit)
+            : TaskTimers.LogOf(job.Unit));
 
     /// <summary>Why the deployment cannot have a job; null if it can.</summary>
     public static string? NotApplicable(DrTopology topology, DrScheduledJob job) => job switch

@@ -80,6 +80,10 @@ internal sealed class SystemdTimers(string deployment) : JobTimers(deployment)
         }
     }
 
+    // A service of type oneshot has started when it has ended. If it fails, the command ends with 1.
+    public override ChangingCommand RunCommand(DrScheduledJob job, string program) =>
+        AsRoot("start", $"{Unit(job)}.service") with { AcceptedExitCodes = [0, 1] };
+
     // systemd keeps a failed unit also when its file is gone, and a new job would inherit the failure. The job's own
     // log stays. For a unit that is not loaded, the command ends with 1.
     private ChangingCommand ForgetFailures(IEnumerable<DrScheduledJob> jobs) =>

@@ -3,6 +3,9 @@ namespace ZabbixDR;
 /// <summary>The result of a test of a snapshot file.</summary>
 public sealed record EtcdSnapshotCheck
 {
+    /// <summary>The node that has the file; null for the management host.</summary>
+    public string? Node { get; init; }
+
     /// <summary>The absolute path of the file.</summary>
     public required string Path { get; init; }
 

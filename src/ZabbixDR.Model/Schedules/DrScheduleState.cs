@@ -14,4 +14,10 @@ public enum DrScheduleState
 
     /// <summary>Its timer is stopped, does not start with the host, or has no further time.</summary>
     Stopped,
+
+    /// <summary>
+    /// Its program is of an earlier version of the module or of the topology. It still runs, and Install-DrSchedule
+    /// renews it.
+    /// </summary>
+    Outdated,
 }

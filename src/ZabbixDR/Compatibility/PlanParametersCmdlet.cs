@@ -22,6 +22,7 @@ public abstract class PlanParametersCmdlet : AsyncCmdlet
     [Parameter(ParameterSetName = Fresh, ValueFromPipelineByPropertyName = true)]
     [Alias("FullName", "Path")]
     [ValidateNotNullOrEmpty]
+    [PropertyOf(typeof(EtcdSnapshot), typeof(EtcdSnapshotFile), typeof(EtcdSnapshotCheck), typeof(FileInfo))]
     public string? EtcdSnapshot { get; set; }
 
     /// <summary>Plans Restore-EtcdSnapshot -Fresh.</summary>

@@ -4,6 +4,7 @@ using System.Management.Automation.Host;
 using ZabbixDR.Engine;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Pipeline.Output;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Pipeline;
 
@@ -12,7 +13,7 @@ namespace ZabbixDR.Pipeline;
 /// <c>Select-Object -First</c> cancel the body. In both cases the cmdlet waits for its end, so that the commands that
 /// it started on nodes are stopped.
 /// </summary>
-public abstract partial class AsyncCmdlet : PSCmdlet, IDisposable
+public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly Queue<DrException> _lastFailures = new();
@@ -37,6 +38,9 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDisposable
     /// Returns the warnings that workers left for the user. They are shown after each of the methods above.
     /// </summary>
     protected virtual IEnumerable<string> Notices() => [];
+
+    /// <inheritdoc/>
+    public object? GetDynamicParameters() => MyInvocation.ExpectingInput ? PipelineGuardAttribute.For(this) : null;
 
     /// <inheritdoc/>
     protected sealed override void ProcessRecord()

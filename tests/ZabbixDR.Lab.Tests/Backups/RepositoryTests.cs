@@ -53,6 +53,8 @@ public sealed class RepositoryTests(LabFixture fixture, RepositoryCopy copy) : I
         Assert.Equal([set.Label], check.SetsLost);
         Assert.Contains(set.WalStop!, check.File, StringComparison.Ordinal);
         Assert.Contains(set.Label, check.Consequence, StringComparison.Ordinal);
+        Assert.Equal(check.File, Assert.Single(copy.Test(set.Label), one => one.Status == CheckStatus.Fail).File);
+        Assert.All(copy.Test(copy.Sets[0].Label), one => Assert.Equal(CheckStatus.Pass, one.Status));
     }
 
     [Fact]

@@ -30,7 +30,7 @@ public sealed class AlertTests(LabFixture fixture)
             await VerifyEndsAsync(1);
             Assert.Contains("schedule.verify: Fail", await ToldAsync());
             Assert.Matches(
-                "^schedule.verify: Fail: .*Remedy: .*systemctl start zabbixdr-lab-verify",
+                "^schedule.verify: Fail: .*Remedy: .*Start-DrSchedule .* -Job Verify",
                 await _host.OpensAsync("schedule.verify"));
             Assert.Contains("GET /?code=1 ", await ShellAsync("journalctl -u heartbeat"));
 

@@ -47,10 +47,9 @@ public sealed class PipedInputTests : IAsyncLifetime, IDisposable
     [
         ("Restore-PgPointInTime", "set"), ("Invoke-PgRestoreDrill", "set"), ("Remove-PgBackRestBackup", "set"),
         ("Restore-PgTable", "set"),
+        ("Restore-PgPointInTime", "window"), ("Invoke-PgRestoreDrill", "window"), ("Restore-PgTable", "window"),
         ("Restore-EtcdSnapshot", "snapshot"), ("New-DrPlan", "snapshot"),
-
-        // PowerShell makes a check of a hash table.
-        ("Export-DrReport", "check"), ("Export-DrReport", "table"),
+        ("Export-DrReport", "check"),
         ("Invoke-PatroniSwitchover", "name"), ("Invoke-PatroniSwitchover", "node"),
         ("Invoke-PatroniSwitchover", "selected"), ("Invoke-PatroniSwitchover", "replica"),
         ("Suspend-PatroniCluster", "cluster"), ("Resume-PatroniCluster", "cluster"),
@@ -165,7 +164,7 @@ public sealed class PipedInputTests : IAsyncLifetime, IDisposable
         var type when type == typeof(SwitchParameter) => true,
         var type when type == typeof(TimeSpan?) => TimeSpan.Zero,
         var type when type == typeof(uint) => 1000,
-        var type when type.IsEnum => Enum.GetValues(type).GetValue(0)!,
+        var type when (type.GetElementType() ?? type) is { IsEnum: true } values => Enum.GetValues(values).GetValue(0)!,
         var type when type == typeof(Hashtable) || type == typeof(Hashtable[]) => new Hashtable(),
         _ when parameter.Name.EndsWith("Time", StringComparison.Ordinal) =>
             DateTimeOffset.UtcNow.ToString("o", CultureInfo.InvariantCulture),

@@ -98,6 +98,8 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         Assert.Equal(DrScheduleState.Missing, Job(leader).State);
         Assert.DoesNotContain(Run("Install-DrSchedule pg-site* -WhatIf").Warnings, IsObstacle);
         Assert.Equal("", await LeftAsync(leader));
+        var missing = fixture.Session.Run($"Start-DrSchedule {leader} Verify").SingleError;
+        Assert.StartsWith("ScheduledJobMissing,", missing.FullyQualifiedErrorId, StringComparison.Ordinal);
         Run("Install-DrSchedule pg-site*");
         Assert.Equal(DrScheduleState.Installed, Job(leader).State);
         Assert.Equal(
@@ -107,7 +109,9 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
 
         await using (await _pgBackRest.AmendAsync(leader, "s/^\\[zabbix-cluster\\]/[other]/"))
         {
-            var failed = await StartAsync(leader, "diff-backup");
+            var started = fixture.Session.Run("param($job) $job | Start-DrSchedule", Job(leader));
+            var failed = started.As<DrSchedule>().Single();
+            Assert.Equal("ScheduledJobFailed", started.SingleError.FullyQualifiedErrorId.Split(',')[0]);
             Assert.Equal(DrScheduleResult.Failed, failed.LastResult);
             Assert.Contains("ERROR: [", failed.Message, StringComparison.Ordinal);
             var check = Check("schedule.diff-backup", leader);

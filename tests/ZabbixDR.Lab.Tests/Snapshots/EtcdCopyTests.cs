@@ -99,6 +99,11 @@ public sealed class EtcdCopyTests : IAsyncLifetime
             ],
             verified.Select(file => file.Status!.Value));
         Assert.All(verified, file => Assert.Equal(file.Status == EtcdSnapshotStatus.Valid, file.Reason is null));
+
+        var tested = _fixture.Session.Run("param($files) $files | Test-EtcdSnapshot", listed).Require();
+        Assert.Equal(
+            verified.Select(file => (file.Node, file.Status!.Value)),
+            tested.As<EtcdSnapshotCheck>().Select(check => (check.Node, check.Status)));
     }
 
     [Fact]

@@ -68,8 +68,7 @@ internal sealed class CmdletRules
             && property.CustomAttributes.SelectMany(attribute => attribute.Properties)
                 .Any(one => one is { Name: "ValueFromPipeline", Argument.Value: true })
             && !property.CustomAttributes.Any(
-                attribute => attribute.AttributeType.Name is "TargetNameAttribute" or "MomentAttribute"
-                    || IsFilesAlias(attribute))
+                attribute => attribute.AttributeType.Name is "TargetNameAttribute" or "MomentAttribute")
         select $"{type.Name}.{property.Name} has no [TargetName]";
 
     public IEnumerable<string> NamesThatDoNotComplete() =>
@@ -101,11 +100,6 @@ internal sealed class CmdletRules
         from cmdlet in Cmdlets
         where !Ancestors(cmdlet).Any(ancestor => ancestor.FullName == baseClass)
         select $"{cmdlet.Name} does not derive from {baseClass}";
-
-    private static bool IsFilesAlias(CustomAttribute attribute) =>
-        attribute.AttributeType.Name == "AliasAttribute"
-        && attribute.ConstructorArguments[0].Value is CustomAttributeArgument[] names
-        && names.Any(name => name.Value is "FullName");
 
     private static IEnumerable<TypeReference> Ancestors(TypeDefinition type)
     {

@@ -65,7 +65,9 @@ public sealed class RulesFailTests
 
     [Fact]
     public void A_piped_name_that_takes_any_object_is_found_also_in_a_base_class() =>
-        Assert.Equal(["TakesNames.Name has no [TargetName]"], _rules.NamesThatTakeAnyObject());
+        Assert.Equal(
+            ["TakesNames.Name has no [TargetName]", "TakesNames.Path has no [TargetName]"],
+            _rules.NamesThatTakeAnyObject());
 
     [Fact]
     public void A_cmdlet_that_breaks_every_rule_is_found_by_every_rule()

@@ -64,7 +64,7 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : Check<JobStates>
             var reasons = string.Join("; ", ended.Select(one => $"{one.Node}: {one.Message}"));
             var finding = $"no host did it the last time ({reasons})";
             var remedy = "Correct the cause on the primary; schedule.cron names cron jobs that may hold the lock. "
-                + $"If it is over, start the job there: systemctl start {ended[0].Unit}";
+                + $"If it is over, run Start-DrSchedule -Job {ended[0].Job}";
             faults.Add(Verdict.Fail(null, Expected, "skipped", finding, remedy));
         }
 
@@ -92,7 +92,8 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : Check<JobStates>
                 job.Node, Expected, state, $"the job is {state}: see Get-DrSchedule", "Run Install-DrSchedule.");
 
             // A changed job still runs, and one that the topology does not want need not.
-            var isHarmless = !isInUse || job.State == DrScheduleState.Changed || job.Schedule is null;
+            var isHarmless = !isInUse || job.Schedule is null
+                || job.State is DrScheduleState.Changed or DrScheduleState.Outdated;
             return isHarmless ? fault with { Status = CheckStatus.Warn } : fault;
         }
 
@@ -109,7 +110,7 @@ internal sealed class ScheduledJobRuns(DrScheduledJob job) : Check<JobStates>
             Expected,
             $"{job.LastResult}{when}",
             $"the last run: {job.Message}",
-            $"Correct the cause, then start it on the host: {start}. Its whole output is in {log}.");
+            $"Correct the cause, then run {start}. Its whole output is in {log} on the host.");
         return isUntold ? failed with { Status = CheckStatus.Warn } : failed;
     }
 

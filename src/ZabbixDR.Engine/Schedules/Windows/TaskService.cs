@@ -54,6 +54,14 @@ internal sealed class TaskService(Func<dynamic> create)
         return true;
     });
 
+    /// <summary>Starts a task now.</summary>
+    /// <exception cref="DrException"><c>TaskSchedulerFailed</c>.</exception>
+    public void Start(string name) => Call($"Starting the task {name}", folder =>
+    {
+        folder.GetTask(name).Run(null);
+        return true;
+    });
+
     /// <summary>Removes a task.</summary>
     /// <exception cref="DrException"><c>TaskSchedulerFailed</c>.</exception>
     public void Delete(string name) => Call($"Removing the task {name}", folder =>

@@ -128,6 +128,25 @@ internal sealed class TaskTimers(string deployment, TaskService service) : JobTi
         scripts.Where(file => file.Text is null).Select(file => file.Path).ToList().ForEach(Remove);
     }
 
+    /// <summary>Runs a task now, unless it runs already, and waits for its end.</summary>
+    /// <exception cref="DrException"><c>TaskSchedulerFailed</c>.</exception>
+    public async Task RunAsync(DrScheduledJob job, CancellationToken cancellation)
+    {
+        var (before, poll) = (service.Find(Unit(job)), Poll.UpTo(TimeSpan.FromSeconds(1)));
+        if (before is not { IsRunning: true })
+        {
+            // The task is queued first, and has the result of its last run until it begins.
+            service.Start(Unit(job));
+            await poll.For(TimeSpan.FromSeconds(30))
+                .UntilAsync(() => Task.FromResult(service.Find(Unit(job))?.LastRun != before?.LastRun), cancellation)
+                .ConfigureAwait(false);
+        }
+
+        await poll.For(LongestRun)
+            .UntilAsync(() => Task.FromResult(service.Find(Unit(job)) is not { IsRunning: true }), cancellation)
+            .ConfigureAwait(false);
+    }
+
     private string Script(string kind) => s_scripts.PathOf($"zabbixdr-{Deployment}.{kind}");
 
     private static JobRun? LastRun(RegisteredTask task, string log)

@@ -63,8 +63,7 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
     /// Return only sets that were complete at this time, so that a recovery to it can start from them. Include the
     /// offset: 2026-03-14 02:40:00+00.
     /// </summary>
-    [Parameter]
-    [Moment, ValidateNotNullOrEmpty]
+    [Parameter, Moment, ValidateNotNullOrEmpty]
     public string? EligibleFor { get; set; }
 
     /// <summary>Time zone of -EligibleFor if it has no offset, such as Europe/Berlin.</summary>
@@ -84,13 +83,14 @@ public sealed class GetPgBackRestBackupCommand : NamedCmdlet
     /// <summary>
     /// Name of the stanza. Wildcards are permitted; * selects all stanzas. Default: the stanza of the deployment.
     /// </summary>
-    [Parameter]
-    [SupportsWildcards, ValidateNotNullOrEmpty]
+    [Parameter, SupportsWildcards, ValidateNotNullOrEmpty]
     public string? Stanza { get; set; }
 
     /// <summary>Number of the repository, 1 to 256. Default: all repositories.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
     [ValidateRange(1, 256)]
+    [PropertyOf(
+        typeof(PgRecoveryWindow), typeof(PgBackRestStanza), typeof(PgBackRestMount), typeof(PgBackRestRepositoryCheck))]
     public int? Repository { get; set; }
 
     /// <summary>

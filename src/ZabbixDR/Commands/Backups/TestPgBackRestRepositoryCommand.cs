@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using ZabbixDR.Completers;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
@@ -28,6 +29,10 @@ namespace ZabbixDR.Commands.Backups;
 /// </code>
 /// <para>Reads every file. Shows what is damaged, what that means, and what to do.</para>
 /// </example>
+/// <example>
+/// <code>Get-PgBackRestBackup -Latest | Test-PgBackRestRepository -Full</code>
+/// <para>Tells if the files of the newest set, and the WAL that it needs, are intact.</para>
+/// </example>
 /// <seealso cref="Recovery.GetPgRecoveryWindowCommand"/>
 /// <seealso cref="Recovery.InvokePgRestoreDrillCommand"/>
 /// <seealso cref="Checks.DebugDrDeploymentCommand"/>
@@ -35,12 +40,27 @@ namespace ZabbixDR.Commands.Backups;
 [OutputType(typeof(PgBackRestRepositoryCheck))]
 public sealed class TestPgBackRestRepositoryCommand : DeploymentCmdlet
 {
+    private readonly List<(int? Repository, string? Set)> _given = [];
+
+    /// <summary>
+    /// Labels of backup sets, or the sets themselves. The results then say whether these can be restored, and leave out
+    /// other faults. -Full still reads their whole repository. Default: everything.
+    /// </summary>
+    [Parameter(Position = 0, ValueFromPipeline = true)]
+    [TargetName(TargetKind.BackupSet, LeavesOthers = true)]
+    [ArgumentCompleter(typeof(SeenCompleter<PgBackRestBackup>))]
+    [Form(TextForm.BackupLabel)]
+    [ValidateNotNullOrEmpty]
+    public string[]? BackupSet { get; set; }
+
     /// <summary>Reads every file and compares it with its checksum.</summary>
     [Parameter]
     public SwitchParameter Full { get; set; }
 
     /// <summary>Number of the repository, 1 to 256. Default: all repositories.</summary>
-    [Parameter]
+    [Parameter(ValueFromPipelineByPropertyName = true)]
+    [PropertyOf(
+        typeof(PgRecoveryWindow), typeof(PgBackRestStanza), typeof(PgBackRestMount), typeof(PgBackRestRepositoryCheck))]
     [ValidateRange(1, 256)]
     public int? Repository { get; set; }
 
@@ -62,11 +82,24 @@ public sealed class TestPgBackRestRepositoryCommand : DeploymentCmdlet
     public TimeSpan Timeout { get; set; } = JudgeRepositories.DefaultTimeLimit;
 
     /// <inheritdoc/>
+    protected override Task ProcessAsync(CancellationToken cancellation)
+    {
+        _given.AddRange(BackupSet?.Select(set => (Repository, (string?)set)) ?? [(Repository, null)]);
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
         using var progress = Progress("Testing the repositories");
-        var request = new RepositoryRequest(Repository, Full, MaxArchiveDelay, Timeout);
-        var checks = await JudgeRepositories.RunAsync(Deployment, request, progress, cancellation);
-        WriteObject(checks, enumerateCollection: true);
+        foreach (var sets in _given.Distinct().GroupBy(one => one.Repository, one => one.Set))
+        {
+            var request = new RepositoryRequest(sets.Key, Full, MaxArchiveDelay, Timeout)
+            {
+                Sets = sets.Contains(null) ? null : [.. sets.OfType<string>()],
+            };
+            var checks = await JudgeRepositories.RunAsync(Deployment, request, progress, cancellation);
+            WriteObject(checks, enumerateCollection: true);
+        }
     }
 }

@@ -2,6 +2,7 @@ using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Checks;
 
@@ -49,6 +50,13 @@ namespace ZabbixDR.Commands.Checks;
 /// <code>Test-DrReadiness -Id backup.*, archiver.* -MaxBackupAge 12h</code>
 /// <para>Checks only backups and WAL archiving, and requires a backup every 12 hours.</para>
 /// </example>
+/// <example>
+/// <code>
+/// $failed = Test-DrReadiness | Where-Object Status -in Fail, Error
+/// $failed | Test-DrReadiness
+/// </code>
+/// <para>After a repair, runs only the checks again that had failed, on all of their nodes.</para>
+/// </example>
 /// <seealso cref="PublishDrReadinessCommand"/>
 /// <seealso cref="DebugDrDeploymentCommand"/>
 /// <seealso cref="Status.TestDrSurvivalCommand"/>
@@ -58,10 +66,14 @@ namespace ZabbixDR.Commands.Checks;
 [OutputType(typeof(DrCheck), typeof(ReadinessCheck), typeof(DrReadinessSummary), typeof(bool))]
 public sealed class TestDrReadinessCommand : ThresholdsCmdlet
 {
+    private readonly List<string> _ids = [];
+
     /// <summary>
-    /// Ids of the checks. Wildcards are permitted. One that matches no check is an error. Default: all checks.
+    /// Ids of the checks, or their earlier results. Wildcards are permitted. One that matches no check is an error.
+    /// Default: all checks.
     /// </summary>
-    [Parameter(Position = 0)]
+    [Parameter(Position = 0, ValueFromPipeline = true)]
+    [TargetName(TargetKind.Check, LeavesOthers = true)]
     [ArgumentCompleter(typeof(ReadinessIdCompleter))]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
@@ -93,9 +105,16 @@ public sealed class TestDrReadinessCommand : ThresholdsCmdlet
     public SwitchParameter Summary { get; set; }
 
     /// <inheritdoc/>
+    protected override Task ProcessAsync(CancellationToken cancellation)
+    {
+        _ids.AddRange(Id);
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var (ids, thresholds) = (Matching(Id, Exclude), Thresholds());
+        var (ids, thresholds) = (Matching([.. _ids.Distinct()], Exclude), Thresholds());
         if (FailOnWarning is not null)
         {
             thresholds = thresholds with { FailOnWarning = FailOnWarning is [] ? [] : Matching(FailOnWarning, []) };

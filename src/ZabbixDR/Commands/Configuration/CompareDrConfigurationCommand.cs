@@ -82,6 +82,7 @@ public sealed class CompareDrConfigurationCommand : ArchiveCmdlet
     [ArgumentCompleter(typeof(ConfigurationBackupCompleter))]
     [Alias("Location", "FullName")]
     [ValidateNotNullOrEmpty]
+    [PropertyOf(typeof(DrConfigurationBackup), typeof(DrConfigurationDifference), typeof(FileInfo))]
     public string? ArchivePath { get; set; }
 
     /// <summary>Path of a newer archive to compare with the first one, instead of the nodes.</summary>

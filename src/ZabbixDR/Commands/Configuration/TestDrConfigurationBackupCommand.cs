@@ -3,6 +3,7 @@ using ZabbixDR.Completers;
 using ZabbixDR.Engine;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Configuration;
 
@@ -36,6 +37,7 @@ public sealed class TestDrConfigurationBackupCommand : DeploymentCmdlet
     [Alias("FullName", "PSPath")]
     [ValidateNotNullOrEmpty]
     [SupportsWildcards]
+    [TargetName(TargetKind.ConfigurationBackup, LeavesOthers = true)]
     public string[] Path { get; set; } = [];
 
     /// <summary>Node that has the archives. Default: the management host.</summary>

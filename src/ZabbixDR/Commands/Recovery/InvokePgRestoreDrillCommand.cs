@@ -55,6 +55,14 @@ namespace ZabbixDR.Commands.Recovery;
 [OutputType(typeof(PgRestoreDrill))]
 public sealed class InvokePgRestoreDrillCommand : RecoveryTargetCmdlet
 {
+    /// <summary>
+    /// Window from Get-PgRecoveryWindow, to recover to its end; or restore point from New-PgRestorePoint. A piped
+    /// backup set is only the start: without a target, the drill picks a time after it. A transaction needs -Exclusive.
+    /// </summary>
+    [Parameter(Mandatory = true, ParameterSetName = "Object", ValueFromPipeline = true)]
+    [Deserialized(typeof(PgRecoveryWindow), typeof(PgRestorePoint), typeof(PgWalTransaction))]
+    public override PSObject? InputObject { get; set; }
+
     /// <summary>Node on which the drill runs. Default: the first one that fits.</summary>
     [Parameter]
     [ArgumentCompleter(typeof(NodeCompleter))]
@@ -96,7 +104,8 @@ public sealed class InvokePgRestoreDrillCommand : RecoveryTargetCmdlet
     /// <inheritdoc/>
     protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
-        var drill = await RunDrill.PrepareAsync(Deployment, Request(), cancellation);
+        var request = Request(ParameterSetName == "Chance" ? null : GivenPoint());
+        var drill = await RunDrill.PrepareAsync(Deployment, request, cancellation);
         if (AskToChange(drill.Node.Name, drill.Action) is not { } permit)
         {
             return;
@@ -111,12 +120,12 @@ public sealed class InvokePgRestoreDrillCommand : RecoveryTargetCmdlet
         }
     }
 
-    private DrillRequest Request() => new()
+    private DrillRequest Request(RecoveryPoint? point) => new()
     {
-        Target = ParameterSetName == "Chance" ? null : GivenTarget(),
-        Set = BackupSet,
-        Repository = Repository,
-        Timeline = TargetTimeline,
+        Target = point?.Target,
+        Set = point?.Set ?? BackupSet,
+        Repository = point?.Repository ?? Repository,
+        Timeline = point?.Timeline ?? TargetTimeline,
         Node = Node,
         Directory = Directory,
         Processes = Processes,

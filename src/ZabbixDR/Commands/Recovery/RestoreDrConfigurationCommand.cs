@@ -80,8 +80,7 @@ public sealed class RestoreDrConfigurationCommand : RunCmdlet
     [Parameter(Position = 0, ValueFromPipeline = true, ParameterSetName = "Path")]
     [TargetName(TargetKind.Node, LeavesOthers = true)]
     [ArgumentCompleter(typeof(NodeCompleter))]
-    [SupportsWildcards]
-    [ValidateNotNullOrEmpty]
+    [SupportsWildcards, ValidateNotNullOrEmpty]
     public string[]? Node { get; set; }
 
     /// <summary>
@@ -103,6 +102,7 @@ public sealed class RestoreDrConfigurationCommand : RunCmdlet
     [ArgumentCompleter(typeof(ConfigurationBackupCompleter))]
     [Alias("Location", "FullName")]
     [ValidateNotNullOrEmpty]
+    [PropertyOf(typeof(DrConfigurationBackup), typeof(FileInfo))]
     public string? ArchivePath { get; set; }
 
     /// <summary>Applies restored system settings, and restarts the running services that use the files.</summary>

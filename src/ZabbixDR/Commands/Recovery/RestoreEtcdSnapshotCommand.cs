@@ -3,6 +3,7 @@ using ZabbixDR.Completers;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Snapshots;
 using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Recovery;
 
@@ -89,6 +90,7 @@ public sealed class RestoreEtcdSnapshotCommand : RunCmdlet
     [ArgumentCompleter(typeof(SnapshotCompleter))]
     [Alias("FullName")]
     [ValidateNotNullOrEmpty]
+    [PropertyOf(typeof(EtcdSnapshot), typeof(EtcdSnapshotFile), typeof(EtcdSnapshotCheck), typeof(FileInfo))]
     public string Path { get; set; } = "";
 
     /// <summary>

@@ -68,7 +68,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Undoes the transaction and all that followed, but keeps the values that Zabbix has collected since.</para>
 /// </example>
 /// <example>
-/// <code>Get-PgBackRestBackup -Type Full -Latest | Restore-PgPointInTime -Immediate</code>
+/// <code>Get-PgBackRestBackup -Type Full -Latest | Restore-PgPointInTime</code>
 /// <para>Restores it to the end of the newest full backup.</para>
 /// </example>
 /// <example>
@@ -115,12 +115,6 @@ namespace ZabbixDR.Commands.Recovery;
 [OutputType(typeof(PgPointInTimeRestore))]
 public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
 {
-    /// <summary>Reachable target from Test-PgRecoveryTarget, with its backup set and timeline.</summary>
-    [Parameter(Mandatory = true, ParameterSetName = "Target", ValueFromPipeline = true)]
-    [ValidateNotNull]
-    [Deserialized(typeof(PgRecoveryTarget))]
-    public PgRecoveryTarget? Target { get; set; }
-
     /// <summary>
     /// Node to recover on. Default: the server that accepts writes. This server is the leader afterwards.
     /// </summary>
@@ -194,9 +188,8 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
     /// <inheritdoc/>
     protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
-        var request = new PointInTimeRequest(
-            Target?.Target ?? GivenTarget(), BackupSet ?? Target?.Set, Repository ?? Target?.Repository,
-            TargetTimeline ?? Target?.Timeline, Node)
+        var (target, set, repository, timeline) = GivenPoint();
+        var request = new PointInTimeRequest(target, set, repository, timeline, Node)
         {
             Fenced = Fenced,
             StopFirst = StopFirst,

@@ -77,12 +77,6 @@ public sealed class RestorePgTableCommand : RecoveryTargetCmdlet
     [Form(TextForm.PlainTableName)]
     public string? NewName { get; set; }
 
-    /// <summary>Reachable target from Test-PgRecoveryTarget, with its backup set and timeline.</summary>
-    [Parameter(Mandatory = true, ParameterSetName = "Target", ValueFromPipeline = true)]
-    [ValidateNotNull]
-    [Deserialized(typeof(PgRecoveryTarget))]
-    public PgRecoveryTarget? Target { get; set; }
-
     /// <summary>
     /// Node on which the copy is made. Default: the first suitable one: scratch nodes, then standbys, then the primary.
     /// </summary>
@@ -114,7 +108,7 @@ public sealed class RestorePgTableCommand : RecoveryTargetCmdlet
     /// <inheritdoc/>
     protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
-        var restore = await RestoreTable.PrepareAsync(Deployment, Request(), Messages(), cancellation);
+        var restore = await RestoreTable.PrepareAsync(Deployment, Request(GivenPoint()), Messages(), cancellation);
         if (AskToChange(restore.Description, "Restore the table?", $"Restore table {Table}") is not { } permit)
         {
             return;
@@ -124,12 +118,12 @@ public sealed class RestorePgTableCommand : RecoveryTargetCmdlet
         WriteObject(await restore.RunAsync(permit, progress, Messages(), cancellation));
     }
 
-    private TableRequest Request() => new(Table, NewName, new DrillRequest
+    private TableRequest Request(RecoveryPoint point) => new(Table, NewName, new DrillRequest
     {
-        Target = Target?.Target ?? GivenTarget(),
-        Set = BackupSet ?? Target?.Set,
-        Repository = Repository ?? Target?.Repository,
-        Timeline = TargetTimeline ?? Target?.Timeline,
+        Target = point.Target,
+        Set = point.Set,
+        Repository = point.Repository,
+        Timeline = point.Timeline,
         Node = Node,
         Directory = Directory,
         Processes = Processes,

@@ -80,6 +80,7 @@ public sealed class RestoreZabbixHostCommand : DeploymentCmdlet
     [Parameter(Mandatory = true, ParameterSetName = "Xid", ValueFromPipelineByPropertyName = true)]
     [Alias("Xid")]
     [ValidateRange(3u, uint.MaxValue)]
+    [PropertyOf(typeof(PgWalTransaction), typeof(ZabbixAuditEntry))]
     public uint TargetXid { get; set; }
 
     /// <summary>Timeline of that transaction. Default: the one that the cluster is on.</summary>

@@ -35,8 +35,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <seealso cref="FindPgRecoveryTargetCommand"/>
 /// <seealso cref="RestorePgPointInTimeCommand"/>
 /// <example>
-/// <code>Get-PgBackRestBackup -Type Full -Latest | Test-PgRecoveryTarget -Immediate</code>
-/// <para>Tells if the cluster can be restored to the end of the newest full backup.</para>
+/// <code>Get-PgBackRestBackup | Test-PgRecoveryTarget</code>
+/// <para>Tells for each backup set if the cluster can be restored to its end.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "PgRecoveryTarget", DefaultParameterSetName = "Time")]
 [OutputType(typeof(PgRecoveryTarget))]
@@ -83,15 +83,19 @@ public sealed class TestPgRecoveryTargetCommand : RecoveryTargetCmdlet
     }
 
     /// <inheritdoc/>
+    protected override RecoveryTarget GivenTarget() =>
+        Transaction is null ? base.GivenTarget() : RecoveryTarget.ToTransaction(Transaction.Xid, Exclusive);
+
+    /// <inheritdoc/>
     protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
-        var target = Transaction is null ? GivenTarget() : RecoveryTarget.ToTransaction(Transaction.Xid, Exclusive);
-        var windows = await ReadRecoveryWindows.RunAsync(Deployment, Repository, BackupSet, Timeout, cancellation);
+        var (target, set, repository, timeline) = GivenPoint();
+        var windows = await ReadRecoveryWindows.RunAsync(Deployment, repository, set, Timeout, cancellation);
         foreach (var failure in windows.Failures)
         {
             WriteFailure(failure);
         }
 
-        WriteObject(await RecoveryJudge.RunAsync(Deployment, target, windows, BackupSet, TargetTimeline, cancellation));
+        WriteObject(await RecoveryJudge.RunAsync(Deployment, target, windows, set, timeline, cancellation));
     }
 }

@@ -55,13 +55,13 @@ public sealed class UndoZabbixChangeCommand : DeploymentCmdlet
     /// <summary>Transactions from Find-PgRecoveryTarget.</summary>
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "Transaction", ValueFromPipeline = true)]
     [ValidateNotNullOrEmpty]
-    [Deserialized(typeof(PgWalTransaction))]
+    [Transaction, Deserialized(typeof(PgWalTransaction))]
     public PgWalTransaction[] Transaction { get; set; } = [];
 
     /// <summary>Numbers of the transactions, 3 or higher.</summary>
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "Xid")]
     [Alias("Xid")]
-    [ValidateRange(3u, uint.MaxValue)]
+    [Transaction, ValidateRange(3u, uint.MaxValue)]
     public uint[] TargetXid { get; set; } = [];
 
     /// <summary>Timeline of these transactions. Default: the one that the cluster is on.</summary>

@@ -28,6 +28,7 @@ public sealed class ApproveDrPlanCommand : DeploymentCmdlet
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [Alias("FullName")]
     [ValidateNotNullOrEmpty]
+    [PropertyOf(typeof(FileInfo))]
     public string Path { get; set; } = "";
 
     /// <summary>Private key, or the public key if an agent has the private one. Default: ~/.ssh/id_ed25519.</summary>

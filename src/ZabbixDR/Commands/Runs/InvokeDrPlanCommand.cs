@@ -2,6 +2,7 @@ using System.Management.Automation;
 using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
 
 namespace ZabbixDR.Commands.Runs;
 
@@ -37,6 +38,7 @@ public sealed class InvokeDrPlanCommand : RunCmdlet
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "File", ValueFromPipelineByPropertyName = true)]
     [Alias("FullName")]
     [ValidateNotNullOrEmpty]
+    [PropertyOf(typeof(FileInfo))]
     public string Path { get; set; } = "";
 
     /// <summary>Plan from New-DrPlan.</summary>

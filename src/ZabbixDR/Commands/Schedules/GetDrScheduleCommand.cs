@@ -8,8 +8,9 @@ namespace ZabbixDR.Commands.Schedules;
 /// Gets the scheduled jobs: when they run, how the last run ended, and if they are still as installed.
 /// </summary>
 /// <remarks>
-/// <para>State compares each job with what Install-DrSchedule would install: Missing, Changed (a file differs) or
-/// Stopped (the timer does not run, or does not start with the host). Install-DrSchedule corrects all of them.</para>
+/// <para>State compares each job with what Install-DrSchedule would install: Missing, Changed (a file differs),
+/// Stopped (the timer does not run, or does not start with the host) or Outdated (an earlier version of the module or
+/// of the topology installed it). Install-DrSchedule corrects all of them.</para>
 /// <para>On a replica, the jobs of pgBackRest end as Skipped. Message is the reason of a failure. The whole output of
 /// the last run is on the host, in /var/lib/zabbixdr/schedule, and in the journal of Unit.</para>
 /// </remarks>
@@ -22,6 +23,7 @@ namespace ZabbixDR.Commands.Schedules;
 /// <para>Shows what went wrong the last time, and why.</para>
 /// </example>
 /// <seealso cref="InstallDrScheduleCommand"/>
+/// <seealso cref="StartDrScheduleCommand"/>
 /// <seealso cref="UninstallDrScheduleCommand"/>
 /// <seealso cref="Checks.TestDrReadinessCommand"/>
 [Cmdlet(VerbsCommon.Get, "DrSchedule")]

@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Pipeline;
+using ZabbixDR.Pipeline.Parameters;
 using ZabbixDR.Sessions;
 
 namespace ZabbixDR.Commands.Setup;
@@ -35,6 +36,7 @@ public sealed class ConnectDrDeploymentCommand : AsyncCmdlet
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [Alias("PSPath", "FullName")]
     [ValidateNotNullOrEmpty]
+    [PropertyOf(typeof(DrTopology), typeof(DrDeployment), typeof(FileInfo))]
     public string Path { get; set; } = "";
 
     /// <summary>

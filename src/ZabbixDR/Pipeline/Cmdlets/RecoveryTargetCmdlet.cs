@@ -35,6 +35,7 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     [Parameter(
         Mandatory = true, ParameterSetName = "Xid", ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("Xid")]
+    [PropertyOf(typeof(PgWalTransaction), typeof(ZabbixAuditEntry))]
     [ValidateRange(3u, uint.MaxValue)]
     public uint TargetXid { get; set; }
 
@@ -58,6 +59,20 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     [Parameter(Mandatory = true, ParameterSetName = "Latest")]
     public SwitchParameter Latest { get; set; }
 
+    /// <summary>Reachable target from Test-PgRecoveryTarget, with its backup set and timeline.</summary>
+    [Parameter(Mandatory = true, ParameterSetName = "Target", ValueFromPipeline = true)]
+    [ValidateNotNull]
+    [Deserialized(typeof(PgRecoveryTarget))]
+    public PgRecoveryTarget? Target { get; set; }
+
+    /// <summary>
+    /// Backup set from Get-PgBackRestBackup or window from Get-PgRecoveryWindow, to recover to its end; or restore
+    /// point from New-PgRestorePoint. With -Latest or another target, a piped set is only the start.
+    /// </summary>
+    [Parameter(Mandatory = true, ParameterSetName = "Object", ValueFromPipeline = true)]
+    [Deserialized(typeof(PgBackRestBackup), typeof(PgRecoveryWindow), typeof(PgRestorePoint))]
+    public virtual PSObject? InputObject { get; set; }
+
     /// <summary>Leaves the target itself out: the recovery stops just before it.</summary>
     [Parameter(ParameterSetName = "Time")]
     [Parameter(ParameterSetName = "Lsn")]
@@ -70,6 +85,7 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
     [Alias("Label")]
+    [PropertyOf(typeof(PgBackRestBackup))]
     [ArgumentCompleter(typeof(SeenCompleter<PgBackRestBackup>))]
     [Form(TextForm.BackupLabel)]
     public string? BackupSet { get; set; }
@@ -106,8 +122,13 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
             throw ExclusiveMissing(TargetXid);
         }
 
-        // Many objects have a Repository, such as a recovery window. That alone names neither a set nor a target.
-        if (MyInvocation.ExpectingInput && BackupSet is null && ParameterSetName is not ("Xid" or "Target"))
+        if (InputObject?.BaseObject is PgWalTransaction transaction)
+        {
+            throw ExclusiveMissing(transaction.Xid);
+        }
+
+        // An object that gave only its Repository, as a window does with -Latest, names neither a set nor a target.
+        if (MyInvocation.ExpectingInput && BackupSet is null && ParameterSetName is not ("Xid" or "Target" or "Object"))
         {
             throw TargetUnset();
         }
@@ -125,14 +146,22 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     /// <summary>Does the work for one target.</summary>
     protected abstract Task ProcessTargetAsync(CancellationToken cancellation);
 
-    /// <summary>The target from the parameters.</summary>
-    protected RecoveryTarget GivenTarget() => ParameterSetName switch
+    /// <summary>The target and the way to it. A parameter overrides what a piped object says.</summary>
+    private protected RecoveryPoint GivenPoint()
+    {
+        var point = RecoveryPoint.Of(Target ?? InputObject?.BaseObject) ?? new(GivenTarget());
+        return new(
+            point.Target, BackupSet ?? point.Set, Repository ?? point.Repository, TargetTimeline ?? point.Timeline);
+    }
+
+    /// <summary>The target from the parameters that are not objects.</summary>
+    protected virtual RecoveryTarget GivenTarget() => ParameterSetName switch
     {
         "Time" => RecoveryTarget.To(Engine.Recovery.Targets.TargetTime.Parse(TargetTime, TimeZone), Exclusive),
         "Lsn" => RecoveryTarget.To(PgLsn.Parse(TargetLsn), Exclusive),
         "Xid" => RecoveryTarget.ToTransaction(TargetXid, Exclusive),
         "Name" => RecoveryTarget.ToName(TargetName),
-        "Immediate" => new RecoveryTarget(RecoveryTargetKind.Immediate, null, IsExclusive: false),
+        "Immediate" => RecoveryPoint.EndOfBackup,
         "Latest" => RecoveryTarget.Latest,
         _ => throw TargetUnset(),
     };
@@ -145,5 +174,5 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
         "Reading the recovery target",
         "the piped object names neither a target nor a backup set",
         "Nothing was changed. Pipe the result of Get-PgBackRestBackup, Find-PgRecoveryTarget or "
-        + "Test-PgRecoveryTarget.");
+        + "Test-PgRecoveryTarget. A window or a restore point is a target itself: give no other with it.");
 }

@@ -23,7 +23,7 @@ public abstract class ScheduleCmdlet : NodesCmdlet
     [ValidateNotNullOrEmpty]
     public string[]? Node { get; set; }
 
-    /// <summary>Jobs from Get-DrSchedule. The command changes these jobs and no others.</summary>
+    /// <summary>Jobs from Get-DrSchedule. The command works on these jobs and no others.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = "Job")]
     [ValidateNotNullOrEmpty]
     [Deserialized(typeof(DrSchedule))]
@@ -32,6 +32,9 @@ public abstract class ScheduleCmdlet : NodesCmdlet
     /// <inheritdoc/>
     protected sealed override string[]? Given =>
         InputObject.Length > 0 ? [.. InputObject.Select(job => job.Node)] : Node;
+
+    /// <summary>Whether the user has given jobs, not nodes.</summary>
+    protected bool HasPipedJobs => _piped.Count > 0;
 
     /// <summary>Whether -WhatIf or its preference variable is set.</summary>
     protected bool IsWhatIf => LanguagePrimitives.IsTrue(
@@ -82,7 +85,7 @@ public abstract class ScheduleCmdlet : NodesCmdlet
     protected Func<DrScheduledJob, bool> ChosenOn(HostSchedule schedule)
     {
         ArgumentNullException.ThrowIfNull(schedule);
-        return job => _piped.Count == 0 || _piped.Contains((schedule.Node.Name, job));
+        return job => !HasPipedJobs || _piped.Contains((schedule.Node.Name, job));
     }
 
     /// <summary>The changes, one a line, for the question to the user.</summary>

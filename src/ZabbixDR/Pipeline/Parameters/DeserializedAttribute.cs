@@ -11,20 +11,38 @@ namespace ZabbixDR.Pipeline.Parameters;
 public sealed class DeserializedAttribute : ArgumentTransformationAttribute
 {
     private const string Prefix = "Deserialized.";
-    private readonly Type _type;
 
-    /// <param name="type">The type of the parameter, or of its items.</param>
-    public DeserializedAttribute(Type type) => _type = type;
+    /// <param name="types">
+    /// The type of the parameter, or of its items. A parameter for several types gets no object of any other.
+    /// </param>
+    public DeserializedAttribute(params Type[] types) => Types = types;
+
+    /// <summary>The types.</summary>
+    public IReadOnlyList<Type> Types { get; }
 
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData) => Base(inputData) switch
     {
-        _ when IsCopy(inputData, _type) => Rebuild((PSObject)inputData!, _type),
+        _ when Types.FirstOrDefault(type => IsCopy(inputData, type)) is { } type =>
+            PSObject.AsPSObject(Rebuild((PSObject)inputData!, type)),
+        var given when Types.Count > 1 && !Types.Any(type => type.IsInstanceOfType(given)) => throw Declined(),
         IList several => several.Cast<object?>().Select(one => Transform(engineIntrinsics, one)).ToArray(),
+        _ when IsIncomplete(inputData) => throw Declined(),
         _ => inputData,
     };
 
-    private static object? Base(object? value) => value is PSObject wrapped ? wrapped.BaseObject : value;
+    // PowerShell converts any hashtable or property bag, and a missing status would be the first one: Pass, or Ready.
+    private bool IsIncomplete(object? value) => PipedObject.BagKeys(value) is { } keys && Types[0].Name switch
+    {
+        nameof(DrCheck) => !keys.Contains("Status", StringComparer.OrdinalIgnoreCase),
+        nameof(DrReadinessSummary) => !keys.Contains("Checks", StringComparer.OrdinalIgnoreCase),
+        _ => keys.Count == 0,
+    };
+
+    private ArgumentTransformationMetadataException Declined() =>
+        PipedObject.Declined($"The object is no {string.Join(" and no ", Types.Select(type => type.Name))}.");
+
+    private static object? Base(object? value) => PipedObject.Base(value);
 
     private static bool IsCopy(object? value, Type type) =>
         value is PSObject copy && copy.TypeNames.Contains(Prefix + type.FullName);

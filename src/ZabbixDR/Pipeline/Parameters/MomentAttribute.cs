@@ -17,7 +17,12 @@ public sealed class MomentAttribute : ArgumentTransformationAttribute
         {
             DateTimeOffset moment => moment.ToString("o", CultureInfo.InvariantCulture),
             DateTime date => date.ToString("o", CultureInfo.InvariantCulture),
-            _ => inputData,
+            null or IConvertible or TimeSpan => inputData,
+
+            // The text of its copy from a job has the offset.
+            _ when PSObject.AsPSObject(inputData).OriginalType() == typeof(DateTimeOffset).FullName => inputData,
+            _ => throw PipedObject.Declined(
+                $"A {given.GetType().Name} is not a time. Give a date, or a text such as '2026-03-14 02:40:00+00'."),
         };
     }
 }

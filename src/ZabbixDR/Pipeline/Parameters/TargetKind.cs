@@ -49,4 +49,7 @@ public enum TargetKind
 
     /// <summary>A topology file.</summary>
     Topology,
+
+    /// <summary>A readiness check.</summary>
+    Check,
 }

@@ -12,28 +12,37 @@ public sealed class TargetNameAttribute : ArgumentTransformationAttribute
 {
     private const string Own = "ZabbixDR.";
     private const string SitePrefix = "site ";
-    private const string Bag = "System.Management.Automation.PSCustomObject";
 
     // The types whose objects are such targets, each with its name property. * stands for any type of the module.
     private static readonly string[] s_nodes = ["DrNode.Name", "DrTopologyNode.Name"];
+    private static readonly string[] s_changedMembers = ["PatroniReset.Member", "PatroniRestart.Member"];
     private static readonly Dictionary<TargetKind, (string InWords, string[] Objects)> s_kinds = new()
     {
         [TargetKind.Node] = ("a node", [.. s_nodes, "PatroniMember.Name"]),
-        [TargetKind.NodeOfAnything] = ("a node", ["*.Node", "*.Name"]),
+        [TargetKind.NodeOfAnything] = (
+            "a node",
+            [
+                "*.Node", .. s_nodes, "DrNodeStatus.Name", "PatroniMember.Name", "PgStandby.Name", "EtcdMember.Name",
+                "EtcdEndpoint.Name", "ZabbixHaNode.Name", .. s_changedMembers,
+            ]),
         [TargetKind.EtcdNode] = ("a node with role etcd", [.. s_nodes, "EtcdMember.Node", "EtcdEndpoint.Name"]),
         [TargetKind.EtcdMember] = ("a member of etcd", [.. s_nodes, "EtcdMember.Id", "EtcdEndpoint.Name"]),
-        [TargetKind.PatroniMember] =
-            ("a member of Patroni", [.. s_nodes, "PatroniMember.Name", "PatroniPendingRestart.Member"]),
+        [TargetKind.PatroniMember] = (
+            "a member of Patroni",
+            [.. s_nodes, "PatroniMember.Name", "PgStandby.Name", "PatroniPendingRestart.Member", .. s_changedMembers]),
         [TargetKind.PatroniCluster] = ("a Patroni cluster", ["PatroniCluster.Scope", "PatroniConfiguration.Scope"]),
         [TargetKind.LockedNode] = ("a lock or a node", [.. s_nodes, "DrLock.Node"]),
         [TargetKind.Run] = ("a run", ["DrRun.Id", "PgPointInTimeRestore.Id"]),
-        [TargetKind.EtcdSnapshot] = ("an etcd snapshot", ["EtcdSnapshotFile.Path", "EtcdSnapshot.Path"]),
+        [TargetKind.EtcdSnapshot] =
+            ("an etcd snapshot", ["EtcdSnapshotFile.Path", "EtcdSnapshot.Path", "EtcdSnapshotCheck.Path"]),
         [TargetKind.ConfigurationBackup] = ("a configuration archive", ["DrConfigurationBackup.Path"]),
-        [TargetKind.BackupSet] = ("a backup set", ["PgBackRestBackup.Label"]),
+        [TargetKind.BackupSet] =
+            ("a backup set", ["PgBackRestBackup.Label", "PgRecoveryTarget.Set", "PgRestoreDrill.Set"]),
         [TargetKind.ZabbixNode] = ("a node of Zabbix's cluster", [.. s_nodes, "ZabbixHaNode.Name"]),
         [TargetKind.Loss] = ("a site, a link or a node", [.. s_nodes, "DrSurvival.Lost"]),
         [TargetKind.Site] = ("a site", ["DrSurvival.Lost"]),
         [TargetKind.Topology] = ("a topology file", ["DrDeployment.Path", "DrTopology.Path"]),
+        [TargetKind.Check] = ("a readiness check", ["DrCheck.Id", "ReadinessCheck.Id"]),
     };
 
     private readonly TargetKind _kind;
@@ -42,8 +51,7 @@ public sealed class TargetNameAttribute : ArgumentTransformationAttribute
     public TargetNameAttribute(TargetKind kind) => _kind = kind;
 
     /// <summary>
-    /// True if another parameter takes a property of an object that is no such target. Only PowerShell knows whether
-    /// one does, so it reports the objects that fit no parameter.
+    /// True if another parameter may take an object that is no such target.
     /// </summary>
     public bool LeavesOthers { get; set; }
 
@@ -52,6 +60,24 @@ public sealed class TargetNameAttribute : ArgumentTransformationAttribute
     /// Select-Object.
     /// </summary>
     public string[] Properties { get; set; } = [];
+
+    /// <summary>The types whose objects are such targets.</summary>
+    internal IEnumerable<Type> Types =>
+    [
+        .. from parts in s_kinds[_kind].Objects.Select(one => one.Split('.'))
+           from type in PipedObject.ModelTypes
+           where parts[0] == type.Name || (parts[0] == "*" && type.GetProperty(parts[1]) is not null)
+           select type,
+        .. IsFile ? [typeof(FileInfo)] : Type.EmptyTypes,
+    ];
+
+    /// <summary>What a text stands for, in words.</summary>
+    internal string PlainValue => $"the {(IsFile ? "path" : "name")} of {s_kinds[_kind].InWords}";
+
+    /// <summary>Whether any result that belongs to a node names the target.</summary>
+    internal bool TakesAnyWithNode => _kind == TargetKind.NodeOfAnything;
+
+    private bool IsFile => _kind is TargetKind.Topology or TargetKind.EtcdSnapshot or TargetKind.ConfigurationBackup;
 
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
@@ -65,7 +91,8 @@ public sealed class TargetNameAttribute : ArgumentTransformationAttribute
 
             // An id that consists of digits: converted to text, it is what the user typed.
             _ when given.GetType().IsPrimitive => LanguagePrimitives.ConvertTo<string>(inputData),
-            FileInfo file when _kind == TargetKind.Topology => file.FullName,
+            FileInfo file when IsFile => file.FullName,
+            PathInfo path when IsFile => path.ProviderPath,
             _ when _kind == TargetKind.Site => NameOfSite(NameOf(PSObject.AsPSObject(inputData))),
             _ => NameOf(PSObject.AsPSObject(inputData)),
         };
@@ -77,10 +104,10 @@ public sealed class TargetNameAttribute : ArgumentTransformationAttribute
     private string NameOf(PSObject target)
     {
         var (inWords, objects) = s_kinds[_kind];
-        var type = OriginalType(target);
+        var type = target.OriginalType();
         foreach (var (wanted, property) in objects.Select(one => (one.Split('.')[0], one.Split('.')[1])))
         {
-            var fits = type == Bag || type == Own + wanted
+            var fits = type == PipedObject.Bag || type == Own + wanted
                 || (wanted == "*" && type.StartsWith(Own, StringComparison.Ordinal));
             if (fits && target.Properties[property]?.Value?.ToString() is { Length: > 0 } name)
             {
@@ -88,7 +115,7 @@ public sealed class TargetNameAttribute : ArgumentTransformationAttribute
             }
         }
 
-        var model = typeof(DrNode).Assembly.GetType(type);
+        var model = target.ModelType();
         var made = Properties.Where(name => model?.GetProperty(name) is null).Select(name => target.Properties[name]);
         if (made.OfType<PSNoteProperty>().FirstOrDefault()?.Value?.ToString() is { Length: > 0 } given)
         {
@@ -99,21 +126,6 @@ public sealed class TargetNameAttribute : ArgumentTransformationAttribute
             one => one[0] == "*" ? $"any of this module with a {one[1]}" : one[0]).Distinct();
         var message = $"An object of type {type} does not name {inWords}. "
             + $"Give a name, or an object of one of these types: {string.Join(", ", accepted)}.";
-
-        // After a failed conversion, PowerShell tries the other parameters. Any other error ends the binding.
-        throw new ArgumentTransformationMetadataException(
-            message, LeavesOthers ? new PSInvalidCastException(message) : null);
-    }
-
-    // Select-Object, jobs and files of Export-Clixml return a property bag that knows its original type.
-    private static string OriginalType(PSObject target)
-    {
-        var type = target.TypeNames.FirstOrDefault() ?? Bag;
-        while (type.Split('.')[0] is "Selected" or "Deserialized")
-        {
-            type = type[(type.IndexOf('.', StringComparison.Ordinal) + 1)..];
-        }
-
-        return type;
+        throw LeavesOthers ? PipedObject.Declined(message) : new ArgumentTransformationMetadataException(message);
     }
 }

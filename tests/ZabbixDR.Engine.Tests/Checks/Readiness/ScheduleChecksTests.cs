@@ -62,6 +62,7 @@ public sealed class ScheduleChecksTests
     [InlineData(DrScheduleState.Missing, true, CheckStatus.Fail)]
     [InlineData(DrScheduleState.Stopped, true, CheckStatus.Fail)]
     [InlineData(DrScheduleState.Changed, true, CheckStatus.Warn)]
+    [InlineData(DrScheduleState.Outdated, true, CheckStatus.Warn)]
     [InlineData(DrScheduleState.Missing, false, CheckStatus.Warn)]
     public void A_job_of_the_schedule_in_use_that_will_not_run_fails(
         DrScheduleState state, bool isInUse, CheckStatus status) =>

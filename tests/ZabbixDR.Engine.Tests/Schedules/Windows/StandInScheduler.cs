@@ -47,4 +47,6 @@ public sealed class StandInTask
     public int LastTaskResult { get; set; } = 0x41303;
 
     public DateTime NextRunTime { get; set; } = new(2030, 1, 1);
+
+    public void Run(object? arguments) => (LastRunTime, LastTaskResult) = (DateTime.Now, arguments is null ? 0 : 1);
 }

@@ -110,7 +110,43 @@ public sealed class TaskTimersTests : IAsyncLifetime
 
         Assert.Equal((result, task.LastRunTime), (job.LastResult, job.LastRun?.LocalDateTime));
         Assert.StartsWith(message, job.Message, StringComparison.Ordinal);
-        Assert.Equal(($"Start-ScheduledTask {Readiness}", TaskTimers.LogOf(Readiness)), ScheduledHost.ByHand(job));
+        Assert.Equal(
+            ($"Start-DrSchedule {job.Node} -Job Readiness", TaskTimers.LogOf(Readiness)), ScheduledHost.ByHand(job));
+    }
+
+    [Fact]
+    public async Task A_job_that_is_started_returns_the_result_of_that_run()
+    {
+        await InstallAsync();
+        var schedule = await ReadAsync();
+
+        var job = await schedule.RunJobAsync(DrScheduledJob.Readiness, ChangePermit.AfterConsent("test"), default);
+
+        Assert.Equal((DrScheduledJob.Readiness, DrScheduleResult.Succeeded), (job.Job, job.LastResult));
+        Assert.Null((await ReadAsync()).Jobs[0].LastResult);
+    }
+
+    [Theory]
+    [InlineData("", "none", DrScheduleState.Installed)]
+    [InlineData("# other\n", "none", DrScheduleState.Outdated)]
+    [InlineData("# other\n", "right", DrScheduleState.Outdated)]
+    [InlineData("# other\n", "as before", DrScheduleState.Changed)]
+    public async Task A_program_of_another_version_is_told_from_one_that_was_edited(
+        string added, string checksum, DrScheduleState state)
+    {
+        await InstallAsync();
+        var script = Values(Readiness, "Arguments").Single().Split('"').First(File.Exists);
+        var installed = await File.ReadAllTextAsync(script);
+        var program = added + installed[..installed.LastIndexOf("# SHA-256", StringComparison.Ordinal)];
+        await File.WriteAllTextAsync(script, checksum switch
+        {
+            "none" => program,
+            "right" => HostFile.WithChecksum(program),
+            _ => added + installed,
+        });
+
+        Assert.All((await ReadAsync()).Jobs, job => Assert.Equal(state, job.State));
+        Assert.All(await InstallAsync(), job => Assert.Equal(DrScheduleState.Installed, job.State));
     }
 
     [Fact]

@@ -129,6 +129,8 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
             $t | Test-PgRecoveryTarget
             (Find-PgRecoveryTarget $t)[-1] | Test-PgRecoveryTarget -Exclusive
             Get-PgBackRestBackup -Latest | Test-PgRecoveryTarget -Immediate
+            Get-PgBackRestBackup -Latest | Test-PgRecoveryTarget
+            @(Get-PgRecoveryWindow | Where-Object IsCurrent)[0] | Test-PgRecoveryTarget
             Test-PgRecoveryTarget -Latest
             Test-PgRecoveryTarget -Time $t -BackupSet 20200101-000000F
             Restore-PgPointInTime -Time $t -WhatIf
@@ -137,7 +139,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         var targets = Fixture.Session.Run(Script, time).Require().As<PgRecoveryTarget>();
 
         Assert.Equal(
-            ["Time True", "Xid True", "Immediate True", "Latest True", "Time False"],
+            ["Time True", "Xid True", "Immediate True", "Immediate True", "Lsn True", "Latest True", "Time False"],
             targets.Select(one => $"{one.Target.Kind} {one.IsReachable}"));
     }
 

@@ -41,6 +41,9 @@ public sealed class DeserializedTests
     // The errors come after the binding.
     [Theory]
     [InlineData("PgBackRestBackup", "Remove-PgBackRestBackup")]
+    [InlineData("PgBackRestBackup", "Restore-PgPointInTime")]
+    [InlineData("PgRecoveryWindow", "Restore-PgTable hosts")]
+    [InlineData("PgRestorePoint", "Invoke-PgRestoreDrill")]
     [InlineData("DrSchedule", "Uninstall-DrSchedule")]
     [InlineData("DrSchedule", "Install-DrSchedule")]
     [InlineData("PgKeptData", "Remove-PgKeptData")]
@@ -50,7 +53,7 @@ public sealed class DeserializedTests
     public void A_piped_copy_binds(string type, string command)
     {
         using var session = ModuleSession.Open();
-        var original = Sample.Of(session.Run($"[ZabbixDR.{type}]").As<Type>().Single());
+        var original = Sample.Of(session.Run($"[ZabbixDR.{type}]").As<Type>().Single(), "20260314-020000F");
 
         var run = session.Run($"param($one) {Copy}; $copy | {command} -WhatIf", original);
 

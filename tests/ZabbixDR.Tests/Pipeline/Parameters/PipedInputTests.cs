@@ -35,13 +35,13 @@ public sealed class PipedInputTests
     }
 
     [Theory]
-    [InlineData("[IO.DirectoryInfo]'/here-1' | Get-DrNode", "System.IO.DirectoryInfo does not name a node")]
-    [InlineData("[pscustomobject]@{ Colour = 'red' } | Get-DrNode", "does not name a node")]
+    [InlineData("[IO.DirectoryInfo]'/here-1' | Get-DrNode", "belongs to a node, not this DirectoryInfo")]
+    [InlineData("[pscustomobject]@{ Colour = 'red' } | Get-DrNode", "takes the name of a node")]
     [InlineData("[ZabbixDR.DrConfigurationBackup]@{ Path = '/x' } | Get-DrSchedule", "any of this module with a Node")]
     [InlineData(
         "$bag = [pscustomobject]@{ Name = 'here-1' }; "
             + "$bag.PSObject.TypeNames.Insert(0, 'Selected.System.IO.DirectoryInfo'); $bag | Get-DrNode",
-        "System.IO.DirectoryInfo does not name a node")]
+        "belongs to a node, not this DirectoryInfo")]
     public void An_object_that_is_no_target_names_none(string script, string why)
     {
         using var topology = new TopologyFile();
