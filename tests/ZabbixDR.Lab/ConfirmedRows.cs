@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 
@@ -15,6 +16,7 @@ internal sealed class ConfirmedRows : IAsyncDisposable
     private static readonly TimeSpan s_usual = TimeSpan.FromSeconds(2);
     private readonly TwoSiteLab _lab;
     private readonly CancellationTokenSource _stop = new();
+    private readonly ConcurrentDictionary<int, (long Sent, long Confirmed)> _log = new();
     private Task _writing = Task.CompletedTask;
 
     private ConfirmedRows(TwoSiteLab lab) => _lab = lab;
@@ -48,6 +50,13 @@ internal sealed class ConfirmedRows : IAsyncDisposable
 
         return Count > before;
     }
+
+    /// <summary>
+    /// The time between the commits of two confirmed rows. A commit lies between the sending and the confirmation.
+    /// </summary>
+    public (TimeSpan Least, TimeSpan Most) Between(int first, int last) => (
+        Stopwatch.GetElapsedTime(_log[first].Confirmed, _log[last].Sent),
+        Stopwatch.GetElapsedTime(_log[first].Sent, _log[last].Confirmed));
 
     /// <summary>Ends the writing, and counts the confirmed rows that the primary does not have.</summary>
     public async Task<int> CountLostAsync()
@@ -100,19 +109,22 @@ internal sealed class ConfirmedRows : IAsyncDisposable
         var servers = _lab.Plan.WithRole(LabPlan.PostgresRole).Select(host => host.Name).ToList();
         for (var gap = Stopwatch.StartNew(); !_stop.IsCancellationRequested;)
         {
+            var sent = Stopwatch.GetTimestamp();
+
             // A row whose answer was lost may be there, or not: it is written again.
             if (await TryAsync(leader, $"delete from {Table} where id = {Count + 1}; "
                 + $"insert into {Table} values ({Count + 1})"))
             {
                 Outage += gap.Elapsed > s_usual ? gap.Elapsed : TimeSpan.Zero;
                 gap.Restart();
+                _log[Count + 1] = (sent, Stopwatch.GetTimestamp());
                 Count++;
                 await Task.Delay(pause);
             }
             else
             {
                 leader = servers[(servers.IndexOf(leader) + 1) % servers.Count];
-                await Task.Delay(pause + TimeSpan.FromMilliseconds(100));
+                await Task.Delay((pause / 5) + TimeSpan.FromMilliseconds(100));
             }
         }
     }

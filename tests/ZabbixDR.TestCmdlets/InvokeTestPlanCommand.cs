@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline;
 
 namespace ZabbixDR.TestCmdlets;
@@ -12,7 +13,7 @@ public sealed class InvokeTestPlanCommand : AsyncCmdlet
 
     protected override Task EndAsync(CancellationToken cancellation)
     {
-        AskToRun(Plan!);
+        AskToRun(PlanSummary.Of(Plan!));
         return Task.CompletedTask;
     }
 }

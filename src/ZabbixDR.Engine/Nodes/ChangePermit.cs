@@ -7,6 +7,8 @@ namespace ZabbixDR.Engine.Nodes;
 public sealed class ChangePermit
 {
     private readonly Func<UserQuestion, Task<UserAnswer>>? _ask;
+    private readonly ElapsedTimer _openQuestion = new();
+    private TimeSpan _answered;
 
     private ChangePermit(string reason, Func<UserQuestion, Task<UserAnswer>>? ask, string? command) =>
         (Reason, _ask, Command) = (reason, ask, command);
@@ -16,6 +18,9 @@ public sealed class ChangePermit
 
     /// <summary>The cmdlet that the user has typed; null if it is not known.</summary>
     public string? Command { get; }
+
+    /// <summary>How long the work has waited for the user's answers so far.</summary>
+    internal TimeSpan Waited => _answered + _openQuestion.Elapsed;
 
     /// <summary>Creates the permit after the user's consent.</summary>
     /// <param name="reason">What the user agreed to.</param>
@@ -28,6 +33,22 @@ public sealed class ChangePermit
         new(reason, ask, command);
 
     /// <summary>Asks the user whether to go on, with what was found since the consent.</summary>
-    public Task<UserAnswer> AskAgainAsync(UserQuestion question) =>
-        _ask?.Invoke(question) ?? Task.FromResult(UserAnswer.Assumed);
+    public async Task<UserAnswer> AskAgainAsync(UserQuestion question)
+    {
+        if (_ask is null)
+        {
+            return UserAnswer.Assumed;
+        }
+
+        _openQuestion.Restart();
+        try
+        {
+            return await _ask(question).ConfigureAwait(false);
+        }
+        finally
+        {
+            _answered = Waited;
+            _openQuestion.Reset();
+        }
+    }
 }

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Runs;
 
@@ -50,7 +51,7 @@ internal static class OutdatedRun
             $"Planning the undo of run {plan.Id}",
             Finding(plan),
             $"Import that version in a new session, and run Undo-DrRun {plan.Id} there. If you do not have it, "
-                + "roll back the steps that have begun by hand, in this order. Then abandon the run with Remove-DrLock."
-                + string.Concat(byHand));
+                + $"roll back the steps that have begun by hand, in this order.{string.Concat(byHand)}\n"
+                + $"Then abandon the run: {LockErrors.Abandon(plan.Id)}");
     }
 }

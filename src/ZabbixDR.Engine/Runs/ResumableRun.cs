@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs;
 
@@ -12,12 +13,9 @@ public static class ResumableRun
     /// <c>RunNotFound</c>, <c>RunNeverBegan</c>, <c>RunHasSucceeded</c> if the run holds no lock any more, and
     /// <c>RunUndone</c>.
     /// </exception>
-    public static async Task<DrPlan> FindRestAsync(
-        DeploymentSession deployment, string run, CancellationToken cancellation)
-    {
-        var history = await FindAsync(deployment, run, cancellation).ConfigureAwait(false);
-        return history.Plan with { Title = $"Resume run {run}: {history.Plan.Title}", Steps = [.. history.StepsLeft] };
-    }
+    public static async Task<PlanSummary> FindRestAsync(
+        DeploymentSession deployment, string run, CancellationToken cancellation) =>
+        PlanSummary.OfRest(await FindAsync(deployment, run, cancellation).ConfigureAwait(false));
 
     /// <inheritdoc cref="FindRestAsync" path="/exception"/>
     internal static async Task<RunHistory> FindAsync(
@@ -52,7 +50,7 @@ public static class ResumableRun
         $"Checking the run {run}",
         $"run {undo} undoes it, or has undone it",
         $"See Get-DrRun {undo}. If that run stopped early, continue it with Resume-DrRun {undo}. "
-            + "Or abandon it with Remove-DrLock, and start a new undo.");
+            + $"To start a new undo instead, first abandon that run: {LockErrors.Abandon(undo)}");
 
     /// <error>The run ended before it changed anything in use, so there is nothing to resume.</error>
     private static DrException RunNeverBegan(string run) => DrException.Of(

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
@@ -12,6 +13,9 @@ public static class RunControl
 {
     // A plan that is older when the user confirms it is checked again.
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(30);
+
+    // The run holds the lock while it is measured.
+    private static readonly TimeSpan s_measurement = TimeSpan.FromMinutes(1);
 
     /// <summary>Runs a plan from its first step.</summary>
     /// <param name="deployment">The deployment.</param>
@@ -122,10 +126,28 @@ public static class RunControl
         var executor = new RunExecutor(WorkOf, history, journal, nodes, onStep)
         {
             Services = step => ServiceWatch.Of(deployment, nodes, history.Plan.Id, (RunStep)step).ReadAsync,
+            Waited = () => permit.Waited,
+            Measure = stop => MeasureAsync(deployment, nodes, history, stop),
         };
         return await executor.RunAsync(messages, cancellation).ConfigureAwait(false);
 
         IStepWork WorkOf(DrPlanStep step) =>
             step is RunStep known ? known.In(deployment, nodes) : throw PlanControl.PlanOutdated(history.Plan);
+    }
+
+    private static async Task<IReadOnlyDictionary<string, string>> MeasureAsync(
+        DeploymentSession deployment, RunNodes nodes, RunHistory history, CancellationToken cancellation)
+    {
+        if (deployment.Topology.Postgres is not { } postgres || history.Plan.Request is not RecoveryRequest request)
+        {
+            return new Dictionary<string, string>();
+        }
+
+        using var limit = Clock.Limit(s_measurement, cancellation);
+        var servers = deployment.Nodes.With(NodeRole.Postgres).Where(server => nodes.IsReached(server.Name));
+        var times = PrimaryTimes.ReadAsync(servers, postgres, limit.Token);
+        var own = DrException.TryAsync(() => request.ReadFactsAsync(deployment, history, limit.Token));
+        await Task.WhenAll(times, own).ConfigureAwait(false);
+        return (await times.ConfigureAwait(false)).Concat((await own.ConfigureAwait(false)).Value ?? []).ToDictionary();
     }
 }

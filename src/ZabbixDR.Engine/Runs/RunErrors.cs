@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs;
@@ -16,7 +17,7 @@ internal sealed class RunErrors(RunHistory history)
         Tried(step),
         string.Join(' ', history.EarlierFailures.Prepend(failure.Message)),
         $"Fix the cause, then resume with: Resume-DrRun {Plan.Id}.{UndoHint()} The run keeps its lock until then. "
-            + $"Remove-DrLock abandons the run, and leaves everything as it is. {NodesNow()}",
+            + $"To abandon the run, and leave everything as it is: {LockErrors.Abandon(Plan.Id)}. {NodesNow()}",
         failure);
 
     private string UndoHint()
@@ -45,8 +46,8 @@ internal sealed class RunErrors(RunHistory history)
     {
         var release = kept is null
             ? "The lock is released."
-            : $"The lock could not be released everywhere ({kept.TrimEnd('.')}): "
-                + "Get-DrLock shows where, and Remove-DrLock removes it.";
+            : $"The lock could not be released everywhere ({kept.TrimEnd('.')}). "
+                + $"To remove it: {LockErrors.Abandon(Plan.Id)}.";
         return DrException.Of(
             failure.Kind,
             step?.Node ?? failure.Node,

@@ -54,6 +54,12 @@ internal sealed class RunExecutor
     public Func<IStepWork, Func<CancellationToken, Task<WaitReport>>> Services { get; init; } =
         _ => _ => Task.FromResult(WaitReport.Nothing);
 
+    /// <summary>Returns how long the run has waited for the user's answers. That is no part of a step's time.</summary>
+    public Func<TimeSpan> Waited { get; init; } = () => TimeSpan.Zero;
+
+    /// <summary>Reads facts for the figures of the run, when all steps are done. Default: there are none.</summary>
+    public Func<CancellationToken, Task<IReadOnlyDictionary<string, string>>>? Measure { get; init; }
+
     private DrPlan Plan => _history.Plan;
 
     /// <summary>Runs the plan to its end.</summary>
@@ -86,8 +92,14 @@ internal sealed class RunExecutor
             throw cancellation.IsCancellationRequested ? new RunStoppedException(told, cancellation) : told;
         }
 
-        // All steps are done, so cancellation has no effect any more.
-        await CloseAsync(DrRunStatus.Succeeded).ConfigureAwait(false);
+        // All steps are done. Cancellation and failures now cost only the figures.
+        IReadOnlyDictionary<string, string>? facts = null;
+        if (Measure is { } measure)
+        {
+            await TryAsync(async () => facts = await measure(cancellation).ConfigureAwait(false)).ConfigureAwait(false);
+        }
+
+        await CloseAsync(DrRunStatus.Succeeded, facts).ConfigureAwait(false);
         await _lock.ReleaseAsync(CancellationToken.None).ConfigureAwait(false);
         return _history.Describe();
     }
@@ -185,12 +197,12 @@ internal sealed class RunExecutor
         }
 
         cancellation.ThrowIfCancellationRequested();
-        var clock = ElapsedTimer.StartNew();
+        var (clock, waited) = (ElapsedTimer.StartNew(), Waited());
         var watch = Watch(step, messages);
         try
         {
             var (status, state) = await watch.RunAsync(WorkAsync, cancellation).ConfigureAwait(false);
-            await EndAsync(step, status, state, clock.Elapsed).ConfigureAwait(false);
+            await EndAsync(step, status, state, Worked()).ConfigureAwait(false);
         }
         catch (Exception error) when (error is DrException or OperationCanceledException)
         {
@@ -200,10 +212,12 @@ internal sealed class RunExecutor
                 _ when cancellation.IsCancellationRequested => _errors.StepStopped(step, error),
                 _ => await TimeOutAsync(step, watch.Last, error).ConfigureAwait(false),
             };
-            await EndAsync(step, DrStepStatus.Failed, StepState.NotDone(failure.Message), clock.Elapsed)
+            await EndAsync(step, DrStepStatus.Failed, StepState.NotDone(failure.Message), Worked())
                 .ConfigureAwait(false);
             throw failure;
         }
+
+        TimeSpan Worked() => clock.Elapsed - (Waited() - waited);
 
         async Task<(DrStepStatus, StepState)> WorkAsync(CancellationToken limit)
         {
@@ -343,8 +357,8 @@ internal sealed class RunExecutor
         _onStep(_history.Result(step));
     }
 
-    private Task CloseAsync(DrRunStatus outcome) =>
-        WriteAsync(JournalEvent.Closed, null, line => line with { Outcome = outcome }, CancellationToken.None);
+    private Task CloseAsync(DrRunStatus outcome, IReadOnlyDictionary<string, string>? facts = null) => WriteAsync(
+        JournalEvent.Closed, null, line => line with { Outcome = outcome, Facts = facts }, CancellationToken.None);
 
     private async Task WriteAsync(
         JournalEvent what, DrPlanStep? step, Func<JournalLine, JournalLine> fill, CancellationToken cancellation)

@@ -84,7 +84,8 @@ public static class JudgeScenario
         var lost = string.Join(",", now.LostSites);
         var withoutSite = lost.Length == 0
             ? ""
-            : $" If it needs site {lost}, abandon it with Remove-DrLock, and repeat its command with -Fenced {lost}.";
+            : $" If it needs site {lost}, abandon it with Get-DrLock | Remove-DrLock, "
+                + $"and repeat its command with -Fenced {lost}.";
         var scenario = now.Scenario("A recovery is not finished", "nothing, if the run has stopped", "nothing more");
         return scenario with
         {

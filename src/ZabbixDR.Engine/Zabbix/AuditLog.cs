@@ -62,10 +62,22 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
         var condition = time is { } at ? Between(at, at) : "TRUE";
         var lines = await QueryAsync(condition, $"ARRAY[{transaction}]", withDetails: true, cancellation)
             .ConfigureAwait(false);
-        var entries = lines.Where(line => line.StartsWith('{')).Select(line => new DetailedAuditEntry(
-            Parse(line), $"{JsonSerializer.Deserialize<JsonElement>(line).GetProperty("Details")}"));
-        return [.. entries.Where(one => one.Entry.Xid == transaction)];
+        return [.. WithDetails(lines).Where(one => one.Entry.Xid == transaction)];
     }
+
+    /// <summary>Reads what users have added, updated and deleted since a time. The server has no address.</summary>
+    public async Task<(IReadOnlyList<DetailedAuditEntry> Entries, bool IsOff)> OfUsersAsync(
+        DateTimeOffset since, CancellationToken cancellation)
+    {
+        var condition = string.Create(
+            CultureInfo.InvariantCulture, $"clock >= {since.ToUnixTimeSeconds()} AND action <= 2 AND ip <> ''");
+        var lines = await QueryAsync(condition, "NULL", withDetails: true, cancellation).ConfigureAwait(false);
+        return ([.. WithDetails(lines)], lines.Contains("false"));
+    }
+
+    private static IEnumerable<DetailedAuditEntry> WithDetails(IEnumerable<string> lines) =>
+        lines.Where(line => line.StartsWith('{')).Select(line => new DetailedAuditEntry(
+            Parse(line), $"{JsonSerializer.Deserialize<JsonElement>(line).GetProperty("Details")}"));
 
     private static string Between(DateTimeOffset first, DateTimeOffset last) => string.Create(
         CultureInfo.InvariantCulture,

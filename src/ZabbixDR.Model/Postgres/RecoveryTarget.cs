@@ -55,11 +55,11 @@ public sealed record RecoveryTarget(RecoveryTargetKind Kind, string? Value, bool
     {
         RecoveryTargetKind.Immediate => "the end of the backup",
         RecoveryTargetKind.Latest => "the end of the archived WAL",
-        RecoveryTargetKind.Time => $"{Value}{Exclusive}",
-        RecoveryTargetKind.Lsn => $"position {Value}{Exclusive}",
-        RecoveryTargetKind.Xid => $"transaction {Value}{Exclusive}",
+        RecoveryTargetKind.Time => $"{Before}{Value}",
+        RecoveryTargetKind.Lsn => $"{Before}position {Value}",
+        RecoveryTargetKind.Xid => $"{Before}transaction {Value}",
         _ => $"restore point {Value}",
     };
 
-    private string Exclusive => IsExclusive ? ", itself left out" : "";
+    private string Before => IsExclusive ? "just before " : "";
 }

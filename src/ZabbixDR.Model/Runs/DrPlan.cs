@@ -43,6 +43,11 @@ public sealed partial record DrPlan
     /// </summary>
     public string? Loses { get; init; }
 
+    /// <summary>
+    /// The changes of Zabbix's users that a point-in-time recovery undoes, from the audit log when the plan was made.
+    /// </summary>
+    public IReadOnlyList<string> Reverts { get => field.Listed(); init; } = [];
+
     /// <summary>The run that this plan undoes; null if it undoes none.</summary>
     public string? Undoes { get; init; }
 

@@ -38,6 +38,38 @@ public record DrRun
     /// </summary>
     public TimeSpan? Elapsed => EndedAt - StartedAt;
 
+    /// <summary>
+    /// The time from the start until the service worked again, without the time in which a question waited for its
+    /// answer; null if the run has not succeeded.
+    /// </summary>
+    public TimeSpan? RecoveryTime { get; init; }
+
+    /// <summary>
+    /// The time in which PostgreSQL accepted no writes: from the last commit before, to the promotion. It includes the
+    /// time before the run if the service was down already. Null if it was not measured.
+    /// </summary>
+    public TimeSpan? Outage { get; init; }
+
+    /// <summary>
+    /// The time until a Zabbix server was active again, for a point-in-time recovery and a failover; else null.
+    /// </summary>
+    public TimeSpan? ZabbixOutage { get; init; }
+
+    /// <summary>
+    /// The time of the old primary's last commit, in UTC. If that server is lost, it is the last commit that is kept.
+    /// Null if it is not known.
+    /// </summary>
+    public DateTimeOffset? LastCommit { get; init; }
+
+    /// <summary>
+    /// The time range of the lost commits, up to the old primary's last one. Zero if nothing is lost. Null if that is
+    /// not known, because the old primary is lost and may have had more.
+    /// </summary>
+    public TimeSpan? Lost { get; init; }
+
+    /// <summary>The outage, the loss and the recovery time in one line; null if the run has not succeeded.</summary>
+    public string? Impact { get; init; }
+
     /// <summary>The user and host that ran it last.</summary>
     public required string Operator { get; init; }
 

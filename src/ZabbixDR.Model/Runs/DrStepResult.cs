@@ -37,7 +37,7 @@ public sealed record DrStepResult
     /// </summary>
     public TimeSpan? Remaining { get; init; }
 
-    /// <summary>The duration of the step; null if it has not ended.</summary>
+    /// <summary>The duration of the step, without the wait for an answer; null if it has not ended.</summary>
     public TimeSpan? Elapsed { get; init; }
 
     /// <inheritdoc/>

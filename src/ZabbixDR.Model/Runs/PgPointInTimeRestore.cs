@@ -17,15 +17,6 @@ public sealed record PgPointInTimeRestore : DrRun
     /// <summary>The position of the last replayed WAL record; null if PostgreSQL did not report it.</summary>
     public PgLsn? ReachedLsn { get; init; }
 
-    /// <summary>The time of the last commit before the recovery, in UTC; null if there was no primary.</summary>
-    public DateTimeOffset? LastCommit { get; init; }
-
-    /// <summary>
-    /// The time range of the lost commits: from the reached time to the last commit. Null if one of these is not known.
-    /// </summary>
-    public TimeSpan? Lost =>
-        LastCommit is { } last && ReachedTime is { } reached && last > reached ? last - reached : null;
-
     /// <summary>The recovered node. The other nodes follow it.</summary>
     public required string Node { get; init; }
 

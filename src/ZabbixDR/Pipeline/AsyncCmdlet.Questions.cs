@@ -2,6 +2,7 @@ using System.Management.Automation;
 using System.Management.Automation.Host;
 using ZabbixDR.Engine;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline.Output;
 
 namespace ZabbixDR.Pipeline;
@@ -10,7 +11,28 @@ namespace ZabbixDR.Pipeline;
 public abstract partial class AsyncCmdlet
 {
     private const string NoScreen = "nobody can be asked in this session";
+
+    // Those of ShouldProcess, in its order: a host that answers by key or by index notices no difference.
+    private static readonly ChoiceDescription[] s_choices =
+    [
+        new("&Yes", "Do it."),
+        new("Yes to &All", "Do it, and what else this command would ask about before it begins."),
+        new("&No", "Skip it."),
+        new("No to A&ll", "Skip it, and all that follows."),
+        new("&Suspend", "Go to the command prompt. Type exit to come back."),
+    ];
+
     private bool _cannotAsk;
+    private bool? _answerToAll;
+
+    private enum Choice
+    {
+        Yes,
+        YesToAll,
+        No,
+        NoToAll,
+        Suspend,
+    }
 
     /// <inheritdoc/>
     protected sealed override void BeginProcessing() =>
@@ -25,22 +47,36 @@ public abstract partial class AsyncCmdlet
             : null;
 
     /// <summary>
-    /// Shows a whole plan and asks whether to run it. The permit is null after a no, and with <c>-WhatIf</c>. Within
+    /// Sums up a plan and asks whether to run it. The permit is null after a no, and with <c>-WhatIf</c>. Within
     /// New-DrPlan, it hands over the plan and does not ask.
     /// </summary>
-    /// <param name="plan">The plan.</param>
-    /// <param name="details">What is shown above the plan and not saved with it; null for nothing.</param>
-    protected ChangePermit? AskToRun(DrPlan plan, string? details = null)
+    /// <param name="summary">The plan.</param>
+    /// <param name="differences">What it changes in files, which is not saved with it; null for nothing.</param>
+    protected ChangePermit? AskToRun(PlanSummary summary, string? differences = null)
     {
-        ArgumentNullException.ThrowIfNull(plan);
-        if (PlansOnly.Take(plan))
-        {
-            return null;
-        }
+        ArgumentNullException.ThrowIfNull(summary);
+        var isWhatIf = Confirmation.IsWhatIf(MyInvocation, GetVariableValue);
+        return PlansOnly.Take(summary.Plan)
+            ? null
+            : AskToChange(PlanText.Question(summary, differences, isWhatIf, Terminal.ColumnsOf(Host)));
+    }
 
-        var steps = PlanText.Of(plan, Confirmation.IsWhatIf(MyInvocation, GetVariableValue));
-        var text = details is null ? steps : $"{details}\n\n{steps}";
-        return AskToChange(text, $"Run these {plan.Steps.Count} steps?", plan.Title);
+    /// <summary>
+    /// Asks the question of a recovery. The permit is null after a no, and with <c>-WhatIf</c>, which shows all of it.
+    /// </summary>
+    /// <param name="question">The question.</param>
+    protected ChangePermit? AskToChange(UserQuestion question)
+    {
+        ArgumentNullException.ThrowIfNull(question);
+
+        // ShouldProcess can offer no further choice. It still decides whenever nobody is to be asked.
+        var isYes = Ask(() => Confirmation.IsNeeded(this, MyInvocation, GetVariableValue)
+            ? _answerToAll ?? Prompt(question)
+            : ShouldProcess(
+                Everything(question),
+                QuestionText.OnOneScreen(question, Terminal.SizeOf(Host)),
+                question.Text));
+        return isYes ? Permit(question.Text) : null;
     }
 
     /// <summary>Asks a question that <c>-Confirm:$false</c> does not answer, but <c>-Force</c> does.</summary>
@@ -97,9 +133,29 @@ public abstract partial class AsyncCmdlet
     /// <param name="question">The question below the text.</param>
     /// <param name="title">The title of the question.</param>
     protected ChangePermit? AskToChange(string text, string question, string title) =>
-        Ask(() => ShouldProcess(text, $"{text}\n{question}", title))
-            ? ChangePermit.AfterConsent(title, new QuestionsOfRun(this).AskAsync, MyInvocation.MyCommand?.Name)
+        Ask(() => ShouldProcess(Terminal.Fit(Host, text, "What if: "), $"{text}\n{question}", title))
+            ? Permit(title)
             : null;
+
+    private ChangePermit Permit(string title) =>
+        ChangePermit.AfterConsent(title, new QuestionsOfRun(this).AskAsync, MyInvocation.MyCommand?.Name);
+
+    // On a screen it begins below "What if:", for which its lines have no room.
+    private string Everything(UserQuestion question) =>
+        (Terminal.IsScreen(Host) ? "\n" : "") + QuestionPrompt.Everything(question, Terminal.ColumnsOf(Host));
+
+    private bool Prompt(UserQuestion question)
+    {
+        Choice choice;
+        while ((choice = (Choice)QuestionPrompt.Ask(Host, question, s_choices, (int)Choice.Yes)) == Choice.Suspend)
+        {
+            Host.EnterNestedPrompt();
+        }
+
+        var isYes = choice is Choice.Yes or Choice.YesToAll;
+        _answerToAll = choice is Choice.YesToAll or Choice.NoToAll ? isYes : null;
+        return isYes;
+    }
 
     /// <error>The command needs a confirmation, and the session cannot ask for one.</error>
     private static DrException NobodyToAnswer(string reason, Exception? cause, string answer = "-Confirm:$false") =>

@@ -17,6 +17,7 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly Queue<DrException> _lastFailures = new();
+    private PipelineProgress? _progress;
     private int _inputs;
     private object?[] _first = [];
 
@@ -89,7 +90,19 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
     protected sealed override void StopProcessing() => _stop.Cancel();
 
     /// <summary>Creates a progress bar for one piece of work. Disposing it removes the bar.</summary>
-    protected PipelineProgress Progress(string activity) => new(this, activity);
+    protected PipelineProgress Progress(string activity) => _progress = new(this, activity);
+
+    /// <summary>Removes the bar, which would cover a line of a question. The next report shows it again.</summary>
+    internal void HideProgress() => _progress?.Hide();
+
+    /// <summary>Writes a warning. On a screen, its lines break between words.</summary>
+    /// <param name="text">The warning.</param>
+    public new void WriteWarning(string text) => base.WriteWarning(
+        MyInvocation.BoundParameters.ContainsKey("WarningVariable") ? text : Terminal.Fit(Host, text, "WARNING: "));
+
+    /// <summary>Writes a message for -Verbose. On a screen, its lines break between words.</summary>
+    /// <param name="text">The message.</param>
+    public new void WriteVerbose(string text) => base.WriteVerbose(Terminal.Fit(Host, text, "VERBOSE: "));
 
     /// <summary>Creates a sink for the messages of tools on the nodes.</summary>
     /// <param name="progress">The bar for messages that tell progress; null for none.</param>
@@ -98,9 +111,9 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
     /// <summary>
     /// Writes a message that is neither an object nor a warning. The host shows it, and <c>6></c> redirects it.
     /// </summary>
-    protected void Say(string text, string? source = null)
+    protected internal void Say(string text, string? source = null)
     {
-        var message = new HostInformationMessage { Message = text };
+        var message = new HostInformationMessage { Message = Terminal.Fit(Host, text) };
         WriteInformation(new InformationRecord(message, source ?? MyInvocation.MyCommand.Name) { Tags = { "PSHOST" } });
     }
 
@@ -192,7 +205,7 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
     {
         try
         {
-            Host.UI.WriteWarningLine(text);
+            Host.UI.WriteWarningLine(Terminal.Fit(Host, text, "WARNING: "));
         }
         catch (Exception error) when (error is HostException or NotImplementedException or InvalidOperationException
             or NotSupportedException)

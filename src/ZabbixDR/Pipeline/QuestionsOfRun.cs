@@ -1,4 +1,3 @@
-using System.Collections.ObjectModel;
 using System.Management.Automation;
 using System.Management.Automation.Host;
 using ZabbixDR.Engine;
@@ -40,18 +39,18 @@ internal sealed class QuestionsOfRun(AsyncCmdlet cmdlet)
 
     private UserAnswer Ask(UserQuestion question)
     {
-        Collection<ChoiceDescription> choices =
+        List<ChoiceDescription> choices =
         [
             new("&Yes", question.Question), new("&No", "Abandon the recovery. The service runs as before."),
             .. question.Choice is null ? [] : new ChoiceDescription[] { new($"&{question.Choice}", question.Prompt) },
             .. question.Options.Select(option => new ChoiceDescription($"&{option.Name}", option.Help)),
         ];
-        var text = $"{question.Text}\n{question.Question}";
+        cmdlet.HideProgress();
         var ui = cmdlet.Host.UI;
         var chosen = cmdlet.AskHost(() =>
         {
             ForgetTyped(ui.RawUI);
-            return ui.PromptForChoice("", text, choices, defaultChoice: -1);
+            return QuestionPrompt.Ask(cmdlet.Host, question, choices, usual: -1);
         });
         var firstOption = choices.Count - question.Options.Count;
         return chosen switch
@@ -60,10 +59,7 @@ internal sealed class QuestionsOfRun(AsyncCmdlet cmdlet)
             1 => new UserAnswer(IsYes: false),
             _ when chosen >= firstOption =>
                 new UserAnswer(IsYes: false) { Option = question.Options[chosen - firstOption] },
-            2 => new UserAnswer(IsYes: false, cmdlet.AskHost(() => Read(ui, question.Prompt))),
-
-            // Ctrl+C.
-            _ => throw new PipelineStoppedException(),
+            _ => new UserAnswer(IsYes: false, cmdlet.AskHost(() => Read(ui, question.Prompt))),
         };
     }
 

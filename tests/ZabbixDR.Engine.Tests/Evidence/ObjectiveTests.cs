@@ -73,7 +73,7 @@ public sealed class ObjectiveTests
         var objective = Judge(
             Facts(s_healthy) with { Runs = runs }, FailureScenario.SiteLossWithoutQuorum);
 
-        Assert.Equal(runs[0].Describe().Elapsed, objective.ExpectedRto);
+        Assert.Equal(runs[0].Describe().RecoveryTime!.Value, objective.ExpectedRto);
         Assert.Equal(DrObjectiveStatus.Met, objective.RtoStatus);
     }
 
@@ -89,7 +89,7 @@ public sealed class ObjectiveTests
         var objective = Judge(
             Facts(s_healthy) with { Runs = runs }, FailureScenario.SiteLossWithoutQuorum);
 
-        Assert.Equal(runs[0].Describe().Elapsed, objective.ExpectedRto);
+        Assert.Equal(runs[0].Describe().RecoveryTime!.Value, objective.ExpectedRto);
     }
 
     [Fact]

@@ -15,7 +15,7 @@ public sealed class RecoveryTargetTests
 
     [Fact]
     public void What_is_left_out_is_told() => Assert.Equal(
-        ["transaction 7, itself left out", "position 0/1F000028", "restore point x", "the end of the archived WAL"],
+        ["just before transaction 7", "position 0/1F000028", "restore point x", "the end of the archived WAL"],
         new[]
         {
             RecoveryTarget.ToTransaction(7, exclusive: true),

@@ -506,7 +506,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
             fixture.Session.Run("Restore-PgPointInTime -Latest -WhatIf").Require();
             var plan = string.Join('\n', fixture.Session.Shown.Skip(shown));
             Assert.Contains($"set: {sound} in repository 1", plan, StringComparison.Ordinal);
-            Assert.Contains("loses: nothing", plan, StringComparison.Ordinal);
+            Assert.Contains("Loses:    nothing", plan, StringComparison.Ordinal);
         }
         finally
         {

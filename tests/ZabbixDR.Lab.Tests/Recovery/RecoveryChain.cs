@@ -74,20 +74,28 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         var kept = Rows.Count;
         var target = DateTimeOffset.UtcNow;
         await Wait.UntilAsync("rows after the target", s_patience, () => Rows.Count > kept + 2 ? null : "few", default);
-        Run($"Restore-PgPointInTime '{target:O}'");
+        var result = Assert.Single(Run($"Restore-PgPointInTime '{target:O}'").As<PgPointInTimeRestore>());
         await RequireServiceAsync(lostAfter: kept);
 
         // The row after the kept ones may have been under way at the target.
         Assert.Contains(kept + 2, _lost);
+        RequireNear("loss", result.Lost, Rows.Between(_lost[0] - 1, _lost[^1]));
+        RequireNear("outage", result.Outage, Rows.Between(_lost[^1], _lost[^1] + 1));
     }
 
     /// <summary>Loses site B, which has the primary, for good. Then fails over, rebuilds it and fails back.</summary>
     /// <param name="replicated">The last row that site A is known to have; null if it has every confirmed one.</param>
     protected async Task LoseSiteBAsync(int? replicated = null)
     {
+        var before = Rows.Count;
         await Lab.KillAsync("B");
-        Run("Invoke-DrFailover -To A -Fenced B");
+        var failover = Assert.Single(Run("Invoke-DrFailover -To A -Fenced B").As<DrRun>());
         await RequireServiceAsync(site: "A", lostAfter: replicated);
+        if (replicated is null)
+        {
+            var gaps = Enumerable.Range(before, Rows.Count - before).Select(row => Rows.Between(row, row + 1));
+            RequireNear("outage", failover.Outage, gaps.Max());
+        }
 
         await Lab.ReplaceAsync("B");
         Run("Restore-DrSite B");
@@ -146,6 +154,14 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
 
         Assert.Empty(_lost.Except(missing));
         _lost = missing;
+    }
+
+    private static void RequireNear(string figure, TimeSpan? reported, (TimeSpan Least, TimeSpan Most) logged)
+    {
+        var tolerance = TimeSpan.FromSeconds(3);
+        Assert.True(
+            reported >= logged.Least - tolerance && reported <= logged.Most + tolerance,
+            $"the result gives the {figure} as {reported}, and the writer's log as {logged.Least} to {logged.Most}");
     }
 
     private async Task ArchiveAsync(string primary)

@@ -17,13 +17,14 @@ public sealed class PlanTests
         Assert.Contains("  1. text: text", string.Join('\n', lines), StringComparison.Ordinal);
         Assert.Equal(
             [
-                "text (run text)",
-                "  works on: text",
-                "  expected: 200001 s (median of your earlier runs, not scaled to the amount of data)",
-                "  loses: text",
-                "  stops: nothing before you are asked again",
+                "text",
+                "Does:     text.",
+                "Undoes:   text",
+                "          text",
+                "Loses:    text",
+                "Run:      text, on text; about 2 d 7 h in your earlier runs",
             ],
-            lines[^5..]);
+            lines[^6..]);
     }
 
     [Fact]

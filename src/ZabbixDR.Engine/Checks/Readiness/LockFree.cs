@@ -36,5 +36,6 @@ internal sealed class LockFree : Check<IReadOnlyList<NodeAnswer<DrLock>>>
             Expected,
             $"held by run {held.Run}",
             $"run {held.Run} of {held.Owner} has held the lock since {held.Since:u}: it blocks backups and recoveries",
-            $"See Get-DrRun {held.Run}. If the run was interrupted, use Resume-DrRun. Remove-DrLock abandons it.");
+            $"See Get-DrRun {held.Run}. If the run was interrupted, use Resume-DrRun {held.Run}. "
+                + $"Or abandon it: {LockErrors.Abandon(held.Run)}");
 }

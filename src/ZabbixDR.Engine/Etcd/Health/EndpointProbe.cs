@@ -115,10 +115,11 @@ internal static class EndpointProbe
         var own = alarms.Where(alarm => Id(alarm.MemberID) == found.MemberId)
             .Select(alarm => Known(alarm.Alarm)).ToList();
         found = found with { Revision = revision, Latency = latency, Alarms = own };
+        var remedies = own.Select(alarm => RemedyFor(alarm, revision));
         return own.Count == 0 ? found : found with
         {
             State = EtcdEndpointState.Unhealthy,
-            Reason = $"It has raised the alarm {string.Join(", ", own)}. {string.Join(" ", own.Select(RemedyFor))}",
+            Reason = $"It has raised the alarm {string.Join(", ", own)}. {string.Join(" ", remedies)}",
         };
     }
 
@@ -136,9 +137,9 @@ internal static class EndpointProbe
         _ => EtcdAlarm.Other,
     };
 
-    private static string RemedyFor(EtcdAlarm alarm) => alarm switch
+    private static string RemedyFor(EtcdAlarm alarm, long revision) => alarm switch
     {
-        EtcdAlarm.NoSpace => "Run etcdctl compact REVISION and etcdctl defrag --cluster, or raise "
+        EtcdAlarm.NoSpace => $"Run etcdctl compact {revision} and etcdctl defrag --cluster, or raise "
             + "quota-backend-bytes. Then run etcdctl alarm disarm.",
         EtcdAlarm.Corrupt => "Remove the member, add it again with an empty data directory, and run etcdctl alarm "
             + "disarm.",

@@ -73,7 +73,7 @@ public static class ReadObjectives
                 return (SyncLoss(state, IsElsewhere), Run(facts, FailoverCommands, IsWithoutQuorum));
             case FailureScenario.DatabaseCorruption:
                 return (
-                    Estimate.Unknown("What was committed after the damage is lost, so it depends on when you notice."),
+                    LossByDamage(facts),
                     Run(facts, "Restore-PgPointInTime", Is<PointInTimeRequest>) is { Value: not null } run
                         ? run
                         : Drill(facts));
@@ -185,9 +185,23 @@ public static class ReadObjectives
     private static Estimate Run(ObjectiveFacts facts, string command, Func<RunHistory, bool> isWanted)
     {
         var last = facts.Runs.FirstOrDefault(run => run.HasSucceeded && isWanted(run))?.Describe();
-        return last?.Elapsed is { } elapsed
-            ? Estimate.Measured(elapsed, $"{command} took {Ages.Text(elapsed)} in run {last.Id}.")
+        var outage = last?.Outage is { } measured ? $" PostgreSQL accepted no writes for {Ages.Text(measured)}." : "";
+        return last?.RecoveryTime is { } time
+            ? Estimate.Measured(
+                time,
+                $"{command} had the service back after {Ages.Text(time)} in run {last.Id}, "
+                    + $"without the waits for an answer.{outage}")
             : Estimate.Unknown($"No run of {command} has succeeded yet.");
+    }
+
+    // One incident can show that the objective was missed, but not that the next one meets it.
+    private static Estimate LossByDamage(ObjectiveFacts facts)
+    {
+        const string Depends = "What was committed after the damage is lost, so it depends on when you notice.";
+        var last = facts.Runs.FirstOrDefault(run => run.HasSucceeded && Is<PointInTimeRequest>(run))?.Describe();
+        return last?.Lost is { } lost
+            ? Estimate.AtLeast(lost, $"{Depends} Run {last.Id} lost {Ages.Text(lost)} of commits.")
+            : Estimate.Unknown(Depends);
     }
 
     private static bool Is<TRequest>(RunHistory run)

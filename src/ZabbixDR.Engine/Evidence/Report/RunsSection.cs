@@ -56,13 +56,14 @@ internal static class RunsSection
             DrRunStatus.Unfinished => Tone.Warning,
             _ => Tone.Plain,
         };
+        var impact = Html.If(run.Impact is not null, $"<br>{run.Impact}");
         return
         [
             tone.Tag($"{run.Status}"),
             $"{run.StartedAt}",
-            $"{run.Title}<br><small><code>{run.Id}</code></small>",
+            $"{run.Title}<br><small><code>{run.Id}</code>{impact}</small>",
             Html.Whole($"{run.Done} of {run.Steps.Count}"),
-            Html.Whole(run.Elapsed is { } elapsed ? Ages.Text(elapsed) : "not ended"),
+            Html.Whole((run.RecoveryTime ?? run.Elapsed) is { } elapsed ? Ages.Text(elapsed) : "not ended"),
             $"{run.Operator}",
         ];
     }

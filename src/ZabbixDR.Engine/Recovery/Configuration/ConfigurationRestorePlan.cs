@@ -11,6 +11,9 @@ namespace ZabbixDR.Engine.Recovery.Configuration;
 /// <summary>Plans the restore of configuration files. <see cref="Steps"/> has the procedure, in order.</summary>
 public static class ConfigurationRestorePlan
 {
+    /// <summary>The end of the name of a node's observation with the services that the run does not restart.</summary>
+    internal const string LeftToRestart = "to restart by you";
+
     /// <summary>
     /// Checks the archives and the nodes, and makes the plan. Refuses a restore that cannot succeed. Changes nothing.
     /// </summary>
@@ -67,7 +70,7 @@ public static class ConfigurationRestorePlan
                 .. facts.Archives,
                 .. nodes.Where(node => node.LeftToRestart.Any())
                     .Select(node => new DrObservation(
-                        $"{node.Node.Name} to restart by you", string.Join(", ", node.LeftToRestart))),
+                        $"{node.Node.Name} {LeftToRestart}", string.Join(", ", node.LeftToRestart))),
             ],
         };
     }

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
 
@@ -20,6 +21,27 @@ public sealed record ConfigurationRestoreRequest(
     internal override Task<DrPlan> PlanUndoAsync(
         DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation) =>
         Task.FromResult(ConfigurationUndoPlan.Make(deployment, undone, run));
+
+    internal override PlanOutline Outline(DrPlan plan)
+    {
+        var restarts = plan.Steps.OfType<RestartService>().Select(step => $"{step.Unit} on {step.Node}").ToList();
+        var downtime = restarts.Count == 0 ? "none" : $"a restart of {string.Join(", ", restarts)}";
+        var left = plan.Observed
+            .Where(fact => fact.Name.EndsWith(ConfigurationRestorePlan.LeftToRestart, StringComparison.Ordinal));
+        return new PlanOutline(
+            "a copy of each file that is replaced",
+            downtime + string.Concat(left.Select(fact => $"; on {fact.Name}: {fact.Value}")),
+            "also after the run")
+        {
+            Loses = "the changes in these files since the archive",
+            Phases =
+            [
+                PlanPhase.First("Write the files beside those in use"),
+                PlanPhase.From<PutFilesInPlace>("Put them in place"),
+                PlanPhase.From<RestartService>("Restart the services"),
+            ],
+        };
+    }
 }
 
 /// <summary>A path on a node.</summary>

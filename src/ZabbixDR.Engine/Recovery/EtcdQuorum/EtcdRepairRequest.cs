@@ -1,5 +1,8 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
+using ZabbixDR.Engine.Recovery.Steps.Files;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
 
@@ -21,4 +24,25 @@ public sealed record EtcdRepairRequest(string? Survivor, IReadOnlyCollection<str
     internal override Task<DrPlan> PlanUndoAsync(
         DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation) =>
         EtcdRepairUndoPlan.MakeAsync(deployment, undone, run, cancellation);
+
+    internal override PlanOutline Outline(DrPlan plan)
+    {
+        PlanPhase rejoin = new("Bring the other members back", step => step is AddLearner or MoveDataAside);
+        return plan.First<ForceNewCluster>()?.Node is not { } survivor
+            ? new("a copy of their old data", PlanOutline.NoDowntime, "until their old data is moved")
+            : new(
+                $"the data of {survivor}, and a copy of each member's old data",
+                "until etcd has a quorum and Patroni has a leader",
+                QuorumToRepair.Rollback)
+            {
+                Loses = $"changes in etcd that {survivor} has not received",
+                Down = (plan.First<DrPlanStep>(), plan.First<WaitForPatroniLeader>()),
+                Phases =
+                [
+                    PlanPhase.First($"Stop etcd, and make {survivor} its only member"),
+                    rejoin,
+                    PlanPhase.From<WaitForPatroniLeader>("Wait for Patroni's leader"),
+                ],
+            };
+    }
 }

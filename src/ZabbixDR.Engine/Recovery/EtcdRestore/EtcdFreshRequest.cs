@@ -16,4 +16,7 @@ public sealed record EtcdFreshRequest(string? Snapshot, bool Force) : UndoableRe
     internal override Task<DrPlan> PlanUndoAsync(
         DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation) =>
         EtcdRestoreUndoPlan.MakeAsync(deployment, undone, run, cancellation);
+
+    internal override PlanOutline Outline(DrPlan plan) =>
+        EtcdOutline.Of(plan, "Make the data of a new cluster", "all keys in etcd but Patroni's configuration");
 }

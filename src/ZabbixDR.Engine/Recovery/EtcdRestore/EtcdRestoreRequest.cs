@@ -18,4 +18,7 @@ public sealed record EtcdRestoreRequest(string Snapshot, bool Force) : UndoableR
     internal override Task<DrPlan> PlanUndoAsync(
         DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation) =>
         EtcdRestoreUndoPlan.MakeAsync(deployment, undone, run, cancellation);
+
+    internal override PlanOutline Outline(DrPlan plan) => EtcdOutline.Of(
+        plan, "Restore the snapshot on each member", "changes in etcd since the snapshot, such as Patroni's settings");
 }

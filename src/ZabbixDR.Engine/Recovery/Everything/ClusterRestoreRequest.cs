@@ -1,4 +1,9 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Zabbix;
+using ZabbixDR.Engine.Runs.Figures;
+using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
@@ -17,4 +22,33 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         ClusterRestorePlan.MakeAsync(deployment, this, run, cancellation);
+
+    internal override PlanOutline Outline(DrPlan plan) => new(
+        "the backups; data that the new hosts have is moved aside",
+        "until Zabbix is active on the restored database",
+        PlanOutline.NoRollback)
+    {
+        Down = (plan.First<DrPlanStep>(), plan.First<WaitForZabbix>() ?? plan.First<WaitForPrimary>()),
+        Phases =
+        [
+            PlanPhase.First("Prepare the hosts, and start a new etcd cluster"),
+            PlanPhase.From<RestoreBackupSet>($"Restore the backup on {plan.First<RestoreBackupSet>()?.Node}"),
+            PlanPhase.From<RecoverToTarget>("Replay WAL"),
+            new("Start Patroni and Zabbix", step => step.PointOfNoReturn),
+            PlanPhase.From<TakeFullBackup>("Back up, and build the standbys"),
+        ],
+    };
+
+    // Nobody knows what the lost primary had committed after the end of the archive.
+    internal override RunFigures Measure(RunHistory history)
+    {
+        var times = new RunTimes(history);
+        var (reached, primary) = (times.Time(PointInTimeFacts.ReachedTime), history.Plan.First<WaitForPrimary>());
+        return new RunFigures
+        {
+            LastCommit = reached,
+            Outage = RunFigures.Between(reached, times.WritableAt(primary)),
+            RecoveryTime = times.WorkUntil(history.Plan.First<WaitForZabbix>() ?? primary),
+        };
+    }
 }

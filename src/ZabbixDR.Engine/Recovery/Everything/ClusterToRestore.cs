@@ -101,8 +101,9 @@ internal sealed record ClusterToRestore(
         var search = new RecoverySearch(RecoveryTarget.Latest, null, request.Repository, request.Timeline);
         try
         {
-            return await FindRecoveryPath.RunAsync(deployment, search, isArchiving: false, cancellation)
+            var (path, loss) = await FindRecoveryPath.RunAsync(deployment, search, isArchiving: false, cancellation)
                 .ConfigureAwait(false);
+            return (path, loss.Text);
         }
         catch (DrException failure) when (failure.Id == "RecoveryTargetUnreachable"
             && deployment.Topology.PgBackRest!.Repositories.Any(one => one.Type == RepositoryType.S3))

@@ -10,4 +10,9 @@ public sealed record HostFilesRequest(IReadOnlyDictionary<string, string> Archiv
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         HostFilesPlan.MakeAsync(deployment, this, run, cancellation);
+
+    internal override PlanOutline Outline(DrPlan plan) => new(
+        "a copy of each file that is replaced",
+        "the service stays down until the next run of Restore-DrCluster has restored the database",
+        PlanOutline.NoRollback);
 }

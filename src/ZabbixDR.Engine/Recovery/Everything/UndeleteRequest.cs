@@ -12,4 +12,7 @@ public sealed record UndeleteRequest(DateTimeOffset Time, int? Repository, strin
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         UndeletePlan.MakeAsync(deployment, this, run, cancellation);
+
+    internal override PlanOutline Outline(DrPlan plan) =>
+        new("all versions of the objects in the bucket", "no service is stopped", PlanOutline.NoRollback);
 }

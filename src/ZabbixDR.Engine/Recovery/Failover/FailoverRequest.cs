@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
+using ZabbixDR.Engine.Recovery.Steps.Zabbix;
+using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
 
@@ -19,4 +21,21 @@ public sealed record FailoverRequest(string To, IReadOnlyCollection<string> Fenc
     internal override Task<DrPlan> PlanUndoAsync(
         DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation) =>
         EtcdRepairUndoPlan.MakeAsync(deployment, undone, run, cancellation);
+
+    internal override PlanOutline Outline(DrPlan plan) => FailoverOutline.Of(plan);
+
+    // If Patroni has promoted a server before the run, its times may be those of an earlier incident.
+    internal override RunFigures Measure(RunHistory history)
+    {
+        var times = new RunTimes(history);
+        var promote = history.Plan.Steps.OfType<PromoteSurvivor>().FirstOrDefault();
+        var zabbix = history.Plan.First<WaitForZabbix>();
+        var observed = times.Promotion is null ? new RunFigures() : times.Observed;
+        return observed with
+        {
+            Lost = promote is { HasEveryCommit: true } ? TimeSpan.Zero : observed.Lost,
+            ZabbixOutage = RunFigures.Between(times.Promotion - observed.Outage, times.EndOf(zabbix)),
+            RecoveryTime = times.WorkUntil(zabbix ?? promote),
+        };
+    }
 }

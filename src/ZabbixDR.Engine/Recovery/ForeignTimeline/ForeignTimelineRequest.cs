@@ -10,4 +10,14 @@ public sealed record ForeignTimelineRequest(IReadOnlyList<int> Timelines) : Reco
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         ForeignTimelinePlan.MakeAsync(deployment, this, run, cancellation);
+
+    internal override PlanOutline Outline(DrPlan plan) =>
+        new("the cluster's own timelines and backups", PlanOutline.NoDowntime, "only by hand, from the copy")
+        {
+            Phases =
+            [
+                PlanPhase.First("Copy the timeline's WAL aside"),
+                PlanPhase.From<RemoveTimeline>("Remove it from the archive"),
+            ],
+        };
 }

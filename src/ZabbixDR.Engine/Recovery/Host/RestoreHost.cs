@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.Host;
 
@@ -24,15 +25,18 @@ public sealed class RestoreHost
 
     private string When => _mistake.Time is { } time ? $", at {time:u}" : "";
 
-    /// <summary>The description for the confirmation prompt.</summary>
-    public string Description =>
-        $"""
-        {_mistake.Action}
-          as before: transaction {_mistake.Transaction}{When}
-          from: {_drill.Set}, restored and recovered on {_drill.Node.Name}, in a temporary instance; removed afterwards
-          into: database {_writer.Server.Database} on {_writer.Primary.Name}
-          Zabbix and PostgreSQL keep running.
-        """;
+    /// <summary>The question before it.</summary>
+    public UserQuestion Question => new(_mistake.Action, "Bring them back?")
+    {
+        Parts =
+        [
+            new("Before", $"transaction {_mistake.Transaction}{When}"),
+            new("From", $"{_drill.Set}, restored on {_drill.Node.Name} as a temporary instance"),
+            new("Into", $"database {_writer.Server.Database} on {_writer.Primary.Name}"),
+            .. QuestionPart.Essentials(
+                "nothing", "all later changes", PlanOutline.NoDowntime, "until it commits; then delete them again"),
+        ],
+    };
 
     /// <summary>Finds the transactions, and verifies that a node can make their copies. Changes nothing.</summary>
     /// <returns>A restore for each transaction, the newest first.</returns>

@@ -173,7 +173,7 @@ public static class KeptPgData
         data.Node,
         $"Removing {data.Path}",
         why,
-        $"First finish the run with Resume-DrRun or Undo-DrRun. Get-DrRun {data.Run} shows its status.");
+        $"First finish the run with Resume-DrRun {data.Run}, or with Undo-DrRun {data.Run}.");
 
     /// <error>A process uses the retained data directory.</error>
     private static DrException KeptDataInUse(PgKeptData data, string user) => DrException.Of(

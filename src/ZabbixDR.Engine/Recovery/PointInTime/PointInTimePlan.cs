@@ -82,7 +82,10 @@ public static class PointInTimePlan
         var along = request.Timeline is { } timeline ? $" on timeline {timeline}" : "";
         return new PlanDraft($"Recover PostgreSQL to {request.Target}{along}", [.. Steps(deployment, recovery)])
         {
-            Loses = facts.Loss,
+            Loses = request.KeepHistory && facts.Loss.Since is not null
+                ? $"except history and trends, {facts.Loss.Text}"
+                : facts.Loss.Text,
+            Reverts = facts.Reverts,
             Observed = [.. Observe(recovery)],
         };
     }

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.PointInTime.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
 
@@ -53,6 +54,14 @@ public sealed record PointInTimeRequest(
         DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation) =>
         PointInTimeUndoPlan.MakeAsync(deployment, undone, run, cancellation);
 
+    internal override PlanOutline Outline(DrPlan plan) => PointInTimeOutline.Of(this, plan);
+
+    internal override Task<Dictionary<string, string>> ReadFactsAsync(
+        DeploymentSession deployment, RunHistory history, CancellationToken cancellation) =>
+        new PointInTimeFigures(this, history).ReadFactsAsync(deployment, cancellation);
+
+    internal override RunFigures Measure(RunHistory history) => new PointInTimeFigures(this, history).Measure();
+
     internal override DrRun ResultOf(DrPlan plan, DrRun run) => PointInTimeResult.Of(this, plan, run);
 
     internal override bool IsDeclined(DrException failure) =>
@@ -62,7 +71,9 @@ public sealed record PointInTimeRequest(
     internal override bool IsUndoneAfter(DrException failure) =>
         failure.Id is nameof(PointInTimeErrors.CopyTooLarge) or nameof(SchemaMismatch.ZabbixSchemaDiffers);
 
-    internal override string InsteadOfUndo() =>
-        "To get the data from before the recovery back, run Restore-PgPointInTime -Latest -TargetTimeline N. "
-            + "Get-PgRecoveryWindow shows the timelines. If the run is unfinished, first finish it with Resume-DrRun.";
+    internal override string InsteadOfUndo(RunHistory history) =>
+        new PointInTimeFigures(this, history).OldTimeline is { } left
+            ? $"To get the data from before the recovery back: Restore-PgPointInTime -Latest -TargetTimeline {left}"
+            : "To get the data from before the recovery back, find the timeline that it left with "
+                + "Get-PgRecoveryWindow. Give that to Restore-PgPointInTime -Latest, as -TargetTimeline.";
 }

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.PointInTime.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
@@ -12,12 +13,15 @@ namespace ZabbixDR.Engine.Recovery.PointInTime;
 
 /// <summary>What a point-in-time recovery needs to know beyond the state.</summary>
 /// <param name="Path">The backup set and the timeline that lead to the target.</param>
-/// <param name="Loss">What the recovery will lose, in words.</param>
+/// <param name="Loss">What the recovery will lose.</param>
 /// <param name="Servers">The paths of all servers that are not fenced.</param>
 /// <param name="Configuration">Patroni's dynamic configuration; null if no source has it.</param>
 internal sealed record RecoveryFacts(
-    RecoveryPath Path, string Loss, ServerToRecover[] Servers, ConfigurationToKeep? Configuration)
+    RecoveryPath Path, RecoveryLoss Loss, ServerToRecover[] Servers, ConfigurationToKeep? Configuration)
 {
+    /// <summary>The changes of Zabbix's users that the recovery undoes; none without a primary.</summary>
+    public IReadOnlyList<string> Reverts { get; init; } = [];
+
     /// <summary>The nodes that the operator has fenced, and that are proven to be off.</summary>
     public IReadOnlyList<INode> Off { get; init; } = [];
 
@@ -56,8 +60,11 @@ internal sealed record RecoveryFacts(
         var (path, loss) = await search.ConfigureAwait(false);
         var diskSpace = () => target.RequireReplaceableAsync(RoomToRecover.Of(path.Set), cancellation);
         var archiver = () => deployment.Postgres.GetArchiverAsync(deployment.Nodes.Get(primary!), cancellation);
+        var reverts = () =>
+            UndoneChanges.ReadAsync(deployment.Nodes.Get(primary!), deployment.Topology.Postgres!, loss, cancellation);
         return new RecoveryFacts(path, loss, servers, await configuration.ConfigureAwait(false))
         {
+            Reverts = primary is null ? [] : await reverts().ConfigureAwait(false),
             Off = off,
             Zabbix = await zabbix.ConfigureAwait(false),
             DiskSpace = request.InPlace ? default : await DrException.TryAsync(diskSpace).ConfigureAwait(false),

@@ -1,4 +1,8 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.Site;
@@ -10,4 +14,16 @@ public sealed record SiteRestoreRequest(IReadOnlyDictionary<string, string> Arch
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         SiteRestorePlan.MakeAsync(deployment, this, run, cancellation);
+
+    internal override PlanOutline Outline(DrPlan plan) => new(
+        "files and data that the new hosts have: they are moved aside", PlanOutline.NoDowntime, PlanOutline.NoRollback)
+    {
+        Phases =
+        [
+            PlanPhase.From<TakeFullBackup>("Take a full backup"),
+            new("Restore the files, and start the services", step => step is not TakeFullBackup),
+            new("Replace the members of etcd", step => step is RemoveLostMember or AddLearner),
+            new("Wait until the new hosts work", step => step is WaitForReplica or WaitForZabbix),
+        ],
+    };
 }

@@ -1,4 +1,8 @@
+using System.Globalization;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Runs.Figures;
+using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.Switchback;
@@ -11,4 +15,31 @@ public sealed record SwitchbackRequest(string To, TimeSpan TimeLimit) : Recovery
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         SwitchbackPlan.MakeAsync(deployment, this, run, cancellation);
+
+    internal override PlanOutline Outline(DrPlan plan)
+    {
+        var switchover = plan.Steps.OfType<SwitchPrimary>().FirstOrDefault();
+        return new PlanOutline(
+            "every commit",
+            switchover is null ? "while another Zabbix server takes over" : "while the primary is switched",
+            "at any time: run Invoke-DrSwitchback with the other site")
+        {
+            Down = (switchover, switchover),
+            Phases =
+            [
+                PlanPhase.From<SwitchPrimary>($"Make {switchover?.Candidate} the primary"),
+                PlanPhase.From<WaitForReplica>("Wait for the standby"),
+                PlanPhase.From<MoveZabbixServer>($"Make Zabbix active at site {To}"),
+            ],
+        };
+    }
+
+    internal override RunFigures Measure(RunHistory history)
+    {
+        var times = new RunTimes(history);
+        var observed = times.Observed with { Lost = TimeSpan.Zero };
+        return TimeSpan.TryParse(times.Fact(SwitchPrimary.Outage), CultureInfo.InvariantCulture, out var outage)
+            ? observed with { Outage = outage }
+            : observed;
+    }
 }

@@ -7,6 +7,7 @@ using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Table;
@@ -41,14 +42,18 @@ public sealed class RestoreTable
 
     private string OrInPublic => _request.InPublic is null ? "" : " (in public, if the table was only there)";
 
-    /// <summary>The description for the confirmation prompt.</summary>
-    public string Description =>
-        $"""
-        Restore table {_request.Table} as it was at {_request.Copy.Target}
-          from: {_drill.Set}, restored and recovered on {_drill.Node.Name}, in a temporary instance; removed afterwards
-          into: database {Server.Database} on {_primary.Name}, as {_request.FullName}{OrInPublic}
-          Zabbix and PostgreSQL keep running.
-        """;
+    /// <summary>The question before it.</summary>
+    public UserQuestion Question => new(
+        $"Restore table {_request.Table} as it was at {_request.Copy.Target}", "Restore the table?")
+    {
+        Parts =
+        [
+            new("From", $"{_drill.Set}, restored on {_drill.Node.Name} as a temporary instance"),
+            new("Into", $"database {Server.Database} on {_primary.Name}, as {_request.FullName}{OrInPublic}"),
+            .. QuestionPart.Essentials(
+                "nothing", "all other tables", PlanOutline.NoDowntime, "at any time: drop the restored table"),
+        ],
+    };
 
     /// <summary>
     /// Finds the primary and the backup set, and verifies that the name is free and that a node can make the copy. If

@@ -26,7 +26,7 @@ internal sealed class FindRecoveryLoss(
     /// <summary>Describes the loss as a clause.</summary>
     /// <param name="target">The recovery target.</param>
     /// <param name="path">The path to it.</param>
-    public async Task<string> RunAsync(RecoveryTarget target, RecoveryPath path)
+    public async Task<RecoveryLoss> RunAsync(RecoveryTarget target, RecoveryPath path)
     {
         var primary = windows.Read.Cluster.Primary;
         var repository = path.Set.Repository;
@@ -35,25 +35,28 @@ internal sealed class FindRecoveryLoss(
         var own = Newest(repository, span => span.Window.Branch == PgTimelineBranch.Current) ?? followed;
         if (followed is null || own is null)
         {
-            return Unknown;
+            return new(Unknown, target.AsTime);
         }
 
         var fork = followed.Span.Way.PartsFrom(own.Span.Way);
         if (target.Kind == RecoveryTargetKind.Latest && fork is null)
         {
-            return primary is null
+            return new(primary is null
                 ? $"what was committed after {TargetTime.Text(own.Window.UpperEdge)} and not archived"
-                : "nothing: the primary archives all its WAL before it is stopped";
+                : "nothing: the primary archives all its WAL before it is stopped");
         }
 
         var lost = await FirstLostAsync(target, path, followed, own, fork).ConfigureAwait(false);
         if ((lost?.Time ?? target.AsTime) is not { } from)
         {
-            return Unknown;
+            return new(Unknown);
         }
 
         var duration = Ages.Text((primary is null ? own.Window.UpperEdge : now) - from);
-        return $"all that was committed since {TargetTime.Text(from)}: {duration}{Transactions(lost)}";
+        return new(
+            $"all that was committed since {TargetTime.Text(from)}: {duration}{Transactions(lost)}",
+            from,
+            lost is { Transaction: > 0 } ? lost.Transaction : null);
     }
 
     // Everything that the cluster committed after it left the followed timeline is lost, whatever the target is.

@@ -10,7 +10,7 @@ internal static class FindRecoveryPath
     /// <exception cref="DrException">
     /// <c>RecoveryTargetUnreachable</c>, <c>RecoveryPathAmbiguous</c>, and those of the repositories.
     /// </exception>
-    public static async Task<(RecoveryPath Path, string Loss)> RunAsync(
+    public static async Task<(RecoveryPath Path, RecoveryLoss Loss)> RunAsync(
         DeploymentSession deployment, RecoverySearch search, bool isArchiving, CancellationToken cancellation)
     {
         var read = await ReadRecoveryWindows
@@ -20,8 +20,9 @@ internal static class FindRecoveryPath
             .ConfigureAwait(false);
         var loss = await RecoveryJudge.LossAsync(deployment, search, read, path, cancellation).ConfigureAwait(false);
         var unread = read.Failures.Select(failure => failure.Finding).ToList();
+        var more = $"A repository that could not be read may have more: {string.Join("; ", unread)}";
         return search.Target.Kind == RecoveryTargetKind.Latest && unread.Count > 0
-            ? (path, $"{loss}. A repository that could not be read may have more: {string.Join("; ", unread)}")
+            ? (path, loss with { Text = $"{loss.Text}. {more}" })
             : (path, loss);
     }
 }

@@ -140,7 +140,7 @@ public static class RecoveryJudge
             ?? (archiving is null ? path.NotInWal() : path.SearchAgain());
 
     /// <summary>Describes what a recovery loses, for the first line of its plan.</summary>
-    internal static async Task<string> LossAsync(
+    internal static async Task<RecoveryLoss> LossAsync(
         DeploymentSession deployment, RecoverySearch search, RecoveryWindows windows, RecoveryPath path,
         CancellationToken cancellation)
     {
@@ -153,7 +153,7 @@ public static class RecoveryJudge
         }
         catch (DrException failure)
         {
-            return $"{FindRecoveryLoss.Unknown}: {failure.Finding}";
+            return new RecoveryLoss($"{FindRecoveryLoss.Unknown}: {failure.Finding}", search.Target.AsTime);
         }
     }
 

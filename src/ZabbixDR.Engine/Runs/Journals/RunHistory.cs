@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs.Journals;
@@ -159,7 +160,10 @@ internal sealed class RunHistory
     }
 
     /// <summary>The run for the user.</summary>
-    public DrRun Describe() => new()
+    public DrRun Describe() =>
+        HasSucceeded && Plan.Request is RecoveryRequest request ? request.Measure(this).AddTo(Progress()) : Progress();
+
+    private DrRun Progress() => new()
     {
         Id = Plan.Id,
         Runbook = Plan.Runbook,
@@ -201,7 +205,7 @@ internal sealed class RunHistory
     {
         var remedy = _lines.Exists(line => line.Event == JournalEvent.Begun)
             ? "If that machine is lost, read the plan in a copy. If it is correct, put the copy on the other nodes too."
-            : "The run has not begun any step: Remove-DrLock abandons it.";
+            : $"The run has not begun any step. To abandon it: {LockErrors.Abandon(Plan.Id)}";
         return DrException.Of(
             DrErrorKind.Precondition,
             strangers[0],

@@ -12,5 +12,10 @@ internal static class LockErrors
         Tried,
         $"run {held.Run} holds it, taken by {held.Owner} at {held.Since:u}",
         $"Wait until that run ends. Get-DrRun {held.Run} shows its progress. If it was interrupted, continue it with "
-            + "Resume-DrRun, or abandon it with Remove-DrLock.");
+            + $"Resume-DrRun {held.Run}. Or abandon it: {Abandon(held.Run)}");
+
+    /// <summary>The command that removes the lock of a run from all nodes.</summary>
+    /// <param name="run">The run's id; null for whichever holds the lock.</param>
+    public static string Abandon(string? run) =>
+        $"Get-DrLock | Where-Object Run{(run is null ? "" : $" -eq {run}")} | Remove-DrLock -Reason 'abandoned'";
 }

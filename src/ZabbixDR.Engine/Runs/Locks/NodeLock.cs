@@ -162,6 +162,6 @@ internal static class NodeLock
         node.Name,
         $"Reading the lock in {Folder}",
         $"the module did not write this content ({cause.Message})",
-        "Find out who wrote it. Remove-DrLock removes it.",
+        $"Find out who wrote it. To remove it: Remove-DrLock {node.Name} -Reason unreadable",
         cause);
 }

@@ -86,8 +86,21 @@ internal sealed class SharedNode : GuardedNode
         node.Name,
         title,
         $"a recovery run holds the deployment's lock ({Describe(owner.Trim())}); nothing was done",
-        "Wait until the run ends. Get-DrRun shows its progress. If it was interrupted, continue it with Resume-DrRun, "
-            + "or abandon it with Remove-DrLock.");
+        "Wait until the run ends. Get-DrRun shows its progress. If it was interrupted, continue it with "
+            + $"Resume-DrRun{(RunOf(owner) is { } run ? $" {run}" : "")}. "
+            + $"Or abandon it: {LockErrors.Abandon(RunOf(owner))}");
+
+    private static string? RunOf(string owner)
+    {
+        try
+        {
+            return LockOwner.Parse(owner.Trim()).Run;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
 
     private static string Describe(string owner)
     {

@@ -10,6 +10,8 @@ internal sealed record PlanDraft(string Title, IReadOnlyList<DrPlanStep> Steps)
 {
     public string? Loses { get; init; }
 
+    public IReadOnlyList<string> Reverts { get; init; } = [];
+
     public IReadOnlyList<DrObservation> Observed { get; init; } = [];
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
@@ -19,7 +21,12 @@ internal sealed record PlanDraft(string Title, IReadOnlyList<DrPlanStep> Steps)
 
     /// <summary>Adds the time, the operator, and the durations of earlier runs.</summary>
     public DrPlan ToPlan(DeploymentSession deployment, string run, RecoveryRequest request) =>
-        NewPlan.Of(deployment, run, request, Title, Steps) with { Loses = Loses, Observed = Observed };
+        NewPlan.Of(deployment, run, request, Title, Steps) with
+        {
+            Loses = Loses,
+            Reverts = Reverts,
+            Observed = Observed,
+        };
 
     public DrPlan ToUndoPlan(DeploymentSession deployment, string run, DrPlan undone) =>
         ToPlan(deployment, run, new UndoRequest(undone.Id)) with { Undoes = undone.Id };

@@ -7,6 +7,10 @@ internal static class PlanSteps
     public static TStep Step<TStep>(this DrPlan plan)
         where TStep : RunStep => plan.Steps.OfType<TStep>().First();
 
+    /// <summary>The first step of a type; null if the plan has none.</summary>
+    public static DrPlanStep? First<TStep>(this DrPlan plan)
+        where TStep : DrPlanStep => plan.Steps.OfType<TStep>().FirstOrDefault();
+
     /// <summary>Lets the nodes work at the same time. Each node does its steps in the given order.</summary>
     public static IEnumerable<DrPlanStep> InParallel(IEnumerable<DrPlanStep?> steps) =>
         steps.OfType<DrPlanStep>().Select((step, index) => step with { Parallel = index > 0 });

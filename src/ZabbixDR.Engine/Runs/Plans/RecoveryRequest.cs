@@ -1,4 +1,6 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Runs.Figures;
+using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Runs.Plans;
 
@@ -15,6 +17,17 @@ public abstract record RecoveryRequest : DrPlanRequest
     /// <param name="run">The id of the new run.</param>
     /// <param name="cancellation">Cancels the planning.</param>
     internal abstract Task<DrPlan> PlanAsync(DeploymentSession deployment, string run, CancellationToken cancellation);
+
+    /// <summary>What the question and the progress say of a plan.</summary>
+    internal abstract PlanOutline Outline(DrPlan plan);
+
+    /// <summary>Reads what <see cref="Measure"/> needs beyond the times of the steps and of the primary.</summary>
+    internal virtual Task<Dictionary<string, string>> ReadFactsAsync(
+        DeploymentSession deployment, RunHistory history, CancellationToken cancellation) =>
+        Task.FromResult(new Dictionary<string, string>());
+
+    /// <summary>The figures of a run that has succeeded.</summary>
+    internal virtual RunFigures Measure(RunHistory history) => new RunTimes(history).Observed;
 
     /// <summary>The result of a run that has succeeded. Default: the run itself.</summary>
     internal virtual DrRun ResultOf(DrPlan plan, DrRun run) => run;

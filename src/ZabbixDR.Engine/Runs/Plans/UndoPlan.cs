@@ -39,30 +39,32 @@ public static class UndoPlan
         OutdatedRun.RefuseUndo(history);
         if (history.PastReturn is { } begun)
         {
-            throw NothingToGoBackTo(history.Plan, begun);
+            throw NothingToGoBackTo(history, begun);
         }
 
-        var request = history.Plan.Request as UndoableRequest ?? throw UndoUnknown(history.Plan);
+        var request = history.Plan.Request as UndoableRequest ?? throw UndoUnknown(history);
         var plan = await request.PlanUndoAsync(deployment, history, id, cancellation).ConfigureAwait(false);
         history.RequireKnownTo(plan.Steps.Select(step => step.Node).OfType<string>());
         return plan;
     }
 
     /// <error>This kind of recovery cannot be rolled back.</error>
-    private static DrException UndoUnknown(DrPlan plan) => DrException.Of(
+    private static DrException UndoUnknown(RunHistory run) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
-        $"Planning the undo of run {plan.Id}",
-        $"the runbook {plan.Runbook} has no undo",
-        $"Continue the run with Resume-DrRun {plan.Id}. {ByHand}");
+        $"Planning the undo of run {run.Plan.Id}",
+        $"the runbook {run.Plan.Runbook} has no undo",
+        Resume(run) + ByHand);
 
     /// <summary>The error for a run that is past its point of no return.</summary>
     /// <error>The run cannot be rolled back: its old data is gone, or it passed the point of no return.</error>
-    private static DrException NothingToGoBackTo(DrPlan undone, DrPlanStep begun) => DrException.Of(
+    private static DrException NothingToGoBackTo(RunHistory undone, DrPlanStep begun) => DrException.Of(
         DrErrorKind.Precondition,
         begun.Node,
-        $"Planning the undo of run {undone.Id}",
+        $"Planning the undo of run {undone.Plan.Id}",
         $"it is past the point of no return ({begun.What}): later writes are in the new cluster only",
-        (undone.Request as UndoableRequest)?.InsteadOfUndo()
-            ?? $"Continue the run with Resume-DrRun {undone.Id}. {ByHand}");
+        Resume(undone) + ((undone.Plan.Request as UndoableRequest)?.InsteadOfUndo(undone) ?? ByHand));
+
+    private static string Resume(RunHistory run) =>
+        run.HasSucceeded ? "" : $"Finish the run with Resume-DrRun {run.Plan.Id}. ";
 }

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Runs.Fences;
 
 namespace ZabbixDR.Engine.Runs.Plans;
 
@@ -9,4 +10,19 @@ public sealed record UndoRequest(string Run) : RecoveryRequest
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         UndoPlan.MakeAsync(deployment, Run, run, cancellation);
+
+    internal override PlanOutline Outline(DrPlan plan) => new(
+        "the data and files from before that run",
+        plan.First<UnfenceUnit>() is not null
+            ? "until the services that are stopped run again"
+            : "none, but for a service that a step restarts",
+        "not possible; run the recovery again instead")
+    {
+        Loses = "what that run has restored",
+        Phases =
+        [
+            PlanPhase.First("Put back what that run has changed"),
+            PlanPhase.From<UnfenceUnit>("Start the services"),
+        ],
+    };
 }

@@ -15,7 +15,7 @@ public abstract record UndoableRequest : RecoveryRequest
         DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation);
 
     /// <summary>What the user can do instead of an undo, once that is impossible; null for nothing special.</summary>
-    internal virtual string? InsteadOfUndo() => null;
+    internal virtual string? InsteadOfUndo(RunHistory history) => null;
 
     /// <summary>Whether the failure of a step is the user's no. The run is then undone, and is no error.</summary>
     internal virtual bool IsDeclined(DrException failure) => false;

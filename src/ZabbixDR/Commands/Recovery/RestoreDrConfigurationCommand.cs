@@ -11,7 +11,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <summary>Restores configuration files of nodes from an archive of Backup-DrConfiguration.</summary>
 /// <remarks>
 /// <para>It restores what differs from the archive, on the same host or on a rebuilt one: content, owner, group, mode,
-/// times, links, ACLs and user attributes. -WhatIf and the question show the changed lines, with secrets masked. Files
+/// times, links, ACLs and user attributes. -WhatIf and the choice Details show the changed lines, secrets masked. Files
 /// that the archive does not have stay. Nothing is deleted. /etc/fstab is left to you: a rebuilt host has other
 /// disks.</para>
 /// <para>Before it changes anything, it checks these points and refuses if one of them fails:</para>

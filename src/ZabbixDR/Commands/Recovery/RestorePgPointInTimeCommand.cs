@@ -1,7 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Recovery.PointInTime;
-using ZabbixDR.Engine.Recovery.PointInTime.History;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 
@@ -202,6 +201,6 @@ public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
         };
         var plan = await PointInTimePlan.MakeAsync(Deployment, request, cancellation);
         await LostSlots.WarnAsync(Deployment, plan, Messages(), cancellation);
-        await RunPlanAsync(plan, RestoreHistory.Offer(request), cancellation);
+        await RunPlanAsync(plan, details: null, cancellation);
     }
 }

@@ -109,7 +109,7 @@ public sealed class RestorePgTableCommand : RecoveryTargetCmdlet
     protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
         var restore = await RestoreTable.PrepareAsync(Deployment, Request(GivenPoint()), Messages(), cancellation);
-        if (AskToChange(restore.Description, "Restore the table?", $"Restore table {Table}") is not { } permit)
+        if (AskToChange(restore.Question) is not { } permit)
         {
             return;
         }

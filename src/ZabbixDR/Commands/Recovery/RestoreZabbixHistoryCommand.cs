@@ -95,7 +95,7 @@ public sealed class RestoreZabbixHistoryCommand : DeploymentCmdlet
         var data = _kept.FirstOrDefault(one => one.Node == asked.Node && one.Path == asked.Path)
             ?? throw KeptPgData.KeptDataUnknown(asked.Node, asked.Path);
         var restore = await RestoreHistory.PrepareAsync(Deployment, data, after, ExcludeItem, !NoRestart, cancellation);
-        if (AskToChange(restore.Description, "Carry them?", Title) is { } permit)
+        if (AskToChange(restore.Question) is { } permit)
         {
             using var progress = Progress(Title);
             WriteObject(await restore.RunAsync(permit, Messages(progress), cancellation));

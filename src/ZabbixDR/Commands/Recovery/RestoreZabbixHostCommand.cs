@@ -130,7 +130,7 @@ public sealed class RestoreZabbixHostCommand : DeploymentCmdlet
         var request = new HostRequest([.. Name.Select(Parse)], TargetXid == 0 ? null : TargetXid, copy);
         foreach (var restore in await PrepareAsync(request, cancellation))
         {
-            if (AskToChange(restore.Description, "Bring them back?", "Bring Zabbix hosts back") is { } permit)
+            if (AskToChange(restore.Question) is { } permit)
             {
                 using var progress = Progress("Bring Zabbix hosts back");
                 WriteObject(await restore.RunAsync(permit, progress, Messages(), cancellation));

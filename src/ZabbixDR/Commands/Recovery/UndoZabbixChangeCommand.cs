@@ -112,7 +112,7 @@ public sealed class UndoZabbixChangeCommand : DeploymentCmdlet
         const string Title = "Undo a change in Zabbix";
         foreach (var undo in await PrepareAsync(cancellation))
         {
-            if (AskToChange(undo.Description, "Undo it?", Title) is { } permit)
+            if (AskToChange(undo.Question) is { } permit)
             {
                 using var progress = Progress(Title);
                 WriteObject(await undo.RunAsync(Force, permit, progress, Messages(), cancellation));

@@ -1,5 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Engine.Compatibility;
+using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Pipeline;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Output;
 using ZabbixDR.Pipeline.Parameters;
@@ -48,7 +50,9 @@ public sealed class ApproveDrPlanCommand : DeploymentCmdlet
         var saved = SavedPlan.Read(FileSystemPath(Path));
         var plan = saved.Plan;
         PlanApprovals.RequireSigners(Deployment.Topology, saved);
-        var text = PlanText.Of(plan, true);
+        var columns = Terminal.ColumnsOf(Host);
+        var whole = PlanText.Question(PlanSummary.Of(plan), null, withCommands: true, columns);
+        var text = QuestionPrompt.Everything(whole, columns);
         var question = $"{text}\nMade by {plan.CreatedBy} at {plan.CreatedAt:u}. Approve it?";
         if (!Ask(() => ShouldProcess(text, question, $"Approve {plan.Title}")))
         {

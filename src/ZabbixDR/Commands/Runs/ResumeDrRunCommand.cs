@@ -9,8 +9,8 @@ namespace ZabbixDR.Commands.Runs;
 /// <remarks>
 /// <para>It reads the run's journal on the management host and on the nodes. It takes the lock again with a higher
 /// number, so that a process that still works on the run can change nothing more. It checks each step that is not
-/// verified as done, and does not repeat what is done already. Before it asks you, it shows the remaining steps; with
-/// -WhatIf, it does only that.</para>
+/// verified as done, and does not repeat what is done already. Its question sums up what is left; -WhatIf shows
+/// the remaining steps.</para>
 /// <para>It also works from another management host, because the nodes keep the plan. There it changes only nodes that
 /// have a copy of this plan themselves (PlanUnconfirmed). So one node that somebody has taken over cannot decide what
 /// happens on the others.</para>

@@ -1,14 +1,14 @@
-using System.Globalization;
 using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.PointInTime.Examination;
 using ZabbixDR.Engine.Recovery.PointInTime.History;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline.Output;
 
 namespace ZabbixDR.Pipeline.Cmdlets;
 
-/// <summary>A cmdlet that runs a recovery. It shows each step when the step has ended.</summary>
+/// <summary>A cmdlet that runs a recovery: it asks, shows the progress, and writes the result.</summary>
 public abstract class RunCmdlet : ArchiveCmdlet
 {
     /// <summary>True if the command itself requires the approvals that the topology asks for.</summary>
@@ -18,7 +18,7 @@ public abstract class RunCmdlet : ArchiveCmdlet
     /// Tries the logins and programs that a plan needs. Then shows the plan, asks, and runs it. Writes the result.
     /// </summary>
     /// <param name="plan">The plan.</param>
-    /// <param name="details">What is shown above the plan; null for nothing.</param>
+    /// <param name="details">What the plan changes in files; null for nothing.</param>
     /// <param name="cancellation">Stops the run.</param>
     /// <returns>False after a no, and with -WhatIf.</returns>
     protected async Task<bool> RunPlanAsync(DrPlan plan, string? details, CancellationToken cancellation)
@@ -29,8 +29,9 @@ public abstract class RunCmdlet : ArchiveCmdlet
         }
 
         await PlanPrerequisites.TryAsync(Deployment, plan, Messages(), cancellation);
-        return AskToRun(plan, details) is { } permit && await FollowAsync(
-            plan,
+        var summary = PlanSummary.Of(plan);
+        return AskToRun(summary, details) is { } permit && await FollowAsync(
+            summary,
             (onStep, messages) => RunControl.StartAsync(Deployment, plan, permit, onStep, messages, cancellation),
             cancellation);
     }
@@ -49,12 +50,15 @@ public abstract class RunCmdlet : ArchiveCmdlet
     }
 
     private async Task<bool> FollowAsync(
-        DrPlan plan, Func<Action<DrStepResult>, PipelineMessages, Task<DrRun?>> run, CancellationToken cancellation)
+        PlanSummary summary,
+        Func<Action<DrStepResult>, PipelineMessages, Task<DrRun?>> run,
+        CancellationToken cancellation)
     {
+        var plan = summary.Plan;
         DrRun? result;
         using (var progress = Progress(plan.Title))
         {
-            result = await run(Steps(progress), Messages(progress));
+            result = await run(new RunProgress(this, summary, progress).Report, Messages(progress));
         }
 
         if (result is null)
@@ -85,39 +89,5 @@ public abstract class RunCmdlet : ArchiveCmdlet
         }
 
         return true;
-    }
-
-    /// <summary>
-    /// Creates a sink for steps. It shows the total progress, and a line for each step that has ended. The host shows
-    /// these lines, and <c>6></c> redirects them.
-    /// </summary>
-    private Action<DrStepResult> Steps(PipelineProgress progress)
-    {
-        var pipeline = SynchronizationContext.Current!;
-        return step =>
-        {
-            var node = step.Node is null ? "" : $" on {step.Node}";
-            var status = $"{step.Number}/{step.Of} {step.What}{node}";
-            progress.Report(new Engine.OperationProgress(status, (step.Number - 1.0) / step.Of, step.Remaining));
-            if (step.Status != DrStepStatus.Begun)
-            {
-                pipeline.Post(_ => Say(Line(step), step.Run), null);
-            }
-        };
-    }
-
-    private static string Line(DrStepResult step)
-    {
-        var mark = step.Status switch
-        {
-            DrStepStatus.Failed => "✗",
-            DrStepStatus.Incomplete => "!",
-            DrStepStatus.AlreadyDone => "=",
-            _ => "✓",
-        };
-        var detail = step.Status == DrStepStatus.Failed ? "failed" : step.Detail?.ReplaceLineEndings(" ");
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{step.Number,3}/{step.Of} {mark} {step.Step,-30} {step.Elapsed?.TotalSeconds,6:0.0} s  {detail}");
     }
 }

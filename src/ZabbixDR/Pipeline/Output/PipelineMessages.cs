@@ -1,4 +1,3 @@
-using System.Management.Automation;
 using ZabbixDR.Engine;
 
 namespace ZabbixDR.Pipeline.Output;
@@ -8,11 +7,11 @@ namespace ZabbixDR.Pipeline.Output;
 /// </summary>
 public sealed class PipelineMessages : IProgress<OperationMessage>
 {
-    private readonly Cmdlet _cmdlet;
+    private readonly AsyncCmdlet _cmdlet;
     private readonly PipelineProgress? _progress;
     private readonly SynchronizationContext _pipeline;
 
-    internal PipelineMessages(Cmdlet cmdlet, PipelineProgress? progress)
+    internal PipelineMessages(AsyncCmdlet cmdlet, PipelineProgress? progress)
     {
         _cmdlet = cmdlet;
         _progress = progress;

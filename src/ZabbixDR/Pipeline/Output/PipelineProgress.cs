@@ -13,9 +13,9 @@ public sealed class PipelineProgress : IProgress<OperationProgress>, IDisposable
     private static readonly TimeSpan MinimumInterval = TimeSpan.FromMilliseconds(200);
     private readonly PSCmdlet _cmdlet;
     private readonly int _id;
-    private readonly string _activity;
     private readonly SynchronizationContext _pipeline;
     private readonly bool _silent;
+    private string _activity;
     private long _lastShown;
     private bool _shown;
     private bool _done;
@@ -47,11 +47,28 @@ public sealed class PipelineProgress : IProgress<OperationProgress>, IDisposable
     public void Dispose()
     {
         _done = true;
+        Hide();
+    }
+
+    /// <summary>Shows another activity on the same bar, at once. Only for the pipeline thread.</summary>
+    internal void Begin(string activity, OperationProgress value)
+    {
+        _activity = activity;
+        if (!_silent)
+        {
+            Show(value);
+        }
+    }
+
+    /// <summary>Removes the bar until the next report. Only for the pipeline thread.</summary>
+    internal void Hide()
+    {
         if (!_shown)
         {
             return;
         }
 
+        _shown = false;
         try
         {
             var end = new ProgressRecord(_id, _activity, "Completed") { RecordType = ProgressRecordType.Completed };

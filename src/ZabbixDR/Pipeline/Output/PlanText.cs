@@ -1,65 +1,61 @@
 using System.Globalization;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Pipeline.Output;
 
-/// <summary>
-/// The text of a plan that the user reads before confirming: each step, then the observed facts. What decides the
-/// answer comes last, right above the question: a long plan scrolls its beginning away. -WhatIf adds the exact
-/// commands, which are several times as long.
-/// </summary>
+/// <summary>The texts of a plan: the question before its run, and its steps with the observed facts.</summary>
 internal static class PlanText
 {
-    public static string Of(DrPlan plan, bool withCommands)
+    /// <param name="summary">The plan.</param>
+    /// <param name="differences">What it changes in files, with the changed lines indented; null for nothing.</param>
+    /// <param name="withCommands">Whether the details have the commands, which are several times as long.</param>
+    /// <param name="columns">The width of the screen; <see cref="int.MaxValue"/> for a log.</param>
+    public static UserQuestion Question(PlanSummary summary, string? differences, bool withCommands, int columns)
     {
-        var facts = plan.Observed.Select(fact => $"  {fact.Name}: {fact.Value}");
-        IEnumerable<string> lines = [.. Steps(plan, withCommands), "", .. facts, "", .. Summary(plan, withCommands)];
-        return string.Join('\n', lines);
+        var plan = summary.Plan;
+        var files = ScreenLines.Split(differences ?? "").Where(line => line is [not ' ', ..]);
+        var details = Details(summary, withCommands, columns);
+        return new UserQuestion(plan.Title, plan.Steps.Count == 1 ? "Run it?" : $"Run these {plan.Steps.Count} steps?")
+        {
+            Parts = [.. summary.Parts.Take(1), new("Files", [.. files]), .. summary.Parts.Skip(1)],
+            Details = string.Join('\n', differences is null ? details : [differences, "", .. details]),
+        };
     }
 
-    private static IEnumerable<string> Steps(DrPlan plan, bool withCommands)
+    // A command stays on one line, so that it can be copied.
+    private static IEnumerable<string> Details(PlanSummary summary, bool withCommands, int columns)
     {
-        foreach (var (step, index) in plan.Steps.Select((step, index) => (step, index)))
+        var number = 0;
+        foreach (var (name, steps) in summary.Phases)
         {
-            var node = step.Node is null ? "" : $"{step.Node}: ";
-            var mark = step.Destructive ? " [destructive]" : "";
-            var time = step.Expected is { } expected ? $" (about {Seconds(expected)})" : "";
-            yield return string.Create(CultureInfo.InvariantCulture, $"{index + 1,3}. {node}{step.What}{mark}{time}");
-            foreach (var command in withCommands ? step.Commands : [])
+            yield return Terminal.Wrap(name, columns);
+            foreach (var step in steps)
             {
-                yield return $"       {command}";
+                var line = new ScreenLines(columns);
+                line.Add(string.Create(CultureInfo.InvariantCulture, $"{++number,3}. {Describe(step)}"), 0, 5);
+                yield return line.ToString();
+                foreach (var command in withCommands ? step.Commands : [])
+                {
+                    yield return $"       {command}";
+                }
             }
         }
+
+        yield return withCommands ? "" : "-WhatIf shows the commands too.\n";
+        foreach (var fact in summary.Plan.Observed)
+        {
+            yield return Terminal.Wrap($"  {fact.Name}: {fact.Value}", columns);
+        }
     }
 
-    private static IEnumerable<string> Summary(DrPlan plan, bool withCommands)
+    private static string Describe(DrPlanStep step)
     {
-        yield return $"{plan.Title} (run {plan.Id})";
-        var nodes = plan.Steps.Select(step => step.Node).OfType<string>().Distinct();
-        if (nodes.Any())
-        {
-            yield return $"  works on: {string.Join(", ", nodes)}";
-        }
-
-        if (plan.Expected is { } total)
-        {
-            yield return $"  expected: {Seconds(total)} "
-                + "(median of your earlier runs, not scaled to the amount of data)";
-        }
-
-        if (plan.Loses is { } loss)
-        {
-            yield return $"  loses: {loss}";
-        }
-
-        if (plan.Steps.Any(step => step.Asks))
-        {
-            yield return "  stops: nothing before you are asked again";
-        }
-
-        if (!withCommands)
-        {
-            yield return "  commands: -WhatIf shows them";
-        }
+        var node = step.Node is null ? "" : $"{step.Node}: ";
+        var mark = step.Destructive ? " [destructive]" : "";
+        var last = step.PointOfNoReturn ? " [point of no return]" : "";
+        var time = step.Expected is { } expected ? $" (about {Seconds(expected)})" : "";
+        return $"{node}{step.What}{mark}{last}{time}";
     }
 
     private static string Seconds(TimeSpan time) => time.TotalSeconds < 10

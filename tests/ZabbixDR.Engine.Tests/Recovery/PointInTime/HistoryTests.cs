@@ -23,9 +23,12 @@ public sealed class HistoryTests
     [Fact]
     public void Only_a_recovery_that_could_keep_the_history_and_does_not_offers_it()
     {
-        Assert.Contains("-KeepHistory", RestoreHistory.Offer(s_request), StringComparison.Ordinal);
-        Assert.Null(RestoreHistory.Offer(s_request with { KeepHistory = true }));
-        Assert.Null(RestoreHistory.Offer(s_request with { InPlace = true }));
+        Assert.True(Offers(s_request));
+        Assert.False(Offers(s_request with { KeepHistory = true }));
+        Assert.False(Offers(s_request with { InPlace = true }));
+
+        static bool Offers(PointInTimeRequest request) =>
+            PointInTimeOutline.Keeps(request).Contains("-KeepHistory", StringComparison.Ordinal);
     }
 
     [Fact]

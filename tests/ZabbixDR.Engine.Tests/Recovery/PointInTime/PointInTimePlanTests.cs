@@ -123,7 +123,7 @@ public sealed class PointInTimePlanTests
         var set = DrillSamples.Set("set", Now) with { SystemIdentifier = Database };
         var facts = new RecoveryFacts(
             new RecoveryPath(set, 2, "", NeedsMoreWal: false),
-            "nothing",
+            new RecoveryLoss("nothing"),
             [.. state.Servers.Where(server => server.Name != off).Select(Server)],
             new ConfigurationToKeep("etcd", "{}"))
         {

@@ -61,12 +61,13 @@ public sealed class TableDifferenceTests
         var then = Survey(
         [
             .. both, new("public.log_p1", 50, 0, "public.log"), new("public.log_p2", 50, 0, "public.log"),
-            new($"{Chunk}1_chunk", 900, 0, "public.history"),
+            new($"{Chunk}1_chunk", 900, 0, "public.history", IsChunk: true),
             new("public.trends", 0, 0), new("public.trends_p1", 0, 0, "public.trends"),
         ]);
         var now = Survey(
         [
-            .. both, new($"{Chunk}1_chunk", 0, 0, "public.history"), new($"{Chunk}2_chunk", 0, 5, "public.history"),
+            .. both, new($"{Chunk}1_chunk", 0, 0, "public.history", IsChunk: true),
+            new($"{Chunk}2_chunk", 0, 5, "public.history", IsChunk: true),
         ]);
 
         Assert.Equal(
@@ -77,6 +78,11 @@ public sealed class TableDifferenceTests
             ],
             Describe(then, now));
     }
+
+    [Fact]
+    public void A_queue_of_Zabbix_that_has_become_shorter_is_no_difference() => Assert.Empty(Describe(
+        Survey(new SurveyedTable("public.housekeeper", 290, 0)),
+        Survey(new SurveyedTable("public.housekeeper", 0, 21))));
 
     [Fact]
     public void A_partition_that_came_back_and_was_dropped_again_is_missing()

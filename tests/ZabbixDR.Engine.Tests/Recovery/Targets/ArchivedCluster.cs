@@ -163,7 +163,7 @@ internal sealed class ArchivedCluster
         var read = await ReadAsync();
         var way = new ChooseRecoveryPath(read, new RecoverySearch(target, null, null, timeline), Cluster.Primary)
             .Choose().Path!;
-        return await new FindRecoveryLoss(read, CommitsAsync, _transaction, At(now)).RunAsync(target, way);
+        return (await new FindRecoveryLoss(read, CommitsAsync, _transaction, At(now)).RunAsync(target, way)).Text;
     }
 
     private Task<IReadOnlyList<WalCommit>> CommitsAsync(int repository, SegmentToSearch segment) =>

@@ -58,7 +58,7 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
             """);
         try
         {
-            var said = await AnswerAsync($"Restore-PgPointInTime '{target:O}'", "Y", "H", "R", "Y");
+            var said = await AnswerAsync($"Restore-PgPointInTime '{target:O}' -Verbose", "Y", "H", "R", "Y");
 
             output.WriteLine(said);
             string[] expected =

@@ -84,7 +84,7 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
             """,
             named).Require();
         output.WriteLine(string.Join('\n', fixture.Session.Shown));
-        var before = $"transaction {named.Xid}, itself left out";
+        var before = $"just before transaction {named.Xid}";
         Assert.True(fixture.Session.Shown.Count(text => text.Contains(before, StringComparison.Ordinal)) >= 2);
         Assert.Contains(fixture.Session.Shown, text => text.Contains("Bring back", StringComparison.Ordinal));
         var refused = fixture.Session.Run($"Restore-ZabbixHost -TargetXid {other} -WhatIf").SingleError;

@@ -97,7 +97,7 @@ public sealed class FindTargetTests(LabFixture fixture, RepositoryCopy copy) : I
             after).Require();
         Assert.Contains(
             fixture.Session.Shown,
-            text => text.Contains($"transaction {delete}, itself left out", StringComparison.Ordinal));
+            text => text.Contains($"just before transaction {delete}", StringComparison.Ordinal));
 
         await LeftNothingAsync();
         await QueryAsync("DROP TABLE find_kept, find_emptied, find_rewritten, find_new, find_large");

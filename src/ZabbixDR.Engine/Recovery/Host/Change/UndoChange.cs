@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Host.Change;
@@ -21,22 +22,27 @@ public sealed class UndoChange
     private UndoChange(ZabbixWriter writer, ZabbixChange change, RunDrill before, RunDrill after) =>
         (_writer, _change, _before, _after) = (writer, change, before, after);
 
-    /// <summary>The description for the confirmation prompt.</summary>
-    public string Description
+    /// <summary>The question before it.</summary>
+    public UserQuestion Question
     {
         get
         {
             var time = _before.Script.Path.CommittedAt ?? _before.Script.Request.Near;
             var user = _change.Entries is [var first, ..] ? $" of {first.Entry.User}" : "";
-            string[] lines =
-            [
-                $"Undo transaction {_change.Xid}{user}{(time is null ? "" : $", at {time:u}")}:",
-                .. _change.Actions,
-                .. _change.Access.Select(access => $"works again: {access}"),
-                $"from: {_before.Set}, restored twice on {_before.Node.Name}; removed afterwards",
-                "Later changes are kept. Zabbix and PostgreSQL keep running.",
-            ];
-            return string.Join("\n  ", lines);
+            return new($"Undo transaction {_change.Xid}{user}{(time is null ? "" : $", at {time:u}")}", "Undo it?")
+            {
+                Parts =
+                [
+                    new("Does", _change.Actions) { Lines = 7 },
+                    new("Beware", [.. _change.Access.Select(access => $"works again: {access}")]),
+                    new("From", $"{_before.Set}, restored twice on {_before.Node.Name} as a temporary instance"),
+                    .. QuestionPart.Essentials(
+                        "what this transaction changed",
+                        "all later changes, unless -Force overwrites a conflict",
+                        PlanOutline.NoDowntime,
+                        "until it commits; then repeat the change in Zabbix"),
+                ],
+            };
         }
     }
 

@@ -51,8 +51,9 @@ internal sealed record DataSurvey(
 /// <param name="Live">Its rows by the statistics of the running server.</param>
 /// <param name="Parent">The table of which it is a partition or chunk; null for none.</param>
 /// <param name="IsUnlogged">Whether a recovery empties it.</param>
+/// <param name="IsChunk">Whether it is a chunk of a hypertable.</param>
 internal sealed record SurveyedTable(
-    string Name, long Analyzed, long Live, string? Parent = null, bool IsUnlogged = false);
+    string Name, long Analyzed, long Live, string? Parent = null, bool IsUnlogged = false, bool IsChunk = false);
 
 /// <summary>An object of Zabbix.</summary>
 /// <param name="Id">Its id.</param>
@@ -84,6 +85,9 @@ internal sealed record ZabbixSurvey
 
     /// <summary>How far the server has read its file of SNMP traps; also null if it reads none.</summary>
     public IReadOnlyDictionary<string, string>? TrapPosition { get; init; }
+
+    /// <summary>The requests in the last minutes of the audit log. Only a server in recovery lists them.</summary>
+    public IReadOnlyList<string>? LastRecordSets { get; init; }
 
     public long? Escalations { get; init; }
 

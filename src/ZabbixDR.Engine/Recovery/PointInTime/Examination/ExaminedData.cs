@@ -17,6 +17,9 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
     public IReadOnlyList<string> Unread { get; init; } = [];
     public SchemaMismatch? Mismatch { get; init; }
 
+    /// <summary>The changes of Zabbix's users that the recovered data does not have.</summary>
+    public IReadOnlyList<string> Undone { get; init; } = [];
+
     /// <summary>Examines the recovered server. What cannot be read becomes a finding.</summary>
     public static async Task<ExaminedData> ReadAsync(
         QueriedServer copy,
@@ -55,8 +58,20 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
     /// <summary>All findings: first what changes, then what will act or block.</summary>
     public IReadOnlyList<PgRecoveryFinding> Describe(CutoverNotes chosen) =>
     [
-        .. Now is null ? [] : ZabbixFindings.Compare(Then.Zabbix, Now.Zabbix),
-        .. Now is null ? [] : TableDifference.Describe(Then, Now, Database),
+        .. Undone.Select(change => Findings.Of("changes.undone", $"is undone: {change}")),
+        .. Differences(),
+        .. Risks(chosen),
+    ];
+
+    /// <summary>How the recovered data differs from the data in use.</summary>
+    public IReadOnlyList<PgRecoveryFinding> Differences() => Now is null
+        ? []
+        : [.. TableDifference.Describe(Then, Now, Database), .. ZabbixFindings.Compare(Then.Zabbix, Now.Zabbix)];
+
+    /// <summary>What will act or block once the data serves.</summary>
+    public IReadOnlyList<PgRecoveryFinding> Risks(CutoverNotes chosen) =>
+    [
+        .. Mismatch is null ? [] : new[] { Mismatch.ToFinding() },
         .. Findings.Listing(
             "tables.unlogged",
             "unlogged tables, which come back empty:",
@@ -72,7 +87,6 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
             Then.Zabbix.WithoutPartition ?? []),
         .. Findings.Listing(
             "subscriptions", "subscriptions that go on without the changes since the target:", Subscriptions),
-        .. Mismatch is null ? [] : new[] { Mismatch.ToFinding() },
         .. Findings.Listing(
             "unread",
             "not examined:",

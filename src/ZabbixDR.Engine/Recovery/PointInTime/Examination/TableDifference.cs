@@ -13,6 +13,14 @@ internal static class TableDifference
     private const double Fewer = 0.8;
     private const int MostShrunk = 5;
 
+    // Zabbix fills and empties these by itself, so fewer rows are no loss.
+    private static readonly string[] s_queues =
+    [
+        "housekeeper", "changelog", "escalations", "sessions", "problem", "problem_tag", "event_suppress", "task",
+        "task_acknowledge", "task_check_now", "task_close_problem", "task_data", "task_remote_command",
+        "task_remote_command_result", "task_result", "trigger_queue", "service_problem", "service_problem_tag",
+    ];
+
     /// <summary>Describes the difference.</summary>
     /// <param name="then">The recovered server.</param>
     /// <param name="now">The server in use.</param>
@@ -21,7 +29,7 @@ internal static class TableDifference
     {
         var (old, current) = (Comparable(then, now, zabbix), Comparable(now, then, zabbix));
         var rows = Rows(current).ToDictionary(table => table.Name, table => table.Live, StringComparer.Ordinal);
-        var shrunk = Rows(old)
+        var shrunk = Rows(old).Where(table => !IsQueue(table))
             .Where(table => rows.TryGetValue(table.Name, out var live) && live < table.Analyzed * Fewer)
             .OrderByDescending(table => table.Analyzed).Take(MostShrunk);
         return
@@ -58,8 +66,11 @@ internal static class TableDifference
             .Select(family => new SurveyedTable(
                 family.Key, family.Sum(table => table.Analyzed), family.Sum(table => table.Live)));
 
-    private static bool IsChunk(SurveyedTable table) =>
-        table.Parent is not null && table.Name.Contains("._hyper_", StringComparison.Ordinal);
+    private static bool IsChunk(SurveyedTable table) => table.IsChunk;
+
+    // The tables of other databases have the name of the database before them.
+    private static bool IsQueue(SurveyedTable table) =>
+        !table.Name.Contains(": ", StringComparison.Ordinal) && s_queues.Contains(table.Name.Split('.')[^1]);
 
     private static string Key(SurveyedTable table) => table.Name;
 

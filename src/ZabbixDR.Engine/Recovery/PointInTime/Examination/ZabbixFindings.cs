@@ -85,5 +85,5 @@ internal static class ZabbixFindings
         (ones ?? []).Join(others ?? [], one => one.Id, other => other.Id, (one, other) => (one, other));
 
     private static IEnumerable<PgRecoveryFinding> Named(string id, string label, IReadOnlyList<ZabbixObject> things) =>
-        Findings.Listing(id, $"{label} ({things.Count}):", things.Select(thing => thing.Name));
+        Findings.Listing(id, $"{label} ({things.Count}):", things.Select(thing => thing.Name).Distinct());
 }

@@ -10,6 +10,10 @@ SELECT json_agg(json_build_object(
     'Name', format('%I.%I', space.nspname, own.relname),
     'Parent', CASE WHEN own.oid <> root THEN format('%I.%I', root_space.nspname, parent.relname) END,
     'IsUnlogged', own.relpersistence = 'u',
+    -- A chunk inherits from a plain table, and is in a schema of the extension.
+    'IsChunk', own.oid <> root AND NOT own.relispartition AND EXISTS (
+        SELECT FROM pg_depend JOIN pg_extension extension ON extension.oid = refobjid AND extname = 'timescaledb'
+        WHERE classid = 'pg_namespace'::regclass AND objid = space.oid AND deptype = 'e'),
     'Analyzed', analyzed,
     'Live', CASE
         WHEN coalesce(pg_stat_get_last_analyze_time(own.oid), pg_stat_get_last_autoanalyze_time(own.oid),

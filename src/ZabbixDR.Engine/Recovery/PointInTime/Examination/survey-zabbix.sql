@@ -18,7 +18,10 @@ FROM (VALUES
         WHERE status = 0 AND token IS NOT NULL AND (expires_at = 0 OR expires_at > extract(epoch FROM now()))$$),
     ('Maintenances', $$SELECT maintenanceid, name, NULL FROM maintenances
         WHERE active_till > extract(epoch FROM now())$$),
-    ('Problems', $$SELECT eventid, left(name, 60), NULL FROM problem WHERE source = 0 AND r_eventid IS NULL$$),
+    ('Problems', $$SELECT eventid, concat_ws(': ', (
+            SELECT min(host) FROM functions JOIN items USING (itemid) JOIN hosts USING (hostid)
+            WHERE triggerid = objectid), CASE WHEN length(name) > 100 THEN left(name, 97) || '...' ELSE name END), NULL
+        FROM problem WHERE source = 0 AND r_eventid IS NULL$$),
     ('Expired', $$SELECT hostid, hosts.host, NULL FROM hosts JOIN host_discovery USING (hostid)
         WHERE ts_delete BETWEEN 1 AND extract(epoch FROM now())::int
         UNION ALL SELECT hostid, format('items of %s (%s)', host, count(*)), NULL
@@ -27,6 +30,8 @@ FROM (VALUES
 ) lists (name, query)
 UNION ALL VALUES
     ('Version', $$SELECT mandatory FROM dbversion$$),
+    ('LastRecordSets', $$SELECT coalesce(json_agg(DISTINCT recordsetid), '[]') FROM auditlog
+        WHERE pg_is_in_recovery() AND clock >= extract(epoch FROM pg_last_xact_replay_timestamp())::int - 301$$),
     ('Escalations', $$SELECT count(*) FROM escalations$$),
     ('Alerts', $$SELECT count(*) FROM alerts WHERE status IN (0, 3) AND alerttype = 0$$),
     ('Commands', $$SELECT count(*) FROM task WHERE type = 2 AND status IN (1, 2)$$),

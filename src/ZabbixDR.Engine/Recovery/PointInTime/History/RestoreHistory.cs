@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.History;
@@ -15,20 +16,21 @@ public sealed class RestoreHistory
     private RestoreHistory(DeploymentSession deployment, HistorySource source, IReadOnlyList<INode> zabbix) =>
         (_deployment, _source, _zabbix) = (deployment, source, zabbix);
 
-    /// <summary>The description for the confirmation prompt.</summary>
-    public string Description =>
-        $"""
-        Carry history and trends since {_source.After.UtcDateTime:u} into the database in use
-          from: {_source.Path} on {_source.Node}, which is opened read-only
-          left out: {string.Join(", ", _source.Excluded.DefaultIfEmpty("nothing"))}
-          {(_zabbix.Count > 0 ? "At the end, the active Zabbix server is restarted." : "Zabbix is not restarted.")}
-        """;
-
-    /// <summary>Says that the history can be kept, for a recovery that does not keep it; null for others.</summary>
-    /// <param name="request">The recovery.</param>
-    public static string? Offer(PointInTimeRequest request) => request is { KeepHistory: false, InPlace: false }
-        ? "The history and trends since the target need not be lost: -KeepHistory carries them over."
-        : null;
+    /// <summary>The question before it.</summary>
+    public UserQuestion Question => new(
+        $"Carry history and trends since {_source.After.UtcDateTime:u} into the database in use", "Carry them?")
+    {
+        Parts =
+        [
+            new("From", $"{_source.Path} on {_source.Node}, which is opened read-only"),
+            new("Omits", _source.Excluded),
+            .. QuestionPart.Essentials(
+                "nothing",
+                "all values that the database has",
+                _zabbix.Count > 0 ? "a restart of the active Zabbix server, at the end" : PlanOutline.NoDowntime,
+                PlanOutline.NoRollback),
+        ],
+    };
 
     /// <summary>The only directory that has the data from before a recovery.</summary>
     /// <param name="kept">The directories, as <see cref="KeptPgData.ListAsync"/> returns them.</param>

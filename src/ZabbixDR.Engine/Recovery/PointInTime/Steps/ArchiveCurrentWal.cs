@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Waits;
@@ -83,10 +82,7 @@ internal sealed record ArchiveCurrentWal : NodeStep
                 .Lines;
             if (ArchivedWal.IsIn(segment, waiting))
             {
-                _look = StepState.Done($"{segment} is archived, with a commit at {time}Z") with
-                {
-                    Facts = new Dictionary<string, string> { [PointInTimeFacts.LastCommit] = time },
-                };
+                _look = StepState.Done($"{segment} is archived, with a commit at {time}Z");
                 return true;
             }
 

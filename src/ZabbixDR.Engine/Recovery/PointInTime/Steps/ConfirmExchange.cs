@@ -65,6 +65,13 @@ internal sealed record ConfirmExchange : ExaminingStep
             var data = await ExamineAsync(DataSurvey.ReadAsync(primary, cancellation)!, cancellation)
                 .ConfigureAwait(false);
             var last = await recovery.ReadLastCommitAsync(cancellation).ConfigureAwait(false);
+            var undone = UndoneChanges.ReadAsync(
+                RunNodes.Observe(Primary),
+                Deployment.Topology.Postgres!,
+                last ?? target.AsTime,
+                last is null ? null : data.Then.Zabbix.LastRecordSets,
+                cancellation);
+            data = data with { Undone = await undone.ConfigureAwait(false) };
             var answer = await AskAsync(Describe(target, last, data, chosen, schema?.Owner ?? ""), cancellation)
                 .ConfigureAwait(false);
             if (answer.IsYes)
@@ -112,24 +119,29 @@ internal sealed record ConfirmExchange : ExaminingStep
     private UserQuestion Describe(
         RecoveryTarget target, DateTimeOffset? last, ExaminedData data, CutoverNotes chosen, string owner)
     {
-        var findings = data.Describe(chosen);
-        var differs = findings.Any(finding => finding.Id.EndsWith(".back", StringComparison.Ordinal));
-        string[] lines =
-        [
-            $"The data is on {Node}, recovered to {target}. Nothing was stopped yet.",
-            .. last is { } commit ? new[] { $"  last commit: {commit.UtcDateTime:u}" } : [],
-            .. differs ? [] : new[] { "  no table, host or template was found that comes back" },
-            .. findings.Select(finding => $"  {finding.Text}"),
-            $"  inspect it: {Look(Server, owner)}",
-            .. Advice(data),
-        ];
+        var differences = data.Differences();
+        var isBack = differences.Any(finding => finding.Id.EndsWith(".back", StringComparison.Ordinal));
+        var nothing = isBack ? [] : new[] { "no table, host or template was found that comes back" };
+        var after = last is { } commit ? $"{commit.UtcDateTime:u}" : "the target";
         UserOption?[] options = [chosen.HoldAlerts ? null : s_hold, chosen.SuspendRetention ? null : s_suspend];
         return new UserQuestion(
-            SafeText.Of(string.Join('\n', lines)),
+            SafeText.Of($"Recovered to {target}. Nothing was stopped yet."),
             "Stop Zabbix and PostgreSQL now, and put this data in place?",
             "Later target",
             "Later time with offset, such as 2026-03-14 02:45:12+00")
         {
+            Parts =
+            [
+                new("Undoes", data.Undone) { Lines = 6 },
+                new("Differs", [.. nothing, .. differences.Select(finding => finding.Text)]) { Lines = 2 },
+                new("Beware", [.. Advice(data), .. data.Risks(chosen).Select(finding => finding.Text)]),
+                .. QuestionPart.Essentials(
+                    $"{(chosen.KeepHistory ? "except history and trends, " : "")}all commits after {after}",
+                    chosen.KeepHistory ? PointInTimeOutline.Keeps(Request) : "the old data, with its history",
+                    $"from your yes {PointInTimeOutline.Until(Request)}",
+                    PointInTimeOutline.Rollback),
+            ],
+            Details = SafeText.Of($"To inspect the data, on {Node}:\n{Look(Server, owner)}"),
             Options = HasOptions ? [.. options.OfType<UserOption>()] : [],
         };
     }

@@ -101,7 +101,8 @@ internal sealed record VerifyServersStopped : RunStep
         node,
         "Checking that no other server has been the primary meanwhile",
         $"its data is on timeline {timeline}, and the recovered data is on timeline {recovered}",
-        "Somebody has started it, and it has the newest data now. Abandon the run with Remove-DrLock, delete "
+        "Somebody has started it, and it has the newest data now. "
+            + "Abandon the run with Get-DrLock | Remove-DrLock, delete "
             + "zabbixdr-fence.conf of the stopped units, and start Patroni there first. Then plan the recovery again.");
 
     private static async Task<bool> IsMissingAsync(INode node, CancellationToken cancellation)

@@ -108,6 +108,6 @@ internal static class EtcdFreshErrors
         $"Comparing {key} with its value from before the run",
         found,
         "Patroni runs, and PostgreSQL takes writes. "
-            + "If somebody has changed the configuration on purpose, abandon the run with Remove-DrLock. "
+            + "If somebody has changed the configuration on purpose, abandon the run with Get-DrLock | Remove-DrLock. "
             + "Otherwise correct it with patronictl edit-config, and continue with Resume-DrRun.");
 }

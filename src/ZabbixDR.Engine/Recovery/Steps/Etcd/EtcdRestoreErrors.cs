@@ -88,5 +88,5 @@ internal static class EtcdRestoreErrors
         $"{found}; the plan makes {first} the leader",
         advice ?? "Roll the run back, and start again. "
             + "The undo makes the server that takes writes now the leader, or else the one with the newest data. "
-            + "If this run is an undo itself, abandon it with Remove-DrLock, and start another.");
+            + "If this run is an undo itself, abandon it with Get-DrLock | Remove-DrLock, and start another.");
 }

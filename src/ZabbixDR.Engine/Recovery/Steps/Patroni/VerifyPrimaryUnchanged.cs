@@ -13,6 +13,12 @@ namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 /// </summary>
 internal sealed record VerifyPrimaryUnchanged : RunStep
 {
+    /// <summary>The fact with the timeline of the primary.</summary>
+    public const string Timeline = "primary.timeline";
+
+    /// <summary>The fact with the position up to which it had written WAL.</summary>
+    public const string Position = "primary.lsn";
+
     public required string First { get; init; }
     public required IReadOnlyList<string> Servers { get; init; }
     public required bool Wrote { get; init; }
@@ -72,7 +78,7 @@ internal sealed record VerifyPrimaryUnchanged : RunStep
         var seen = found.Select(server => $"{server.Name} {Describe(server.State, isDemoted)}");
         return await IsPausedAsync(cancellation).ConfigureAwait(false)
             ? StepState.NotDone("Patroni is paused")
-            : new StepState(isKept, string.Join("; ", seen));
+            : new StepState(isKept, string.Join("; ", seen)) { Facts = FactsOf(first) };
 
         async Task<(string Name, ServerState State)> ReadAsync(string server)
         {
@@ -93,6 +99,10 @@ internal sealed record VerifyPrimaryUnchanged : RunStep
             throw EtcdRestoreErrors.PrimaryMoved(First, moved.Detail, Advice);
         }
     }
+
+    private static Dictionary<string, string> FactsOf(PostgresStatus? primary) => primary is { Lsn: { } lsn }
+        ? new() { [Timeline] = $"{primary.Timeline}", [Position] = $"{lsn}" }
+        : [];
 
     private async Task<bool> IsPausedAsync(CancellationToken cancellation)
     {

@@ -21,7 +21,8 @@ internal sealed record WaitForPatroniLeader : RunStep
     public const string WhyNoLeader = "The logs of Patroni and PostgreSQL say why. "
         + "If one has 'is not a child of this server's history' or waits for WAL again and again, "
         + "another site continued without this one: start that site. If it is permanently lost, "
-        + "abandon this run with Remove-DrLock. Get-DrScenario then has the command that recovers its data from the "
+        + "abandon this run with Get-DrLock | Remove-DrLock. "
+        + "Get-DrScenario then has the command that recovers its data from the "
         + "archive.";
 
     // Patroni notices that etcd is back within loop_wait, 10 s by default. It promotes a server once the leader key's

@@ -3,9 +3,6 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 /// <summary>The names of the facts that the steps of a point-in-time recovery record for its result.</summary>
 internal static class PointInTimeFacts
 {
-    /// <summary>The time of the last commit before the recovery, in UTC.</summary>
-    public const string LastCommit = "lastCommit";
-
     /// <summary>The later time that the user has chosen after a look at the data.</summary>
     public const string LaterTarget = "laterTarget";
 

@@ -19,6 +19,9 @@ internal sealed record QuorumToRepair(
     IReadOnlyList<EtcdHost> Others,
     IReadOnlyList<FencedMember> Fenced)
 {
+    /// <summary>Until when a repair can be rolled back, for its question.</summary>
+    public const string Rollback = "until etcd starts as a cluster of one member";
+
     private const string CopyNeedsStop =
         "Without a quorum it serves nobody. It must stay stopped while its data is copied.";
     private const string Unlisted =

@@ -1,0 +1,104 @@
+using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Recovery.Targets.Transactions;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
+
+/// <summary>The changes of Zabbix's users that a recovery undoes, from the audit log of the database in use.</summary>
+internal static partial class UndoneChanges
+{
+    private const int MostNames = 5;
+    private const int MostLines = 100;
+
+    // An entry is written before its transaction commits. survey-zabbix.sql has the same period.
+    private static readonly TimeSpan s_beforeCommit = TimeSpan.FromMinutes(5);
+
+    /// <summary>Lists them before the recovery, from the first lost commit on.</summary>
+    public static Task<IReadOnlyList<string>> ReadAsync(
+        INode primary, PostgresSettings server, RecoveryLoss loss, CancellationToken cancellation) =>
+        ReadAsync(primary, server, loss.Since, entry => IsLost(entry, loss), cancellation);
+
+    /// <summary>Lists those that the recovered data does not have.</summary>
+    /// <param name="primary">The server in use.</param>
+    /// <param name="server">The connection settings.</param>
+    /// <param name="reached">The last commit of the recovered data; null if it is not known.</param>
+    /// <param name="kept">The last record sets in its audit log; null if they are not known.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    public static Task<IReadOnlyList<string>> ReadAsync(
+        INode primary, PostgresSettings server, DateTimeOffset? reached, IReadOnlyList<string>? kept,
+        CancellationToken cancellation)
+    {
+        var known = kept?.ToHashSet(StringComparer.Ordinal);
+        return ReadAsync(primary, server, reached, IsMissing, cancellation);
+
+        bool IsMissing(ZabbixAuditEntry entry) =>
+            known is null ? entry.Time > reached : !known.Contains(entry.RecordSet);
+    }
+
+    /// <summary>Whether an entry is lost. Its time is rough, so near the target its transaction decides.</summary>
+    internal static bool IsLost(ZabbixAuditEntry entry, RecoveryLoss loss) => entry.Time > loss.Since
+        || (entry.Xid is { } own && loss.Transaction is { } first
+            ? unchecked((int)(own - first)) >= 0
+            : entry.Time.AddSeconds(1) > loss.Since);
+
+    /// <summary>A line for each user, action and kind of object: "Admin disabled 3 hosts: a, b, c".</summary>
+    internal static IReadOnlyList<string> Describe(IEnumerable<DetailedAuditEntry> entries)
+    {
+        var lines = entries.GroupBy(one => one.Entry.RecordSet).SelectMany(Chosen)
+            .GroupBy(one => (one.Entry.User, Verb: VerbOf(one), one.Entry.Resource), one => one.Entry)
+            .Select(same => $"{same.Key.User} {same.Key.Verb} {ZabbixWords.Objects([.. same], MostNames)}")
+            .Select(line => SafeText.Of(line).Replace('\n', ' ')).ToList();
+        return lines.Count > MostLines ? [.. lines.Take(MostLines), $"and {lines.Count - MostLines} more"] : lines;
+    }
+
+    // The damage that is to be undone may be in the audit log itself, so a failure must not prevent the recovery.
+    private static async Task<IReadOnlyList<string>> ReadAsync(
+        INode primary, PostgresSettings server, DateTimeOffset? since, Predicate<ZabbixAuditEntry> isUndone,
+        CancellationToken cancellation)
+    {
+        if (since is not { } from)
+        {
+            return [];
+        }
+
+        var (lines, failure) = await DrException.TryAsync(ListAsync).ConfigureAwait(false);
+        return lines ?? [$"not known: Zabbix's audit log cannot be read ({failure!.Finding.Replace('\n', ' ')})"];
+
+        async Task<IReadOnlyList<string>> ListAsync()
+        {
+            var schema = await ZabbixSchema.FindAsync(AskAsync).ConfigureAwait(false)
+                ?? throw ZabbixContent.ZabbixTablesMissing(primary, server.Database);
+            var (entries, isOff) = await new AuditLog(primary, server, schema)
+                .OfUsersAsync(from - s_beforeCommit, cancellation).ConfigureAwait(false);
+            var undone = Describe(entries.Where(one => isUndone(one.Entry)));
+            return isOff ? [.. undone, "perhaps more: Zabbix's audit log is switched off"] : undone;
+        }
+
+        Task<string> AskAsync(string[] statements) =>
+            new PsqlScript("the search for Zabbix's schema", string.Join(";\n", statements))
+                .ReadAsync(primary, server, cancellation);
+    }
+
+    // Zabbix also logs what goes with an object, such as the items of a deleted host.
+    private static IEnumerable<DetailedAuditEntry> Chosen(IEnumerable<DetailedAuditEntry> request)
+    {
+        var discovered = ZabbixWords.DiscoveredHosts([.. request.Select(one => one.Entry)]);
+        return request.GroupBy(one => ZabbixWords.Rank(one.Entry, discovered)).MinBy(kind => kind.Key)!;
+    }
+
+    private static string VerbOf(DetailedAuditEntry one) => one.Entry.Action switch
+    {
+        ZabbixAuditAction.Add => "added",
+        ZabbixAuditAction.Delete => "deleted",
+        _ when StatusChange().Match(one.Details) is { Success: true } status =>
+            status.Groups["new"].Value == "0" ? "enabled" : "disabled",
+        _ => "updated",
+    };
+
+    // For these objects, 0 means enabled. A mass update logs the new value as it was sent: perhaps as a number.
+    [GeneratedRegex("""\A\{"(?:host|item|trigger|action|mediatype)\.status":\["update","?(?<new>[01])[^:]*\z""")]
+    private static partial Regex StatusChange();
+}

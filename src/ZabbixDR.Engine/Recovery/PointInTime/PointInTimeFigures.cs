@@ -1,0 +1,106 @@
+using System.Globalization;
+using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.PointInTime.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Zabbix;
+using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Figures;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Plans;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime;
+
+/// <summary>Measures what a point-in-time recovery has lost, and how long the service was down.</summary>
+internal sealed class PointInTimeFigures(PointInTimeRequest request, RunHistory history)
+{
+    private const string FinalCommit = "finalCommit";
+    private readonly RunTimes _times = new(history);
+
+    /// <summary>The timeline that the cluster has left; null if the journal does not tell.</summary>
+    public int? OldTimeline
+    {
+        get
+        {
+            if (int.TryParse(_times.Fact(VerifyPrimaryUnchanged.Timeline), CultureInfo.InvariantCulture, out var last))
+            {
+                return last;
+            }
+
+            // In the journals of earlier versions, only the name of the archived segment has it.
+            var archived = Plan.First<ArchiveCurrentWal>() is { } step ? history.Last(step)?.Detail : null;
+            var digits = archived is { Length: > 8 } ? archived[..8] : "";
+            return int.TryParse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var named)
+                ? named
+                : CurrentTimeline;
+        }
+    }
+
+    private DrPlan Plan => history.Plan;
+
+    private int? FollowedTimeline => (Plan.First<VerifyTargetReachable>() as VerifyTargetReachable)?.Timeline;
+
+    private int? CurrentTimeline => request.Timeline is null ? FollowedTimeline : null;
+
+    private bool HadPrimary => Plan.First<ArchiveCurrentWal>() is not null;
+
+    private bool ReplaysAll => request.Target.Kind == RecoveryTargetKind.Latest && FollowedTimeline == OldTimeline;
+
+    /// <summary>Finds the old primary's last commit in the archive, where its shutdown has put it.</summary>
+    public async Task<Dictionary<string, string>> ReadFactsAsync(
+        DeploymentSession deployment, CancellationToken cancellation)
+    {
+        if (!HadPrimary || ReplaysAll)
+        {
+            return [];
+        }
+
+        var repository = (Plan.First<VerifyTargetReachable>() as VerifyTargetReachable)?.Request.Repository;
+        var windows = await ReadRecoveryWindows
+            .RunAsync(deployment, repository, ReadRepositories.DefaultTimeLimit, cancellation).ConfigureAwait(false);
+        var left = windows.Spans.Select(span => span.Window).Where(window => window.Timeline == OldTimeline)
+            .MaxBy(window => window.ToLsn);
+
+        // If archiving has failed, the archive ends earlier than the old primary did.
+        return left?.UpperEdgeLsn is not null && _times.Fact(VerifyPrimaryUnchanged.Position) is { } position
+            && left.ToLsn >= PgLsn.Parse(position)
+            ? new() { [FinalCommit] = $"{left.UpperEdge:O}" }
+            : [];
+    }
+
+    public RunFigures Measure()
+    {
+        var reached = _times.Time(PointInTimeFacts.ReachedTime);
+        var recoveryTime = _times.WorkUntil(PointInTimeOutline.ServiceIsUp(Plan));
+        if (!HadPrimary)
+        {
+            var down = ReplaysAll ? reached : null;
+            var outage = RunFigures.Between(down, Writable);
+            return new RunFigures { LastCommit = down, Outage = outage, RecoveryTime = recoveryTime };
+        }
+
+        // The primary is stopped last. Without its WAL, nothing was committed later than that.
+        var stopped = _times.EndOf(Plan.Steps.OfType<FenceUnit>().LastOrDefault());
+        var last = (ReplaysAll ? reached : _times.Time(FinalCommit)) ?? stopped;
+        var stopping = _times.BeginOf(Plan.First<FenceUnit>());
+        return new RunFigures
+        {
+            LastCommit = last,
+            Lost = ReplaysAll ? TimeSpan.Zero : RunFigures.Between(reached, last),
+
+            // A database that nobody wrote to was not down before the run stopped it.
+            Outage = RunFigures.Between(last < stopping ? stopping : last, Writable),
+            ZabbixOutage = RunFigures.Between(stopping, _times.EndOf(Plan.First<WaitForZabbix>())),
+            RecoveryTime = recoveryTime,
+        };
+    }
+
+    // With synchronous_mode_strict, commits need a standby. The plan then waits for one before it waits for Zabbix.
+    private DateTimeOffset? Writable =>
+        Plan.Steps.FirstOrDefault(step => step is WaitForReplica or WaitForZabbix) is WaitForReplica standby
+        && Plan.First<WaitForZabbix>() is not null
+            ? _times.EndOf(standby)
+            : _times.WritableAt(Plan.First<WaitForPrimary>());
+}

@@ -1,0 +1,56 @@
+using ZabbixDR.Engine.Recovery.PointInTime.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Files;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Zabbix;
+using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Plans;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime;
+
+/// <summary>What the questions and the progress of a point-in-time recovery say.</summary>
+internal static class PointInTimeOutline
+{
+    public const string Rollback = "until Patroni starts on the recovered data";
+
+    public static PlanOutline Of(PointInTimeRequest request, DrPlan plan)
+    {
+        var asks = plan.Steps.Any(step => step.Asks);
+        var start = asks ? "none before you are asked again; then from your yes" : "from now";
+        var rollback = request.InPlace ? $"after the restore has begun only from a standby, and {Rollback}" : Rollback;
+        return new PlanOutline(Keeps(request), $"{start} {Until(request)}", rollback)
+        {
+            Loses = asks ? $"{plan.Loses}; and what follows until the cutover" : null,
+            Down = (plan.First<FenceUnit>(), ServiceIsUp(plan)),
+            Phases = Phases(plan, asks),
+        };
+    }
+
+    public static string Keeps(PointInTimeRequest request) => request switch
+    {
+        { InPlace: true } => "no copy of the old data: the backup overwrites it",
+        { KeepHistory: true } => "history and trends, and a copy of the old data",
+        _ => "a copy of the old data; -KeepHistory would keep history and trends",
+    };
+
+    /// <summary>The end of the downtime.</summary>
+    public static string Until(PointInTimeRequest request) =>
+        request.LeaveZabbixStopped ? "until you start Zabbix" : "until Zabbix is active again";
+
+    /// <summary>The step after which the recovered data serves.</summary>
+    public static DrPlanStep? ServiceIsUp(DrPlan plan) =>
+        plan.First<WaitForZabbix>() ?? plan.First<WaitForPrimary>();
+
+    private static PlanPhase[] Phases(DrPlan plan, bool asks) =>
+    [
+        PlanPhase.First("Verify the target"),
+        PlanPhase.From<RestoreBackupSet>($"Restore the backup on {plan.First<RestoreBackupSet>()?.Node}"),
+        PlanPhase.From<RecoverToTarget>("Replay WAL"),
+        PlanPhase.From<CheckRecoveredData>(asks ? "Examine the data, and ask again" : "Examine the data"),
+        PlanPhase.From<EndRecovery>("Prepare the data"),
+        PlanPhase.From<FenceUnit>("Stop the service"),
+        new("Start it on the recovered data", step => step is MoveDataAside or { PointOfNoReturn: true }),
+        PlanPhase.From<TakeFullBackup>("Back up, and verify the cluster"),
+        PlanPhase.From<KeepHistory>("Carry the history over"),
+    ];
+}

@@ -1,0 +1,56 @@
+using System.Globalization;
+using System.Text;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+
+namespace ZabbixDR.Engine.Runs.Figures;
+
+/// <summary>Asks the primary since when it accepts writes, and what it had replayed before.</summary>
+internal static class PrimaryTimes
+{
+    public const string Started = "primary.started";
+    public const string Promoted = "primary.promoted";
+    public const string Replayed = "primary.replayed";
+
+    // A promotion writes the history file of its timeline. PostgreSQL cuts the file's time to whole seconds.
+    private const string Query =
+        """
+        SELECT extract(epoch FROM pg_postmaster_start_time()), extract(epoch FROM pg_last_xact_replay_timestamp()),
+            0.5 + extract(epoch FROM (pg_stat_file(
+                'pg_wal/' || left(pg_walfile_name(pg_current_wal_lsn()), 8) || '.history', true)).modification)
+        WHERE NOT pg_is_in_recovery()
+        """;
+
+    private static readonly string[] s_columns = [Started, Replayed, Promoted];
+    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(10);
+
+    /// <summary>Reads the times, as facts for the journal; none unless exactly one server is a primary.</summary>
+    public static async Task<Dictionary<string, string>> ReadAsync(
+        IEnumerable<INode> servers, PostgresSettings postgres, CancellationToken cancellation)
+    {
+        var answers = await Task.WhenAll(servers.Select(AskAsync)).ConfigureAwait(false);
+        var rows = answers.Select(answer => answer.Split('|')).Where(row => row.Length == s_columns.Length).ToList();
+        return (rows is [var only] ? s_columns.Zip(only) : [])
+            .Select(column => (Name: column.First, Time: Parse(column.Second))).Where(fact => fact.Time is not null)
+            .ToDictionary(fact => fact.Name, fact => $"{fact.Time:O}", StringComparer.Ordinal);
+
+        async Task<string> AskAsync(INode server)
+        {
+            using var script = new MemoryStream(Encoding.UTF8.GetBytes(Query));
+            var psql = new ObservingCommand("psql", Psql.Arguments(postgres, Psql.MaintenanceDatabase))
+            {
+                User = postgres.User,
+                Input = script,
+                TimeLimit = s_limit,
+            };
+            var (result, _) = await DrException.TryAsync(() => server.RunAsync(psql, cancellation))
+                .ConfigureAwait(false);
+            return result?.Output.Trim() ?? "";
+        }
+    }
+
+    private static DateTimeOffset? Parse(string seconds) =>
+        double.TryParse(seconds, CultureInfo.InvariantCulture, out var value)
+            ? DateTimeOffset.UnixEpoch.AddSeconds(value)
+            : null;
+}
