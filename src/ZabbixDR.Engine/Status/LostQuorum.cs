@@ -14,10 +14,7 @@ internal static class LostQuorum
             return null;
         }
 
-        var alone = state is { Primary: not null, Patroni.FailsafeActive: true }
-            ? "failsafe mode keeps the primary while all PostgreSQL nodes reach each other"
-            : "Patroni stops the primary until etcd has a quorum";
-        var scenario = now.Scenario("etcd has no quorum", alone, now.LossOfRepair) with
+        var scenario = now.Scenario("etcd has no quorum", WhatPatroniDoes(now), now.LossOfRepair) with
         {
             Since = state.Primary is null ? now.LastWrite : null,
             Cause = Causes.OfAll(state, NodeRole.Etcd),
@@ -51,6 +48,35 @@ internal static class LostQuorum
             Next = kept.Count > 0
                 ? NextCommand.RepairQuorum([.. silent, .. state.Etcd.UnknownMembers])
                 : Found(members),
+        };
+    }
+
+    /// <summary>
+    /// What Patroni does without a quorum (ha.py, _handle_dcs_error). It reports failsafe mode as active only after its
+    /// requests to etcd have timed out, and it cannot show its configuration without etcd. So the mode may be unknown.
+    /// </summary>
+    public static string WhatPatroniDoes(Situation now)
+    {
+        var state = now.State;
+        if (state.Primary is not { } primary)
+        {
+            return "nothing: without a quorum, Patroni promotes no server";
+        }
+
+        var keeps = $"failsafe mode keeps {primary} the primary while all PostgreSQL nodes reach each other";
+        var stops = $"Patroni stops {primary} within seconds, and starts no primary until etcd has a quorum";
+        return state.Patroni switch
+        {
+            { Paused: true } => $"nothing: Patroni is paused, and {primary} stays the primary",
+            _ when primary.Patroni.Status is null => $"not known: Patroni on {primary} does not answer",
+            _ when primary.Patroni.Status.FailsafeModeIsActive && now.SilentServers.Count == 0 => keeps,
+
+            // Failsafe mode does not ask a member that had left the cluster before the quorum was lost.
+            { FailsafeActive: true } => $"{stops}, unless failsafe mode still reaches each member that it knows",
+            _ when state.Servers.Any(server => server.Patroni.Status is null) => stops,
+            { FailsafeMode: true } => keeps,
+            { FailsafeMode: false } => stops,
+            _ => $"not known yet: Patroni stops {primary} within seconds, unless failsafe mode is on",
         };
     }
 

@@ -48,9 +48,7 @@ internal static class LostSite
         {
             Scenario = FailureScenario.SiteLossWithoutQuorum,
             Title = $"{scenario.Title}, and etcd's quorum with it",
-            Alone = state is { Primary: not null, Patroni.Paused: false }
-                ? $"Patroni stops {state.Primary} within seconds, and nothing starts again"
-                : "nothing: without a quorum, Patroni promotes no server",
+            Alone = LostQuorum.WhatPatroniDoes(now),
             Loses = candidate.Loss.Text,
         };
         return LostPrimary.FirstOfAll(now, candidate, scenario) ?? scenario with

@@ -1,0 +1,46 @@
+using System.Text.Json;
+using ZabbixDR.Engine.Patroni.Documents;
+using ZabbixDR.Engine.Status;
+using ZabbixDR.Engine.Tests.Observation;
+using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
+
+namespace ZabbixDR.Engine.Tests.Status;
+
+public sealed class LostQuorumTests
+{
+    private static readonly SampleDeployment s_etcdDown = new() { Stopped = ["etcd-1", "etcd-2", "etcd-3"] };
+
+    [Theory]
+    [InlineData("""{"failsafe_mode":true}""", "", "failsafe mode keeps pg-siteA")]
+    [InlineData(null, """ "failsafe_mode_is_active":true, """, "failsafe mode keeps pg-siteA")]
+    [InlineData("""{"failsafe_mode":false}""", "", "Patroni stops pg-siteA")]
+    [InlineData(null, """ "pause":true, """, "nothing: Patroni is paused")]
+    [InlineData(null, "", "not known yet")]
+    public void Patroni_is_said_to_stop_the_primary_only_where_it_will(string? config, string status, string alone) =>
+        Assert.StartsWith(alone, Alone(s_etcdDown, config, status), StringComparison.Ordinal);
+
+    [Fact]
+    public void Failsafe_mode_does_not_help_without_the_standby() => Assert.StartsWith(
+        "Patroni stops pg-siteA",
+        Alone(s_etcdDown.Without(B), """{"failsafe_mode":true}""", ""),
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void Without_a_primary_none_is_stopped() =>
+        Assert.Equal("nothing: without a quorum, Patroni promotes no server", JudgeScenario.Of(s_etcdDown).Alone);
+
+    // The primary still accepts writes, and its Patroni cannot read the cluster.
+    private static string Alone(SampleDeployment sample, string? config, string status)
+    {
+        var primary = new SampleDeployment().Readings.Servers.Single(server => server.Name == A);
+        var view = primary.Patroni with
+        {
+            Status = JsonSerializer.Deserialize<PatroniStatusDocument>(
+                $$"""{ {{status}} "state":"running", "role":"primary" }"""),
+            Cluster = null,
+            ClusterFailure = SampleAnswers.Silence,
+            Config = config is null ? null : JsonSerializer.Deserialize<PatroniConfigDocument>(config),
+        };
+        return JudgeScenario.Of(sample.Where(A, _ => primary with { Patroni = view })).Alone;
+    }
+}
