@@ -18,7 +18,7 @@ namespace ZabbixDR.Engine.Backups.Archiving;
 internal sealed class ArchivingOverrides(ArchivingTarget target)
 {
     private static readonly string[] s_settings =
-        ["archive_mode", "archive_command", "archive_timeout", "wal_level", "restore_command"];
+        ["archive_mode", "archive_command", "archive_library", "archive_timeout", "wal_level", "restore_command"];
 
     /// <summary>Reads a node. Changes nothing.</summary>
     /// <returns>Patroni's configuration there, null if there is none; and the settings of ALTER SYSTEM.</returns>
@@ -56,6 +56,22 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
         }
 
         return (patroni, altered.ToDictionary(one => one.Key, one => ShownValue.Of(one.Key, one.Value)));
+    }
+
+    /// <summary>
+    /// Refuses a server that archives with a library, whichever file sets it. PostgreSQL 15 ignores archive_command
+    /// then. From 16 on, its archiver refuses to start with both, and the WAL would fill the disk (pgarch.c).
+    /// </summary>
+    /// <exception cref="DrException"><c>ArchivingOverridden</c>.</exception>
+    public static void RequireNoLibrary(PgArchiver archiver)
+    {
+        if (archiver.ArchiveLibrary is { } library)
+        {
+            throw ArchivingOverridden(
+                archiver.Node,
+                $"archive_library is {library}, so PostgreSQL would not run pgBackRest's archive_command",
+                "Nothing was changed. Remove archive_library: pg_settings.sourcefile shows where it is set.");
+        }
     }
 
     /// <summary>Checks the restore_command that a node gets once the dynamic configuration is changed.</summary>
@@ -106,6 +122,7 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
     {
         "archive_mode" => ArchivingTarget.IsOn(value),
         "archive_command" => target.IsWantedPush(value),
+        "archive_library" => value.Length == 0,
         "archive_timeout" => target.IsTimeout(ArchivingTarget.Seconds(value)),
         "restore_command" => target.IsGet(value),
         _ => value is "replica" or "logical" or "hot_standby",
@@ -113,7 +130,7 @@ internal sealed class ArchivingOverrides(ArchivingTarget target)
 
     private static string Show(string key, string value) => $"{key}: {ShownValue.Of(key, value)}";
 
-    /// <error>A setting in patroni.yml or from ALTER SYSTEM overrides Patroni's archiving settings.</error>
+    /// <error>patroni.yml, ALTER SYSTEM or an archive_library overrides Patroni's archiving settings.</error>
     private static DrException ArchivingOverridden(string node, string finding, string remedy) => DrException.Of(
         DrErrorKind.Precondition,
         node,

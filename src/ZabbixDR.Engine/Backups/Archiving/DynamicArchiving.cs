@@ -89,13 +89,12 @@ internal static class DynamicArchiving
         JsonObject postgresql, JsonObject configuration, ArchivingTarget target, IReadOnlyList<PatroniOnNode?> nodes)
     {
         // The list would override one under its deprecated name, in patroni.yml too.
-        const string Deprecated = "create_replica_method";
-        if (Find(configuration, "postgresql", "create_replica_methods") is null
-            && Find(configuration, "postgresql", Deprecated) is null
-            && !nodes.Any(own => own?.Has("postgresql", Deprecated) == true))
+        var used = nodes.Select(own => new ReplicaMethods(configuration, own)).ToList();
+        if (used.Exists(methods => !methods.IsStated)
+            && used.TrueForAll(methods => methods.LocalKey is null or ReplicaMethods.Key))
         {
             // Patroni tries the methods in this order.
-            postgresql["create_replica_methods"] = new JsonArray(Method, "basebackup");
+            postgresql[ReplicaMethods.Key] = new JsonArray(Method, "basebackup");
         }
 
         if (!target.IsRestore(Text(configuration, "postgresql", Method, "command")))

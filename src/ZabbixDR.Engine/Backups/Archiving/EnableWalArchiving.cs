@@ -64,8 +64,8 @@ public sealed class EnableWalArchiving
 
     /// <summary>Reads every node and determines the changes. Changes nothing.</summary>
     /// <exception cref="DrException">
-    /// <c>ArchivingUnprepared</c>, with the reason of each node; <c>RepositoryUnready</c>; <c>SectionMissing</c>, those
-    /// of <see cref="FindPrimary"/> and of <see cref="PgBackRestClient.ReadAsync"/>.
+    /// <c>ArchivingUnprepared</c>, with the reason of each node; <c>ArchivingOverridden</c>; <c>RepositoryUnready</c>;
+    /// <c>SectionMissing</c>, those of <see cref="FindPrimary"/> and of <see cref="PgBackRestClient.ReadAsync"/>.
     /// </exception>
     public static async Task<EnableWalArchiving> PrepareAsync(
         DeploymentSession deployment, ArchivingRequest request, CancellationToken cancellation)
@@ -77,6 +77,8 @@ public sealed class EnableWalArchiving
         var nodes = await ReadNodesAsync(deployment, new(target), cancellation).ConfigureAwait(false);
         var leader = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
         await RequireStanzaAsync(deployment, leader, request.TimeLimit, cancellation).ConfigureAwait(false);
+        ArchivingOverrides.RequireNoLibrary(
+            await deployment.Postgres.GetArchiverAsync(leader, cancellation).ConfigureAwait(false));
         var current = await deployment.Patroni.GetConfigurationAsync(leader, cancellation).ConfigureAwait(false);
         var desired = DynamicArchiving.Of(current, target, [.. nodes.Select(one => one.Patroni)]);
         var after = PatroniPatch.Between(current, desired).Result;
@@ -192,6 +194,11 @@ public sealed class EnableWalArchiving
         foreach (var (node, patroni) in nodes)
         {
             var faults = patroni is not null ? RestoreMethods.Faults(patroni, target) : [];
+            if (patroni is not null && RestoreMethods.Overridden(patroni, after) is { } overridden)
+            {
+                faults = faults.Append(overridden);
+            }
+
             warnings.AddRange(faults.Select(fault => $"{node.Node}: {fault.Finding}. {fault.Remedy}"));
             try
             {

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Backups.Archiving;
@@ -29,6 +30,18 @@ internal static class RestoreMethods
                 $"Set postgresql.{Name} to {{ command: {target.Restore}, keep_data: true, no_params: true }}, "
                     + "then run patronictl reload.");
         }
+    }
+
+    /// <summary>Why a node will not create its replica from a backup; null if its own file allows that.</summary>
+    /// <param name="patroni">The configuration of the node.</param>
+    /// <param name="shared">The dynamic configuration.</param>
+    public static (string Finding, string Remedy)? Overridden(PatroniOnNode patroni, JsonObject shared)
+    {
+        var methods = new ReplicaMethods(shared, patroni);
+        return methods.LocalKey is not { } key || methods.InEffect.Any(methods.UsesPgBackRest)
+            ? null
+            : ($"{patroni.Path} has postgresql.{key} without {Name}, so a new replica copies the primary",
+                $"To restore a backup instead, put {Name} first in that list, then run patronictl reload.");
     }
 
     // Patroni passes the method's other keys as options, and without no_params its own (bootstrap.py, create_replica).

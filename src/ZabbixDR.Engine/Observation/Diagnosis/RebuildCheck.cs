@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
@@ -110,14 +109,10 @@ internal sealed record RebuildCheck(string? Divergence, string? BackupFault, str
     private static async Task<bool> UsesBackupAsync(
         DeploymentSession deployment, INode standby, INode primary, CancellationToken cancellation)
     {
-        const string Key = "create_replica_methods";
         var own = await PatroniOnNode.ReadAsync(deployment.Topology, standby, cancellation).ConfigureAwait(false);
         var (shared, _) = await DrException
             .TryAsync(() => deployment.Patroni.GetConfigurationAsync(primary, cancellation)).ConfigureAwait(false);
-        var method = own?.List("postgresql", Key) is [var first, ..]
-            ? first
-            : (shared?["postgresql"]?[Key] as JsonArray)?.FirstOrDefault()?.ToString();
-        var command = method is null ? null : own?.Text("postgresql", method, "command");
-        return $"{method} {command}".Contains("pgbackrest", StringComparison.OrdinalIgnoreCase);
+        var methods = new ReplicaMethods(shared, own);
+        return methods.InEffect is [var first, ..] && methods.UsesPgBackRest(first);
     }
 }

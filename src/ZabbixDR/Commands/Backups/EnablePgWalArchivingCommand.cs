@@ -18,9 +18,11 @@ namespace ZabbixDR.Commands.Backups;
 /// repositories, archive_command leaves out one that hangs, so that the others still get their WAL.</para>
 /// <para>It reads every node first. It changes nothing if a node does not answer, or if a node has settings that
 /// override these: in patroni.yml, or from ALTER SYSTEM (both ArchivingUnprepared). The error lists them, and says how
-/// to remove them. It also changes nothing if the stanza does not exist (RepositoryUnready).</para>
+/// to remove them. It also changes nothing if the stanza does not exist (RepositoryUnready), or if the primary has an
+/// archive_library (ArchivingOverridden).</para>
 /// <para>Archiving that patroni.yml already sets up for this stanza is accepted. A warning names a bootstrap or replica
-/// method there that should be corrected. The command never edits that file.</para>
+/// method there that should be corrected, and a list of replica methods without pgbackrest. The command never edits
+/// that file.</para>
 /// <para>If it fails later, run the command again: it continues from there.</para>
 /// <para>archive_mode takes effect only after a restart of PostgreSQL. Without -Restart, a warning names the nodes that
 /// need one. With -Restart, Patroni restarts them one at a time, replicas first, and the command waits for each. The

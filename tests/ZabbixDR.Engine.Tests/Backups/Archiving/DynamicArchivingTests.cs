@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Tests.Nodes;
+using ZabbixDR.Engine.Tests.Observation;
 
 namespace ZabbixDR.Engine.Tests.Backups.Archiving;
 
@@ -112,6 +113,60 @@ public sealed class DynamicArchivingTests
 
         Assert.Equal("""{"archive_timeout":60}""", desired["parameters_primary"]!.ToJsonString());
         Assert.Null(desired["create_replica_methods"]);
+    }
+
+    [Theory]
+    [InlineData("""{"create_replica_methods":["pgbackrest"]}""", "", true)]
+    [InlineData("""{"create_replica_method":["pgbackrest"]}""", "", true)]
+    [InlineData("{}", "create_replica_method: [pgbackrest]", true)]
+    [InlineData("""{"create_replica_methods":["basebackup"]}""", "create_replica_method: [pgbackrest]", false)]
+    [InlineData("""{"create_replica_methods":["pgbackrest"]}""", "create_replica_methods: [basebackup]", false)]
+    [InlineData("""{"create_replica_methods":["pgbackrest"]}""", "create_replica_methods: []", false)]
+    [InlineData("""{"create_replica_methods":["own"],"own":{"command":"pgbackrest restore"}}""", "", true)]
+    [InlineData("""{"create_replica_methods":["own"],"own":{"command":"pgbackrest"}}""", "own: { a: b }", false)]
+    public async Task The_replica_methods_are_those_that_Patroni_uses(string shared, string own, bool isFromBackup)
+    {
+        var methods = new ReplicaMethods(Shared(shared), await NodeAsync(own));
+
+        Assert.Equal(isFromBackup, methods.InEffect.Any(methods.UsesPgBackRest));
+    }
+
+    [Theory]
+    [InlineData("create_replica_methods: [basebackup]", "postgresql.create_replica_methods without")]
+    [InlineData("create_replica_method: [basebackup]", "postgresql.create_replica_method without")]
+    [InlineData("create_replica_methods: [pgbackrest]", null)]
+    public async Task A_nodes_own_list_of_methods_is_kept_and_named_if_it_lacks_pgBackRest(string own, string? text)
+    {
+        var node = await NodeAsync(own);
+
+        var after = DynamicArchiving.Of([], s_target, [node]);
+
+        Assert.Null(after["postgresql"]!["create_replica_methods"]);
+        var finding = RestoreMethods.Overridden(node!, after)?.Finding;
+        Assert.True(text is null ? finding is null : finding!.Contains(text, StringComparison.Ordinal), finding);
+    }
+
+    [Fact]
+    public async Task A_node_without_its_own_list_of_methods_gets_one()
+    {
+        PatroniOnNode?[] nodes = [await NodeAsync("create_replica_methods: [basebackup]"), await NodeAsync("")];
+
+        var after = DynamicArchiving.Of([], s_target, nodes);
+
+        Assert.Equal(["pgbackrest", "basebackup"], new ReplicaMethods(after, nodes[1]).InEffect);
+        Assert.Null(RestoreMethods.Overridden(nodes[1]!, after));
+    }
+
+    [Fact]
+    public void A_server_that_archives_with_a_library_gets_no_archive_command()
+    {
+        var archiver = new SampleDeployment().Readings.Servers[0].Facts.Value!.Archiver;
+        ArchivingOverrides.RequireNoLibrary(archiver);
+
+        var refusal = Assert.Throws<DrException>(
+            () => ArchivingOverrides.RequireNoLibrary(archiver with { ArchiveLibrary = "basic_archive" }));
+
+        Assert.Contains("archive_library is basic_archive", refusal.Message, StringComparison.Ordinal);
     }
 
     private static JsonObject Shared(string postgresql) =>
