@@ -201,11 +201,14 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     [GeneratedRegex(@"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d")]
     private static partial Regex Timestamp();
 
-    // Every start and stop logs the first ones. The others may quote the data of users, unless the server itself
-    // passes them on as the cause of its own failure.
+    // Every start and stop logs the first ones. A replication login from the host itself is Patroni's optional question
+    // for the timeline. The others may quote the data of users, unless the server itself passes them on as the cause of
+    // its own failure.
     [GeneratedRegex(
         "the database system is (starting|shutting|not yet|in recovery)|due to administrator command"
         + "|connection to client lost"
+        + "|^(?!.*(to the primary server|pg_basebackup)).*"
+        + @"replication connection (from|for) host ""+(127\.0\.0\.1|::1|\[local\])"""
         + "|invalid authentication was requested|cannot find a user for permission check|failed to write status"
         + "|(?<!(FATAL|PANIC):  .*)(ERROR|STATEMENT|DETAIL|CONTEXT):  |statement: |execute [^ ]+: ")]
     private static partial Regex Harmless();

@@ -60,6 +60,18 @@ public sealed class ServiceErrorTests
         Assert.Equal(Stopped, error?.Line);
     }
 
+    [Theory]
+    [InlineData("FATAL:  no pg_hba.conf entry for replication connection from host \"127.0.0.1\", user \"r\"", false)]
+    [InlineData("FATAL:  pg_hba.conf rejects replication connection for host \"::1\", user \"r\"", false)]
+    [InlineData("FATAL:  no pg_hba.conf entry for replication connection from host \"[local]\", user \"r\"", false)]
+    [InlineData("FATAL:  no pg_hba.conf entry for replication connection from host \"10.1.0.2\", user \"r\"", true)]
+    [InlineData(
+        "FATAL:  could not connect to the primary server: FATAL:  no pg_hba.conf entry for replication connection "
+            + "from host \"127.0.0.1\"",
+        true)]
+    public void Patronis_refused_replication_login_to_its_own_server_is_no_cause(string line, bool isShown) =>
+        Assert.Equal(isShown, ServiceError.In([line]) is not null);
+
     [Fact]
     public void An_error_is_over_once_the_service_has_worked() =>
         Assert.Null(ServiceError.In([Refused, "LOG:  started streaming WAL from primary at 0/3000000 on timeline 1"]));
