@@ -114,7 +114,19 @@ internal sealed record SwitchPrimary : NodeStep
         async Task<bool> IsReadyAsync()
         {
             var cluster = await Deployment.Patroni.GetClusterAsync(cancellation).ConfigureAwait(false);
-            return cluster.SyncStandbys.Contains(Candidate) || cluster.Leader == Candidate;
+            return cluster.Leader == Candidate || (cluster.SyncStandbys.Contains(Candidate)
+                && (cluster.SynchronousMode != PatroniSynchronousMode.Quorum
+                    || await IsInEachQuorumAsync().ConfigureAwait(false)));
+        }
+
+        // Patroni's API lists the members of a quorum, but not how many of them a commit needs.
+        async Task<bool> IsInEachQuorumAsync()
+        {
+            const string Names = "synchronous_standby_names";
+            var (settings, _) = await DrException
+                .TryAsync(() => Deployment.Postgres.GetSettingsAsync(Seen, [Names], cancellation))
+                .ConfigureAwait(false);
+            return settings is not null && TemporarySyncMode.WaitsFor(settings[Names], Candidate);
         }
     }
 

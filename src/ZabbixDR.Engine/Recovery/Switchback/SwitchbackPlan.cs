@@ -81,9 +81,9 @@ public static class SwitchbackPlan
             // 1. Switch the primary, if it is at another site. The standby is synchronous at least for that time.
             var (old, primary) = (switchover.Nodes[0], switchover.Nodes[1]);
             var isSynchronous = cluster.SynchronousMode is not (null or PatroniSynchronousMode.Off);
-            var temporary = isSynchronous && cluster.SyncStandbys.Contains(switchover.Candidate)
-                ? null
-                : TemporarySyncMode.For(cluster, facts.Configuration);
+            var temporary = TemporarySyncMode.IsNeeded(cluster, switchover.Candidate)
+                ? TemporarySyncMode.For(cluster, facts.Configuration)
+                : null;
             yield return SwitchPrimary.Plan(switchover, temporary, timeLimit);
             if (temporary is not null)
             {

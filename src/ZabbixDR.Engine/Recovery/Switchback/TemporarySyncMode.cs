@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Patroni.Documents;
+using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Switchback;
 
@@ -13,6 +14,19 @@ namespace ZabbixDR.Engine.Recovery.Switchback;
 /// <param name="Original">The patch that restores the user's values. Null removes a key.</param>
 internal sealed record TemporarySyncMode(string Patch, string Original)
 {
+    /// <summary>Whether a commit can pass without the candidate. In a quorum, another standby may confirm it.</summary>
+    public static bool IsNeeded(PatroniCluster cluster, string candidate) => cluster.SynchronousMode switch
+    {
+        null or PatroniSynchronousMode.Off => true,
+        PatroniSynchronousMode.Quorum when cluster.Members.Count > 2 => true,
+        _ => !cluster.SyncStandbys.Contains(candidate),
+    };
+
+    /// <summary>Whether a value of synchronous_standby_names makes each commit wait for the candidate.</summary>
+    public static bool WaitsFor(string standbyNames, string candidate) =>
+        StandbyNames.Parse(standbyNames) is var all && all.Needed >= all.Names.Count
+        && all.Names.Contains(candidate, StringComparer.OrdinalIgnoreCase);
+
     public static TemporarySyncMode For(PatroniCluster cluster, JsonObject configuration)
     {
         // Patroni has no setting that names one standby.

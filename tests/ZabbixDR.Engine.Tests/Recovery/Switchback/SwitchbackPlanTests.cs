@@ -58,6 +58,25 @@ public sealed class SwitchbackPlanTests
         Assert.Equal("patronictl edit-config -s synchronous_node_count=null", mode.RevertCommand());
     }
 
+    [Theory]
+    [InlineData(PatroniSynchronousMode.On, "a1 b2", false)]
+    [InlineData(PatroniSynchronousMode.Quorum, "a1", false)]
+    [InlineData(PatroniSynchronousMode.Quorum, "a1 b2", true)]
+    public void A_member_of_a_larger_quorum_is_made_synchronous(PatroniSynchronousMode mode, string all, bool expected)
+    {
+        var names = all.Split(' ');
+        var cluster = Cluster([.. names.Select(Member)]) with { SynchronousMode = mode, SyncStandbys = names };
+
+        Assert.Equal(expected, TemporarySyncMode.IsNeeded(cluster, "a1"));
+    }
+
+    [Theory]
+    [InlineData("ANY 1 (a1,b2)", false)]
+    [InlineData("ANY 2 (a1,b2)", true)]
+    [InlineData("ANY 1 (b2)", false)]
+    public void The_switchover_waits_until_no_commit_passes_without_the_candidate(string names, bool expected) =>
+        Assert.Equal(expected, TemporarySyncMode.WaitsFor(names, "a1"));
+
     private static string Choose(params PatroniMember[] members) => SwitchbackPlan.ChooseStandby(
         Healthy.Topology, members.Select(member => Standby(member.Name)), Cluster(members), "A").Name;
 
