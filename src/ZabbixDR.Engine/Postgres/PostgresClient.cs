@@ -86,15 +86,46 @@ public class PostgresClient(PostgresSettings settings)
     public Task<PostgresSession> OpenAsync(INode node, string? database, CancellationToken cancellation) =>
         PostgresSession.OpenAsync(node, settings, database ?? settings.Database, cancellation);
 
-    /// <summary>Reads from Zabbix's database on the node, in a session of its own.</summary>
-    internal virtual async Task<T> ReadInDatabaseAsync<T>(
-        INode node, Func<PostgresSession, Task<T>> read, CancellationToken cancellation)
+    /// <summary>Reads from Zabbix's database on the node.</summary>
+    internal virtual Task<T> ReadInDatabaseAsync<T>(
+        INode node, Func<PostgresSession, Task<T>> read, CancellationToken cancellation) =>
+        ReadInAsync(node, null, (session, _) => read(session), cancellation);
+
+    /// <summary>Reads from a database, by default Zabbix's. The checks of one run take turns in one session.</summary>
+    internal async Task<T> ReadInAsync<T>(
+        INode node,
+        string? database,
+        Func<PostgresSession, CancellationToken, Task<T>> read,
+        CancellationToken cancellation)
     {
-        var session = await OpenAsync(node, null, cancellation).ConfigureAwait(false);
-        await using (session.ConfigureAwait(false))
+        if (SharedReads.Current is not { } shared)
         {
-            return await read(session).ConfigureAwait(false);
+            var session = await OpenAsync(node, database, cancellation).ConfigureAwait(false);
+            await using (session.ConfigureAwait(false))
+            {
+                return await read(session, cancellation).ConfigureAwait(false);
+            }
         }
+
+        // If the session ends, as with the SSH connection below it, each check would fail although the server works.
+        // So they share a second one, which shows the server as it is now.
+        var first = await SessionAsync(1).ConfigureAwait(false);
+        try
+        {
+            return await InTurnAsync(first).ConfigureAwait(false);
+        }
+        catch (DrException failure) when (PostgresErrors.IsSessionLost(failure))
+        {
+            return await InTurnAsync(await SessionAsync(2).ConfigureAwait(false)).ConfigureAwait(false);
+        }
+
+        Task<PostgresSession> SessionAsync(int attempt) =>
+            shared.OnceAsync((this, node, database, attempt), stop => OpenAsync(node, database, stop), cancellation);
+
+        // The tuple lets a result be null.
+        async Task<T> InTurnAsync(PostgresSession open) => (await shared
+            .InTurnAsync(open, async stop => Tuple.Create(await read(open, stop).ConfigureAwait(false)), cancellation)
+            .ConfigureAwait(false)).Item1;
     }
 
     /// <summary>Reads the state of the server on the node.</summary>
@@ -317,40 +348,13 @@ public class PostgresClient(PostgresSettings settings)
         row => Text(row, 0),
         cancellation);
 
-    private async Task<T> ReadOneAsync<T>(
+    internal async Task<T> ReadOneAsync<T>(
         INode node, string tried, string query, Func<DbDataReader, T> read, CancellationToken cancellation) =>
         (await ReadAllAsync(node, tried, query, read, cancellation).ConfigureAwait(false))[0];
 
-    private async Task<IReadOnlyList<T>> ReadAllAsync<T>(
-        INode node, string tried, string query, Func<DbDataReader, T> read, CancellationToken cancellation)
-    {
-        if (SharedReads.Current is { } shared)
-        {
-            // All checks of a node share one session. If it ends, as with the SSH connection below it, each of them
-            // would fail although the server works. So they share a second one, which shows the server as it is now.
-            var first = await SessionAsync(1).ConfigureAwait(false);
-            try
-            {
-                return await QueryAsync(first).ConfigureAwait(false);
-            }
-            catch (DrException failure) when (PostgresErrors.IsSessionLost(failure))
-            {
-                return await QueryAsync(await SessionAsync(2).ConfigureAwait(false)).ConfigureAwait(false);
-            }
-
-            Task<PostgresSession> SessionAsync(int attempt) => shared.OnceAsync(
-                (this, node, attempt), stop => OpenAsync(node, MaintenanceDatabase, stop), cancellation);
-
-            Task<IReadOnlyList<T>> QueryAsync(PostgresSession open) =>
-                shared.InTurnAsync(open, stop => open.QueryAsync(tried, query, read, stop), cancellation);
-        }
-
-        var session = await OpenAsync(node, MaintenanceDatabase, cancellation).ConfigureAwait(false);
-        await using (session.ConfigureAwait(false))
-        {
-            return await session.QueryAsync(tried, query, read, cancellation).ConfigureAwait(false);
-        }
-    }
+    private Task<IReadOnlyList<T>> ReadAllAsync<T>(
+        INode node, string tried, string query, Func<DbDataReader, T> read, CancellationToken cancellation) =>
+        ReadInAsync(node, MaintenanceDatabase, (open, stop) => open.QueryAsync(tried, query, read, stop), cancellation);
 
     private static string? Text(DbDataReader row, int column) => row.IsDBNull(column) ? null : row.SafeString(column);
 

@@ -87,21 +87,21 @@ internal sealed record ServerFacts(PostgresStatus Status, PgArchiver Archiver)
     /// <param name="database">Zabbix's database.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">Those of <see cref="PostgresClient"/>.</exception>
-    public static async Task<ServerFacts> ReadAsync(
+    public static Task<ServerFacts> ReadAsync(
         PostgresClient postgres, INode node, string database, CancellationToken cancellation)
     {
-        var session = await postgres.OpenAsync(node, PostgresClient.MaintenanceDatabase, cancellation)
-            .ConfigureAwait(false);
-        await using (session.ConfigureAwait(false))
+        return postgres.ReadInAsync(node, PostgresClient.MaintenanceDatabase, QueryAsync, cancellation);
+
+        async Task<ServerFacts> QueryAsync(PostgresSession session, CancellationToken stop)
         {
             var facts = new ServerFacts(
-                await PostgresClient.GetStatusAsync(session, cancellation).ConfigureAwait(false),
-                await PostgresClient.GetArchiverAsync(session, cancellation).ConfigureAwait(false));
-            return (await session.QueryAsync(Tried, Query, facts.With, cancellation).ConfigureAwait(false))[0] with
+                await PostgresClient.GetStatusAsync(session, stop).ConfigureAwait(false),
+                await PostgresClient.GetArchiverAsync(session, stop).ConfigureAwait(false));
+            return (await session.QueryAsync(Tried, Query, facts.With, stop).ConfigureAwait(false))[0] with
             {
-                Senders = await session.QueryAsync(Tried, SendersQuery, Sender, cancellation).ConfigureAwait(false),
-                Slots = await session.QueryAsync(Tried, SlotsQuery, Slot, cancellation).ConfigureAwait(false),
-                Commits = await DrException.TryAsync(() => CommitSettings.ReadAsync(session, database, cancellation))
+                Senders = await session.QueryAsync(Tried, SendersQuery, Sender, stop).ConfigureAwait(false),
+                Slots = await session.QueryAsync(Tried, SlotsQuery, Slot, stop).ConfigureAwait(false),
+                Commits = await DrException.TryAsync(() => CommitSettings.ReadAsync(session, database, stop))
                     .ConfigureAwait(false),
             };
         }

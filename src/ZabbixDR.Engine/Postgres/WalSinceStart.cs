@@ -23,16 +23,9 @@ internal sealed record WalSinceStart(DateTimeOffset StartedAt, DateTimeOffset Fr
 
     /// <summary>Reads it on the primary.</summary>
     /// <exception cref="DrException">Those of <see cref="PostgresClient"/>.</exception>
-    public static async Task<WalSinceStart> ReadAsync(
-        PostgresClient postgres, INode node, CancellationToken cancellation)
-    {
-        var session = await postgres.OpenAsync(node, PostgresClient.MaintenanceDatabase, cancellation)
-            .ConfigureAwait(false);
-        await using (session.ConfigureAwait(false))
-        {
-            return (await session.QueryAsync("Listing pg_wal", Query, Of, cancellation).ConfigureAwait(false))[0];
-        }
-    }
+    public static Task<WalSinceStart> ReadAsync(
+        PostgresClient postgres, INode node, CancellationToken cancellation) =>
+        postgres.ReadOneAsync(node, "Listing pg_wal", Query, Of, cancellation);
 
     private static WalSinceStart Of(DbDataReader row) => new(
         new DateTimeOffset(row.GetDateTime(0), TimeSpan.Zero),

@@ -21,14 +21,15 @@ internal static class ZabbixVersion
 
     /// <summary>Reads it on a server; null if the database has no tables of Zabbix.</summary>
     /// <exception cref="DrException">Those of <see cref="PostgresClient"/>.</exception>
-    public static async Task<Version?> ReadAsync(PostgresClient postgres, INode node, CancellationToken cancellation)
+    public static Task<Version?> ReadAsync(PostgresClient postgres, INode node, CancellationToken cancellation)
     {
-        var session = await postgres.OpenAsync(node, null, cancellation).ConfigureAwait(false);
-        await using (session.ConfigureAwait(false))
+        return postgres.ReadInAsync(node, null, QueryAsync, cancellation);
+
+        async Task<Version?> QueryAsync(PostgresSession session, CancellationToken stop)
         {
-            var rows = await ZabbixSchema.FindAsync(session, cancellation).ConfigureAwait(false) is { } schema
+            var rows = await ZabbixSchema.FindAsync(session, stop).ConfigureAwait(false) is { } schema
                 ? await session
-                    .CopyAsync($"{schema.Quoted}.dbversion", "mandatory", row => row.Read<int>(), cancellation)
+                    .CopyAsync($"{schema.Quoted}.dbversion", "mandatory", row => row.Read<int>(), stop)
                     .ConfigureAwait(false)
                 : [];
             return rows is [var mandatory] ? Of(mandatory) : null;

@@ -143,6 +143,26 @@ public sealed class OldCronJobTests
         Assert.Equal(stays, (await FindAsync(string.Concat(lines)))[0].More is not null);
     }
 
+    [Theory]
+    [InlineData("/usr/sbin/phpquery -V", 1)]
+    [InlineData("/usr/sbin/phpquery -V; /opt/any.sh", 3)]
+    public async Task A_script_of_a_package_is_followed_only_if_it_may_lead_to_a_backup(string script, int reads)
+    {
+        const string Path = "/usr/lib/php/sessionclean";
+        var names = new List<string>();
+        var file = new CronFile("/etc/cron.d/php", Encoding.UTF8.GetBytes($"9 * * * * root {Path}\n"));
+
+        var jobs = await file.FindAsync(new(s_topology, s_topology.Nodes[0], [], ReadAsync));
+
+        Assert.Equal((reads, reads > 1), (names.Count, jobs.Count > 0));
+
+        Task<string?> ReadAsync(string name)
+        {
+            names.Add(name);
+            return Task.FromResult(name == Path ? script : s_scripts.GetValueOrDefault(name));
+        }
+    }
+
     [Fact]
     public void Retiring_a_line_keeps_every_other_byte()
     {

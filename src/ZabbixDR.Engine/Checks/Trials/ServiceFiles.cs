@@ -59,24 +59,24 @@ internal static class ServiceFiles
         : unitUser;
 
     /// <summary>Runs queries in one session, in their order. Each returns two texts a row.</summary>
-    public static async Task<List<(string Name, string Value)>> AskPostgresAsync(
+    public static Task<List<(string Name, string Value)>> AskPostgresAsync(
         DeploymentSession deployment, INode node, string[] queries, CancellationToken cancellation)
     {
         const string Tried = "Reading PostgreSQL's configuration";
-        var rows = new List<(string, string)>();
-        var session = await deployment.Postgres.OpenAsync(node, PostgresClient.MaintenanceDatabase, cancellation)
-            .ConfigureAwait(false);
-        await using (session.ConfigureAwait(false))
+        return deployment.Postgres.ReadInAsync(node, PostgresClient.MaintenanceDatabase, QueryAsync, cancellation);
+
+        async Task<List<(string Name, string Value)>> QueryAsync(PostgresSession session, CancellationToken stop)
         {
+            var rows = new List<(string, string)>();
             foreach (var query in queries)
             {
                 rows.AddRange(await session
-                    .QueryAsync(Tried, query, row => (row.SafeString(0), row.SafeString(1)), cancellation)
+                    .QueryAsync(Tried, query, row => (row.SafeString(0), row.SafeString(1)), stop)
                     .ConfigureAwait(false));
             }
-        }
 
-        return rows;
+            return rows;
+        }
     }
 
     /// <summary>Whether a failure is the profile Observe at work: these files have passwords.</summary>

@@ -19,6 +19,13 @@ internal sealed class CronWork(CronHost host)
 
     private static readonly string[] s_shells = ["sh", "ash", "bash", "dash", "ksh", "zsh"];
 
+    private static readonly string[] s_ofPackages =
+        ["/bin", "/sbin", "/usr/bin", "/usr/sbin", "/usr/lib", "/usr/libexec", "/usr/share"];
+
+    // Words by which a script there may lead to a backup.
+    private static readonly string[] s_signs =
+        ["backup", "pgbackrest", "etcd", "patroni", "zabbix", "/usr/local/", "/opt/", ".sh"];
+
     // Programs that run another one, each with its options that take a value.
     private static readonly Dictionary<string, string[]> s_launchers = new(StringComparer.Ordinal)
     {
@@ -158,7 +165,7 @@ internal sealed class CronWork(CronHost host)
         var isName = SafeName.Is(program);
         var isScript = isName && depth < Deepest && (depth == 0 || words[0] is ['/', ..] or [.., '.', 's', 'h']);
         var script = isScript ? await host.ReadScript(words[0]).ConfigureAwait(false) : null;
-        if (script is null || !IsForShell(script))
+        if (script is null || !IsForShell(script) || IsUnrelated(words, script))
         {
             More ??= $"it also runs {(isName ? program : "another command")}";
             return;
@@ -183,6 +190,11 @@ internal sealed class CronWork(CronHost host)
     // Debian's psql, for one, is a Perl script. A file without #! is run by the shell.
     private static bool IsForShell(string script) => !script.StartsWith("#!", StringComparison.Ordinal)
         || script.Split('\n', 2)[0].Split(['/', ' ', '\t', '\r']).Intersect(s_shells).Any();
+
+    // A system's own jobs, such as PHP's session cleanup, call script after script. Each level costs a round trip.
+    private static bool IsUnrelated(string[] words, string script) =>
+        s_ofPackages.Any(folder => IsBelow(words[0], folder))
+        && !s_signs.Any(sign => words.Append(script).Any(text => text.Contains(sign, StringComparison.Ordinal)));
 
     private void Add(params IEnumerable<DrScheduledJob> jobs)
     {
