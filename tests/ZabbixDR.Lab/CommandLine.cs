@@ -286,6 +286,7 @@ internal static class CommandLine
             "test",
             "Builds everything and runs all tests but the extended suite, those of the lab on two fresh labs named "
                 + "test and test2 (or --name). Without --generation, the second is the reference deployment. "
+                + "--all adds a colocated lab, test3. "
                 + "With --generation colocated, only the tests of that generation run.")
         {
             unit, all, exhaustive, resume, filter, GenerationName, byCertificate,

@@ -4,7 +4,8 @@ namespace ZabbixDR.Lab;
 
 /// <summary>
 /// All test suites, one summary. The tests on the lab wait more than they compute, so two labs take them from one pile.
-/// Unless a generation is named, one lab is the default one and the other the reference deployment.
+/// Unless a generation is named, one lab is the default one and the other the reference deployment, and the extended
+/// suite has a third, colocated lab for as long as its tests run.
 /// The labs are taken down when everything passed, and stay up for a look when something failed.
 /// </summary>
 internal sealed class TestRun
@@ -43,6 +44,9 @@ internal sealed class TestRun
         ],
     };
 
+    private (string Name, Generation Generation)[] AllLabs =>
+        _options.ColocatedLab is { } third ? [.. Labs, (third, Generation.Colocated)] : Labs;
+
     private bool HasExtended => _options.Size != TestSize.Regular;
 
     // The extended suite takes hours. It comes last and class by class, so that each result is kept as it comes.
@@ -62,12 +66,12 @@ internal sealed class TestRun
 
         var summary = new TestSummary(
             [.. _unitSuites.Select(Account), .. _labSuites.Select(Account), AccountForPester()]);
-        if (summary.IsGood && Labs.Length > 0)
+        var up = AllLabs.Select(lab => lab.Name).Where(name => LabFolder.Read(name) is not null).ToList();
+        if (summary.IsGood && up.Count > 0)
             await _phases.RunAsync(
-                "labs taken down",
-                () => Task.WhenAll(Labs.Select(lab => Lifecycle.DownAsync(lab.Name, _cancellation))));
-        else if (Labs.Length > 0)
-            _phases.Say($"still up, for a look: {string.Join(" and ", Labs.Select(lab => lab.Name))}");
+                "labs taken down", () => Task.WhenAll(up.Select(name => Lifecycle.DownAsync(name, _cancellation))));
+        else if (up.Count > 0)
+            _phases.Say($"still up, for a look: {string.Join(" and ", up)}");
         Console.WriteLine($"\n{summary}");
         return summary.IsGood ? 0 : 1;
     }
@@ -187,27 +191,46 @@ internal sealed class TestRun
     private async Task RunExtendedAsync(XunitSuite[] suites, IReadOnlyList<TwoSiteLab?> labs)
     {
         if (!IsExtendedByClass) return;
+        var third = labs is [not null, ..] ? _options.ColocatedLab : null;
+        var kinds = labs.Select(lab => lab?.Plan.Generation).ToList();
+        if (third is not null) kinds.Add(Generation.Colocated);
         var pile = (
             from suite in suites
             from method in suite.Methods
-            where method.IsExtended && labs.Any(lab => Takes(lab, method.Generation))
+            where method.IsExtended && kinds.Any(kind => Takes(kind, method.Generation))
             where !TryKeep(_kept.Find(suite.Name, [method]))
             group method.Name by (Suite: suite, method.FullClass, method.Class, method.Generation) into names
             orderby names.Key.Generation is null, names.Count() descending
             select (names.Key.Suite, names.Key.Class, names.Key.Generation, Names: names.ToList())).ToList();
         var (all, done) = (pile.Count, 0);
-        await Task.WhenAll(labs.Select(async lab =>
+        var isThirdNeeded = pile.Exists(one => one.Generation == Generation.Colocated.Name);
+        await Task.WhenAll(labs.Select(async (lab, index) =>
         {
-            while (Take(pile, one => Takes(lab, one.Generation)) is var (suite, name, generation, methods))
+            // The first lab waits meanwhile: three busy labs would starve two cores.
+            if (index == 0 && isThirdNeeded && third is not null
+                && await FreshLabAsync(third, Generation.Colocated, _cancellation) is { } colocated
+                && await RunClassesAsync(colocated))
+                await TryAsync($"lab {third} taken down", () => Lifecycle.DownAsync(third, _cancellation));
+            await RunClassesAsync(lab);
+        }));
+
+        // Returns whether all have passed.
+        async Task<bool> RunClassesAsync(TwoSiteLab? lab)
+        {
+            var (kind, isGood) = (lab?.Plan.Generation, true);
+            while (Take(pile, one => Takes(kind, one.Generation)) is var (suite, name, generation, methods))
             {
                 string[] conditions = [string.Join('|', methods.Select(method => $"FullyQualifiedName={method}"))];
                 var title = Title(generation is null ? $"extended {name}" : $"extended {name} ({generation})", lab);
                 var result = await _phases.RunAsync(title, () => suite.RunAsync(title, lab, conditions));
                 Add(result);
                 _phases.Say($"  class {Interlocked.Increment(ref done)} of {all}: {TestSummary.Counts(result)}");
-                if (result.Failed > 0 && lab is not null && !await TryResetAsync(lab)) return;
+                isGood &= result.Failed == 0;
+                if (result.Failed > 0 && lab is not null && !await TryResetAsync(lab)) break;
             }
-        }));
+
+            return isGood;
+        }
     }
 
     /// <summary>Runs each retryable test once more, alone and on a reset lab. If it passes, it is flaky.</summary>
@@ -256,7 +279,7 @@ internal sealed class TestRun
     private string? WhyLeftOut(TestMethod method)
     {
         if (method.IsExtended && !HasExtended) return LeftOutTest.Extended;
-        if (method.Generation is { } only && Labs.All(lab => Kind(lab.Generation) != only))
+        if (method.Generation is { } only && AllLabs.All(lab => Kind(lab.Generation) != only))
             return LeftOutTest.OtherGeneration;
         return _options.Filter is null ? null : LeftOutTest.Filtered;
     }
@@ -264,8 +287,9 @@ internal sealed class TestRun
     private static string Kind(Generation generation) =>
         generation.IsReference || generation.IsColocated ? generation.Name : "plain";
 
-    private static bool Takes(TwoSiteLab? lab, string? generation) =>
-        generation is null || (lab is not null && Kind(lab.Plan.Generation) == generation);
+    // Tests without the trait name hosts that a colocated lab lacks.
+    internal static bool Takes(Generation? lab, string? trait) =>
+        trait is null ? lab is not { IsColocated: true } : lab is not null && Kind(lab) == trait;
 
     private static IEnumerable<string> OfLab(TwoSiteLab? lab) => lab?.Plan.Generation switch
     {
