@@ -74,7 +74,8 @@ internal static class LostService
         Situation now, string node, ServiceReading service, string? remedy, DrException? failure, DrScenario scenario)
     {
         var state = now.State;
-        string Systemctl(string verb) => NextCommand.Systemctl(state, node, service.Unit, verb);
+        string[] options = service.Role == NodeRole.Etcd && WaitsForQuorum(state, node) ? ["--no-block"] : [];
+        string Systemctl(string verb) => NextCommand.Systemctl(state, node, service.Unit, [verb, .. options]);
 
         // A restart of Patroni would stop its PostgreSQL. One that answers retries by itself, and a reload reads its
         // configuration and certificates.
@@ -113,6 +114,15 @@ internal static class LostService
                 Next = NextCommand.Log(state, node, service),
             },
         };
+    }
+
+    // etcd tells systemd that it has started only once it has a quorum. Until then, systemctl would not return.
+    private static bool WaitsForQuorum(DeploymentState state, string node)
+    {
+        var members = state.Readings.Etcd;
+        var others = members.Count(
+            one => one.Name != node && state.Node(one.Name).Service(NodeRole.Etcd) is { IsStopped: false });
+        return state.Etcd.HasQuorum is false && (others + 1) * 2 <= (state.Etcd.Voters ?? members.Count);
     }
 
     private static bool IsNew(NodeReading node, ServiceReading? service) => node.Uptime < s_joining

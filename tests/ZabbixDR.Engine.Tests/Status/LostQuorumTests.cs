@@ -29,6 +29,10 @@ public sealed class LostQuorumTests
     public void Without_a_primary_none_is_stopped() =>
         Assert.Equal("nothing: without a quorum, Patroni promotes no server", JudgeScenario.Of(s_etcdDown).Alone);
 
+    [Fact]
+    public void The_start_of_the_first_member_does_not_wait_for_the_quorum() =>
+        Assert.Equal("ssh etcd-1.example sudo systemctl start --no-block etcd", JudgeScenario.Of(s_etcdDown).Next);
+
     // The primary still accepts writes, and its Patroni cannot read the cluster.
     private static string Alone(SampleDeployment sample, string? config, string status)
     {
