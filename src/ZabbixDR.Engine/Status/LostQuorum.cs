@@ -63,20 +63,20 @@ internal static class LostQuorum
             return "nothing: without a quorum, Patroni promotes no server";
         }
 
-        var keeps = $"failsafe mode keeps {primary} the primary while all PostgreSQL nodes reach each other";
-        var stops = $"Patroni stops {primary} within seconds, and starts no primary until etcd has a quorum";
-        return state.Patroni switch
+        // Failsafe mode asks the members of the key /failsafe. One that was lost earlier has left that key.
+        var answering = state.Servers.Where(one => one.Patroni.Status is not null).Select(state.MemberName).ToList();
+        var reachesAll = state.Keys?.Failsafe is { } known
+            ? known.Contains(state.MemberName(primary)) && known.All(answering.Contains)
+            : (bool?)null;
+        var keeps = $"failsafe mode keeps {primary} the primary while it reaches each member that etcd knew last";
+        return (state.Patroni?.FailsafeMode, reachesAll) switch
         {
-            { Paused: true } => $"nothing: Patroni is paused, and {primary} stays the primary",
+            _ when state.Patroni is { Paused: true } => $"nothing: Patroni is paused, and {primary} stays the primary",
             _ when primary.Patroni.Status is null => $"not known: Patroni on {primary} does not answer",
-            _ when primary.Patroni.Status.FailsafeModeIsActive && now.SilentServers.Count == 0 => keeps,
-
-            // Failsafe mode does not ask a member that had left the cluster before the quorum was lost.
-            { FailsafeActive: true } => $"{stops}, unless failsafe mode still reaches each member that it knows",
-            _ when state.Servers.Any(server => server.Patroni.Status is null) => stops,
-            { FailsafeMode: true } => keeps,
-            { FailsafeMode: false } => stops,
-            _ => $"not known yet: Patroni stops {primary} within seconds, unless failsafe mode is on",
+            (false, _) or (_, false) => $"Patroni stops {primary} within seconds, and nothing starts again",
+            _ when primary.Patroni.Status.FailsafeModeIsActive => keeps,
+            (true, _) when reachesAll is true || answering.Count == state.Servers.Count => keeps,
+            _ => $"not known yet: Patroni stops {primary} within seconds, unless failsafe mode keeps it",
         };
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Observation;
@@ -19,11 +20,15 @@ public sealed class LostQuorumTests
     public void Patroni_is_said_to_stop_the_primary_only_where_it_will(string? config, string status, string alone) =>
         Assert.StartsWith(alone, Alone(s_etcdDown, config, status), StringComparison.Ordinal);
 
-    [Fact]
-    public void Failsafe_mode_does_not_help_without_the_standby() => Assert.StartsWith(
-        "Patroni stops pg-siteA",
-        Alone(s_etcdDown.Without(B), """{"failsafe_mode":true}""", ""),
-        StringComparison.Ordinal);
+    [Theory]
+    [InlineData("pg-siteA pg-siteB", "Patroni stops pg-siteA")]
+    [InlineData("pg-siteA", "failsafe mode keeps pg-siteA")]
+    [InlineData(null, "not known yet")]
+    public void A_lost_standby_counts_only_while_failsafe_mode_knows_it(string? known, string alone) =>
+        Assert.StartsWith(
+            alone,
+            Alone(new SampleDeployment().WithoutSite("B"), """{"failsafe_mode":true}""", "", known?.Split(' ')),
+            StringComparison.Ordinal);
 
     [Fact]
     public void Without_a_primary_none_is_stopped() =>
@@ -34,7 +39,7 @@ public sealed class LostQuorumTests
         Assert.Equal("ssh etcd-1.example sudo systemctl start --no-block etcd", JudgeScenario.Of(s_etcdDown).Next);
 
     // The primary still accepts writes, and its Patroni cannot read the cluster.
-    private static string Alone(SampleDeployment sample, string? config, string status)
+    private static string Alone(SampleDeployment sample, string? config, string status, string[]? known = null)
     {
         var primary = new SampleDeployment().Readings.Servers.Single(server => server.Name == A);
         var view = primary.Patroni with
@@ -45,6 +50,11 @@ public sealed class LostQuorumTests
             ClusterFailure = SampleAnswers.Silence,
             Config = config is null ? null : JsonSerializer.Deserialize<PatroniConfigDocument>(config),
         };
-        return JudgeScenario.Of(sample.Where(A, _ => primary with { Patroni = view })).Alone;
+        var keys = new DcsKeys { Leader = A, Failsafe = known };
+        return JudgeScenario.Of(sample.Where(all => all with
+        {
+            Servers = [.. all.Servers.Select(one => one.Name == A ? primary with { Patroni = view } : one)],
+            Etcd = [.. all.Etcd.Select(one => known is null ? one : one with { Keys = new(keys) })],
+        })).Alone;
     }
 }
