@@ -168,14 +168,27 @@ public static class JudgeScenario
             all.Count(one => one is PgSyncState.Sync or PgSyncState.Quorum);
     }
 
-    private static DrScenario? LostLink(Situation now) => now.CutOffSite is not { } site ? null : now.Scenario(
-        $"Site {site} is cut off from the others; {now.State.Primary} serves",
-        $"site {site} joins by itself when the link is back",
-        now.LossNow()) with
+    private static DrScenario? LostLink(Situation now)
     {
-        Decision = $"Repair the network link to site {site}.",
-        Next = NextCommand.Watch,
-    };
+        if (now.CutOffSite is not { } site)
+        {
+            return null;
+        }
+
+        // A primary at that site cannot renew its lock, and failsafe mode needs the servers of the other sites too.
+        var (primary, alone) = (now.State.Primary, $"site {site} joins by itself when the link is back");
+        if (primary?.Node.Site == site && now.Candidate is { } candidate && now.State.Patroni is { Paused: false })
+        {
+            var then = candidate.Obstacle is null ? $"promotes {candidate.Next}" : "may promote no other server";
+            alone = $"Patroni stops {primary} within seconds, and {then}; {alone}";
+        }
+
+        return now.Scenario($"Site {site} is cut off from the others; {primary} serves", alone, now.LossNow()) with
+        {
+            Decision = $"Repair the network link to site {site}.",
+            Next = NextCommand.Watch,
+        };
+    }
 
     // Open sessions go on, and a superuser still logs in. A Zabbix server or a frontend that connects anew does not.
     private static DrScenario? NoFreeConnection(Situation now) =>

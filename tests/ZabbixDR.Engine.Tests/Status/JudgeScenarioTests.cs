@@ -288,6 +288,19 @@ public sealed class JudgeScenarioTests
         Assert.Equal("Site A is cut off from the others; pg-siteB serves", JudgeScenario.Of(cut).Title);
     }
 
+    [Theory]
+    [InlineData(A, "Patroni stops pg-siteA within seconds, and promotes pg-siteB; site A joins")]
+    [InlineData(B, "site A joins")]
+    public void A_primary_at_the_site_that_is_cut_off_does_not_stay(string leader, string alone)
+    {
+        var cut = (s_healthy with { Leader = leader }).Where(all => all with
+        {
+            Etcd = [s_healthy.Without("etcd-2", "etcd-3").Readings.Etcd[0], .. all.Etcd.Skip(1)],
+        });
+
+        Assert.StartsWith(alone, JudgeScenario.Of(cut).Alone, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Where_nothing_answers_this_machine_is_suspected_first() => Assert.Contains(
         "may have lost its network",
