@@ -46,7 +46,8 @@ internal sealed record FreezePatroni : NodeStep
 
     public override string Caution() =>
         "Patroni is frozen until etcd is back, and answers no health check. A load balancer that asks it, such as "
-        + "HAProxy on /primary, drops the primary meanwhile: Zabbix then has no database. Direct connections continue.";
+        + "HAProxy on /primary, drops the primary meanwhile: Zabbix then has no database. Direct connections continue, "
+        + "unless failsafe mode keeps the primary now: that may stop it once its standbys are frozen.";
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
