@@ -45,10 +45,10 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         var last = lines.Max(TimeOf);
         var over = lines.FindLastIndex(line => Recovered().IsMatch(line) || last - TimeOf(line) > within);
 
-        // Patroni logs each etcd member that does not answer, and goes on with another one.
+        // Patroni logs each etcd member that does not answer. That is over once it has read the cluster's keys again.
         var lastLoop = lines.FindLastIndex(PatroniLoop().IsMatch);
         var errors = lines.Where((line, index) => index > over && IsError(line)
-            && !(index < lastLoop && OfOneEtcdMember().IsMatch(line) && !IsOfKnownCause(line))).ToList();
+            && !(index < lastLoop && OfSilentEtcd().IsMatch(line) && !IsOfKnownCause(line))).ToList();
         var newest = errors.Max(TimeOf);
         errors.RemoveAll(line => newest - TimeOf(line) > s_episode);
 
@@ -186,8 +186,10 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     private static partial Regex PatroniLoop();
 
     // dcs/etcd.py and dcs/etcd3.py.
-    [GeneratedRegex("Failed to get list of machines from|Request to server .* failed|watchprefix failed")]
-    private static partial Regex OfOneEtcdMember();
+    [GeneratedRegex(
+        "Failed to get list of machines from|Request to server .* failed|watchprefix failed|KVCache.run |get_cluster"
+        + "|Error communicating with DCS|Exceeded retry deadline|Etcd is not responding properly")]
+    private static partial Regex OfSilentEtcd();
 
     [GeneratedRegex(@"ERROR: \[\d+\]|repo\d+: \[\w+Error\]")]
     private static partial Regex OfPgBackRest();

@@ -58,6 +58,20 @@ public sealed class WatchedServiceTests
     }
 
     [Fact]
+    public void An_outage_of_etcd_is_no_error_once_Patroni_has_read_its_keys_again()
+    {
+        string[] outage =
+        [
+            "ERROR: KVCache.run EtcdConnectionFailed('No more machines in the cluster')", "ERROR: get_cluster",
+            "patroni.utils.RetryFailedError: Exceeded retry deadline", "ERROR: Error communicating with DCS",
+            "patroni.dcs.etcd3.Etcd3Error: Etcd is not responding properly",
+        ];
+
+        Assert.NotNull(ServiceError.In(outage));
+        Assert.Null(ServiceError.In([.. outage, "INFO: no action. I am (b), a secondary, and following a leader (a)"]));
+    }
+
+    [Fact]
     public void A_wait_for_a_promotion_does_not_show_that_the_lost_primary_refuses_the_stream()
     {
         string[] log = ["FATAL:  could not connect to the primary server: Connection refused"];
