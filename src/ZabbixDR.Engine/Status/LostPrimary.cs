@@ -106,7 +106,12 @@ internal static class LostPrimary
             var when = now.FailoverDue is null
                 ? "when the leader lock expires"
                 : string.Create(CultureInfo.InvariantCulture, $"by {now.FailoverDue:HH:mm:ss} UTC");
-            var alone = $"Patroni promotes {next} {when}";
+
+            // Without synchronous mode, the standby with the most WAL wins the race, and of equal ones the fastest.
+            var rivals = now.Servers.Where(one => one != next && one.Node.Site != now.CutOffSite
+                && now.State.Patroni?.SynchronousMode == PatroniSynchronousMode.Off
+                && FailoverCandidate.Of(now.State, one, now.Servers).Obstacle is null);
+            var alone = $"Patroni promotes {string.Join(" or ", rivals.Prepend(next))} {when}";
             return scenario with { Alone = alone, Next = NextCommand.Watch, Note = NoteOn(candidate) };
         }
 

@@ -43,6 +43,27 @@ public sealed class JudgeScenarioTests
     }
 
     [Fact]
+    public void Of_two_equal_asynchronous_standbys_either_may_be_promoted()
+    {
+        var lost = s_healthy.Without(A) with { Since = s_soon, Config = """ "synchronous_mode": false """ };
+        var (host, server) = (lost.Readings.Nodes.Single(one => one.Name == B), lost.Readings.Servers[1]);
+        var third = host.Node with { Name = "pg-third", Address = "pg-third.example" };
+        var status = server.Patroni.Status! with { Program = new("4.1.0", null, third.Name) };
+        var member = server.Patroni.Cluster!.Members![0];
+        var members = new[] { member, member with { Name = third.Name, Host = third.Address } };
+        server = server with { Patroni = server.Patroni with { Cluster = new(members, "sample", false) } };
+        var view = server.Patroni with { Node = third, Status = status };
+
+        var state = lost.Where(all => all with
+        {
+            Nodes = [.. all.Nodes, host with { Node = third }],
+            Servers = [all.Servers[0], server, server with { Node = third, Patroni = view }],
+        });
+
+        Assert.Equal("Patroni promotes pg-siteB or pg-third by 02:45:30 UTC", JudgeScenario.Of(state).Alone);
+    }
+
+    [Fact]
     public void A_lost_site_is_waited_for_until_the_failover_is_overdue()
     {
         var lost = s_healthy.WithoutSite("A");
