@@ -3,7 +3,7 @@
 .SYNOPSIS
 Finds the transaction that deleted something, and brings that back. Zabbix keeps running, and later changes stay.
 .DESCRIPTION
-It lists the transactions that match, and takes the last one. The restore shows what it will do, and asks.
+It lists the transactions that match, and takes the last one, or that of -Xid. The restore shows its plan, and asks.
 To undo everything since that transaction instead, pipe it to Restore-PgPointInTime -Exclusive -KeepHistory.
 .EXAMPLE
 ./deleted-data.ps1 -Name web01
@@ -18,20 +18,24 @@ param(
     [Parameter(Mandatory, ParameterSetName = 'Table')] [string] $Table,
     [Parameter(ParameterSetName = 'Table')] [string] $NewName,
     [string] $After = '1d',
+    [uint] $Xid,
     [string] $Topology = './zabbixdr.yaml'
 )
 
 $ErrorActionPreference = 'Stop'
 Connect-DrDeployment $Topology
 
-# -ArchiveWal makes the last minute visible too.
-$what = $Table ? @{ Table = $Table } : @{ Name = $Name }
-$found = Find-PgRecoveryTarget -After $After @what -ExcludeHousekeeping -ArchiveWal
+# -ArchiveWal makes the last minute visible too. A dropped table has no name any more, so every drop matches.
+$search = @{ After = $After; ExcludeHousekeeping = $true; ArchiveWal = $true }
+$found = if ($Name) { Find-PgRecoveryTarget @search -Name $Name }
+elseif ($NewName) { Find-PgRecoveryTarget @search -Table $Table }
+else { Find-PgRecoveryTarget @search | Where-Object IsDestructive }
 $found
-if (-not $found) { throw "Nothing of that name was deleted after $After. Check the name, or give an earlier -After." }
+
+$mistake = $found | Where-Object { -not $Xid -or $_.Xid -eq $Xid } | Select-Object -Last 1
+if (-not $mistake) { throw 'No transaction matches. Check the name, or give an earlier -After.' }
 
 # The point just before the mistake. If no backup reaches it, the restore refuses and says why.
-$mistake = $found | Select-Object -Last 1
 $before = $mistake | Test-PgRecoveryTarget -Exclusive
 $before
 

@@ -29,7 +29,7 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
         var log = await RunAsync(10, "nightly.ps1", "-Report", report);
 
         Assert.NotEqual(before, NewestSet());
-        Assert.Contains($"no fault affects {NewestSet()}", log, StringComparison.Ordinal);
+        Assert.Matches($@"no fault affects\s+{NewestSet()}", log);
         Assert.Matches(@"(?s)Passed +: True.*\nValid .*\n\(here\) +Complete .*From \(UTC\).*Verdict : NOT READY", log);
         Assert.True(File.Exists(report));
     }
