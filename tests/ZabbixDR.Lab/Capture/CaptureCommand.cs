@@ -7,32 +7,38 @@ internal static class CaptureCommand
 {
     public static Command Create(Func<ParseResult, string> labName)
     {
-        var part = new Option<string?>("--part") { Description = "Only this part of the manual." }
-            .AcceptOnlyFromAmong([.. Scenes.Parts.Keys]);
+        var parts = new Option<string[]>("--part")
+        {
+            Description = "Only these parts of the manual.",
+            DefaultValueFactory = _ => [.. Scenes.Parts.Keys],
+        }.AcceptOnlyFromAmong([.. Scenes.Parts.Keys]);
+        var module = new Option<string?>("--module") { Description = "The manifest of another build of the module." };
         var command = new Command(
             "capture",
             "Runs the manual's main tasks on a fresh lab named test (or --name), and writes their output into README "
                 + "and docs. Needs pwsh.")
         {
-            part,
+            parts, module,
         };
-        command.SetAction((parsed, cancellation) => RunAsync(labName(parsed), parsed.GetValue(part), cancellation));
+        command.SetAction((parsed, cancellation) =>
+            RunAsync(labName(parsed), parsed.GetValue(parts)!, parsed.GetValue(module), cancellation));
         return command;
     }
 
-    private static async Task RunAsync(string name, string? part, CancellationToken cancellation)
+    private static async Task RunAsync(string name, string[] parts, string? module, CancellationToken cancellation)
     {
         _ = Prerequisites.FindOnPath("pwsh") ?? throw new LabException("capture needs PowerShell: pwsh is not on PATH");
         var phases = Phases.OnConsole();
-        await phases.RunAsync("module built and staged", () => Repository.StageModuleAsync(cancellation));
+        if (module is null)
+            await phases.RunAsync("module built and staged", () => Repository.StageModuleAsync(cancellation));
         await Lifecycle.DownAsync(name, cancellation);
         try
         {
             // As in the manual's example, site A has the majority of etcd.
             var lab = await Lifecycle.UpAsync(new LabPlan(name, Generation.Default, "A"), phases, cancellation);
-            var scenes = new Scenes(lab, phases, cancellation);
+            var scenes = new Scenes(lab, Path.GetFullPath(module ?? Repository.StagedModule), phases, cancellation);
             await scenes.PrepareAsync();
-            foreach (var (_, play) in Scenes.Parts.Where(one => part is null || one.Key == part)) await play(scenes);
+            foreach (var (_, play) in Scenes.Parts.Where(one => parts.Contains(one.Key))) await play(scenes);
         }
         finally
         {

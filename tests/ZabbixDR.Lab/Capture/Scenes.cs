@@ -1,13 +1,13 @@
 namespace ZabbixDR.Lab;
 
 /// <summary>What happens on the lab for the manual's sample output, and which page shows which command.</summary>
-internal sealed class Scenes(TwoSiteLab lab, Phases phases, CancellationToken cancellation)
+internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, CancellationToken cancellation)
 {
     private const string Start = "docs/getting-started.md";
     private const string SiteLost = "docs/recovery/site-lost.md";
     private const string HostsScript = "tests/ZabbixDR.Lab/Capture/change-hosts.ps1";
 
-    private readonly Terminal _terminal = new(lab, cancellation);
+    private readonly Terminal _terminal = new(lab, module, cancellation);
 
     public static OrderedDictionary<string, Func<Scenes, Task>> Parts { get; } = new()
     {

@@ -6,7 +6,7 @@ namespace ZabbixDR.Lab;
 /// A real pwsh on a terminal of 80 by 24, connected to the lab. Each question is answered with yes. It has a host name
 /// of its own and sees the operator's folder as /srv, so that its output names nothing of this machine.
 /// </summary>
-internal sealed partial class Terminal(TwoSiteLab lab, CancellationToken cancellation)
+internal sealed partial class Terminal(TwoSiteLab lab, string module, CancellationToken cancellation)
 {
     public const string Prompt = "PS> ";
 
@@ -22,7 +22,7 @@ internal sealed partial class Terminal(TwoSiteLab lab, CancellationToken cancell
         string[] script =
         [
             "$ErrorActionPreference = 'Stop'; $ProgressPreference = 'SilentlyContinue'",
-            $"Import-Module '{Repository.StagedModule}'",
+            $"Import-Module '{module}'",
             "$null = Connect-DrDeployment ./zabbixdr.yaml -WarningAction SilentlyContinue",
             .. commands.Select(command =>
                 $"Write-Host '{Prompt}{command.Replace("'", "''", StringComparison.Ordinal)}'\n"
