@@ -46,21 +46,21 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
         await lab.Edge.StartAsync(phases, cancellation);
         await InZabbixAsync("Create");
         await InZabbixAsync("Delete");
-        await ShowAsync("Find-PgRecoveryTarget -After 6h -User Admin -ArchiveWal", "docs/recovery/data-deleted.md");
+        await ShowAsync("Find-PgRecoveryTarget -After 5m -User Admin -ArchiveWal", "docs/recovery/data-deleted.md");
         await ShowAsync("Restore-ZabbixHost web01", "docs/recovery/restore-host.md");
 
         await InZabbixAsync("Disable");
         await ShowAsync(
-            "$mistake = Find-PgRecoveryTarget -After 2h -User Admin -All -ArchiveWal", "docs/recovery/undo-change.md");
+            "$mistake = Find-PgRecoveryTarget -After 5m -User Admin -All -ArchiveWal", "docs/recovery/undo-change.md");
 
         await lab.QueryAsync(await lab.LeaderAsync(cancellation), "zabbix", $"DROP TABLE {Demo.Table}", cancellation);
         await ShowAsync(
-            "$mistake = Find-PgRecoveryTarget -After 1h -ExcludeHousekeeping -ArchiveWal",
+            "$mistake = Find-PgRecoveryTarget -After 5m -ExcludeHousekeeping -ArchiveWal",
             "docs/recovery/restore-table.md");
 
         await InZabbixAsync("Delete");
         await ShowAsync(
-            "$mistake = Find-PgRecoveryTarget -After 6h -Name web01 -ArchiveWal", "docs/recovery/point-in-time.md");
+            "$mistake = Find-PgRecoveryTarget -After 5m -Name web01 -ArchiveWal", "docs/recovery/point-in-time.md");
         await lab.Edge.StopAsync(cancellation);
         await lab.WaitHealthyAsync(cancellation: cancellation);
     }

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Text;
 using System.Text.RegularExpressions;
 
 namespace ZabbixDR.Lab;
@@ -10,10 +12,10 @@ internal sealed partial class Terminal(TwoSiteLab lab, string module, Cancellati
 {
     public const string Prompt = "PS> ";
 
-    // PowerShell asks a terminal on its standard input for the cursor's position, and nobody would answer.
     private const string Shell =
-        "hostname mgmt && mount --bind . /srv && cd /srv && stty cols 80 rows 24 && "
-        + "yes y | pwsh -NoProfile -File typed.ps1";
+        "hostname mgmt && mount --bind . /srv && cd /srv && stty cols 80 rows 24 && pwsh -NoProfile -File typed.ps1";
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
     /// <summary>Runs the commands in one session, up to the first error.</summary>
     /// <returns>What the screen shows, without colours and progress bars.</returns>
@@ -29,7 +31,7 @@ internal sealed partial class Terminal(TwoSiteLab lab, string module, Cancellati
                     + $". {{ {command} }} | Out-Default"),
         ];
         await File.WriteAllLinesAsync(Path.Combine(lab.OperatorFolder, "typed.ps1"), script, cancellation);
-        var outcome = await (lab.AsOperator(
+        using var process = (lab.AsOperator(
             "unshare", "--uts", "--mount", "--propagation=slave", "script", "-qec", Shell, "/dev/null") with
         {
             WorkingDirectory = lab.OperatorFolder,
@@ -39,11 +41,43 @@ internal sealed partial class Terminal(TwoSiteLab lab, string module, Cancellati
                 ["TERM"] = "xterm",
                 ["LC_ALL"] = "C.UTF-8",
             },
-            Limit = TimeSpan.FromMinutes(10),
-        }).RunCheckedAsync(cancellation);
-        var lines = EscapeSequence().Replace(outcome.Output, "").Split('\n').Select(line => line.TrimEnd());
+        }).Converse();
+        try
+        {
+            var screen = Plain(await AnswerAsync(process).WaitAsync(Limit, cancellation));
+            await process.WaitForExitAsync(cancellation);
+            return process.ExitCode == 0 ? screen : throw new LabException($"pwsh ended with an error:\n{screen}");
+        }
+        finally
+        {
+            process.Kill(entireProcessTree: true);
+        }
+    }
+
+    // A terminal must also answer when a program asks for the position of its cursor.
+    private async Task<string> AnswerAsync(Process process)
+    {
+        var (output, buffer, answered) = (new StringBuilder(), new char[4096], 0);
+        while (await process.StandardOutput.ReadAsync(buffer, cancellation) is > 0 and var count)
+        {
+            foreach (var request in Request().Matches(output.Append(buffer, 0, count).ToString(), answered).ToList())
+            {
+                await process.StandardInput.WriteAsync(request.Groups["cursor"].Success ? "\e[24;1R" : "y\r");
+                answered = request.Index + request.Length;
+            }
+        }
+
+        return output.ToString();
+    }
+
+    private static string Plain(string output)
+    {
+        var lines = EscapeSequence().Replace(output, "").Split('\n').Select(line => line.TrimEnd());
         return EmptyLines().Replace(string.Join('\n', lines), "\n\n").Trim();
     }
+
+    [GeneratedRegex("""(?<cursor>\e\[6n)|\(default\s+is\s+"[^"]*"\)""")]
+    private static partial Regex Request();
 
     [GeneratedRegex(@"\e(\[[\d;?]*[a-zA-Z]|[=>])")]
     private static partial Regex EscapeSequence();
