@@ -31,10 +31,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>The backup is recovered beside the data in use, while production keeps running. Only the cutover is an outage:
 /// some seconds, however large the database is. how-it-works.md explains the steps (see
 /// about_ZabbixDR_Recovery).</para>
-/// <para>Before the cutover you are asked whether to continue. You see Zabbix's version, hosts, items and newest value,
-/// what the backup found about the page checksums, which hosts, templates and tables come back and which get lost, the
-/// alerts and retention jobs that will act, and a command to inspect the data. After a no, the copy is removed. If what
-/// was to come back is gone again at the end, the command returns its result and the error RecoveredDataMissing.</para>
+/// <para>Before the cutover you are asked whether to continue. You see the changes in Zabbix that are undone, which
+/// hosts, templates and tables come back and which get lost, and the alerts and retention jobs that will act. The
+/// choice Details has a command to inspect the data. After a no, the copy is removed. If what was to come back is gone
+/// again at the end, the command returns its result and the error RecoveredDataMissing.</para>
 /// <para>With -Confirm:$false, the facts of the question are warnings. The result always has them, as Findings. If the
 /// recovered schema is of another Zabbix version than the installed servers, such a run rolls itself back
 /// (ZabbixSchemaDiffers), unless you give -LeaveZabbixStopped.</para>

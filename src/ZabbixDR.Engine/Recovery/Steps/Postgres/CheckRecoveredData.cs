@@ -10,6 +10,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 internal sealed record CheckRecoveredData : StandaloneServerStep
 {
     private const string NotChecked = "not checked by the backup";
+    private const string Wrong = "wrong in the backup";
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
     private StepState _look = StepState.NotDone("the database was not checked yet");
 
@@ -38,7 +39,7 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
             Target = target,
             PageChecksums = set.HasPageErrors switch
             {
-                true => "wrong in the backup",
+                true => Wrong,
                 false => "correct in the backup",
                 null => NotChecked,
             },
@@ -82,6 +83,11 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
         var setting = await Server.AskAsync(
             Changed, Psql.MaintenanceDatabase, s_limit, cancellation, "SHOW data_checksums").ConfigureAwait(false);
         var checksums = setting == "off" ? "not checked: the database has no checksums" : PageChecksums;
+        if (checksums == Wrong)
+        {
+            Warn("The backup has found pages with wrong checksums, and the recovered data has them too.");
+        }
+
         var facts = (content?.ByName ?? []).Append(new("page checksums", checksums)).ToList();
         _look = StepState.Done(string.Join(", ", facts.Select(fact => $"{fact.Key} {fact.Value}"))) with
         {
