@@ -72,7 +72,9 @@ public sealed class EngineTests
     public void Only_runs_and_recoveries_with_an_undo_advise_Undo_DrRun()
     {
         string[] allowed =
-            ["Runs", "Recovery.PointInTime", "Recovery.EtcdRestore.Steps", "Recovery.Steps.Configuration"];
+        [
+            "Runs", "Runs.Plans", "Recovery.PointInTime", "Recovery.EtcdRestore.Steps", "Recovery.Steps.Configuration",
+        ];
 
         var advising = Staged.Engine.Literals
             .Where(literal => literal.Text.Contains("Undo-DrRun", StringComparison.Ordinal))
