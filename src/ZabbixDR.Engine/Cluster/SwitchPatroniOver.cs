@@ -61,7 +61,7 @@ public sealed class SwitchPatroniOver
     internal static async Task<SwitchPatroniOver> PrepareAsync(
         DeploymentSession deployment, string? candidate, bool willBeSynchronous, CancellationToken cancellation)
     {
-        var looking = deployment.Patroni.GetClusterAsync(cancellation);
+        var looking = ReadClusterAsync(deployment.Patroni.GetClusterAsync, candidate, cancellation);
         var primary = await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
         var cluster = await looking.ConfigureAwait(false);
         var leader = PatroniTarget.Of(deployment, cluster, cluster.Leader ?? throw LeaderUnclear(cluster, primary));
@@ -210,6 +210,25 @@ public sealed class SwitchPatroniOver
         if (back is null)
         {
             throw OldLeaderNotBack(limit);
+        }
+    }
+
+    // Patroni publishes the position of a member once in loop_wait. After a switch of the WAL segment, as at the end of
+    // each backup, a standby that has all WAL can seem a segment behind until then. So only a lag that lasts counts.
+    internal static async Task<PatroniCluster> ReadClusterAsync(
+        Func<CancellationToken, Task<PatroniCluster>> read, string? candidate, CancellationToken cancellation)
+    {
+        var first = await read(cancellation).ConfigureAwait(false);
+        return Lags(first) && first.LoopWait is { } loop
+            ? await Poll.UpTo(loop / 10).For(2 * loop)
+                .UntilAsync(() => read(cancellation), now => !Lags(now), cancellation).ConfigureAwait(false)
+            : first;
+
+        bool Lags(PatroniCluster cluster)
+        {
+            var members = cluster.Members.Where(one => !one.IsPrimary)
+                .Where(one => candidate?.Equals(one.Name, StringComparison.OrdinalIgnoreCase) ?? true).ToList();
+            return members.Count > 0 && members.TrueForAll(one => one.LagBytes > cluster.MaximumLagOnFailover);
         }
     }
 
