@@ -19,8 +19,9 @@ internal static class OwnerFunctions
     /// <summary>Ends a script if a hypertable names one. Its variable: tables, their names as JSON.</summary>
     public static readonly string ChunkRefusal = EmbeddedText.Read("refuse-chunk-functions.sql");
 
-    /// <summary>Reads a script that refuses them.</summary>
+    /// <summary>Reads a script that refuses them, or runs them as their owner.</summary>
     public static string ReadWith(string name) => EmbeddedText.Read(name)
         .Replace("@refuse-functions@", Refusal, StringComparison.Ordinal)
-        .Replace("@refuse-chunk-functions@", ChunkRefusal, StringComparison.Ordinal);
+        .Replace("@refuse-chunk-functions@", ChunkRefusal, StringComparison.Ordinal)
+        .Replace("@restricted-call@", EmbeddedText.Read("restricted-call.sql"), StringComparison.Ordinal);
 }

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Copy;
@@ -28,7 +27,7 @@ public sealed class RestoreTable
         "The hypertable is back without compression, and without its jobs of TimescaleDB. Restart the active Zabbix "
         + "server: it sets up the compression of its tables again. Add your own policies again yourself.";
 
-    private static readonly string s_convert = EmbeddedText.Read("convert-table.sql");
+    private static readonly string s_convert = OwnerFunctions.ReadWith("convert-table.sql");
     private static readonly string s_finish = OwnerFunctions.ReadWith("finish-table.sql");
     private readonly DeploymentSession _deployment;
     private readonly TableRequest _request;
@@ -181,8 +180,8 @@ public sealed class RestoreTable
             if (conversion is not null)
             {
                 progress?.Report(new OperationProgress("Building the indexes, and moving the rows into chunks"));
-                var convert = s_convert.Replace("@conversion@", conversion, StringComparison.Ordinal);
-                await transaction.SendAsync(Variable("table", name) + convert, stop).ConfigureAwait(false);
+                var variables = Variable("table", name) + Variable("statement", $"SELECT {conversion}");
+                await transaction.SendAsync(variables + s_convert, stop).ConfigureAwait(false);
             }
         }
     }

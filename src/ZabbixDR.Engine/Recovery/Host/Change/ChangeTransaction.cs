@@ -17,7 +17,7 @@ internal sealed record ChangeTransaction(ZabbixChange Change, MemoryStream NewRo
     private static readonly string s_pairRows = EmbeddedText.Read("pair-rows.sql");
     private static readonly string s_findConflicts = EmbeddedText.Read("find-conflicts.sql");
     private static readonly string s_revertRows = OwnerFunctions.ReadWith("revert-rows.sql");
-    private static readonly string s_logUndo = EmbeddedText.Read("log-undo.sql");
+    private static readonly string s_logUndo = OwnerFunctions.ReadWith("log-undo.sql");
 
     /// <summary>
     /// Reads the rows of a transaction in a copy from just after its commit. They have passwords and keys, so they are
