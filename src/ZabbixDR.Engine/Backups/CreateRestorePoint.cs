@@ -10,8 +10,6 @@ namespace ZabbixDR.Engine.Backups;
 /// <summary>Makes a restore point on the primary, and waits until it is archived.</summary>
 public static class CreateRestorePoint
 {
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
-
     /// <summary>Makes it.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="primary">The primary.</param>
@@ -43,7 +41,8 @@ public static class CreateRestorePoint
             "SELECT pg_logical_emit_message(true, 'zabbixdr', 'restore point')",
             "SELECT pg_walfile_name(pg_switch_wal())");
         var said = (await node.RunAsync(Psql.Command(postgres.User, psql), cancellation).ConfigureAwait(false)).Lines;
-        if (!await Poll.UpTo(s_pause).For(limit).UntilAsync(IsArchivedAsync, cancellation).ConfigureAwait(false))
+        if (!await WalArchiver.WaitAsync(deployment.Postgres, primary, said[^1], limit, cancellation)
+            .ConfigureAwait(false))
         {
             throw RestorePointNotArchived(primary, name, $"it was made, and {said[^1]} is not archived yet");
         }
@@ -55,10 +54,6 @@ public static class CreateRestorePoint
             Time = DateTimeOffset.Parse(said[1], CultureInfo.InvariantCulture),
             Node = primary.Name,
         };
-
-        async Task<bool> IsArchivedAsync() =>
-            (await deployment.Postgres.GetWaitingWalAsync(primary, cancellation).ConfigureAwait(false))
-            .All(file => file.Name != said[^1]);
     }
 
     /// <error>A restore point cannot be recovered to, because its WAL is not archived.</error>

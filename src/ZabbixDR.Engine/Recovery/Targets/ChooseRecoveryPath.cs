@@ -49,7 +49,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
     public RecoveryVerdict NotInWal() => Refused(
         $"it is not in the archived WAL that follows the backup sets, since {Text(_followed.Min(one => one.From))}",
         "If it was committed in the last minutes, the primary may not have archived it yet: wait, or run "
-            + "SELECT pg_switch_wal() there. Get-PgRecoveryWindow shows what the archive has.");
+            + "Find-PgRecoveryTarget -After 5m -ArchiveWal. Get-PgRecoveryWindow shows what the archive has.");
 
     /// <summary>
     /// The newest backup set of the best window, for a target that may be in WAL which the primary has not archived

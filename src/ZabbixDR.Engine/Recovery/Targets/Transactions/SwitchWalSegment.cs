@@ -8,7 +8,6 @@ namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 /// <summary>Closes the primary's WAL segment, as archive_timeout does, so that a search sees all commits.</summary>
 internal static class SwitchWalSegment
 {
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2);
 
     /// <summary>Closes it, and waits for the archiver. A failure is a warning: the archive can still be read.</summary>
@@ -42,12 +41,8 @@ internal static class SwitchWalSegment
         var said = await primary.RunAsync(new ObservingCommand("psql", arguments) { User = server.User }, cancellation)
             .ConfigureAwait(false);
         var segment = said.Lines[^1];
-        return await Poll.UpTo(s_pause).For(s_limit).UntilAsync(IsArchivedAsync, cancellation).ConfigureAwait(false)
-            ? null
-            : $"{segment} still waits on {primary.Name}: Debug-DrDeployment finds the cause.";
-
-        async Task<bool> IsArchivedAsync() =>
-            (await deployment.Postgres.GetWaitingWalAsync(primary, cancellation).ConfigureAwait(false))
-            .All(file => file.Name != segment);
+        var isArchived = await WalArchiver.WaitAsync(deployment.Postgres, primary, segment, s_limit, cancellation)
+            .ConfigureAwait(false);
+        return isArchived ? null : $"{segment} still waits on {primary.Name}: Debug-DrDeployment finds the cause.";
     }
 }
