@@ -21,6 +21,9 @@ internal sealed record PgRelation(uint Oid, uint Tablespace, uint FileNode, char
     /// <summary>The number of its partitioned indexes. Each adds a row to pg_inherits for each partition.</summary>
     public int PartitionedIndexes { get; init; }
 
+    /// <summary>Whether it holds compressed rows of TimescaleDB: it has columns of that extension's type.</summary>
+    public bool IsCompressed { get; init; }
+
     /// <summary>Whether it belongs to PostgreSQL itself.</summary>
     public bool IsCatalog => Schema is "pg_catalog" or "information_schema";
 

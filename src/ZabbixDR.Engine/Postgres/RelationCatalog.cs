@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Postgres;
 internal static class RelationCatalog
 {
     private const string Hypertables = "_timescaledb_catalog.hypertable";
-    private const string Compressed = "_compressed";
+    private const string CompressionSettings = "_timescaledb_catalog.compression_settings";
 
     // In pg_class, zero means the default tablespace of the database.
     private const string Query =
@@ -15,7 +15,10 @@ internal static class RelationCatalog
         SELECT relation.oid::bigint, coalesce(nullif(reltablespace, 0), dattablespace)::bigint,
                coalesce(pg_relation_filenode(relation.oid), 0)::bigint, relkind::text, nspname::text, relname::text,
                coalesce(inhparent, 0)::bigint, relkind = 'p' OR relkind = 'r' AND relhassubclass,
-               (SELECT count(*) FROM pg_index WHERE indrelid = relation.oid AND relkind = 'p')::int
+               (SELECT count(*) FROM pg_index WHERE indrelid = relation.oid AND relkind = 'p')::int,
+               relation.oid IN (
+                   SELECT attrelid FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid
+                   WHERE typname = 'compressed_data')
         FROM pg_class relation JOIN pg_namespace space ON space.oid = relnamespace
             JOIN pg_database ON datname = current_database()
             LEFT JOIN pg_inherits ON inhrelid = relation.oid AND inhseqno = 1 AND relkind IN ('r', 'p')
@@ -43,31 +46,37 @@ internal static class RelationCatalog
                 "id, schema_name, table_name, compressed_hypertable_id",
                 row => new Hypertable(row.Read<int>(), $"{row.Read<string>()}.{row.Read<string>()}", row.Read<int?>()),
                 cancellation)).ConfigureAwait(false);
-            return WithCompressed(relations, hypertables ?? []);
+
+            // Older versions lack the table or its second column, and need neither.
+            var (chunks, _) = await DrException.TryAsync(() => session.CopyAsync(
+                CompressionSettings,
+                "relid, compress_relid",
+                row => new Chunk((uint)row.Read<int>(), (uint?)row.Read<int?>()),
+                cancellation)).ConfigureAwait(false);
+            return WithCompressed(relations, hypertables ?? [], chunks ?? []);
         }
     }
 
     /// <summary>
     /// Gives the tables with compressed rows their parent. TimescaleDB keeps these rows in the chunks of a second
-    /// hypertable. Its newest versions keep them in a table that is named after the chunk (compression/create.c).
+    /// hypertable. From 2.29 on, it keeps them in a table that only the chunk's compression settings name.
     /// </summary>
     internal static IReadOnlyList<PgRelation> WithCompressed(
-        IReadOnlyList<PgRelation> relations, IReadOnlyList<Hypertable> hypertables)
+        IReadOnlyList<PgRelation> relations, IReadOnlyList<Hypertable> hypertables, IReadOnlyList<Chunk> chunks)
     {
         var oids = relations.DistinctBy(relation => relation.FullName)
             .ToDictionary(one => one.FullName, one => one.Oid);
         var owners = hypertables.Join(hypertables, one => one.Id, one => one.CompressedId, (second, first) =>
             (Second: second.Name, First: first.Name)).ToDictionary(pair => pair.Second, pair => pair.First);
+        var chunkOf = chunks.ToLookup(chunk => chunk.Compressed, chunk => chunk.Oid);
         return [.. relations.Select(relation => relation with { Parent = ParentOf(relation) })];
 
-        uint ParentOf(PgRelation relation)
+        uint ParentOf(PgRelation relation) => relation switch
         {
-            var name = relation.FullName;
-            var owner = name.EndsWith($"_chunk{Compressed}", StringComparison.Ordinal)
-                ? name[..^Compressed.Length]
-                : owners.GetValueOrDefault(name);
-            return owner is null ? relation.Parent : oids.GetValueOrDefault(owner, relation.Parent);
-        }
+            { Parent: not 0 } => relation.Parent,
+            _ when owners.TryGetValue(relation.FullName, out var owner) => oids.GetValueOrDefault(owner),
+            _ => chunkOf[relation.Oid].FirstOrDefault(),
+        };
     }
 
     private static PgRelation Relation(DbDataReader row) => new(
@@ -81,8 +90,12 @@ internal static class RelationCatalog
         Parent = (uint)row.GetInt64(6),
         IsParent = row.GetBoolean(7),
         PartitionedIndexes = row.GetInt32(8),
+        IsCompressed = row.GetBoolean(9),
     };
 
     /// <summary>A hypertable, and the id of the one that has its compressed rows.</summary>
     internal sealed record Hypertable(int? Id, string Name, int? CompressedId);
+
+    /// <summary>A chunk, and the OID of the table that has its compressed rows.</summary>
+    internal sealed record Chunk(uint Oid, uint? Compressed);
 }

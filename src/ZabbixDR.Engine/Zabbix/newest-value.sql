@@ -8,12 +8,16 @@ DECLARE
     source record;
     since bigint;
     latest int;
+    hypertables regclass[];
 BEGIN
+    IF EXISTS (SELECT FROM pg_extension WHERE extname = 'timescaledb') THEN
+        SELECT array_agg(format('%I.%I', schema_name, table_name)::regclass) INTO hypertables
+        FROM _timescaledb_catalog.hypertable WHERE schema_name = ANY (current_schemas(false));
+    END IF;
     FOR source IN
-        SELECT name, is_vital, EXISTS (SELECT FROM pg_inherits JOIN pg_class ON oid = inhrelid
-            WHERE inhparent = to_regclass(name) AND starts_with(relname, '_hyper_')) AS is_hypertable
+        SELECT name, is_vital, to_regclass(name) = ANY (hypertables) AS is_hypertable
         FROM (VALUES ('history', true), ('history_uint', true), ('history_str', false), ('history_log', false),
-            ('history_text', false)) tables (name, is_vital)
+            ('history_text', false), ('history_bin', false), ('history_json', false)) tables (name, is_vital)
     LOOP
         BEGIN
             IF source.is_hypertable THEN

@@ -13,12 +13,14 @@ internal static class PartitionUpkeep
     /// <param name="changes">Its changes.</param>
     /// <param name="dropped">The number of tables that it dropped.</param>
     /// <param name="arePartitions">Whether the WAL shows that all of these were partitions.</param>
-    public static PgHousekeeping Of(IReadOnlyList<PgRelationChange> changes, long dropped, bool arePartitions)
+    /// <param name="insertsCompressed">Whether it inserted compressed rows.</param>
+    public static PgHousekeeping Of(
+        IReadOnlyList<PgRelationChange> changes, long dropped, bool arePartitions, bool insertsCompressed)
     {
         var own = changes.Where(change => change.Parent is not null || !IsTimescale(change)).ToList();
         if (own.TrueForAll(change => change.Parent is not null || change.Relation == change.File)
             && Deleted(changes, Catalog + "dimension_slice") == 0
-            && changes.Any(change => IsCompressing(change, own)))
+            && (insertsCompressed || changes.Any(change => IsCompressing(change, own))))
         {
             return PgHousekeeping.Compression;
         }
@@ -36,17 +38,9 @@ internal static class PartitionUpkeep
 
     // The first compression of a chunk records its sizes, and a decompression deletes them. A later compression only
     // inserts compressed rows, which no DELETE or UPDATE does (TimescaleDB, tsl/src/compression/api.c).
-    private static bool IsCompressing(PgRelationChange change, List<PgRelationChange> own)
-    {
-        if (change.Relation == Sizes)
-        {
-            return change.Inserted > 0
-                || (change.Deleted > 0 && own.Exists(chunk => chunk is { Parent: not null, Inserted: > 0 }));
-        }
-
-        return change.Inserted > 0 && (change.Relation.Contains(".compress_hyper_", StringComparison.Ordinal)
-            || change.Relation.EndsWith("_chunk_compressed", StringComparison.Ordinal));
-    }
+    private static bool IsCompressing(PgRelationChange change, List<PgRelationChange> own) => change.Relation == Sizes
+        && (change.Inserted > 0
+            || (change.Deleted > 0 && own.Exists(chunk => chunk is { Parent: not null, Inserted: > 0 })));
 
     private static bool IsTimescale(PgRelationChange change) =>
         change.Relation.StartsWith("_timescaledb_", StringComparison.Ordinal);

@@ -29,6 +29,7 @@ internal sealed class TransactionReport
             .ThenByDescending(change => change.Updated + change.Inserted)
             .ThenBy(change => change.Relation, StringComparer.Ordinal).ToList();
         var types = dumped.Changed.Where(rows => rows.File.Number == RelationFile.Types).Sum(rows => rows.Deleted);
+        var compresses = dumped.Changed.Any(rows => rows.Inserted > 0 && names.Find(rows.File)?.IsCompressed is true);
         return new PgWalTransaction
         {
             Time = dumped.Time,
@@ -36,7 +37,8 @@ internal sealed class TransactionReport
             Lsn = dumped.Lsn,
             TargetTimeline = timeline,
             Changes = changes,
-            Housekeeping = PartitionUpkeep.Of(changes, types / RelationFile.TypesOfTable, parents.AreAllOf(dumped.Xid)),
+            Housekeeping = PartitionUpkeep.Of(
+                changes, types / RelationFile.TypesOfTable, parents.AreAllOf(dumped.Xid), compresses),
             DroppedDatabases = dumped.Databases,
             IsPartial = dumped.IsPartial,
         };

@@ -16,15 +16,16 @@ public sealed class PartitionTests
             new(20002, 1663, 20002, 'r', "public", "days_2") { Parent = 20000 },
             new(21000, 1663, 21000, 'r', "public", "history") { IsParent = true },
             new(21001, 1663, 21501, 'r', Internal, "_hyper_1_1_chunk") { Parent = 21000 },
-            new(21002, 1663, 21002, 'r', Internal, "_hyper_1_1_chunk_compressed"),
+            new(21002, 1663, 21002, 'r', Internal, "renamed") { IsCompressed = true },
             new(22000, 1663, 22000, 'r', Internal, "_compressed_hypertable_2") { IsParent = true },
-            new(22001, 1663, 22001, 'r', Internal, "compress_hyper_2_2_chunk") { Parent = 22000 },
+            new(22001, 1663, 22001, 'r', Internal, "compress_hyper_2_2_chunk") { Parent = 22000, IsCompressed = true },
             new(23001, 1663, 23001, 'r', Catalog, "chunk"),
             new(23002, 1663, 23002, 'r', Catalog, "compression_chunk_size"),
             new(23003, 1663, 23003, 'r', Catalog, "dimension_slice"),
             new(23004, 1663, 23004, 'r', Catalog, "hypertable"),
         ],
-        [new(1, "public.history", 2), new(2, $"{Internal}._compressed_hypertable_2", null)]);
+        [new(1, "public.history", 2), new(2, $"{Internal}._compressed_hypertable_2", null)],
+        [new(21000, null), new(21001, 21002)]);
 
     [Theory]
     [InlineData("20001:0:0:5 20002:0:0:7", "deleted 12 rows of public.days")]
@@ -63,6 +64,7 @@ public sealed class PartitionTests
     [Theory]
     [InlineData("21001", "21501 22001", "22001:4:0:0 23001:1:1:0 23002:1:0:0", PgHousekeeping.Compression)]
     [InlineData("", "", "22001:1:0:1 21501:0:0:30 23001:0:1:0", PgHousekeeping.Compression)]
+    [InlineData("", "", "21002:1:0:1 21501:0:0:30 23001:0:1:0", PgHousekeeping.Compression)]
     [InlineData("30000", "", "21501:900:0:0 23001:0:1:1 23002:0:0:1 1247:0:0:2", PgHousekeeping.Compression)]
     [InlineData("", "", "22001:0:0:1 21501:900:0:30 23001:0:1:0", PgHousekeeping.None)]
     [InlineData("21001", "21501", "1259:0:1:0", PgHousekeeping.None)]
