@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.PointInTime.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -37,6 +38,27 @@ public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<Plain
         Assert.Equal(change.Before, await change.DumpAsync());
         var states = version == "8.0" ? "trigger_rtdata" : "triggers";
         Assert.Equal("0", await change.QueryAsync($"SELECT value FROM {states}"));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("DELETE FROM sysmap_link_threshold;")]
+    public async Task The_item_of_a_host_comes_back_on_the_link_of_a_map(string thresholds)
+    {
+        const string Map =
+            """
+            INSERT INTO sysmaps (sysmapid, name, userid) VALUES (1, 'Web', 1);
+            INSERT INTO sysmaps_elements (selementid, sysmapid, elementtype) VALUES (1, 1, 4), (2, 1, 4);
+            INSERT INTO sysmaps_links (linkid, sysmapid, selementid1, selementid2, indicator_type, itemid)
+            VALUES (1, 1, 1, 2, 2, 101);
+            INSERT INTO sysmap_link_threshold VALUES (1, 1, '5')
+            """;
+        var deletion = $"UPDATE sysmaps_links SET indicator_type = 0, itemid = NULL; {thresholds} {DeleteHost}";
+        var change = await SampleChange.MakeAsync(postgres, "7.4", deletion, Map);
+
+        await change.RestoreHostAsync("web01");
+
+        Assert.Equal(change.Before, await change.DumpAsync());
     }
 
     [Theory]
@@ -193,7 +215,7 @@ public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<Plain
 
     // Debian's edition cannot compress. The catalog gets the row that TimescaleDB writes for a compressed chunk.
     [Fact]
-    public async Task A_function_on_compressed_rows_is_found_whatever_their_table_is_called()
+    public async Task Compressed_rows_and_a_function_on_them_are_found_whatever_their_table_is_called()
     {
         var server = await postgres.CreateAsync("7.0");
         await postgres.QueryAsync(
@@ -213,7 +235,14 @@ public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<Plain
 
         var found = await new PsqlScript("the test", OwnerFunctions.Script, ("tables", """["public.history_uint"]"""))
             .ReadAsync(postgres.Node, server, default);
+        const string Compress =
+            "ALTER TABLE _timescaledb_internal.own_1_chunk_compressed ADD value _timescaledb_internal.compressed_data";
+        await postgres.QueryAsync(server.Database, Compress, "postgres");
+        var client = new PostgresClient(server with { MonitorUser = null });
+        var relations = await RelationCatalog.ReadAsync(client, postgres.Node, server.Database, default);
 
         Assert.Equal("function public.planted(bigint)", found);
+        var compressed = Assert.Single(relations, relation => relation.IsCompressed);
+        Assert.Equal("own_1_chunk", relations.Single(relation => relation.Oid == compressed.Parent).Name);
     }
 }

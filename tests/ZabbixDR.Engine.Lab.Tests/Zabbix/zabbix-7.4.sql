@@ -12,6 +12,9 @@ DROP TABLE config;
 ALTER TABLE host_discovery RENAME parent_itemid TO lldruleid;
 ALTER TABLE item_discovery ADD lldruleid bigint REFERENCES items, ALTER parent_itemid DROP NOT NULL;
 ALTER TABLE sysmaps_links ADD indicator_type int NOT NULL DEFAULT 0, ADD itemid bigint REFERENCES items;
+CREATE TABLE sysmap_link_threshold (
+    linkthresholdid bigint PRIMARY KEY, linkid bigint NOT NULL REFERENCES sysmaps_links ON DELETE CASCADE,
+    threshold varchar(255) NOT NULL DEFAULT '');
 ALTER TABLE hosts ADD wizard_ready int NOT NULL DEFAULT 0, ADD readme text NOT NULL DEFAULT '';
 CREATE TABLE hostmacro_config (
     hostmacroid bigint PRIMARY KEY REFERENCES hostmacro ON DELETE CASCADE, label varchar(255) NOT NULL DEFAULT '');

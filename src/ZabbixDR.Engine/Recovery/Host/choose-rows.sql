@@ -94,11 +94,11 @@ WITH dangling AS (
         AND NOT EXISTS (SELECT FROM chosen WHERE chosen.id = referred)
     RETURNING id, key
 )
-SELECT id, child, columns[1] AS own FROM dangling JOIN keys USING (key);
+SELECT id, child, columns[1] AS own, mode FROM dangling JOIN keys USING (key);
 UPDATE deleted SET content = content || patch FROM (
     SELECT id, jsonb_object_agg(name, value) AS patch FROM (
         SELECT id, own, NULL FROM emptied
-        UNION ALL SELECT id, replace(own, 'itemid', 'type'), 0 FROM emptied WHERE own ~ '^y'
+        UNION ALL SELECT id, mode, 0 FROM emptied WHERE mode IS NOT NULL
     ) changes (id, name, value) GROUP BY id
 ) patches WHERE patches.id = deleted.id;
 INSERT INTO warnings

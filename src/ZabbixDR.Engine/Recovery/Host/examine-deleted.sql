@@ -16,7 +16,8 @@ DELETE FROM deleted WHERE relname NOT IN (SELECT relname FROM tables);
 DELETE FROM inserted WHERE relname NOT IN (SELECT relname FROM tables);
 
 -- The kind of a key says what Zabbix does with a row when the row that it refers to is deleted.
---   cascade: deletes it. reset, axis: empties the column. needed: refuses. own: it is the row's primary key.
+--   cascade: deletes it. reset: empties the column. needed: refuses. own: it is the row's primary key.
+--   axis: empties the column, and sets the column "mode" to 0. So for the item of a graph's axis, or of a map's link.
 -- "applies" has what a row must contain for the key to count.
 CREATE TEMP TABLE keys ON COMMIT DROP AS
 WITH declared AS (
@@ -33,6 +34,7 @@ WITH declared AS (
         WHEN contype = 'p' THEN 'own'
         WHEN columns = '{templateid}' AND child = parent OR columns = '{valuemapid}' AND child = 'items' THEN 'reset'
         WHEN columns <@ '{ymin_itemid, ymax_itemid}' AND child = 'graphs' THEN 'axis'
+        WHEN columns = '{itemid}' AND child = 'sysmaps_links' THEN 'axis'
         WHEN columns = '{proxy_hostid}' THEN 'needed'
         WHEN confdeltype = 'c' OR parent IN ('hosts', 'items', 'triggers', 'graphs', 'httptest', 'group_prototype')
             THEN 'cascade'
@@ -53,7 +55,8 @@ WITH declared AS (
     ) undeclared (child, own, parent, other, applies)
     WHERE child IN (SELECT relname FROM tables)
 )
-SELECT *, format(
+SELECT *, CASE WHEN kind = 'axis' THEN CASE child
+    WHEN 'graphs' THEN replace(columns[1], 'itemid', 'type') ELSE 'indicator_type' END END AS mode, format(
     'UPDATE refs SET is_there = EXISTS (SELECT FROM %1$s there, jsonb_populate_record(NULL::%1$s, refs.value) sought '
         || 'WHERE %2$s) WHERE key = %3$s',
     target::regclass, (SELECT string_agg(format('there.%1$I = sought.%1$I', name), ' AND ') FROM unnest(targets) name),

@@ -18,6 +18,7 @@ FROM pg_constraint JOIN tables child ON child.oid = conrelid JOIN tables parent 
 WHERE contype = 'f' AND confdeltype NOT IN ('n', 'd') AND parent.relname IN (SELECT relname FROM found)
     AND own.attname NOT IN ('valuemapid', 'ymin_itemid', 'ymax_itemid')
     AND NOT (own.attname = 'templateid' AND conrelid = confrelid)
+    AND NOT (own.attname = 'itemid' AND child.relname = 'sysmaps_links')
 GROUP BY pg_constraint.oid, parent.relname, parent.number, child.relname ORDER BY parent.number DESC \gexec
 \endif
 

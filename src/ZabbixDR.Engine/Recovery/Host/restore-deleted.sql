@@ -56,8 +56,8 @@ FROM tables LEFT JOIN pg_constraint ON conrelid = relation AND contype = 'p'
 ORDER BY number \gexec
 
 -- Unlinking empties templateid and valuemapid, and gives the objects of a template a uuid of their own. Deleting an
--- item resets the axis of a graph. Only these columns are set again, so that later changes stay. Where the whole
--- transaction is undone, revert-rows.sql has set them.
+-- item resets the axis of a graph and the link of a map. Only these columns are set again, so that later changes stay.
+-- Where the whole transaction is undone, revert-rows.sql has set them.
 SELECT format(
     'WITH new AS (UPDATE %1$s now SET %3$I = old.%3$I %4$s '
         || 'FROM deleted JOIN chosen USING (id), jsonb_populate_record(NULL::%1$s, content) old '
@@ -65,7 +65,7 @@ SELECT format(
         || 'RETURNING to_jsonb(now.*) AS content) INSERT INTO restored SELECT %2$L, 2, content FROM new',
     relation, relname, columns[1], (
         SELECT format(', %1$I = old.%1$I', attname) FROM pg_attribute WHERE attrelid = relation AND attname = CASE
-            WHEN kind = 'axis' THEN replace(columns[1], 'itemid', 'type') WHEN child = parent THEN 'uuid' END),
+            WHEN kind = 'axis' THEN mode WHEN child = parent THEN 'uuid' END),
     (SELECT attname FROM pg_constraint JOIN pg_attribute ON attrelid = conrelid AND attnum = conkey[1]
         WHERE conrelid = relation AND contype = 'p'))
 FROM keys JOIN tables ON relname = child WHERE kind IN ('reset', 'axis') AND NOT :is_whole \gexec
