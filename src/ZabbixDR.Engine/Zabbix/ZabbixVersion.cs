@@ -17,7 +17,8 @@ internal static class ZabbixVersion
         new(Math.Max(mandatory, 0) / 1_000_000, Math.Max(mandatory, 0) / 10_000 % 100);
 
     /// <summary>An odd minor version is the schema of a prerelease, which changes from build to build.</summary>
-    public static bool IsKnown(Version version) => version >= s_oldest && version <= s_newest && version.Minor % 2 == 0;
+    public static bool IsKnown(Version version) =>
+        version >= s_oldest && new Version(version.Major, version.Minor) <= s_newest && version.Minor % 2 == 0;
 
     /// <summary>Reads it on a server; null if the database has no tables of Zabbix.</summary>
     /// <exception cref="DrException">Those of <see cref="PostgresClient"/>.</exception>

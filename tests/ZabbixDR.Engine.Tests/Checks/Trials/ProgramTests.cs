@@ -44,6 +44,8 @@ public sealed class ProgramTests
     [InlineData(InstalledService.Zabbix, "zabbix_server (Zabbix) 7.0.22", "7.0", "Pass")]
     [InlineData(InstalledService.Zabbix, "zabbix_server (Zabbix) 7.4.1", "7.0", "Fail")]
     [InlineData(InstalledService.Zabbix, "zabbix_server (Zabbix) 6.0.14", "7.0", "Fail")]
+    [InlineData(InstalledService.Zabbix, "zabbix_server (Zabbix) 8.0.1", "8.0", "Pass")]
+    [InlineData(InstalledService.Zabbix, "zabbix_server (Zabbix) 8.2.0", "8.2", "Warn")]
     [InlineData(InstalledService.Zabbix, "zabbix_server (Zabbix) 7.0.22", null, "Error")]
     public void A_program_must_have_the_version_of_its_data(string service, string said, string? data, string status)
     {

@@ -5,6 +5,7 @@ namespace ZabbixDR.Lab.Tests;
 public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
 {
     private const string Find = "Find-PgRecoveryTarget -After $since -User Admin -All -ArchiveWal";
+    private const string Undo = "Undo-ZabbixChange -Confirm:$false";
 
     private readonly FrontendApi _frontend = new(fixture.Lab);
     private string _leader = "";
@@ -31,8 +32,8 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         await _frontend.AskAsync("host.update", $$"""{"hostid":"{{hosts[0]}}","description":"later"}""");
         var found = fixture.Session.Run($"param($since) {Find} -Name undo02", since).Require().As<PgWalTransaction>();
 
-        var created = fixture.Session.Run("param($one) $one | Undo-ZabbixChange -Confirm:$false", found[0]);
-        var undone = fixture.Session.Run("param($one) $one | Undo-ZabbixChange -Confirm:$false", found[1]);
+        var created = fixture.Session.Run($"param($one) $one | {Undo}", found[0]);
+        var undone = fixture.Session.Run($"param($one) $one | {Undo}", found[1]);
 
         var rows = await QueryAsync("SELECT status, description FROM hosts WHERE host ~ '^undo' ORDER BY host");
         var log = await _frontend.AskAsync("auditlog.get", """{"filter":{"username":"ZabbixDR"},"countOutput":true}""");
@@ -42,6 +43,45 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         Assert.Equal(["enable 3 hosts: undo01, undo02, undo03"], result.Actions);
         Assert.Equal("0|later\n0|\n0|", rows);
         Assert.NotEqual("0", $"{log}");
+    }
+
+    [Fact]
+    public async Task An_unknown_version_of_the_schema_is_refused_before_a_copy_is_made()
+    {
+        await QueryAsync("UPDATE dbversion SET mandatory = mandatory + 9000000");
+        var undone = fixture.Session.Run("Undo-ZabbixChange 1000 -WhatIf");
+        var restored = fixture.Session.Run("Restore-ZabbixHost web01 -WhatIf");
+        await QueryAsync("UPDATE dbversion SET mandatory = mandatory - 9000000");
+
+        Assert.All(
+            [undone, restored],
+            run => Assert.StartsWith(
+                "ZabbixVersionUnknown,", run.SingleError.FullyQualifiedErrorId, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task A_running_proxy_collects_for_a_restored_item()
+    {
+        const string ProxyProcess = "systemctl show --value -p MainPID zabbix-proxy";
+        await Lab.StartEdgeAsync();
+        var host = (await _frontend.CreateHostsAsync("behind01"))[0];
+        var proxy = await _frontend.IsZabbix6Async() ? "\"proxy_hostid\"" : "\"monitored_by\":1,\"proxyid\"";
+        await _frontend.AskAsync("host.update", $$"""{"hostid":"{{host}}",{{proxy}}:"90001"}""");
+        var item = await _frontend.CreateTrapperItemAsync(host, "load");
+        await WaitForProxyAsync(takesValue: true);
+        var process = await Lab.ExecCheckedAsync(Trapper.Sender, "sh", "-c", ProxyProcess);
+        var since = $"{DateTimeOffset.UtcNow:u}";
+        await _frontend.DeleteAsync("item", item);
+        await WaitForProxyAsync(takesValue: false);
+
+        fixture.Session.Run($"param($since) @({Find} -Name load)[-1] | {Undo}", since).Require();
+
+        var undoneAt = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        await WaitForProxyAsync(takesValue: true);
+        await WaitForAsync($"SELECT count(*) > 0 FROM history_uint WHERE itemid = {item} AND clock >= {undoneAt}");
+        Assert.Equal(process.Output, (await Lab.ExecCheckedAsync(Trapper.Sender, "sh", "-c", ProxyProcess)).Output);
+        await Lab.ResetAsync();
     }
 
     [Theory]
@@ -58,7 +98,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
 
         foreach (var (transaction, gone, added) in made)
         {
-            fixture.Session.Run("param($one) $one | Undo-ZabbixChange -Confirm:$false", transaction).Require();
+            fixture.Session.Run($"param($one) $one | {Undo}", transaction).Require();
 
             expected = [.. expected.Except(added), .. gone];
             var actual = await objects.DescribeAsync();
@@ -90,8 +130,12 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
             views.Add(await objects.DescribeAsync());
         }
 
-        var found = fixture.Session.Run($"param($since) {Find}", since).Require().As<PgWalTransaction>()
-            .Where(one => one.Audit.Any(entry => entry.Action <= ZabbixAuditAction.Delete)).ToList();
+        // Zabbix 6.0 writes no audit entry when it deletes a discovery rule.
+        var found = fixture.Session.Run("param($since) Find-PgRecoveryTarget -After $since -All -ArchiveWal", since)
+            .Require().As<PgWalTransaction>()
+            .Where(one => one.Audit.Any(entry => entry is { User: "Admin", Action: <= ZabbixAuditAction.Delete })
+                || one.Changes.Any(change => change.Deleted > 0 && change.Table.Split('.')[^1] == "item_discovery"))
+            .ToList();
         Assert.Equal(changes.Length, found.Count);
         var made = found.Select((one, index) =>
             (one, views[index].Except(views[index + 1]).ToArray(), views[index + 1].Except(views[index]).ToArray()))
@@ -100,6 +144,24 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         random.Shuffle(made);
         return made;
     }
+
+    // A proxy of Zabbix 6.0 asks for its configuration once an hour. The test asks for it instead.
+    private Task WaitForProxyAsync(bool takesValue) => Wait.UntilAsync(
+        "the proxy to read its configuration",
+        TimeSpan.FromMinutes(2),
+        async stop =>
+        {
+            const string Send = $"{Trapper.Functions}\nprint(send('127.0.0.1', 10061, 'behind01', 'load', '1'))";
+            if (await _frontend.IsZabbix6Async())
+            {
+                string[] reload = ["zabbix_proxy", "-R", "config_cache_reload"];
+                await Lab.ExecAsync(Trapper.Sender, reload, cancellation: stop);
+            }
+
+            var said = await Lab.ExecCheckedAsync(Trapper.Sender, ["python3", "-c", Send], cancellation: stop);
+            return said.Output.Trim() == $"{takesValue}" ? null : "not yet";
+        },
+        default);
 
     private Task SendAsync(string value) => Trapper.SendAsync(Lab, "db01", "load", value);
 
