@@ -13,6 +13,7 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
     {
         ["start"] = scenes => scenes.GetStartedAsync(),
         ["data"] = scenes => scenes.DeleteDataAsync(),
+        ["point-in-time"] = scenes => scenes.RecoverDatabaseAsync(),
         ["site"] = scenes => scenes.LoseSiteAsync(),
     };
 
@@ -57,7 +58,12 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
         await ShowAsync(
             "$mistake = Find-PgRecoveryTarget -After 5m -ExcludeHousekeeping -ArchiveWal",
             "docs/recovery/restore-table.md");
+    }
 
+    private async Task RecoverDatabaseAsync()
+    {
+        await lab.Edge.StartAsync(phases, cancellation);
+        await InZabbixAsync("Create");
         await InZabbixAsync("Delete");
         await ShowAsync(
             "$mistake = Find-PgRecoveryTarget -After 5m -Name web01 -ArchiveWal", "docs/recovery/point-in-time.md");

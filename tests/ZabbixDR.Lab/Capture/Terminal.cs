@@ -73,10 +73,13 @@ internal sealed partial class Terminal(TwoSiteLab lab, string module, Cancellati
     private static string Plain(string output)
     {
         var lines = EscapeSequence().Replace(output, "").Split('\n').Select(line => line.TrimEnd());
-        return EmptyLines().Replace(string.Join('\n', lines), "\n\n").Trim();
+
+        // The terminal echoes an answer that comes before PowerShell reads, and then PowerShell echoes it too.
+        var text = string.Join('\n', lines).Replace(": y\ny\n", ": y\n", StringComparison.Ordinal);
+        return EmptyLines().Replace(text, "\n\n").Trim();
     }
 
-    [GeneratedRegex("""(?<cursor>\e\[6n)|\(default\s+is\s+"[^"]*"\)""")]
+    [GeneratedRegex("""(?<cursor>\e\[6n)|\[\?\]\s+Help[^:]*:""")]
     private static partial Regex Request();
 
     [GeneratedRegex(@"\e(\[[\d;?]*[a-zA-Z]|[=>])")]

@@ -15,6 +15,7 @@ $ids = @(Invoke-Api host.get @{ filter = @{ host = $names } } $login | ForEach-O
 
 switch ($Action) {
     Create {
+        if ($ids) { Invoke-Api host.delete $ids $login }
         $template = Invoke-Api template.get @{ filter = @{ host = 'Linux by Zabbix agent active' } } $login
         $links = @(@{ templateid = $template.templateid })
         $hosts = $names | ForEach-Object { @{ host = $_; groups = @(@{ groupid = '2' }); templates = $links } }
