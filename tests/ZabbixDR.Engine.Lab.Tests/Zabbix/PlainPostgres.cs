@@ -1,3 +1,4 @@
+using System.Globalization;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Topology;
 
@@ -30,7 +31,7 @@ public sealed class PlainPostgres(EngineLabFixture fixture) : IAsyncLifetime
     private PostgresSettings Server { get; } =
         TopologyReader.Read(fixture.Lab.TopologyFile).Require().Postgres! with { SocketDirectory = Folder };
 
-    private string Programs => fixture.Lab.HostPaths.PostgresPrograms;
+    public string Programs => fixture.Lab.HostPaths.PostgresPrograms;
 
     public async Task InitializeAsync()
     {
@@ -60,6 +61,11 @@ public sealed class PlainPostgres(EngineLabFixture fixture) : IAsyncLifetime
         var said = await fixture.Lab.ExecCheckedAsync(Host, [.. psql, database], TimeSpan.FromMinutes(2), sql);
         return said.Output.Trim();
     }
+
+    /// <summary>The number of messages in the server's log that begin with a text.</summary>
+    public async Task<int> CountInLogAsync(string text) => int.Parse(
+        await fixture.ShellAsync(Host, "grep -cF \"LOG:  $2\" \"$1/log\" || :", Folder, text),
+        CultureInfo.InvariantCulture);
 
     private Task<string> CopyAsync(string template, string name) =>
         QueryAsync("postgres", $"CREATE DATABASE \"{name}\" TEMPLATE \"{template}\" OWNER zabbix", "postgres");

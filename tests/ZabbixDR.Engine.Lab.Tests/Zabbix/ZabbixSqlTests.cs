@@ -40,6 +40,42 @@ public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<Plain
         Assert.Equal("0", await change.QueryAsync($"SELECT value FROM {states}"));
     }
 
+    [Fact]
+    public async Task A_host_is_refused_while_a_row_that_it_needs_is_gone_and_no_cast_runs_as_a_superuser()
+    {
+        const string Racks =
+            """
+            CREATE TABLE rack (id int PRIMARY KEY);
+            CREATE TABLE host_rack (hostid bigint REFERENCES hosts ON DELETE CASCADE, rack int REFERENCES rack);
+            INSERT INTO rack VALUES (7);
+            INSERT INTO host_rack VALUES (11, 7), (NULL, NULL);
+            CREATE FUNCTION no_superuser(host_rack) RETURNS text LANGUAGE plpgsql AS $f$ BEGIN
+              ASSERT current_setting('is_superuser') = 'off'; RETURN ''; END $f$;
+            CREATE CAST (host_rack AS text) WITH FUNCTION no_superuser(host_rack)
+            """;
+        var change = await SampleChange.MakeAsync(postgres, "7.0", DeleteHost, Racks);
+        await change.QueryAsync("DELETE FROM rack");
+
+        var refusal = await Assert.ThrowsAsync<DrException>(() => change.RestoreHostAsync("web01"));
+        Assert.Equal("0", await change.QueryAsync("SELECT count(*) FROM hosts WHERE hostid = 11"));
+        await change.QueryAsync("INSERT INTO rack VALUES (7)");
+        await change.RestoreHostAsync("web01");
+
+        Assert.Contains("the row of rack that is gone: rack 7.", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(change.Before, await change.DumpAsync());
+    }
+
+    [Fact]
+    public async Task A_host_is_refused_while_another_has_the_id_of_its_item()
+    {
+        var change = await SampleChange.MakeAsync(postgres, "7.0", DeleteHost);
+        await change.QueryAsync("INSERT INTO items (itemid, hostid, key_) VALUES (101, 12, 'new')");
+
+        var refusal = await Assert.ThrowsAsync<DrException>(() => change.RestoreHostAsync("web01"));
+
+        Assert.Contains("Item new of host web02 has got the id", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("DELETE FROM sysmap_link_threshold;")]

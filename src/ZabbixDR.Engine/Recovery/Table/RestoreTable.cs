@@ -1,4 +1,3 @@
-using System.Text.Json;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
@@ -17,18 +16,6 @@ namespace ZabbixDR.Engine.Recovery.Table;
 /// </summary>
 public sealed class RestoreTable
 {
-    // The server also writes the rows to its WAL. A hypertable has both twice, until it is converted.
-    private const int RoomFactor = 2;
-
-    // A foreign key needs a lock on the other table, and writers queue behind a lock that waits.
-    private const string ShortWaits = "\nSET lock_timeout = '10s';\n";
-
-    private const string PoliciesMissing =
-        "The hypertable is back without compression, and without its jobs of TimescaleDB. Restart the active Zabbix "
-        + "server: it sets up the compression of its tables again. Add your own policies again yourself.";
-
-    private static readonly string s_convert = OwnerFunctions.ReadWith("convert-table.sql");
-    private static readonly string s_finish = OwnerFunctions.ReadWith("finish-table.sql");
     private readonly DeploymentSession _deployment;
     private readonly TableRequest _request;
     private readonly INode _primary;
@@ -130,64 +117,19 @@ public sealed class RestoreTable
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
-        var catalog = new TableCatalog(
-            database.Node, (script, variables) => database.AskAsync(script, cancellation, variables));
-        var request = await catalog.LocateAsync(_request).ConfigureAwait(false);
-        await CatalogOf(_deployment, _primary, cancellation).RequirePlaceAsync(request).ConfigureAwait(false);
-        var facts = await catalog.FindAsync(request).ConfigureAwait(false)
-            ?? throw TableErrors.TableMissing(database.Node, request);
-
-        // Under another name the table is only for reading, and an ordinary one takes half the time and space.
-        var conversion = request.IsRenamed ? null : facts.Conversion;
-        await RequireRoomAsync(facts.Bytes * RoomFactor * (conversion is null ? 1 : 2), cancellation)
-            .ConfigureAwait(false);
-        var copy = new TableCopy(database, request);
-        var table = await copy.PrepareAsync(facts, cancellation).ConfigureAwait(false);
-        var name = request.Quote(request.Name);
+        var production = CatalogOf(_deployment, _primary, cancellation);
+        var load = await TableLoad.FindAsync(database, production, _request, cancellation).ConfigureAwait(false);
+        await RequireRoomAsync(load.BytesNeeded, cancellation).ConfigureAwait(false);
 
         // A recovery run that begins meanwhile is refused.
         var primary = await SharedNode.OfAsync(
             await _deployment.Nodes.ChangingAsync(_primary, permit, cancellation).ConfigureAwait(false), cancellation)
             .ConfigureAwait(false);
-        using var transaction = new CopyTransaction(database with { Role = table.Reader }, primary, Server, progress);
-        var warnings = await transaction.RunAsync(FillAsync, cancellation).ConfigureAwait(false);
-        progress?.Report(new OperationProgress("Checking the foreign keys"));
-        var more = table.IsConnected
-            ? await FinishAsync(primary, name, facts, table, cancellation).ConfigureAwait(false)
-            : [];
-        string[] policies = conversion is not null && facts.HasPolicies ? [PoliciesMissing] : [];
-        foreach (var warning in warnings.Concat(more).Concat(policies))
-        {
-            messages?.Report(new OperationMessage(IsWarning: true, warning));
-        }
-
-        return (request.FullName, transaction.RowsRead, transaction.RowsWritten);
-
-        async Task FillAsync(CancellationToken stop)
-        {
-            // Under the name of a function or type of the copy, production may have another one.
-            var tables = await copy.DumpAsync(table.Tables, "pre-data", stop).ConfigureAwait(false);
-            var names = Variable("tables", JsonSerializer.Serialize(table.Tables));
-            await transaction.SendAsync($"{tables}\n{names}{OwnerFunctions.Refusal}", stop).ConfigureAwait(false);
-            foreach (var filled in table.Filled)
-            {
-                await transaction.CopyAsync(table.Query ?? filled, filled, stop).ConfigureAwait(false);
-            }
-
-            progress?.Report(new OperationProgress("Building the indexes"));
-            var indexes = await copy.DumpAsync(table.Tables, "post-data", stop).ConfigureAwait(false);
-            await transaction.SendAsync($"{indexes}{ShortWaits}{Joined(table.Within)}", stop).ConfigureAwait(false);
-            if (conversion is not null)
-            {
-                progress?.Report(new OperationProgress("Building the indexes, and moving the rows into chunks"));
-                var variables = Variable("table", name) + Variable("statement", $"SELECT {conversion}");
-                await transaction.SendAsync(variables + s_convert, stop).ConfigureAwait(false);
-            }
-        }
+        return await load.RunAsync(primary, Server, progress, messages, cancellation).ConfigureAwait(false);
     }
 
     // What makes the table unfit may be the very mistake. Only the copy tells how it was at an earlier target.
-    private static async Task CheckTodayAsync(
+    internal static async Task CheckTodayAsync(
         TableCatalog production, TableRequest request, IProgress<OperationMessage>? messages)
     {
         try
@@ -215,11 +157,7 @@ public sealed class RestoreTable
     }
 
     private static TableCatalog CatalogOf(DeploymentSession deployment, INode primary, CancellationToken stop) =>
-        new(primary, (script, variables) => new PsqlScript("the search in the catalog", script, variables)
-            .ReadAsync(primary, deployment.Topology.Postgres!, stop));
-
-    private static string Variable(string name, string value) =>
-        $"SELECT {SqlText.Literal(value)} AS \"{name}\" \\gset\n";
+        TableCatalog.Of(primary, deployment.Topology.Postgres!, stop);
 
     private async Task RequireRoomAsync(long needed, CancellationToken cancellation)
     {
@@ -230,28 +168,4 @@ public sealed class RestoreTable
             throw TableErrors.TableRoomMissing(_primary, needed, free);
         }
     }
-
-    // The table is there by now. What fails here is a warning.
-    private async Task<IEnumerable<string>> FinishAsync(
-        IChangingNode primary, string name, TableFacts facts, PreparedTable table, CancellationToken cancellation)
-    {
-        var text = s_finish.Replace("@statements@", Joined(table.Afterwards), StringComparison.Ordinal);
-        var script = new PsqlScript(
-            "the check of the table's foreign keys", text,
-            ("table", name), ("tables", JsonSerializer.Serialize(facts.Partners.Append(name))))
-        {
-            TimeLimit = _request.Copy.TimeLimit,
-        };
-        try
-        {
-            return PsqlScript.Warnings(await script.RunAsync(primary, Server, cancellation).ConfigureAwait(false));
-        }
-        catch (DrException failure)
-        {
-            return [$"The table is there, but its rows were not checked against its foreign keys. {failure.Message}"];
-        }
-    }
-
-    private static string Joined(IEnumerable<string> statements) =>
-        string.Concat(statements.Select(statement => $"{statement};\n"));
 }

@@ -15,6 +15,11 @@ internal sealed class TableCatalog(INode node, Func<string, (string Name, string
         .Replace("@hypertable@", EmbeddedText.Read("find-hypertable.sql"), StringComparison.Ordinal)
         .Replace("@functions@", OwnerFunctions.Query, StringComparison.Ordinal);
 
+    /// <summary>The catalog of production.</summary>
+    public static TableCatalog Of(INode primary, PostgresSettings server, CancellationToken cancellation) =>
+        new(primary, (script, variables) => new PsqlScript("the search in the catalog", script, variables)
+            .ReadAsync(primary, server, cancellation));
+
     /// <summary>The request, or the one for public if a table without a schema is only there.</summary>
     public async Task<TableRequest> LocateAsync(TableRequest request) =>
         request.InPublic is { } other

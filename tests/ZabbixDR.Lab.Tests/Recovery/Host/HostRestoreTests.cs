@@ -226,36 +226,6 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_host_without_something_that_it_needs_is_refused_and_comes_back_once_that_is_there()
-    {
-        await QueryAsync(
-            $"""
-            SET ROLE zabbix;
-            CREATE TABLE rack (id int PRIMARY KEY);
-            CREATE TABLE host_rack (hostid bigint REFERENCES hosts ON DELETE CASCADE, rack int REFERENCES rack);
-            INSERT INTO rack VALUES (7);
-            INSERT INTO host_rack VALUES ({HostId}, 7), (NULL, NULL);
-            CREATE FUNCTION no_superuser(host_rack) RETURNS text LANGUAGE plpgsql AS $f$ BEGIN
-              ASSERT current_setting('is_superuser') = 'off'; RETURN ''; END $f$;
-            CREATE CAST (host_rack AS text) WITH FUNCTION no_superuser(host_rack)
-            """);
-        await _frontend.DeleteAsync("host", HostId);
-        await QueryAsync("DELETE FROM rack");
-        await _pgBackRest.ArchiveWalAsync(_leader);
-
-        var refused = fixture.Session.Run(Restore, Host).SingleError;
-        Assert.Equal("0", await QueryAsync($"SELECT count(*) FROM hosts WHERE hostid = {HostId}"));
-        await QueryAsync("INSERT INTO rack VALUES (7)");
-        fixture.Session.Run(Restore, Host).Require();
-
-        Assert.Contains("the row of rack that is gone: rack 7.", refused.Exception.Message, StringComparison.Ordinal);
-        Assert.Equal(HostId, await QueryAsync("SELECT hostid FROM host_rack WHERE rack = 7"));
-        await QueryAsync("DROP TABLE host_rack, rack CASCADE");
-        await WaitForNewValueAsync();
-    }
-
-    [Fact]
-    [Trait("Category", "Campaign")]
     public async Task A_template_comes_back_by_its_name_and_a_name_that_is_taken_is_told_at_once()
     {
         const string Groups = "\"groups\":[{\"groupid\":\"4\"}]";
@@ -396,24 +366,6 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         Assert.Contains("deleted since: edge.", Assert.Single(alone.Warnings), StringComparison.Ordinal);
         Assert.Contains("needs the proxy edge,", alone.SingleError.Exception.Message, StringComparison.Ordinal);
         Assert.Contains("edge was created anew", Assert.Single(restored.Warnings), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public async Task A_host_is_refused_while_another_has_the_id_of_its_item()
-    {
-        var hosts = await _frontend.CreateHostsAsync("ids-old", "ids-new");
-        var item = await _frontend.CreateTrapperItemAsync(hosts[0], "old");
-        await _frontend.DeleteAsync("host", hosts[0]);
-        await QueryAsync($"UPDATE ids SET nextid = {item} - 1 WHERE table_name = 'items'");
-        await _frontend.CreateTrapperItemAsync(hosts[1], "new");
-        await _pgBackRest.ArchiveWalAsync(_leader);
-
-        var run = fixture.Session.Run(Restore, "ids-old");
-
-        await _frontend.DeleteAsync("host", hosts[1]);
-        Assert.Contains(
-            "Item new of host ids-new has got the id", run.SingleError.Exception.Message, StringComparison.Ordinal);
     }
 
     private Task<string> CreateUserAsync(string name, string group) => _frontend.CreateAsync(

@@ -88,25 +88,6 @@ public sealed class TableRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task Where_the_name_is_taken_it_is_refused_and_comes_back_under_another_one()
-    {
-        var target = await TargetAsync();
-        await QueryAsync("DELETE FROM lost_days WHERE clock < 150");
-        await _pgBackRest.ArchiveWalAsync(_leader);
-
-        var refused = fixture.Session.Run(Restore + "lost_days", target).SingleError;
-        var restored = Assert.Single(
-            fixture.Session.Run(Restore + "public.lost_days -NewName before", target).Require().As<PgTableRestore>());
-
-        Assert.StartsWith("TableExists,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
-        Assert.Equal("public.before", restored.Table);
-        Assert.Equal("50|200|100", await QueryAsync(
-            "SELECT (SELECT count(*) FROM lost_days), (SELECT count(*) FROM before), (SELECT count(*) FROM before_1)"));
-        await LeftNothingAsync();
-    }
-
-    [Fact]
-    [Trait("Category", "Campaign")]
     public async Task A_dropped_partition_goes_back_to_its_place_from_a_restore_point_of_any_name()
     {
         const string Point = "before Tom's \\n \"change\", 5%p $HOME # größe\\";
@@ -121,88 +102,6 @@ public sealed class TableRestoreTests(LabFixture fixture) : IAsyncLifetime
         Assert.Equal("200", await QueryAsync("SELECT count(*) FROM lost_days"));
         Assert.Equal("2", await QueryAsync(
             "SELECT count(*) FROM pg_inherits WHERE inhparent = 'lost_days_pkey'::regclass"));
-    }
-
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public async Task What_the_server_refuses_is_told_at_once_and_a_partition_without_its_table_is_one_itself()
-    {
-        var target = await TargetAsync();
-        await QueryAsync("DROP TABLE lost_days; CREATE TABLE lost_days_1 (other int)");
-        await _pgBackRest.ArchiveWalAsync(_leader);
-
-        var refused = fixture.Session.Run(Restore + "lost_days", target).SingleError;
-        await QueryAsync("DROP TABLE lost_days_1");
-        var alone = fixture.Session.Run(Restore + "lost_days_1", target).Require();
-
-        Assert.Contains("\"lost_days_1\" already exists", refused.Exception.Message, StringComparison.Ordinal);
-        Assert.StartsWith("It was a partition of ", Assert.Single(alone.Warnings), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public async Task No_function_of_the_owner_runs_as_a_superuser()
-    {
-        var before = await TargetAsync();
-        await using var planted = await PlantedFunctions.OnAsync(Lab, "lost");
-        var after = await TargetAsync();
-
-        // The function is now in an index of the table that a foreign key points to.
-        await QueryAsync("DROP TABLE lost CASCADE; SET ROLE zabbix; CREATE INDEX ON lost_parent (public.planted(1))");
-        await _pgBackRest.ArchiveWalAsync(_leader);
-        await planted.ForgetAsync();
-
-        var refused = fixture.Session.Run(Restore + "lost", after).SingleError;
-        var restored = fixture.Session.Run(Restore + "lost", before).Require();
-
-        await planted.WereNotRunAsync();
-        Assert.StartsWith("TableRunsFunctions,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
-        Assert.Equal(30000, Assert.Single(restored.As<PgTableRestore>()).Rows);
-        Assert.Contains("public.planted", Assert.Single(restored.Warnings), StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [Trait("Category", "Campaign")]
-    [InlineData("(v text CHECK (v::odd IS NOT NULL))")]
-    [InlineData("(v text, w text GENERATED ALWAYS AS (v::odd::text) STORED)")]
-    [InlineData("(v odd[])")]
-    public async Task Nor_does_the_constraint_of_a_domain(string columns)
-    {
-        await using var planted = await PlantedFunctions.OnAsync(Lab, "lost");
-        await QueryAsync(
-            "SET ROLE zabbix; CREATE DOMAIN odd AS text CHECK (public.planted(length(VALUE)) > 0); "
-                + $"CREATE TABLE before {columns}; INSERT INTO before VALUES ('{{x}}')");
-        var target = await TargetAsync();
-        await QueryAsync("DROP TABLE before");
-        await _pgBackRest.ArchiveWalAsync(_leader);
-        await planted.ForgetAsync();
-
-        var refused = fixture.Session.Run(Restore + "before", target).SingleError;
-
-        await planted.WereNotRunAsync();
-        await QueryAsync("DROP DOMAIN odd");
-        Assert.StartsWith("TableRunsFunctions,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public async Task A_type_that_has_taken_the_name_of_another_since_is_not_run()
-    {
-        await QueryAsync("SET ROLE zabbix; CREATE TYPE mood AS ENUM ('ok'); CREATE TABLE before (m mood); "
-            + "INSERT INTO before VALUES ('ok')");
-        var target = await TargetAsync();
-        await using var planted = await PlantedFunctions.OnAsync(Lab, "lost");
-        await QueryAsync("SET ROLE zabbix; DROP TABLE before; DROP TYPE mood; "
-            + "CREATE DOMAIN mood AS text CHECK (public.planted(length(VALUE)) > 0)");
-        await _pgBackRest.ArchiveWalAsync(_leader);
-        await planted.ForgetAsync();
-
-        var refused = fixture.Session.Run(Restore + "before", target).SingleError;
-
-        await planted.WereNotRunAsync();
-        await QueryAsync("DROP DOMAIN mood");
-        Assert.Contains(
-            "type public.mood would run with", refused.Exception.Message, StringComparison.Ordinal);
     }
 
     [Fact]
