@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.PointInTime.Examination;
+using ZabbixDR.Engine.Recovery.Steps.Ids;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Lab;
 
@@ -247,6 +248,28 @@ public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<Plain
         Assert.Empty(unread.Concat(changed.ListFailures()));
         Assert.Equal(["history 31d", "trends by item", "events 365d", "services 365d", "audit 31d"], before.Periods!);
         Assert.Null((await DataSurvey.ReadZabbixAsync(server, default)).Zabbix.Periods);
+    }
+
+    [Fact]
+    public async Task The_ids_and_the_revision_of_proxy_assignments_continue_after_those_of_the_old_database()
+    {
+        var copy = await postgres.CreateAsync("7.0");
+        await postgres.QueryAsync(
+            copy.Database,
+            """
+            INSERT INTO proxy (proxyid, name) VALUES (1, 'edge');
+            INSERT INTO host_proxy (hostproxyid, hostid, proxyid, revision) VALUES (1, 11, 1, 5)
+            """);
+        var old = await postgres.CreateAsync(copy.Database);
+        await postgres.QueryAsync(
+            old.Database, "INSERT INTO ids VALUES ('host_proxy', 'revision', 20), ('hosts', 'hostid', 70)");
+
+        var counters = await IdCounters.ReadAsync(new QueriedServer(postgres.Node, old), default);
+        var failures = await counters.AdvanceAsync(new QueriedServer(postgres.Node, copy, IsCopy: true), default);
+
+        Assert.Empty(counters.Unread.Concat(failures));
+        const string Query = "SELECT nextid, revision FROM ids, host_proxy WHERE table_name ~ '^host(s|_proxy)$'";
+        Assert.Equal("10020|10020\n10070|10020", await postgres.QueryAsync(copy.Database, $"{Query} ORDER BY 1"));
     }
 
     // Debian's edition cannot compress. The catalog gets the row that TimescaleDB writes for a compressed chunk.

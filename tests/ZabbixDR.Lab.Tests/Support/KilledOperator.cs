@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.Json;
 
 namespace ZabbixDR.Lab.Tests;
 
@@ -7,6 +8,10 @@ namespace ZabbixDR.Lab.Tests;
 /// </summary>
 internal static class KilledOperator
 {
+    /// <summary>Resumes the run that was interrupted. A node may be off.</summary>
+    public const string Resume =
+        "Get-DrRun -ErrorAction Ignore | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false";
+
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
 
     /// <summary>
@@ -28,6 +33,44 @@ internal static class KilledOperator
     /// <inheritdoc cref="RunAsync(TwoSiteLab, string, string, int)"/>
     public static Task<int> RunPastAsync(TwoSiteLab lab, string stateFolder, string script, string step) =>
         RunAsync(lab, stateFolder, script, journal => Has(journal, step, "Ended"));
+
+    /// <summary>Kills a run after a line of its journal, or for null as <see cref="RunThroughAsync"/> does.</summary>
+    public static Task InterruptAsync(TwoSiteLab lab, string stateFolder, string script, int? line) =>
+        line is null ? RunThroughAsync(lab, stateFolder, script) : RunAsync(lab, stateFolder, script, line.Value);
+
+    /// <summary>
+    /// Kills one run again and again: when it has the lock, in each step that cannot be repeated without a check, and
+    /// in the named steps. It is resumed after each kill but the last. The simulations have the other crash points.
+    /// </summary>
+    public static async Task RunThroughAsync(TwoSiteLab lab, string stateFolder, string script, params string[] named)
+    {
+        await RunAsync(lab, stateFolder, script, lines: 2);
+        using var first = JsonDocument.Parse(Journal(stateFolder).Split('\n')[0]);
+        var steps = first.RootElement.GetProperty("plan").GetProperty("steps").EnumerateArray()
+            .Select(step => (Id: step.GetProperty("id").GetString()!, IsChosen: CannotBeRepeated(step)))
+            .Where(step => step.IsChosen || named.Contains(step.Id)).Select(step => step.Id).ToList();
+        Assert.NotEmpty(steps);
+        Assert.Empty(named.Except(steps));
+        foreach (var step in steps)
+        {
+            // Parallel steps begin together. A step that is done already ends without a beginning.
+            bool IsReached(string journal) => Has(journal, step, "Begun") || Has(journal, step, "Ended");
+            if (!IsReached(Journal(stateFolder)))
+            {
+                await RunAsync(lab, stateFolder, Resume, IsReached);
+                Console.WriteLine($"Killed in {step}");
+            }
+        }
+    }
+
+    // The two types come last in a plan. The run could end before the kill, and leave nothing to resume.
+    private static bool CannotBeRepeated(JsonElement step)
+    {
+        return step.GetProperty("type").GetString() is not ("EndUnits" or "WaitForReplica")
+            && (Is("destructive") || Is("pointOfNoReturn") || !Is("idempotent"));
+
+        bool Is(string flag) => step.GetProperty(flag).GetBoolean();
+    }
 
     private static bool Has(string journal, string step, string what) => journal.Split('\n').Any(
         line => line.Contains($"\"step\":\"{step}\"", StringComparison.Ordinal)

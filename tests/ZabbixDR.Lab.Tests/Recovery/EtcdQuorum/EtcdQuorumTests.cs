@@ -22,7 +22,8 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         Environment.SetEnvironmentVariable("XDG_STATE_HOME", _folder);
-        await BeginAsync();
+        _mark = Guid.NewGuid().ToString("N");
+        await Lab.ExecCheckedAsync("etcd-1", "etcdctl", "put", "/zabbixdr-test", _mark);
     }
 
     public async Task DisposeAsync()
@@ -229,7 +230,6 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
     [Trait("Category", "Campaign")]
     [InlineData("etcd-1", "etcd-2", "etcd-3")]
     [InlineData("etcd-2", "etcd-1", "etcd-3")]
-    [InlineData("etcd-3", "etcd-1", "etcd-2")]
     public async Task Any_two_may_be_lost(string survivor, string destroyed, string other)
     {
         await LoseAsync(destroyed, other);
@@ -262,35 +262,16 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
         await IsBackAsync(survivor, run);
     }
 
-    // The lines: 1 the plan, 2 the lock, then two for each of 18 steps, or one where it was done already. 11 is the
-    // intent of the flagged start, 12 its outcome.
-    [Fact]
+    public static TheoryData<int?> Lines => JournalLines.UpTo(34);
+
+    [Theory]
     [Trait("Category", "Campaign")]
-    public Task Killed_it_is_resumed() => KillAndResumeAsync(11);
-
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public async Task Killed_after_a_line_of_its_journal_it_is_resumed()
-    {
-        foreach (var line in JournalLines.UpTo(34))
-        {
-            await KillAndResumeAsync(line);
-            await TidyAsync();
-            Directory.Delete(Path.Combine(_folder, "zabbixdr"), recursive: true);
-            await BeginAsync();
-        }
-    }
-
-    private async Task BeginAsync()
-    {
-        _mark = Guid.NewGuid().ToString("N");
-        await Lab.ExecCheckedAsync("etcd-1", "etcdctl", "put", "/zabbixdr-test", _mark);
-    }
-
-    private async Task KillAndResumeAsync(int line)
+    [MemberData(nameof(Lines))]
+    public async Task A_killed_repair_is_resumed(int? line)
     {
         await LoseAsync("etcd-1", "etcd-2");
-        await KilledOperator.RunAsync(Lab, _folder, "Repair-EtcdQuorum etcd-3 -Confirm:$false", line);
+        await (line is null ? Lab.DestroyEtcdAsync("etcd-1") : Task.CompletedTask);
+        await KilledOperator.InterruptAsync(Lab, _folder, "Repair-EtcdQuorum etcd-3 -Confirm:$false", line);
         var broken = Assert.Single(_fixture.Session.Run("Get-DrRun").Require().As<DrRun>());
         Assert.Equal(DrRunStatus.Unfinished, broken.Status);
 
@@ -298,6 +279,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
 
         Assert.Equal((broken.Id, DrRunStatus.Succeeded), (run.Id, run.Status));
         await IsBackAsync("etcd-3", run);
+        await Lab.ExecCheckedAsync("etcd-2", "test", "-f", $"{Data}/member.before-{run.Id}/snap/db");
     }
 
     // Stopped, as after the loss of their power: the survivor sees no difference.

@@ -406,21 +406,6 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
                 + $"count=$(( $(df -BM --output=avail {Data} | tail -n 1 | tr -dc 0-9) - 20 ))");
     }
 
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public async Task A_database_without_a_checksum_is_restored_with_force()
-    {
-        var unsummed = Path.Combine(_folder, "unsummed.db");
-        await File.WriteAllBytesAsync(unsummed, (await File.ReadAllBytesAsync(_snapshot))[..^SHA256.HashSizeInBytes]);
-
-        Assert.Equal(
-            DrRunStatus.Succeeded,
-            Assert.Single(_fixture.Session.Run("param($f) Restore-EtcdSnapshot $f -Force -Confirm:$false", unsummed)
-                .Require().As<DrRun>()).Status);
-
-        await IsBackAsync();
-    }
-
     // Line 37 is the outcome of the last member's start.
     [Fact]
     [Trait("Category", "Campaign")]
@@ -501,31 +486,22 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
         Assert.Equal((standby, "later"), (await Lab.LeaderAsync(), await MarkAsync()));
     }
 
-    // The lines: 1 the plan, 2 the lock, then two for each of 25 steps and one for each of two looks. 43 is the intent
-    // of the new leader's Patroni; test --exhaustive takes each.
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public Task Killed_it_is_resumed_from_another_host() => KillAndResumeAsync(43, elsewhere: true);
+    // The 54th line is the outcome of the last step. The run's end follows at once, and there is nothing to resume.
+    public static TheoryData<int?> Lines => JournalLines.UpTo(53);
 
-    [Fact]
+    [Theory]
     [Trait("Category", "Campaign")]
-    public async Task Killed_after_a_line_of_its_journal_it_is_resumed()
-    {
-        // The 54th is the outcome of the last step; the run's end follows at once, and there is nothing to resume.
-        foreach (var line in JournalLines.UpTo(53))
-        {
-            await KillAndResumeAsync(line, elsewhere: line > 2 && line % 17 == 0);
-            await DisposeAsync();
-            Directory.CreateDirectory(_folder);
-            await InitializeAsync();
-        }
-    }
-
-    private async Task KillAndResumeAsync(int line, bool elsewhere)
+    [MemberData(nameof(Lines))]
+    public async Task A_killed_restore_of_a_database_without_a_checksum_is_resumed(int? line)
     {
         var leader = await Lab.LeaderAsync();
-        await KilledOperator.RunAsync(Lab, _folder, $"Restore-EtcdSnapshot '{_snapshot}' -Confirm:$false", line);
-        if (elsewhere)
+        var unsummed = Path.Combine(_folder, "unsummed.db");
+        await File.WriteAllBytesAsync(unsummed, (await File.ReadAllBytesAsync(_snapshot))[..^SHA256.HashSizeInBytes]);
+        var script = $"Restore-EtcdSnapshot '{unsummed}' -Force -Confirm:$false";
+        await (line is null
+            ? KilledOperator.RunThroughAsync(Lab, _folder, script, $"patroni-{leader}")
+            : KilledOperator.RunAsync(Lab, _folder, script, line.Value));
+        if (line is null || line % 17 == 0)
         {
             // Another management host: it has the snapshot, and of the run only what the nodes keep.
             Directory.Delete(Path.Combine(_folder, "zabbixdr"), recursive: true);

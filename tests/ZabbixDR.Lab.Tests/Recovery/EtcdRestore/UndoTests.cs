@@ -45,24 +45,14 @@ public sealed class UndoTests : IAsyncLifetime
         await Lab.WaitHealthyAsync();
     }
 
-    // Lines as in EtcdRestoreTests: 5 is the intent of the second copy, 17 that of the second freeze, 22 that of the
-    // second stop, 28 that of the second swap, 38 comes after the last start.
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public Task Killed_between_two_swaps_it_goes_back() => KillAndUndoAsync(28);
+    // One line for each plan of an undo (EtcdRestoreUndoPlanTests): 5 is the intent of the second copy, 22 that of the
+    // second stop, 28 that of the second swap. At 43, etcd runs on the restored data.
+    public static TheoryData<int> Lines =>
+        JournalLines.IsExhaustive ? [1, 5, 11, 17, 22, 26, 28, 32, 38, 43, 49] : [5, 22, 28, 43];
 
     [Theory]
     [Trait("Category", "Campaign")]
-    [InlineData(1)]
-    [InlineData(5)]
-    [InlineData(11)]
-    [InlineData(17)]
-    [InlineData(22)]
-    [InlineData(26)]
-    [InlineData(32)]
-    [InlineData(38)]
-    [InlineData(43)]
-    [InlineData(49)]
+    [MemberData(nameof(Lines))]
     public Task Killed_anywhere_it_goes_back(int line) => KillAndUndoAsync(line);
 
     [Fact]

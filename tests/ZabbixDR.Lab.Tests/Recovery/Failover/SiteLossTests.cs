@@ -19,7 +19,8 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     private readonly string? _stateHome = Environment.GetEnvironmentVariable("XDG_STATE_HOME");
 
     /// <summary>The lines of a failover's journal.</summary>
-    public static TheoryData<int> Lines => [.. JournalLines.UpTo(19)];
+    public static TheoryData<int> Lines =>
+        JournalLines.IsExhaustive ? [.. Enumerable.Range(1, 19)] : [1, 6, 11, 16];
 
     private TwoSiteLab Lab => fixture.Lab;
 

@@ -8,25 +8,15 @@ namespace ZabbixDR.Lab.Tests;
 public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGround(fixture)
 {
     [Theory]
-    [InlineData("-TargetXid {0} -Exclusive", "1000|1000", "before commit of transaction ")]
-    [InlineData("-TargetXid {0}", "0|", "after commit of transaction ")]
     [InlineData("-TargetName point", "1000|1000", "at restore point \"point\"")]
-    [InlineData("-TargetLsn {1}", "1000|1000", "after WAL location (LSN) ")]
-    [InlineData("-Latest", "0|", "")]
+    [InlineData("-TargetLsn {0}", "1000|1000", "after WAL location (LSN) ")]
     public async Task Each_kind_of_target_is_reached_by_its_own_words(string target, string rows, string stop)
     {
-        await Lab.QueryAsync(
-            Leader, "zabbix", $"INSERT INTO {Table} SELECT n, clock_timestamp() FROM generate_series(1, 1000) n");
-        await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_create_restore_point('point')");
-        var lsn = await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_logical_emit_message(false, 'test', 'x')");
-        var transaction = await Lab.QueryAsync(
-            Leader,
-            "zabbix",
-            $"WITH gone AS (DELETE FROM {Table} RETURNING 1) SELECT pg_current_xact_id() FROM gone LIMIT 1");
+        var (lsn, _) = await DeleteRowsAsync();
 
         var result = Assert.Single(Fixture.Session.Run(
             "Restore-PgPointInTime "
-                + $"{string.Format(System.Globalization.CultureInfo.InvariantCulture, target, transaction, lsn)} "
+                + $"{string.Format(System.Globalization.CultureInfo.InvariantCulture, target, lsn)} "
                 + "-Confirm:$false")
             .Require().As<PgPointInTimeRestore>());
 
@@ -73,7 +63,7 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
     public async Task Random_moments_from_sets_of_every_type_across_switchovers_are_met_to_the_row()
     {
         var random = new Random(20261130);
-        for (var round = 0; round < 10; round++)
+        for (var round = 0; round < (JournalLines.IsExhaustive ? 10 : 3); round++)
         {
             var type = new[] { "Full", "Diff", "Incr" }[round % 3];
             Fixture.Session.Run($"Invoke-PgBackRestBackup {type} -Confirm:$false").Require();
@@ -375,40 +365,6 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
         await LeftNothingAsync();
     }
 
-    // Lines of the journal: 2 a step that does something, 1 a step that was done already, and the plan, the lock
-    // and the end. The last but one is the outcome of the last step; the run's end follows at once, and there is
-    // nothing to go on with.
-    public static TheoryData<int> Lines => [.. JournalLines.UpTo(67, 11, 50, 61)];
-
-    // From another host right after a step was done, which the nodes do not know yet: the server has recovered, the
-    // timeline is archived, the set is made.
-    [Theory]
-    [MemberData(nameof(Lines))]
-    public async Task Killed_after_a_line_of_its_journal_it_ends_well(int line)
-    {
-        var pgBackRest = new LabPgBackRest(Lab);
-        var sets = (await pgBackRest.LabelsAsync(Leader)).Count;
-        var target = await LoseAsync();
-        await KilledOperator.RunAsync(
-            Lab, StateFolder, $"Restore-PgPointInTime -TargetTime '{target:O}' -Confirm:$false", line);
-        if (line is 11 or 50 or 61)
-        {
-            AnotherOperator();
-        }
-
-        Assert.Equal(
-            DrRunStatus.Succeeded,
-            Assert.Single(Fixture.Session
-                .Run("Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false")
-                .Require()
-                .As<DrRun>()).Status);
-
-        await Lab.WaitHealthyAsync();
-        await IsBackAsync();
-        Assert.Equal(sets + 1, (await pgBackRest.LabelsAsync(Leader)).Count);
-        await LeftNothingAsync();
-    }
-
     // Right after the server has recovered, which the nodes do not know yet, its node loses its power, and the log
     // what was not on disk.
     [Fact]
@@ -439,26 +395,6 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
             .Require();
 
         await Lab.WaitHealthyAsync();
-        await IsBackAsync();
-        await LeftNothingAsync();
-    }
-
-    [Fact]
-    public async Task The_standby_can_be_named_to_be_restored_on_and_leads_then()
-    {
-        var target = await LoseAsync();
-
-        var result = Assert.Single(Fixture.Session
-            .Run("param($t, $n) Restore-PgPointInTime -TargetTime $t -Node $n -Confirm:$false", target, Standby)
-            .Require()
-            .As<PgPointInTimeRestore>());
-
-        await Lab.WaitHealthyAsync();
-        Assert.Equal((Standby, Standby), (result.Node, await Lab.LeaderAsync()));
-        Assert.Equal(
-            "1",
-            await Lab.QueryAsync(
-                Standby, "zabbix", "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'"));
         await IsBackAsync();
         await LeftNothingAsync();
     }

@@ -113,47 +113,6 @@ public sealed partial class RecoveredDataTests(LabFixture fixture, ITestOutputHe
     }
 
     [Fact]
-    [Trait(TestRun.GenerationTrait, "reference")]
-    public async Task Redirects_and_traps_go_on_from_the_old_database_and_what_discovery_will_delete_is_named()
-    {
-        try
-        {
-            await ZabbixAsync(
-                """
-                INSERT INTO hosts (hostid, host, status, flags) VALUES (900001, 'examined-lost', 1, 4);
-                INSERT INTO host_discovery (hostid, ts_delete) VALUES (900001, 1);
-                INSERT INTO proxy (proxyid, name) VALUES (900001, 'examined-proxy');
-                INSERT INTO proxy_rtdata (proxyid) VALUES (900001);
-                INSERT INTO host_proxy (hostproxyid, hostid, proxyid, revision) VALUES (900001, 900001, 900001, 5);
-                INSERT INTO globalvars VALUES ('snmp_lastsize', '100')
-                """);
-            var target = await ClockAsync();
-            await ZabbixAsync(
-                """
-                DELETE FROM ids WHERE table_name = 'host_proxy';
-                INSERT INTO ids VALUES ('host_proxy', 'revision', 20);
-                UPDATE globalvars SET value = '250'
-                """);
-
-            var run = Fixture.Session.Run(
-                $"Restore-PgPointInTime '{target:O}' -HoldAlerts -LeaveZabbixStopped -Confirm:$false").Require();
-
-            var findings = Assert.Single(run.As<PgPointInTimeRestore>()).Findings;
-            Assert.Equal(["examined-lost"], findings.Single(finding => finding.Id == "discovery.expired").Names);
-            Assert.Contains(findings, finding => finding.Id == "traps");
-            Assert.DoesNotContain(findings, finding => finding.Id is "ids" or "unread");
-            Assert.Equal(
-                "10020|10020|250",
-                await ZabbixAsync(
-                    "SELECT nextid, revision, value FROM ids, host_proxy, globalvars WHERE field_name = 'revision'"));
-        }
-        finally
-        {
-            await Lab.ResetAsync();
-        }
-    }
-
-    [Fact]
     public async Task In_place_the_ids_and_names_of_the_old_database_are_read_first()
     {
         await ZabbixAsync("CREATE SEQUENCE IF NOT EXISTS examined_seq");

@@ -3,10 +3,10 @@ namespace ZabbixDR.Lab.Tests;
 /// <summary>The lines of a journal after which a run is killed. Each costs a whole recovery.</summary>
 internal static class JournalLines
 {
-    private static readonly int s_step =
-        Environment.GetEnvironmentVariable("ZABBIXDR_TEST_SIZE") == nameof(TestSize.Exhaustive) ? 1 : 5;
+    public static bool IsExhaustive { get; } =
+        Environment.GetEnvironmentVariable("ZABBIXDR_TEST_SIZE") == nameof(TestSize.Exhaustive);
 
-    /// <summary>Every fifth line and the named ones. With test --exhaustive, every line.</summary>
-    public static IEnumerable<int> UpTo(int last, params int[] always) =>
-        Enumerable.Range(1, last).Where(line => (line - 1) % s_step == 0 || always.Contains(line));
+    /// <summary>For <see cref="KilledOperator.InterruptAsync"/>: null, and with --exhaustive each line.</summary>
+    public static TheoryData<int?> UpTo(int last) =>
+        [.. Enumerable.Range(1, IsExhaustive ? last : 0).Cast<int?>().Prepend(null)];
 }

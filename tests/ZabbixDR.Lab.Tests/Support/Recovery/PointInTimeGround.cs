@@ -170,6 +170,17 @@ public abstract class PointInTimeGround : IAsyncLifetime
         return target;
     }
 
+    /// <summary>Rows, the restore point "point", a position, and a transaction that deletes the rows.</summary>
+    protected async Task<(string Lsn, string Transaction)> DeleteRowsAsync()
+    {
+        await Lab.QueryAsync(
+            Leader, "zabbix", $"INSERT INTO {Table} SELECT n, clock_timestamp() FROM generate_series(1, 1000) n");
+        await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_create_restore_point('point')");
+        var lsn = await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_logical_emit_message(false, 'test', 'x')");
+        var deletion = $"WITH gone AS (DELETE FROM {Table} RETURNING 1) SELECT pg_current_xact_id() FROM gone LIMIT 1";
+        return (lsn, await Lab.QueryAsync(Leader, "zabbix", deletion));
+    }
+
     protected async Task IsBackAsync() =>
         Assert.Equal("1000|1000", await Lab.QueryAsync(Leader, "zabbix", $"SELECT count(*), max(n) FROM {Table}"));
 }
