@@ -1,6 +1,5 @@
 using FsCheck;
 using FsCheck.Fluent;
-using FsCheck.Xunit;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Tests.Topology;
@@ -16,14 +15,14 @@ public sealed class TopologyReaderProperties
             "nodes", "1",
         ];
 
-    [Property(MaxTest = 2000)]
+    [LongProperty]
     public bool No_text_makes_the_reader_throw(string? text) => AnswersWithATopologyOrErrors(text ?? "");
 
-    [Property(MaxTest = 2000)]
+    [LongProperty]
     public Property No_mixture_of_marks_makes_the_reader_throw() =>
         Prop.ForAll(Gen.Elements(Pieces).ListOf().Select(string.Concat).ToArbitrary(), AnswersWithATopologyOrErrors);
 
-    [Property(MaxTest = 2000)]
+    [LongProperty]
     public Property No_damage_to_a_good_file_makes_the_reader_throw()
     {
         var damage =

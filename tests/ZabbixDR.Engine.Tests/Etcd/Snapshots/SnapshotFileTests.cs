@@ -69,7 +69,7 @@ public sealed class SnapshotFileTests : IDisposable
     }
 
     [Fact]
-    public void Every_seventh_flipped_byte_is_found() => FlippedIsFound(7);
+    public void A_sample_of_flipped_bytes_is_found() => FlippedIsFound(61);
 
     [Fact]
     [Trait("Category", "Campaign")]
@@ -80,7 +80,8 @@ public sealed class SnapshotFileTests : IDisposable
     {
         var bytes = Recording.Bytes("small.db")[..^ChecksumSize];
         var random = new Random(20261123);
-        for (var place = 0; place < bytes.Length; place += place < PageHeaderSize + MetaSize ? 1 : 7)
+        var step = Repeats.Of(regular: 61, extended: 7);
+        for (var place = 0; place < bytes.Length; place += place < PageHeaderSize + MetaSize ? 1 : step)
         {
             var status = Flipped(bytes, place, (byte)random.Next(1, 256)).Status;
             Assert.NotEqual(EtcdSnapshotStatus.Valid, status);
@@ -152,7 +153,7 @@ public sealed class SnapshotFileTests : IDisposable
         Assert.Contains("not a bbolt database", check.Reason, StringComparison.Ordinal);
     }
 
-    [Property(MaxTest = 2000)]
+    [LongProperty]
     public bool A_forged_file_gets_a_verdict_and_never_an_exception(uint[] places, bool deep)
     {
         // The checksum is made right again, so that the damage reaches what reads the pages.
