@@ -65,6 +65,15 @@ public sealed class EtcdRepairPlanTests
         Assert.Equal("EtcdHasQuorum", Refusal(() => Return(Healthy)));
 
     [Fact]
+    public void A_stopped_member_of_a_cluster_with_a_quorum_must_be_removed_first()
+    {
+        var refusal = Assert.Throws<DrException>(() => Return(Healthy with { Stopped = ["etcd-2"] }));
+
+        Assert.Equal(("EtcdHasQuorum", "etcd-2"), (refusal.Id, refusal.Node));
+        Assert.Contains("Remove-EtcdMember etcd-2", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_return_ends_a_second_cluster_without_a_leader()
     {
         var draft = Return(TwoEtcdClusters);

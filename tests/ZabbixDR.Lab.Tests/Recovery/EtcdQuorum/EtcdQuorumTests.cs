@@ -50,22 +50,6 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_quorum_that_is_there_is_left_alone()
-    {
-        var before = await MembersAsync("etcd-1");
-
-        Assert.Equal("EtcdHasQuorum", Id(Repair("-Survivor etcd-3").SingleError));
-        await Lab.ExecCheckedAsync("etcd-2", "systemctl", "stop", "etcd");
-        var error = Repair("-Survivor etcd-3").SingleError;
-        Assert.Equal(("EtcdHasQuorum", "etcd-2"), (Id(error), error.TargetObject));
-        Assert.Contains("Remove-EtcdMember etcd-2", error.ToString(), StringComparison.Ordinal);
-
-        await Lab.ExecCheckedAsync("etcd-2", "systemctl", "start", "etcd");
-        Assert.Equal(before, await MembersAsync("etcd-1"));
-    }
-
-    [Fact]
-    [Trait("Category", "Campaign")]
     public async Task What_is_refused_and_WhatIf_change_nothing()
     {
         await LoseAsync("etcd-1");
