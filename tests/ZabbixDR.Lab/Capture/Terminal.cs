@@ -62,7 +62,10 @@ internal sealed partial class Terminal(TwoSiteLab lab, string module, Cancellati
         {
             foreach (var request in Request().Matches(output.Append(buffer, 0, count).ToString(), answered).ToList())
             {
-                await process.StandardInput.WriteAsync(request.Groups["cursor"].Success ? "\e[24;1R" : "y\r");
+                // An answer that comes before PowerShell reads would be echoed twice.
+                var isCursor = request.Groups["cursor"].Success;
+                await Task.Delay(TimeSpan.FromSeconds(isCursor ? 0 : 1), cancellation);
+                await process.StandardInput.WriteAsync(isCursor ? "\e[24;1R" : "y\r");
                 answered = request.Index + request.Length;
             }
         }
@@ -73,13 +76,10 @@ internal sealed partial class Terminal(TwoSiteLab lab, string module, Cancellati
     private static string Plain(string output)
     {
         var lines = EscapeSequence().Replace(output, "").Split('\n').Select(line => line.TrimEnd());
-
-        // The terminal echoes an answer that comes before PowerShell reads, and then PowerShell echoes it too.
-        var text = string.Join('\n', lines).Replace(": y\ny\n", ": y\n", StringComparison.Ordinal);
-        return EmptyLines().Replace(text, "\n\n").Trim();
+        return EmptyLines().Replace(string.Join('\n', lines), "\n\n").Trim();
     }
 
-    [GeneratedRegex("""(?<cursor>\e\[6n)|\[\?\]\s+Help[^:]*:""")]
+    [GeneratedRegex("""(?<cursor>\e\[6n)|\[\?\]\s+Help""")]
     private static partial Regex Request();
 
     [GeneratedRegex(@"\e(\[[\d;?]*[a-zA-Z]|[=>])")]
