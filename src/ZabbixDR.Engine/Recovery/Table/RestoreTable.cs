@@ -30,7 +30,7 @@ public sealed class RestoreTable
 
     /// <summary>The question before it.</summary>
     public UserQuestion Question => new(
-        $"Restore table {_request.Table} as it was at {_request.Copy.Target}", "Restore the table?")
+        $"Restore table {_request.Table} as of {_request.Copy.Target}", "Restore the table?")
     {
         Parts =
         [
