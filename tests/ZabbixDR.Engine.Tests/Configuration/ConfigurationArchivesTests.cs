@@ -197,7 +197,7 @@ public sealed partial class ConfigurationArchivesTests
 
     private static string DocumentedCommands()
     {
-        var text = EmbeddedText.Read("by-hand.md");
+        var text = EmbeddedText.Read("shared-steps.md");
         return ShellBlock().Match(text, text.IndexOf("# Decrypt the", StringComparison.Ordinal)).Groups[1].Value;
     }
 
