@@ -220,7 +220,7 @@ public sealed class SwitchPatroniOver
     {
         var first = await read(cancellation).ConfigureAwait(false);
         return Lags(first) && first.LoopWait is { } loop
-            ? await Poll.UpTo(loop / 10).For(2 * loop)
+            ? await Poll.UpTo(loop / 10).For(1.25 * loop)
                 .UntilAsync(() => read(cancellation), now => !Lags(now), cancellation).ConfigureAwait(false)
             : first;
 
