@@ -11,6 +11,15 @@ internal static partial class ByHandPage
 {
     private const string Origin = "<!-- Generated: edit Evidence/Runbook/Templates. -->";
 
+    private const string Purpose =
+        "These pages are for the day when the module is not available. Otherwise [use the module](../README.md): "
+        + "it checks more before it stops anything, and it can resume and roll back.";
+
+    private const string Hosts =
+        "They have the hosts of the [example deployment](../../topology.md#a-complete-file), with the paths of RHEL 9. "
+        + "`Export-DrRunbook ./runbook` prints them for your deployment, and for each site. "
+        + "Keep that copy outside both sites.";
+
     // Long procedures that several disasters share have pages of their own.
     private static readonly (string Title, string File)[] s_shared =
         [("Restore the configuration", "restore-configuration.md"), ("Bootstrap etcd", "bootstrap-etcd.md")];
@@ -42,9 +51,9 @@ internal static partial class ByHandPage
         {Origin}
         # Recovery by hand
 
-        These pages are for the day when the module is not available. Otherwise [use the module](../README.md): it checks more before it stops anything, and it can resume and roll back.
+        {Purpose}
 
-        They have the hosts of the [example deployment](../../topology.md#a-complete-file), with the paths of RHEL 9. `Export-DrRunbook ./runbook` prints them for your deployment, and for each site. Keep that copy outside both sites.
+        {Hosts}
 
         {string.Join('\n', sections.Select(section => $"- [{section.Source.Title}]({FileOf(section)})"))}
 
