@@ -5,6 +5,7 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
 {
     private const string Start = "docs/getting-started.md";
     private const string SiteLost = "docs/recovery/site-lost.md";
+    private const string Failover = "Invoke-DrFailover -To B -Fenced A";
     private const string HostsScript = "tests/ZabbixDR.Lab/Capture/change-hosts.ps1";
 
     private readonly Terminal _terminal = new(lab, module, cancellation);
@@ -14,7 +15,9 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
         ["start"] = scenes => scenes.GetStartedAsync(),
         ["data"] = scenes => scenes.DeleteDataAsync(),
         ["point-in-time"] = scenes => scenes.RecoverDatabaseAsync(),
+        ["etcd"] = scenes => scenes.LoseEtcdDataAsync(),
         ["site"] = scenes => scenes.LoseSiteAsync(),
+        ["rebuild"] = scenes => scenes.RebuildSiteAsync(),
     };
 
     /// <summary>Makes the deployment ready, as the demo does.</summary>
@@ -71,6 +74,17 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
         await lab.WaitHealthyAsync(cancellation: cancellation);
     }
 
+    private async Task LoseEtcdDataAsync()
+    {
+        var data = $"{lab.HostPaths.EtcdData}/member";
+        await Task.WhenAll(lab.Plan.WithRole(LabPlan.EtcdRole).Select(member => lab.ExecCheckedAsync(
+            member.Name,
+            ["sh", "-c", """systemctl kill -s KILL etcd; systemctl stop etcd; rm -r "$0" """, data],
+            cancellation: cancellation)));
+        await ShowAsync("Restore-EtcdSnapshot -Fresh", "docs/recovery/etcd-data-lost.md");
+        await lab.WaitHealthyAsync(cancellation: cancellation);
+    }
+
     private async Task LoseSiteAsync()
     {
         await lab.KillAsync("A", cancellation);
@@ -78,7 +92,22 @@ internal sealed class Scenes(TwoSiteLab lab, string module, Phases phases, Cance
         // By then the standby has noticed, as it has when a person looks.
         await Task.Delay(TimeSpan.FromSeconds(30), cancellation);
         await ShowAsync("Get-DrScenario", "README.md", SiteLost);
-        await ShowAsync("Invoke-DrFailover -To B -Fenced A", "README.md", SiteLost);
+        await ShowAsync(Failover, "README.md");
+    }
+
+    private async Task RebuildSiteAsync()
+    {
+        // Without the part before this one, the site still runs.
+        if (lab.IsRunning("pg-siteA"))
+        {
+            await lab.KillAsync("A", cancellation);
+            await phases.RunAsync("failover", () => _terminal.TypeAsync(Failover));
+        }
+
+        await phases.RunAsync("new hosts at site A", () => lab.ReplaceAsync("A", cancellation));
+        await ShowAsync("Restore-DrSite A", "docs/recovery/host-lost.md");
+        await lab.WaitHealthyAsync(cancellation: cancellation);
+        await ShowAsync("Invoke-DrSwitchback A", SiteLost);
     }
 
     private Task<string> InZabbixAsync(string action) => _terminal.TypeAsync(
