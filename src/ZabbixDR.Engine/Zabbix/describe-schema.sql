@@ -1,5 +1,5 @@
 -- Sets psql's variables to what the scripts that write Zabbix's configuration know of its tables. What differs between
--- versions comes from the catalog. Variable of psql: schema, Zabbix's schema.
+-- versions comes from the catalog. TableKinds.cs adds the kinds of tables. Variable of psql: schema, Zabbix's schema.
 WITH columns (name) AS (
     SELECT format('%s.%s', relname, attname) FROM pg_class JOIN pg_attribute ON attrelid = pg_class.oid
     WHERE relnamespace = quote_ident(:'schema')::regnamespace AND relkind = 'r' AND NOT attisdropped
@@ -14,12 +14,6 @@ SELECT
     'housekeeper.objectid' IN (TABLE columns) AS has_object_tasks,
     CASE WHEN 'trigger_rtdata.value' IN (TABLE columns) THEN 'trigger_rtdata' ELSE 'triggers' END AS trigger_states,
     'host_template_cache.hostid' IN (TABLE columns) AS has_template_caches,
-
-    -- Not configuration, and never restored: values, events, logs, logins, the queues of the server, and what is
-    -- calculated anew (restore-rights.sql, restore-caches.sql). The server assigns a proxy of a group itself.
-    '^(history|trends|auditlog|events?|problem|alerts|acknowledges|ids|changelog|housekeeper|sessions|task|escalations'
-        || '|trigger_queue|ha_node|globalvars|cep_window|dpop_jti_cache|hgset|host_hgset|ugset|user_ugset|permission'
-        || '|host_proxy|(host|item)_template_cache)(_|$)' AS unsearched,
 
     -- What Zabbix writes by itself, as TABLE.COLUMN. It comes back with a deleted row, and is otherwise left as it is.
     '^(\w+_rtdata\.\w+|profiles\.\w+|triggers\.(value|state|lastchange|error)'

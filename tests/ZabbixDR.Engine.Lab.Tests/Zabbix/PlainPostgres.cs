@@ -70,7 +70,7 @@ public sealed class PlainPostgres(EngineLabFixture fixture) : IAsyncLifetime
     private Task<string> CopyAsync(string template, string name) =>
         QueryAsync("postgres", $"CREATE DATABASE \"{name}\" TEMPLATE \"{template}\" OWNER zabbix", "postgres");
 
-    private static string Script(string name)
+    public static string Script(string name)
     {
         using var reader = new StreamReader(typeof(PlainPostgres).Assembly.GetManifestResourceStream(name)!);
         return reader.ReadToEnd();

@@ -100,6 +100,8 @@ public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<Plain
 
     [Theory]
     [InlineData("7.0", "UPDATE config SET hk_history = '1d'")]
+    [InlineData("7.2", "UPDATE config SET hk_history = '1d'")]
+    [InlineData("7.4", "UPDATE settings SET value_str = '1d' WHERE name = 'hk_history'")]
     [InlineData("8.0", "UPDATE settings SET value_str = '1d' WHERE name = 'hk_history'")]
     public async Task An_undo_reverts_updates_deletions_and_insertions_and_a_repeat_changes_nothing(
         string version, string setting)
@@ -132,6 +134,104 @@ public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<Plain
             "2:3 11:2 12:2 101:1 201:1 301:1",
             await change.QueryAsync(
                 "SELECT string_agg(objectid || ':' || operation, ' ' ORDER BY objectid) FROM changelog"));
+    }
+
+    [Fact]
+    public async Task Rows_from_before_an_upgrade_of_Zabbix_are_refused()
+    {
+        var change = await SampleChange.MakeAsync(postgres, "7.4", DeleteHost);
+        await change.QueryAsync("DELETE FROM history_uint;" + PlainPostgres.Script("zabbix-8.0.sql"));
+
+        var host = await Assert.ThrowsAsync<DrException>(() => change.RestoreHostAsync("web01"));
+        var undo = await Assert.ThrowsAsync<DrException>(() => change.UndoAsync());
+
+        const string Why = "from Zabbix 7.4, and its rows do not fit the tables of Zabbix 8.0";
+        Assert.All([host, undo], refusal => Assert.Contains(Why, refusal.Message, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task An_action_comes_back_disabled_if_the_host_of_its_condition_is_gone()
+    {
+        const string Actions =
+            """
+            INSERT INTO actions (actionid, name) VALUES (1, 'Reboot web01'), (2, 'Reboot web02');
+            INSERT INTO conditions (conditionid, actionid, conditiontype, value) VALUES (1, 1, 1, '11'), (2, 2, 1, '12')
+            """;
+        const string States = "SELECT status FROM actions ORDER BY actionid";
+        var change = await SampleChange.MakeAsync(postgres, "7.0", "DELETE FROM actions", Actions);
+        await change.QueryAsync(DeleteHost);
+
+        var result = await change.UndoAsync();
+
+        Assert.Equal("1\n0", await change.QueryAsync(States));
+        Assert.StartsWith("Action Reboot web01 is disabled", result.Warnings[^1], StringComparison.Ordinal);
+        await change.QueryAsync("UPDATE actions SET status = 0");
+        await change.UndoAsync();
+        Assert.Equal("0\n0", await change.QueryAsync(States));
+    }
+
+    [Theory]
+    [InlineData("DELETE FROM functions; DELETE FROM triggers; DELETE FROM items", 1)]
+    [InlineData("UPDATE items SET history = '0'", 1)]
+    [InlineData("UPDATE triggers SET priority = 5", 1)]
+    [InlineData("UPDATE items SET history = '0' WHERE hostid = 11; UPDATE hosts SET description = 'new'", 0)]
+    public async Task A_host_that_has_inherited_the_change_since_is_named(string statements, int warnings)
+    {
+        const string Trigger =
+            """
+            INSERT INTO triggers (triggerid) VALUES (200);
+            INSERT INTO functions (functionid, itemid, triggerid) VALUES (300, 100, 200)
+            """;
+        var change = await SampleChange.MakeAsync(postgres, "7.0", statements, Trigger);
+        await change.QueryAsync(
+            "INSERT INTO hosts (hostid, host) VALUES (13, 'web03'); INSERT INTO hosts_templates VALUES (3, 13, 10)");
+
+        var result = await change.UndoAsync();
+
+        const string Warning =
+            "Template Linux was linked to web03 since, so the change stays there. Unlink it, and link it again.";
+        Assert.Equal(Enumerable.Repeat(Warning, warnings), result.Warnings);
+    }
+
+    [Fact]
+    public async Task What_a_network_discovery_has_found_goes_with_a_check_and_comes_back_with_its_rule()
+    {
+        const string Rule =
+            """
+            INSERT INTO drules (druleid, name) VALUES (1, 'LAN'); INSERT INTO dhosts (dhostid, druleid) VALUES (1, 1);
+            INSERT INTO dchecks (dcheckid, druleid) VALUES (1, 1);
+            INSERT INTO dservices (dserviceid, dhostid, dcheckid) VALUES (1, 1, 1)
+            """;
+        const string Check = "INSERT INTO dchecks (dcheckid, druleid) VALUES (2, 1)";
+        var added = await SampleChange.MakeAsync(postgres, "8.0", Check, Rule);
+        await added.QueryAsync("INSERT INTO dservices (dserviceid, dhostid, dcheckid) VALUES (2, 1, 2)");
+        var deleted = await SampleChange.MakeAsync(postgres, "8.0", "DELETE FROM dchecks; DELETE FROM drules", Rule);
+
+        await added.UndoAsync();
+        await deleted.UndoAsync();
+
+        Assert.Equal(added.Before, await added.DumpAsync());
+        Assert.Equal(deleted.Before, await deleted.DumpAsync());
+    }
+
+    // The server would not know the old row, and so never remove it.
+    [Fact]
+    public async Task A_service_comes_back_with_its_tags_and_without_its_problems()
+    {
+        const string Service =
+            """
+            INSERT INTO services (serviceid, name) VALUES (1, 'Shop');
+            INSERT INTO service_problem_tag (service_problem_tagid, serviceid, tag) VALUES (1, 1, 'shop');
+            INSERT INTO events (eventid) VALUES (1); INSERT INTO problem (eventid) VALUES (1);
+            INSERT INTO service_problem (service_problemid, eventid, serviceid) VALUES (1, 1, 1)
+            """;
+        var change = await SampleChange.MakeAsync(postgres, "8.0", "DELETE FROM services", Service);
+
+        await change.UndoAsync();
+
+        const string Left =
+            "SELECT tag, EXISTS (TABLE service_problem), EXISTS (TABLE housekeeper) FROM service_problem_tag";
+        Assert.Equal("shop|f|f", await change.QueryAsync(Left));
     }
 
     [Fact]

@@ -22,6 +22,9 @@ CREATE FUNCTION add_task() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
 END $$;
 CREATE TRIGGER items_task BEFORE DELETE ON items FOR EACH ROW EXECUTE FUNCTION add_task(0, 'itemid');
 CREATE TRIGGER triggers_task BEFORE DELETE ON triggers FOR EACH ROW EXECUTE FUNCTION add_task(1, 'triggerid');
+CREATE TRIGGER services_task BEFORE DELETE ON services FOR EACH ROW EXECUTE FUNCTION add_task(2, 'serviceid');
+CREATE TRIGGER dhosts_task BEFORE DELETE ON dhosts FOR EACH ROW EXECUTE FUNCTION add_task(3, 'dhostid');
+CREATE TRIGGER dservices_task BEFORE DELETE ON dservices FOR EACH ROW EXECUTE FUNCTION add_task(4, 'dserviceid');
 
 CREATE TABLE trigger_rtdata (
     triggerid bigint PRIMARY KEY REFERENCES triggers ON DELETE CASCADE, value int NOT NULL DEFAULT 0,

@@ -32,10 +32,12 @@ internal sealed class HostTransaction(
         CREATE TEMP TABLE inserted (number int, relname text, content jsonb, key jsonb) ON COMMIT DROP;
         CREATE TEMP TABLE changes (id int, name text, new jsonb) ON COMMIT DROP;
         CREATE TEMP TABLE restored (relname text, operation int, content jsonb) ON COMMIT DROP;
+        CREATE TEMP TABLE old_version (mandatory int) ON COMMIT DROP;
 
         """;
 
-    private static readonly string s_describeSchema = EmbeddedText.Read("describe-schema.sql");
+    private static readonly string s_describeSchema =
+        TableKinds.SetVariables + EmbeddedText.Read("describe-schema.sql");
     private static readonly string s_findRows = EmbeddedText.Read("find-rows.sql");
     private static readonly string s_findDeleted = EmbeddedText.Read("find-deleted.sql");
     private static readonly string s_examineDeleted = OwnerFunctions.ReadWith("examine-deleted.sql");
@@ -86,6 +88,8 @@ internal sealed class HostTransaction(
             "(TABLE exported)",
             "deleted (id, number, relname, state, needs, content)",
             cancellation).ConfigureAwait(false);
+        await transaction.CopyAsync($"{then.Quoted}.dbversion (mandatory)", "old_version", cancellation)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Compares the rows with production, and returns the hosts and links among them.</summary>

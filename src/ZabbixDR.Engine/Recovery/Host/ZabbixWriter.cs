@@ -21,13 +21,6 @@ internal sealed record ZabbixWriter(DeploymentSession Deployment, INode Primary,
         + "If the host was deleted less than that time ago, restart the active Zabbix server. Otherwise, problems that "
         + "still exist may not be reported again.";
 
-    // Nearly each restore writes to these. Only the copy tells the other tables.
-    private static readonly string[] s_usualTables =
-    [
-        "hosts", "hosts_groups", "hosts_templates", "hstgrp", "group_prototype", "interface", "items", "triggers",
-        "functions", "problem", "changelog", "housekeeper", "ids", "actions",
-    ];
-
     public PostgresSettings Server => Deployment.Topology.Postgres!;
 
     /// <summary>Finds the primary and the schema. Changes nothing.</summary>
@@ -57,7 +50,7 @@ internal sealed record ZabbixWriter(DeploymentSession Deployment, INode Primary,
         const string Title = "the check of Zabbix's tables";
         var values = await new PsqlScript(Title, ValueTables.Script(Schema)).ReadAsync(Primary, Server, cancellation)
             .ConfigureAwait(false);
-        var tables = s_usualTables.Concat(ValueTables.Parse(values).Select(table => table.Name))
+        var tables = TableKinds.Usual.Concat(ValueTables.Parse(values).Select(table => table.Name))
             .Select(table => $"{Schema.Quoted}.{table}");
         var script = OwnerFunctions.ChunkRefusal + OwnerFunctions.Script;
         var functions = await new PsqlScript(Title, script, ("tables", JsonSerializer.Serialize(tables)))

@@ -65,14 +65,21 @@ FROM (SELECT row_number() OVER () AS key, * FROM known) numbered;
 
 CREATE TEMP TABLE used ON COMMIT DROP AS
 SELECT relation FROM tables UNION SELECT target::regclass FROM keys
-UNION SELECT relation FROM unnest(ARRAY[
-    'hosts', 'hosts_groups', 'hosts_templates', 'hstgrp', 'group_prototype', 'items', 'triggers', 'problem',
-    'changelog', 'housekeeper', 'ids', 'actions', :'trigger_states'
-]) name, to_regclass(format('%I.%I', :'schema', name)) relation
+UNION SELECT relation FROM unnest(:'usual'::text[]) name, to_regclass(format('%I.%I', :'schema', name)) relation
 WHERE relation IS NOT NULL;
 SELECT format('LOCK TABLE %s IN SHARE UPDATE EXCLUSIVE MODE', relation) FROM used ORDER BY relation \gexec
 SELECT json_agg(relation::text) AS tables FROM used \gset
 @refuse-functions@
+
+-- An upgrade moves columns and fills new tables, such as proxy, item_rtname and trigger_rtdata. Old rows have missed
+-- that, and Zabbix would ignore them, or monitor a host without its proxy.
+SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''%%'', %L; END', format(
+    'The transaction is from Zabbix %s.%s, and its rows do not fit the tables of Zabbix %s.%s. Make the objects anew. '
+        || 'Restore-PgTable with -NewName shows the old rows.',
+    old / 100, old % 100, new / 100, new % 100)))
+FROM (SELECT mandatory / 10000 FROM old_version) copy (old),
+    (SELECT mandatory / 10000 FROM :"schema".dbversion) now (new)
+WHERE old <> new \gexec
 
 -- Columns that are new since get their default if it is a constant: a superuser must not compute the owner's defaults.
 -- Zabbix finds out itself whether a host is in maintenance.

@@ -38,6 +38,18 @@ INSERT INTO warnings
 SELECT format('Action %s was enabled before the deletion, and is disabled now. Check it, and enable it.', name)
 FROM disabled WHERE NOT is_complete;
 
+-- Without one of its conditions, an action would send messages and run commands for other hosts. Zabbix 6.0 disables
+-- it too when it deletes what a condition names (deleteForce in CHost.php).
+WITH widened AS (
+    UPDATE :"schema".actions SET status = 1 WHERE status = 0 AND :is_whole AND EXISTS (TABLE restored) AND actionid IN (
+        SELECT (content->>'actionid')::bigint FROM deleted JOIN away USING (id)
+        WHERE relname = 'conditions' AND state = 'deleted' AND NOT is_there)
+    RETURNING name
+)
+INSERT INTO warnings
+SELECT format('Action %s is disabled: a condition named what was deleted since. Check it, and enable it.', name)
+FROM widened ORDER BY name;
+
 -- A trigger whose problem is gone must be able to report it again.
 CREATE TEMP VIEW new_rows AS SELECT relname, content FROM restored WHERE operation = 1;
 UPDATE :"schema".:"trigger_states" SET value = 0
@@ -49,7 +61,8 @@ WHERE value = 1
 CREATE TEMP VIEW tasks AS
 SELECT field, object, (content->>key)::bigint AS objectid FROM new_rows JOIN (VALUES
     ('items', 'itemid', 'itemid', 0), ('items', 'itemid', 'lldruleid', 0), ('triggers', 'triggerid', 'triggerid', 1),
-    ('services', 'serviceid', 'serviceid', 2)
+    ('services', 'serviceid', 'serviceid', 2), ('dhosts', 'dhostid', 'dhostid', 3),
+    ('dservices', 'dserviceid', 'dserviceid', 4)
 ) known (relname, key, field, object) USING (relname);
 \if :has_object_tasks
 DELETE FROM :"schema".housekeeper WHERE (object, objectid) IN (SELECT object, objectid FROM tasks);
@@ -74,6 +87,26 @@ SELECT format('Template %s has items that %s lacks: they were added since. Unlin
 FROM linked JOIN :"schema".items original ON original.hostid = linked.templateid
 WHERE NOT EXISTS (SELECT FROM :"schema".items own WHERE own.hostid = linked.hostid AND own.key_ = original.key_)
 GROUP BY template ORDER BY template;
+
+-- A host that was linked later has inherited the changed template, and none of its rows are in the transaction.
+WITH later AS (
+    SELECT link.templateid, host FROM :"schema".hosts_templates link JOIN :"schema".hosts USING (hostid)
+    WHERE :is_whole AND age(link.xmin) BETWEEN 1 AND age(:'xid'::xid) - 1 AND flags & 2 = 0
+), parts (templateid, key, id) AS (
+    SELECT hostid, key, id
+    FROM :"schema".items LEFT JOIN :"schema".functions USING (itemid) LEFT JOIN :"schema".graphs_items USING (itemid),
+        LATERAL (VALUES ('itemid', itemid), ('triggerid', triggerid), ('graphid', graphid)) part (key, id)
+    WHERE hostid IN (SELECT templateid FROM later)
+    UNION ALL SELECT hostid, 'httptestid', httptestid FROM :"schema".httptest
+), changed AS (
+    SELECT templateid FROM parts WHERE (key, to_jsonb(id)) IN (
+        SELECT key, content->key FROM restored, unnest('{itemid, triggerid, graphid, httptestid}'::text[]) key)
+)
+INSERT INTO warnings
+SELECT format('Template %s was linked to %s since, so the change stays there. Unlink it, and link it again.',
+    template.host, min(later.host) || CASE WHEN count(*) > 1 THEN ' (and others)' ELSE '' END)
+FROM later JOIN :"schema".hosts template ON template.hostid = later.templateid
+WHERE later.templateid IN (TABLE changed) GROUP BY template.host ORDER BY template.host;
 
 -- The copy was searched with the rights of the owner of Zabbix's tables.
 INSERT INTO warnings

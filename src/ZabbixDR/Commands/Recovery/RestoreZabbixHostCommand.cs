@@ -31,9 +31,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>The active Zabbix server is told to read its configuration, and resumes monitoring the host at once. It
 /// removes the open problems of a deleted host. Those that still exist are reported again. While Zabbix's housekeeper
 /// deletes values, the command waits.</para>
-/// <para>Nothing is changed if the host cannot be restored correctly: if its name or the key of an item is taken, or if
-/// something that it needs, such as its proxy, was deleted too. The error names it. A new proxy with the same name
-/// takes the place of the old one. Only the copy shows a taken key and the host's proxy.</para>
+/// <para>Nothing is changed if the host's name or the key of an item is taken, if something that it needs, such as its
+/// proxy, was deleted too, or if Zabbix has another major version now. The error names it. A new proxy with the same
+/// name takes the place of the old one. Only the copy shows a taken key, the proxy and the version.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-ZabbixHost db01</code>

@@ -143,17 +143,16 @@ public sealed class UndoChange
         return change switch
         {
             { OnlyCreated: { } what } => throw ChangeErrors.ChangeOnlyCreates(target.Xid, what),
-            { Entries: [] } when entries.Count > 0 || (target.Found is { } own && HasOnlyValues(own)) => null,
+            { Entries: [] } when entries.Count > 0 || (target.Found is { } own && HasNoConfiguration(own)) => null,
             _ => change,
         };
     }
 
     // Most transactions of a running server are of this kind, and two copies would tell no more.
-    private static bool HasOnlyValues(PgWalTransaction transaction) => transaction.IsDestructive
+    private static bool HasNoConfiguration(PgWalTransaction transaction) => transaction.IsDestructive
         || transaction.Housekeeping != PgHousekeeping.None
-        || (!transaction.IsPartial && transaction.Changes.All(change => change.Table.Split('.')[^1] is var table
-            && (table.StartsWith("history", StringComparison.Ordinal)
-                || table.StartsWith("trends", StringComparison.Ordinal) || table is "ha_node" or "sessions")));
+        || (!transaction.IsPartial
+            && transaction.Changes.All(change => TableKinds.IsUnsearched(change.Table.Split('.')[^1])));
 }
 
 /// <summary>A transaction to undo.</summary>

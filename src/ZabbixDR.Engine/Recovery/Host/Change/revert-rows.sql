@@ -30,7 +30,7 @@ SELECT conrelid::regclass AS relation, child.relname::text AS child, parent.reln
             || 'WHERE restored.relname = %L AND restored.operation = 3 AND %s',
         conrelid::regclass, parent.relation, parent.relname,
         string_agg(format('child.%I = parent.%I', own.attname, other.attname), ' AND ')) AS search,
-    child.relname ~ :'unsearched' OR child.relname ~ '_rt(data|name)$' AS is_recorded
+    child.relname ~ :'unsearched' OR child.relname ~ :'recorded' AS is_recorded
 FROM pg_constraint JOIN pg_class child ON child.oid = conrelid JOIN tables parent ON parent.relation = confrelid
     CROSS JOIN LATERAL unnest(conkey, confkey) pair (conkey, confkey)
     JOIN pg_attribute own ON own.attrelid = conrelid AND own.attnum = pair.conkey

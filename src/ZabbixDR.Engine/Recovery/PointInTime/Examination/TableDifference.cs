@@ -1,5 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
 
@@ -13,14 +14,6 @@ internal static class TableDifference
     private const double Fewer = 0.8;
     private const int MostShrunk = 5;
 
-    // Zabbix fills and empties these by itself, so fewer rows are no loss.
-    private static readonly string[] s_queues =
-    [
-        "housekeeper", "changelog", "escalations", "sessions", "problem", "problem_tag", "event_suppress", "task",
-        "task_acknowledge", "task_check_now", "task_close_problem", "task_data", "task_remote_command",
-        "task_remote_command_result", "task_result", "trigger_queue", "service_problem", "service_problem_tag",
-    ];
-
     /// <summary>Describes the difference.</summary>
     /// <param name="then">The recovered server.</param>
     /// <param name="now">The server in use.</param>
@@ -29,7 +22,7 @@ internal static class TableDifference
     {
         var (old, current) = (Comparable(then, now, zabbix), Comparable(now, then, zabbix));
         var rows = Rows(current).ToDictionary(table => table.Name, table => table.Live, StringComparer.Ordinal);
-        var shrunk = Rows(old).Where(table => !IsQueue(table))
+        var shrunk = Rows(old).Where(table => !IsTransient(table))
             .Where(table => rows.TryGetValue(table.Name, out var live) && live < table.Analyzed * Fewer)
             .OrderByDescending(table => table.Analyzed).Take(MostShrunk);
         return
@@ -69,8 +62,8 @@ internal static class TableDifference
     private static bool IsChunk(SurveyedTable table) => table.IsChunk;
 
     // The tables of other databases have the name of the database before them.
-    private static bool IsQueue(SurveyedTable table) =>
-        !table.Name.Contains(": ", StringComparison.Ordinal) && s_queues.Contains(table.Name.Split('.')[^1]);
+    private static bool IsTransient(SurveyedTable table) =>
+        !table.Name.Contains(": ", StringComparison.Ordinal) && TableKinds.IsTransient(table.Name.Split('.')[^1]);
 
     private static string Key(SurveyedTable table) => table.Name;
 

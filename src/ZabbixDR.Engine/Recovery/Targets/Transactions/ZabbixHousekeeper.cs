@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Zabbix;
+
 namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 
 /// <summary>
@@ -12,28 +14,16 @@ internal static class ZabbixHousekeeper
     // The housekeeper deletes from one table again and again: item by item, or batch by batch.
     private const int ShortestSeries = 5;
     private const int Outlier = 100;
-    private const string Tasks = "housekeeper";
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(10);
-
-    // Records that expire, and the server's own queues.
-    private static readonly HashSet<string> s_expiring =
-    [
-        "events", "problem", "auditlog", "service_alarms", "sessions", "autoreg_host", "proxy_dhistory", Tasks,
-        "changelog", "escalations", "task", "trigger_queue", "event_suppress", "service_problem", "host_proxy",
-    ];
-
-    // Their rows go with those of the tables above.
-    private static readonly HashSet<string> s_dependent =
-    [
-        "alerts", "acknowledges", "event_recovery", "event_symptom", "event_tag", "problem_tag", "service_problem_tag",
-    ];
 
     /// <summary>Marks the housekeeper's transactions among all that deleted rows.</summary>
     public static IReadOnlyList<PgWalTransaction> Mark(IReadOnlyList<PgWalTransaction> all, ZabbixTables tables)
     {
         var deletions = all.Select(transaction => DeletionOf(transaction, tables)).OfType<Deletion>().ToList();
-        var ends = deletions.Where(deletion => deletion.Table == Tasks).Select(deletion => deletion.Time).ToList();
-        var marked = deletions.Where(one => !IsValues(one.Table) && (one.Rows <= Batch || IsQueue(one.Table))).ToList();
+        var ends = deletions.Where(one => one.Table == TableKinds.Tasks).Select(one => one.Time).ToList();
+        var marked = deletions
+            .Where(one => !TableKinds.HasValues(one.Table) && (one.Rows <= Batch || TableKinds.IsQueue(one.Table)))
+            .ToList();
         foreach (var series in deletions.GroupBy(deletion => deletion.Table).SelectMany(Series))
         {
             var usual = series.Select(deletion => deletion.Rows).Order().ElementAt(series.Count / 2);
@@ -66,18 +56,12 @@ internal static class ZabbixHousekeeper
         }
 
         var rows = transaction.Changes.GroupBy(change => tables.NameOf(change) ?? "")
-            .Where(table => !s_dependent.Contains(table.Key))
-            .Where(table => !table.Key.StartsWith("task_", StringComparison.Ordinal))
+            .Where(table => !TableKinds.IsDependent(table.Key))
             .ToDictionary(table => table.Key, table => table.Sum(change => change.Deleted));
-        var isOwn = rows.Keys.All(s_expiring.Contains) || (rows.Count == 1 && rows.Keys.All(IsValues));
+        var isOwn = rows.Keys.All(TableKinds.Expires) || (rows.Count == 1 && rows.Keys.All(TableKinds.HasValues));
         var (name, most) = rows.OrderByDescending(table => table.Value).FirstOrDefault();
         return isOwn && most > 0 ? new Deletion(transaction.Xid, transaction.Time, name, most) : null;
     }
-
-    private static bool IsValues(string table) => table is "history" or "history_uint" or "history_str"
-        or "history_text" or "history_log" or "history_bin" or "history_json" or "trends" or "trends_uint";
-
-    private static bool IsQueue(string table) => table is Tasks or "changelog" or "task" or "trigger_queue";
 
     private static IEnumerable<List<Deletion>> Series(IEnumerable<Deletion> deletions)
     {

@@ -106,6 +106,7 @@ public sealed class ZabbixTransactionTests
     [InlineData("history:5000,trends:70000,housekeeper:8000", "+-+")]
     [InlineData("events:300 alerts:900 event_tag:600,escalations:2,task:1 task_data:1", "+++")]
     [InlineData("events:80000,alerts:5,history:5 auditlog:-1,housekeeper:1 hosts:1", "----")]
+    [InlineData("service_problem:2,service_problem:2 service_problem_tag:2,cep_window:1 cep_window_event:9", "+-+")]
     public void Only_the_pattern_of_the_housekeeper_is_marked(string transactions, string expected)
     {
         var all = transactions.Split(',').Select((changes, index) => Transaction((uint)index + 3, index, changes));
