@@ -13,10 +13,11 @@ internal sealed class TransactionFilter(TransactionSearch search)
         var byTable = all.Where(IsLargeEnough)
             .Where(one => !search.ExcludeHousekeeping || one.Housekeeping == PgHousekeeping.None)
             .ToLookup(one => search.Table is null || one.Changes.Any(IsAsked));
-        if (byTable[false].Count(HasNameless) is > 0 and var nameless)
+        if (byTable[false].Where(HasNameless).Select(one => $"{one.Xid}").ToList() is [_, ..] nameless)
         {
             var warning = "Dropped tables have no name any more, so -Table does not find them. "
-                + $"Transactions left out for this reason: {nameless}. Search without -Table, or use -NamesFrom.";
+                + $"Transactions left out for this reason: {NameList.Of(nameless, most: 5)}. "
+                + $"To list the drops: Find-PgRecoveryTarget -After '{search.After:u}' | Where-Object IsDestructive";
             messages?.Report(new OperationMessage(IsWarning: true, warning));
         }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Recovery.Targets.Transactions;
+using ZabbixDR.Engine.Tests.PgBackRest;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Targets.Transactions;
 
@@ -35,6 +36,22 @@ public sealed class ZabbixTransactionTests
                 + "(deleted 100 rows of public.items; and 2 more)",
             Assert.Single(asked).Summary);
         Assert.Empty(other);
+    }
+
+    [Fact]
+    public void A_search_for_a_dropped_table_names_the_transaction_and_the_command_that_finds_it()
+    {
+        var file = Change("gone", "0") with { Relation = "1663/5/9", File = "1663/5/9", Fate = PgRelationFate.Dropped };
+        var warnings = new Collected<OperationMessage>();
+
+        var found = new TransactionFilter(s_search with { Table = name => name == "gone" })
+            .ByChanges([Transaction(7, 0, "items:1") with { Changes = [file] }], warnings);
+
+        Assert.Empty(found);
+        Assert.EndsWith(
+            "7. To list the drops: Find-PgRecoveryTarget -After '2026-03-14 02:00:00Z' | Where-Object IsDestructive",
+            Assert.Single(warnings).Text,
+            StringComparison.Ordinal);
     }
 
     [Fact]
