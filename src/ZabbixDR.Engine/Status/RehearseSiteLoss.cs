@@ -41,8 +41,8 @@ public sealed class RehearseSiteLoss
     /// <summary>The node on which the backup is restored.</summary>
     public INode Node => _restore.Node;
 
-    /// <summary>What changes there, for the question to the user.</summary>
-    public string Action => _restore.Action;
+    /// <summary>The question before the restore, which is all that changes something.</summary>
+    public UserQuestion Question => _restore.Question;
 
     /// <summary>Does everything but the restore. Changes nothing.</summary>
     /// <param name="deployment">The deployment.</param>

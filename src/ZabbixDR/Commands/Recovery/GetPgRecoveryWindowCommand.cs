@@ -21,8 +21,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>UpperEdge is the last commit in the archived WAL, because PostgreSQL stops a recovery only at a commit or
 /// abort after the target. The command reads it from the WAL and writes no file on the node. If that is not possible,
 /// UpperEdgeIs is Bound, and WhyBound says why.</para>
-/// <para>NextToExpire names the sets that retention removes next, by pgbackrest.retention.full of the topology. The
-/// command changes nothing.</para>
+/// <para>NextToExpire names the sets that retention removes next, by pgBackRest's configuration. If that cannot be
+/// read, the topology's retention counts. The command changes nothing.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-PgRecoveryWindow</code>

@@ -106,7 +106,7 @@ public sealed class InvokePgRestoreDrillCommand : RecoveryTargetCmdlet
     {
         var request = Request(ParameterSetName == "Chance" ? null : GivenPoint());
         var drill = await RunDrill.PrepareAsync(Deployment, request, cancellation);
-        if (AskToChange(drill.Node.Name, drill.Action) is not { } permit)
+        if (AskToChange(drill.Question) is not { } permit)
         {
             return;
         }

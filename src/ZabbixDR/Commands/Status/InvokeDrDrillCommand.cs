@@ -59,7 +59,7 @@ public sealed class InvokeDrDrillCommand : DeploymentCmdlet
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
         var rehearsal = await RehearseSiteLoss.PrepareAsync(Deployment, Site, Node, cancellation);
-        if (AskToChange(rehearsal.Node.Name, rehearsal.Action) is not { } permit)
+        if (AskToChange(rehearsal.Question) is not { } permit)
         {
             return;
         }

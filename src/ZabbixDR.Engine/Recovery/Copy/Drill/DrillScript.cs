@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.PgBackRest.Restore;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Copy.Drill;
@@ -35,6 +36,19 @@ internal sealed record DrillScript(
 
     /// <summary>The drill's own directory, which is removed at the end.</summary>
     public ScratchPlace Scratch => new($"{Place.Directory}/{Prefix}{Id}");
+
+    /// <summary>The question before the drill.</summary>
+    public UserQuestion Question => new($"Restore drill on {Place.Node.Name}", "Run the drill?")
+    {
+        Parts =
+        [
+            new("Does", $"restore a copy, check it, and {(Request.Keep ? "keep it running" : "remove it")}"),
+            new("From", $"{Path.Set.Label} ({ByteSize.ToText(Path.Set.DatabaseSize)})"),
+            new("Target", $"{Target}"),
+            new("Into", Scratch.Directory),
+            new("Downtime", PlanOutline.NoDowntime),
+        ],
+    };
 
     /// <summary>Makes the directories that the unit may write to.</summary>
     public ChangingCommand Prepare(DeploymentSession deployment)
@@ -81,7 +95,7 @@ internal sealed record DrillScript(
     }
 
     /// <summary>The restore command, quoted for a shell.</summary>
-    public string Restore(DeploymentSession deployment) =>
+    private string Restore(DeploymentSession deployment) =>
         ShellQuoting.Quote(deployment.PgBackRest.RestoreOn(Place.Node).RestoreSetBeside(
             Path.Set, Target, Path.Timeline, Scratch, Request.Processes));
 

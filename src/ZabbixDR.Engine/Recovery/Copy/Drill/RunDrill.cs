@@ -43,18 +43,8 @@ public sealed class RunDrill
     /// <summary>What the drill runs on its node.</summary>
     internal DrillScript Script => _script;
 
-    /// <summary>The description of the drill for the confirmation prompt.</summary>
-    public string Action
-    {
-        get
-        {
-            var set = _script.Path.Set;
-            var end = _script.Request.Keep ? "keep it running" : "remove it";
-            return $"Restore {set.Label} ({ByteSize.ToText(set.DatabaseSize)}) into {_script.Scratch.Directory}, "
-                + $"recover to {_script.Target}, check the database, and {end}. "
-                + $"First command: {_script.Restore(_deployment)}";
-        }
-    }
+    /// <summary>The question before the drill.</summary>
+    public UserQuestion Question => _script.Question;
 
     /// <summary>
     /// Chooses the options that are not given, and verifies that the target is reachable and that a node can run the

@@ -143,6 +143,16 @@ public sealed class DrillReportTests
         Assert.StartsWith(finding, check.Finding, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_question_names_the_set_and_the_directory_in_lines_that_fit_a_screen()
+    {
+        var lines = Script().Question.Parts.SelectMany(part => part.Items).ToList();
+
+        Assert.All(lines, line => Assert.InRange(line.Length, 1, 70));
+        Assert.Contains("/var/lib/postgresql/17/zabbixdr-drill-1", lines);
+        Assert.Contains(lines, line => line.StartsWith("20261129-174029F", StringComparison.Ordinal));
+    }
+
     private static IEnumerable<string> Until(string mark) =>
         s_passed.TakeWhile(line => !line.StartsWith(mark, StringComparison.Ordinal));
 
@@ -154,10 +164,16 @@ public sealed class DrillReportTests
             output.Take(line);
         }
 
+        var script = Script();
+        return new DrillReport(script, output, new UnitReading(script.Unit, end) { ExitCode = 1 }, "zabbix");
+    }
+
+    private static DrillScript Script()
+    {
         var stopped = new DateTimeOffset(2026, 11, 29, 17, 40, 38, TimeSpan.Zero);
         var target = RecoveryTarget.To(new DateTimeOffset(2026, 11, 29, 20, 8, 43, TimeSpan.Zero), exclusive: false);
         var way = new RecoveryPath(DrillSamples.Set("20261129-174029F", stopped), 2, "", NeedsMoreWal: false);
-        var script = new DrillScript(
+        return new DrillScript(
             "1",
             new DrillPlace(
                 new UnseenNode(new DrTopologyNode("pg-siteB", "B", "10.77.2.22", 22, [NodeRole.Postgres])),
@@ -169,6 +185,5 @@ public sealed class DrillReportTests
             way,
             target,
             new DrillRequest());
-        return new DrillReport(script, output, new UnitReading(script.Unit, end) { ExitCode = 1 }, "zabbix");
     }
 }
