@@ -29,7 +29,7 @@ internal sealed class CheckContext
 
         // Shorter than a check's limit: then the answers that came are not lost with those that did not.
         StateTimeLimit = thresholds.TimeLimit / 2;
-        _state = new(() => ReadDeployment.PartsAsync(deployment, Parts, StateTimeLimit, cancellation));
+        _state = new(() => ReadStateAsync(cancellation));
         _views = new(() => ReadRepositoryViews.RunAsync(deployment, Servers, TimeLeft / 2, cancellation));
         _windows = new(() => ReadRecoveryWindows.RunAsync(deployment, null, thresholds.TimeLimit, cancellation));
         _schedules = new(() => HostSchedule.ReadAllAsync(deployment, cancellation));
@@ -135,5 +135,13 @@ internal sealed class CheckContext
         }
 
         return results;
+    }
+
+    private async Task<DeploymentState> ReadStateAsync(CancellationToken cancellation)
+    {
+        var state = await ReadAsync().ConfigureAwait(false);
+        return await LastingLag.ConfirmAsync(state, ReadAsync, cancellation).ConfigureAwait(false);
+
+        Task<DeploymentState> ReadAsync() => ReadDeployment.PartsAsync(Deployment, Parts, StateTimeLimit, cancellation);
     }
 }

@@ -29,9 +29,13 @@ public static class PredictSurvival
     public static async Task<IReadOnlyList<DrSurvival>> RunAsync(
         DeploymentSession deployment, DeploymentState state, CancellationToken cancellation)
     {
+        state = await LastingLag.ConfirmAsync(state, ReadAgainAsync, cancellation).ConfigureAwait(false);
         state = await ReadDeployment.WithLateBackupsAsync(deployment, state, cancellation).ConfigureAwait(false);
         state = await ReadRepositoryViews.AddToAsync(deployment, state, cancellation).ConfigureAwait(false);
         return await Task.WhenAll(Predict(state).Select(TryAsync)).ConfigureAwait(false);
+
+        Task<DeploymentState> ReadAgainAsync() =>
+            ReadDeployment.RunAsync(deployment, ReadDeployment.DefaultTimeLimit, cancellation);
 
         async Task<DrSurvival> TryAsync(Prediction loss)
         {

@@ -34,6 +34,10 @@ internal sealed class PromotionRules(PatroniCluster cluster, DcsKeys? keys, IRea
     public static long PositionOf(PatroniMember member) =>
         Math.Max(member.Lsn?.Position ?? 0, member.ReplayedLsn?.Position ?? 0);
 
+    /// <summary>The bytes by which a member is behind the leader's published position; null if not known.</summary>
+    public static long? LagOf(PatroniMember member, DcsKeys? keys) =>
+        (PositionOf(member) > 0 ? keys?.LeaderPosition - PositionOf(member) : null) ?? member.LagBytes;
+
     /// <summary>Why Patroni refuses even a request to promote a member (failover_limitation); else null.</summary>
     public static PromotionObstacle? Limitation(PatroniMember member) => member switch
     {
@@ -129,7 +133,7 @@ internal sealed class PromotionRules(PatroniCluster cluster, DcsKeys? keys, IRea
     // is_lagging. It applies to a synchronous standby too.
     private PromotionObstacle? OfLag(PatroniMember member)
     {
-        var lag = (PositionOf(member) > 0 ? keys?.LeaderPosition - PositionOf(member) : null) ?? member.LagBytes;
+        var lag = LagOf(member, keys);
         if (lag is null && keys is not null && IsRunning(member))
         {
             return new(ObstacleKind.Unknown, "its lag is not known", SeeCluster);
