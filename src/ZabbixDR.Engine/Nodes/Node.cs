@@ -66,9 +66,16 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
     public Task<CommandResult> RunAsync(
         ObservingCommand command, Stream destination, CancellationToken cancellation)
     {
-        return ExecuteAsync(command, ChannelUse.Bulk, CopyAsync, () => false, cancellation);
+        // Copies have a connection of their own. After a reboot of the node, only the next copy finds it closed. That
+        // copy is repeated, unless the destination may have a part of it.
+        var hasBegun = false;
+        return ExecuteAsync(command, ChannelUse.Bulk, CopyAsync, () => !hasBegun, cancellation);
 
-        Task CopyAsync(INodeProcess process, CancellationToken stop) => process.CopyOutputAsync(destination, stop);
+        Task CopyAsync(INodeProcess process, CancellationToken stop)
+        {
+            hasBegun = true;
+            return process.CopyOutputAsync(destination, stop);
+        }
     }
 
     public Task<CommandResult> RunAsync(ChangingCommand command, CancellationToken cancellation) =>

@@ -11,6 +11,9 @@ internal sealed class BreakingTransport(int breaks, string output = "") : INodeT
 {
     private readonly LocalTransport _here = new("here");
 
+    /// <summary>Whether it breaks before the command is sent.</summary>
+    public bool IsStale { get; init; }
+
     public int Started { get; private set; }
 
     /// <summary>What each connection was asked for.</summary>
@@ -22,9 +25,10 @@ internal sealed class BreakingTransport(int breaks, string output = "") : INodeT
         IReadOnlyList<string> arguments, ChannelUse use, CancellationToken cancellation)
     {
         Uses.Add(use);
-        return Started++ < breaks
-            ? Task.FromResult<INodeProcess>(new BrokenProcess(output))
-            : _here.StartAsync(arguments, use, cancellation);
+        if (Started++ >= breaks) return _here.StartAsync(arguments, use, cancellation);
+        return IsStale
+            ? throw new IOException("Connection reset by peer")
+            : Task.FromResult<INodeProcess>(new BrokenProcess(output));
     }
 
     public ValueTask DisposeAsync() => _here.DisposeAsync();

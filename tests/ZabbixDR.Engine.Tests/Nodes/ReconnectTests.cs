@@ -54,6 +54,27 @@ public sealed class ReconnectTests
     }
 
     [Fact]
+    public async Task A_copy_that_finds_its_connection_closed_gets_a_new_one()
+    {
+        using var copy = new MemoryStream();
+
+        await LocalNode.Over(new BreakingTransport(1) { IsStale = true }).RunAsync(Look, copy, CancellationToken.None);
+
+        Assert.Equal("one\ntwo\n"u8.ToArray(), copy.ToArray());
+    }
+
+    [Fact]
+    public async Task A_copy_that_has_begun_is_not_repeated()
+    {
+        using var copy = new MemoryStream();
+
+        await Assert.ThrowsAsync<DrException>(
+            () => LocalNode.Over(new BreakingTransport(1, "on")).RunAsync(Look, copy, CancellationToken.None));
+
+        Assert.Equal("on"u8.ToArray(), copy.ToArray());
+    }
+
+    [Fact]
     public async Task Lines_of_which_none_came_are_asked_for_again()
     {
         var lines = new List<string>();

@@ -227,7 +227,8 @@ public sealed class ConfigurationBackupTests(LabFixture fixture) : IDisposable
         {
             var run = BackUp();
 
-            Assert.Matches($"{BigFile}: file changed as we read it", Assert.Single(run.Errors).Exception.Message);
+            var message = Assert.Single(run.Errors).Exception.Message;
+            Assert.True(message.Contains($"{BigFile}: file changed as we read it", StringComparison.Ordinal), message);
             var backup = Assert.Single(run.As<DrConfigurationBackup>());
             Assert.Equal(DrConfigurationBackupStatus.Partial, backup.Status);
             await HereAsync("tar", "--list", "--gzip", "--file", backup.Path);
