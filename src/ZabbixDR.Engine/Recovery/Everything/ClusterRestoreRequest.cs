@@ -19,6 +19,9 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     /// <summary>The repository's number; null for the one that reaches furthest.</summary>
     public int? Repository { get; init; }
 
+    /// <summary>Whether what was archived after a missing WAL segment may be lost.</summary>
+    public bool StopAtWalGap { get; init; }
+
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         ClusterRestorePlan.MakeAsync(deployment, this, run, cancellation);

@@ -98,7 +98,11 @@ internal sealed record ClusterToRestore(
     private static async Task<(RecoveryPath Path, string Loss)> FindPathAsync(
         DeploymentSession deployment, ClusterRestoreRequest request, CancellationToken cancellation)
     {
-        var search = new RecoverySearch(RecoveryTarget.Latest, null, request.Repository, request.Timeline);
+        var search = new RecoverySearch(RecoveryTarget.Latest, null, request.Repository, request.Timeline)
+        {
+            StopsAtGap = request.StopAtWalGap,
+            GapRemedy = "If the segment is on no old disk, recover up to it: Restore-DrCluster -StopAtWalGap.",
+        };
         try
         {
             var (path, loss) = await FindRecoveryPath.RunAsync(deployment, search, isArchiving: false, cancellation)

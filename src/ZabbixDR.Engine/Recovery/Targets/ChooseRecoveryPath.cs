@@ -244,12 +244,22 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
             .ThenByDescending(window => window.ToLsn)
             .ThenBy(window => window.Repository)
             .First();
-        var why = $"{SetsOf(window).Last().Label} is the newest usable backup set, and no WAL after it is missing";
-        return window.Hole is null ? Reached(window, why, archiving is not null) : EndsAtHole(window);
+        var newest = $"{SetsOf(window).Last().Label} is the newest usable backup set";
+        if (window.Hole is null)
+        {
+            return Reached(window, $"{newest}, and no WAL after it is missing", archiving is not null);
+        }
+
+        return search.StopsAtGap
+            ? Reached(window, $"{newest}, and its WAL ends before {window.Hole}", needsMoreWal: false)
+            : EndsAtHole(window);
     }
 
     private RecoveryVerdict EndsAtHole(PgRecoveryWindow window)
     {
+        var backUp = windows.Read.Cluster.Primary is null
+            ? ""
+            : "Take a full backup first, so that a recovery can start from it: Invoke-PgBackRestBackup Full. ";
         var sinceThen = windows.Read.Cluster.Primary is null
             ? ""
             : $" ({Ages.Text(Clock.Now - window.UpperEdge)} by now). The primary still has all of it";
@@ -260,8 +270,7 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
             $"the WAL segment {window.Hole} is missing in repository {window.Repository}: "
                 + "the recovery would end at this WAL gap and lose what was committed after "
                 + $"{Text(window.UpperEdge)}{sinceThen}",
-            "Take a full backup first, so that a recovery can start from it: Invoke-PgBackRestBackup Full. "
-                + $"{accept}Test-PgBackRestRepository shows details.");
+            search.GapRemedy ?? $"{backUp}{accept}Test-PgBackRestRepository shows details.");
     }
 
     private RecoveryVerdict Reached(PgRecoveryWindow window, string why, bool needsMoreWal) =>

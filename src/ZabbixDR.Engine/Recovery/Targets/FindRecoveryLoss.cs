@@ -41,8 +41,9 @@ internal sealed class FindRecoveryLoss(
         var fork = followed.Span.Way.PartsFrom(own.Span.Way);
         if (target.Kind == RecoveryTargetKind.Latest && fork is null)
         {
-            return new(primary is null
-                ? $"what was committed after {TargetTime.Text(own.Window.UpperEdge)} and not archived"
+            var after = $"what was committed after {TargetTime.Text(own.Window.UpperEdge)}";
+            return new(own.Window.Hole is { } hole ? $"{after}: the WAL segment {hole} is missing"
+                : primary is null ? $"{after} and not archived"
                 : "nothing: the primary archives all its WAL before it is stopped");
         }
 

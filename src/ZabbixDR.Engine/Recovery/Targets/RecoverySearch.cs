@@ -9,4 +9,10 @@ internal sealed record RecoverySearch(RecoveryTarget Target, string? Set, int? R
 {
     /// <summary>The time of a transaction, roughly; null if unknown. The search in the WAL begins there.</summary>
     public DateTimeOffset? Near { get; init; }
+
+    /// <summary>Whether the latest state may be the one before a WAL gap.</summary>
+    public bool StopsAtGap { get; init; }
+
+    /// <summary>The advice at a WAL gap, for a command that takes no target; null for the usual one.</summary>
+    public string? GapRemedy { get; init; }
 }

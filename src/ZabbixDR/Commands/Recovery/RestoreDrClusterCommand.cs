@@ -92,10 +92,18 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
     [ValidateNotNullOrEmpty]
     public string? TimeZone { get; set; }
 
+    /// <summary>Recovers up to a missing WAL segment, and loses what was archived after it.</summary>
+    [Parameter]
+    public SwitchParameter StopAtWalGap { get; set; }
+
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
-        var request = new ClusterRestoreRequest(Node, TargetTimeline) { Repository = Repository };
+        var request = new ClusterRestoreRequest(Node, TargetTimeline)
+        {
+            Repository = Repository,
+            StopAtWalGap = StopAtWalGap,
+        };
         ClusterRestorePlan.Check(Deployment, request);
         UndeleteRequest? undelete = null;
         if (RepositoryTime is not null)

@@ -149,10 +149,11 @@ internal sealed class ArchivedCluster
 
     /// <summary>The verdict as a recovery gets it, but for transactions and restore points.</summary>
     public async Task<RecoveryVerdict> JudgeAsync(
-        RecoveryTarget target, int? timeline = null, string? set = null, bool isArchiving = false)
+        RecoveryTarget target, int? timeline = null, string? set = null, bool isArchiving = false,
+        bool stopsAtGap = false)
     {
         var read = await ReadAsync(set);
-        var search = new RecoverySearch(target, set, null, timeline);
+        var search = new RecoverySearch(target, set, null, timeline) { StopsAtGap = stopsAtGap };
         var path = new ChooseRecoveryPath(read, search, isArchiving ? Cluster.Primary : null);
         return await new VerifyPath(read, path, CommitsAsync).RunAsync(search, path.Choose());
     }

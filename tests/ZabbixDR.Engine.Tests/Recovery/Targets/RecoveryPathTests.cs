@@ -209,6 +209,15 @@ public sealed class RecoveryPathTests
     }
 
     [Fact]
+    public async Task The_state_before_a_hole_is_reached_on_request()
+    {
+        var verdict = await WithCopy().Lose(1, 8).JudgeAsync(s_latest, stopsAtGap: true);
+
+        Assert.Equal(("full", false), (verdict.Path?.Set.Label, verdict.Path?.NeedsMoreWal));
+        Assert.EndsWith("its WAL ends before 000000010000000000000008", verdict.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_hole_does_not_matter_where_a_later_set_is_there_or_the_target_lies_before_it()
     {
         var cluster = WithCopy().Lose(1, 8);

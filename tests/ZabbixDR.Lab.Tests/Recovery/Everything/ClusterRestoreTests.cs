@@ -27,9 +27,9 @@ public sealed class ClusterRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     // With WAL in the backup, Patroni's own crash recovery would end with the backup, and lose all that came after.
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Everything_comes_back_from_backups_alone_with_every_archived_row(bool hasWalInBackup)
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task Everything_comes_back_from_backups_alone_with_every_archived_row(bool hasWalInBackup, bool hasGap)
     {
         var before = await Lab.LeaderAsync();
         foreach (var server in Lab.Plan.WithRole(LabPlan.PostgresRole).Where(_ => hasWalInBackup))
@@ -45,15 +45,25 @@ public sealed class ClusterRestoreTests(LabFixture fixture) : IAsyncLifetime
         var segment = await QueryAsync(before, "SELECT pg_walfile_name(pg_switch_wal())");
         await UntilAsync(before, $"SELECT last_archived_wal >= '{segment}' FROM pg_stat_archiver", "t");
         var database = await QueryAsync(before, "SELECT system_identifier FROM pg_control_system()");
+        var missing = hasGap ? await LoseSegmentBeforeSwitchoverAsync(before) : null;
         await Task.WhenAll(Lab.Plan.Sites.Select(site => Lab.KillAsync(site)));
         foreach (var site in Lab.Plan.Sites)
         {
             await Lab.ReplaceAsync(site);
         }
 
-        var runs = Run("Restore-DrCluster pg-siteB -Topology $t -Confirm:$false").As<DrRun>().ToList();
+        const string Restore = "Restore-DrCluster pg-siteB -Topology $t -Confirm:$false";
+        if (hasGap)
+        {
+            var refused = fixture.Session.Run($"param($t) {Restore}", Lab.TopologyFile).SingleError.Exception.Message;
+            Assert.Matches($"{missing} is missing.*: Restore-DrCluster -StopAtWalGap", refused);
+            Run($"{Restore} -StopAtWalGap -WhatIf");
+            Assert.Contains(fixture.Session.Shown, text => text.Contains(missing!, StringComparison.Ordinal));
+        }
 
-        Assert.Equal([DrRunStatus.Succeeded, DrRunStatus.Succeeded], runs.Select(run => run.Status));
+        var runs = Run(hasGap ? $"{Restore} -StopAtWalGap" : Restore).As<DrRun>();
+
+        Assert.Equal(Enumerable.Repeat(DrRunStatus.Succeeded, hasGap ? 1 : 2), runs.Select(run => run.Status));
         await Lab.WaitHealthyAsync();
         Assert.Equal("pg-siteB", await Lab.LeaderAsync());
         Assert.Equal("1000", await QueryAsync("pg-siteB", "SELECT count(*) FROM archived"));
@@ -71,6 +81,19 @@ public sealed class ClusterRestoreTests(LabFixture fixture) : IAsyncLifetime
             "Authentication Status: true",
             (await Lab.ExecCheckedAsync("etcd-1", "etcdctl", "auth", "status")).Output,
             StringComparison.Ordinal);
+    }
+
+    // As after a failover during which the repository was away: the old timeline lacks its end.
+    private async Task<string> LoseSegmentBeforeSwitchoverAsync(string primary)
+    {
+        await QueryAsync(primary, "DELETE FROM archived");
+        var segment = await QueryAsync(primary, "SELECT pg_walfile_name(pg_switch_wal())");
+        await UntilAsync(primary, $"SELECT last_archived_wal >= '{segment}' FROM pg_stat_archiver", "t");
+        Run("Invoke-PatroniSwitchover -Topology $t -Confirm:$false");
+        var next = await Lab.LeaderAsync();
+        await new LabPgBackRest(Lab).ArchiveWalAsync(next);
+        await Lab.ExecCheckedAsync(next, "find", "/mnt/backup/", "-name", $"{segment}-*", "-delete");
+        return segment;
     }
 
     private ScriptRun Run(string command) =>
