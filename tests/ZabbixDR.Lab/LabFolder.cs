@@ -26,6 +26,9 @@ internal sealed class LabFolder(LabPlan plan)
 
     public string Shared => System.IO.Path.Combine(Path, "shared");
 
+    /// <summary>An empty file that is written at the end of a reset.</summary>
+    public string ResetMark => System.IO.Path.Combine(Path, "reset");
+
     public string CertificateAuthority => System.IO.Path.Combine(Path, "ca");
 
     public string HostFolder(string host, string part) => System.IO.Path.Combine(Path, "hosts", host, part);

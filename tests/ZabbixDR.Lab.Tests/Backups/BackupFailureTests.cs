@@ -318,7 +318,7 @@ public sealed class BackupFailureTests(LabFixture fixture)
             + "repo2-s3-key=k\\nrepo2-s3-key-secret=s\\nrepo2-storage-port=9443\\nrepo2-storage-verify-tls=n";
         var expected = await _pgBackRest.LabelsAsync(leader);
         await fixture.Lab.ExecCheckedAsync(leader, "systemd-run", "--unit=silent-store", "python3", "-c", listener);
-        await using var amended = await _pgBackRest.AmendAsync(leader, $"s|^repo1-path=.*|&\\n{second}|");
+        var amended = await _pgBackRest.AmendAsync(leader, $"s|^repo1-path=.*|&\\n{second}|");
         try
         {
             var clock = Stopwatch.StartNew();
@@ -332,7 +332,12 @@ public sealed class BackupFailureTests(LabFixture fixture)
         }
         finally
         {
+            await amended.DisposeAsync();
             await fixture.Lab.ExecCheckedAsync(leader, "systemctl", "stop", "silent-store");
+
+            // An archiver that began meanwhile would try the store for minutes, and hold up the next test's backup.
+            await fixture.Lab.ExecAsync(leader, "pkill", "-f", "pgbackrest .*archive-push");
+            await _pgBackRest.ArchiveWalAsync(leader);
         }
     }
 

@@ -21,6 +21,7 @@ public sealed class MatrixTests(LabFixture fixture, ITestOutputHelper output) : 
     [PowerShellFact]
     [Trait("Category", "Campaign")]
     [Trait(TestRun.GenerationTrait, "reference")]
+    [Trait(TestMethod.MinutesTrait, "60")]
     public Task The_module_is_right_about_each_cell() => RunAsync(FaultTable.Cells);
 
     private async Task RunAsync(IEnumerable<FaultCell> cells)

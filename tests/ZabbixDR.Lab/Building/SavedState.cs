@@ -70,6 +70,7 @@ internal sealed class SavedState(
         await phases.RunAsync("hosts of Zabbix boot", () => lab.StartAsync(zabbix, cancellation));
         await phases.RunAsync(
             "everything healthy", () => lab.WaitHealthyAsync(cancellation: cancellation));
+        await File.WriteAllTextAsync(_folder.ResetMark, "", cancellation);
     }
 
     /// <summary>What is kept beside the hosts' layers.</summary>

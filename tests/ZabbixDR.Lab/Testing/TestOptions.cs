@@ -26,7 +26,7 @@ internal sealed record TestOptions(
     /// <summary>Whether the suites and extended classes that have passed before are not run again.</summary>
     public bool Resume { get; init; }
 
-    /// <summary>The name of the further lab for the colocated tests; null if the run has none.</summary>
+    /// <summary>The name of the third lab, which begins with the colocated tests; null if the run has none.</summary>
     public string? ColocatedLab =>
         Size != TestSize.Regular && this is { UnitOnly: false, Generation: null, Filter: null } ? LabName + "3" : null;
 

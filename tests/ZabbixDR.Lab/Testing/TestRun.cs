@@ -5,7 +5,7 @@ namespace ZabbixDR.Lab;
 /// <summary>
 /// All test suites, one summary. The tests on the lab wait more than they compute, so two labs take them from one pile.
 /// Unless a generation is named, one lab is the default one and the other the reference deployment, and the extended
-/// suite has a third, colocated lab for as long as its tests run.
+/// suite has a third lab: a colocated one for as long as its tests run, and then another default one.
 /// The labs are taken down when everything passed, and stay up for a look when something failed.
 /// </summary>
 internal sealed class TestRun
@@ -187,7 +187,10 @@ internal sealed class TestRun
         return earlier is not null;
     }
 
-    /// <summary>Each lab takes the next class that it can run. A failed class is followed by a reset.</summary>
+    /// <summary>
+    /// Each lab takes the next class that it can run, the long ones first. The order differs from run to run, and a
+    /// class may leave journals or a stuck archiver behind. So each class begins on a lab that was reset.
+    /// </summary>
     private async Task RunExtendedAsync(XunitSuite[] suites, IReadOnlyList<TwoSiteLab?> labs)
     {
         if (!IsExtendedByClass) return;
@@ -199,20 +202,22 @@ internal sealed class TestRun
             from method in suite.Methods
             where method.IsExtended && kinds.Any(kind => Takes(kind, method.Generation))
             where !TryKeep(_kept.Find(suite.Name, [method]))
-            group method.Name by (Suite: suite, method.FullClass, method.Class, method.Generation) into names
-            orderby names.Key.Generation is null, names.Count() descending
-            select (names.Key.Suite, names.Key.Class, names.Key.Generation, Names: names.ToList())).ToList();
+            group method by (Suite: suite, method.FullClass, method.Class, method.Generation) into one
+            orderby one.Max(method => method.Minutes) descending, one.Key.Generation is null, one.Count() descending
+            select (one.Key.Suite, one.Key.Class, one.Key.Generation, Methods: one.ToList())).ToList();
         var (all, done) = (pile.Count, 0);
-        var isThirdNeeded = pile.Exists(one => one.Generation == Generation.Colocated.Name);
-        await Task.WhenAll(labs.Select(async (lab, index) =>
+        var isColocatedNeeded = pile.Exists(one => one.Generation == Generation.Colocated.Name);
+        await Task.WhenAll([.. labs.Select(RunClassesAsync), RunOnThirdLabAsync()]);
+
+        async Task RunOnThirdLabAsync()
         {
-            // The first lab waits meanwhile: three busy labs would starve two cores.
-            if (index == 0 && isThirdNeeded && third is not null
-                && await FreshLabAsync(third, Generation.Colocated, _cancellation) is { } colocated
-                && await RunClassesAsync(colocated))
-                await TryAsync($"lab {third} taken down", () => Lifecycle.DownAsync(third, _cancellation));
-            await RunClassesAsync(lab);
-        }));
+            // A colocated lab with a failure stays for a look.
+            if (third is null || (isColocatedNeeded && !await RunOnFreshLabAsync(third, Generation.Colocated))) return;
+            if (all - Volatile.Read(ref done) > labs.Count) await RunOnFreshLabAsync(third, Generation.Default);
+        }
+
+        async Task<bool> RunOnFreshLabAsync(string name, Generation kind) =>
+            await FreshLabAsync(name, kind, _cancellation) is { } lab && await RunClassesAsync(lab);
 
         // Returns whether all have passed.
         async Task<bool> RunClassesAsync(TwoSiteLab? lab)
@@ -220,13 +225,13 @@ internal sealed class TestRun
             var (kind, isGood) = (lab?.Plan.Generation, true);
             while (Take(pile, one => Takes(kind, one.Generation)) is var (suite, name, generation, methods))
             {
-                string[] conditions = [string.Join('|', methods.Select(method => $"FullyQualifiedName={method}"))];
+                if (lab is not null && !WasJustReset(lab) && !await TryResetAsync(lab)) return false;
+                string[] conditions = [string.Join('|', methods.Select(method => $"FullyQualifiedName={method.Name}"))];
                 var title = Title(generation is null ? $"extended {name}" : $"extended {name} ({generation})", lab);
                 var result = await _phases.RunAsync(title, () => suite.RunAsync(title, lab, conditions));
                 Add(result);
                 _phases.Say($"  class {Interlocked.Increment(ref done)} of {all}: {TestSummary.Counts(result)}");
                 isGood &= result.Failed == 0;
-                if (result.Failed > 0 && lab is not null && !await TryResetAsync(lab)) break;
             }
 
             return isGood;
@@ -247,6 +252,10 @@ internal sealed class TestRun
 
         return result;
     }
+
+    // Many classes end with a reset of their own.
+    private static bool WasJustReset(TwoSiteLab lab) =>
+        DateTime.UtcNow - File.GetLastWriteTimeUtc(lab.Paths.ResetMark) < TimeSpan.FromSeconds(5);
 
     private Task<bool> TryResetAsync(TwoSiteLab lab) =>
         TryAsync($"lab {lab.Plan.Name} reset", () => Lifecycle.ResetAsync(lab, Phases.Silent(), _cancellation));

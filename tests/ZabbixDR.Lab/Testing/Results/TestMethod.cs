@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Reflection;
 
 namespace ZabbixDR.Lab;
@@ -14,8 +15,14 @@ internal sealed record TestMethod(string Name, bool IsExtended = false, string? 
     /// <summary>The value of the trait Category that marks the extended suite.</summary>
     public const string ExtendedCategory = "Campaign";
 
+    /// <summary>The trait of an extended class that takes ten minutes or more: roughly how many.</summary>
+    public const string MinutesTrait = "Minutes";
+
     private const BindingFlags Any =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
+
+    /// <summary>The value of <see cref="MinutesTrait"/>, or 0.</summary>
+    public int Minutes { get; init; }
 
     /// <summary>Its class, with the namespace.</summary>
     public string FullClass => Name[..Math.Max(Name.LastIndexOf('.'), 0)];
@@ -41,7 +48,10 @@ internal sealed record TestMethod(string Name, bool IsExtended = false, string? 
         return new TestMethod(
             $"{type.FullName}.{method.Name}",
             traits["Category"].Contains(ExtendedCategory),
-            traits[GenerationTrait].FirstOrDefault());
+            traits[GenerationTrait].FirstOrDefault())
+        {
+            Minutes = int.Parse(traits[MinutesTrait].FirstOrDefault("0"), CultureInfo.InvariantCulture),
+        };
     }
 
     private static IEnumerable<CustomAttributeData> Attributes(Type? type) =>
