@@ -19,6 +19,9 @@ internal sealed class ConfirmedRows : IAsyncDisposable
     private readonly ConcurrentDictionary<int, (long Sent, long Confirmed)> _log = new();
     private Task _writing = Task.CompletedTask;
 
+    // It stays until a write fails: a process for each row would take a fifth of a processor.
+    private Process? _psql;
+
     private ConfirmedRows(TwoSiteLab lab) => _lab = lab;
 
     /// <summary>The rows that the database confirmed.</summary>
@@ -28,13 +31,13 @@ internal sealed class ConfirmedRows : IAsyncDisposable
     public TimeSpan Outage { get; private set; }
 
     /// <param name="lab">The lab.</param>
-    /// <param name="pause">The time between two rows. Without one, the writer takes most of a processor.</param>
-    public static async Task<ConfirmedRows> BeginAsync(TwoSiteLab lab, TimeSpan pause = default)
+    /// <param name="pause">The time between two rows; 50 ms by default.</param>
+    public static async Task<ConfirmedRows> BeginAsync(TwoSiteLab lab, TimeSpan? pause = null)
     {
         var leader = await lab.LeaderAsync();
         await lab.QueryAsync(leader, "postgres", $"drop table if exists {Table}; create table {Table} (id int)");
         var rows = new ConfirmedRows(lab);
-        rows._writing = rows.WriteAsync(leader, pause);
+        rows._writing = rows.WriteAsync(leader, pause ?? TimeSpan.FromMilliseconds(50));
         return rows;
     }
 
@@ -102,6 +105,7 @@ internal sealed class ConfirmedRows : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Disconnect();
     }
 
     private async Task WriteAsync(string leader, TimeSpan pause)
@@ -112,7 +116,7 @@ internal sealed class ConfirmedRows : IAsyncDisposable
             var sent = Stopwatch.GetTimestamp();
 
             // A row whose answer was lost may be there, or not: it is written again.
-            if (await TryAsync(leader, $"delete from {Table} where id = {Count + 1}; "
+            if (await TryAsync(leader, $"delete from {Table} where id = {Count + 1} \\; "
                 + $"insert into {Table} values ({Count + 1})"))
             {
                 Outage += gap.Elapsed > s_usual ? gap.Elapsed : TimeSpan.Zero;
@@ -124,21 +128,39 @@ internal sealed class ConfirmedRows : IAsyncDisposable
             else
             {
                 leader = servers[(servers.IndexOf(leader) + 1) % servers.Count];
-                await Task.Delay((pause / 5) + TimeSpan.FromMilliseconds(100));
+                await Task.Delay((pause / 2) + TimeSpan.FromMilliseconds(100));
             }
         }
     }
 
+    // psql ends at an error, so it prints the mark only after a commit.
     private async Task<bool> TryAsync(string host, string sql)
     {
+        const string Mark = "committed";
         try
         {
-            return (await _lab.ExecAsync(host, [.. _lab.Psql, "-1", "-c", sql], s_patience, null, _stop.Token))
-                .Succeeded;
+            if (_psql is null)
+            {
+                _psql = _lab.Machine(host).Command(_lab.Psql, s_patience).Converse();
+                _psql.BeginErrorReadLine();
+            }
+
+            await _psql.StandardInput.WriteAsync($"{sql};\n\\echo {Mark}\n");
+            if (await _psql.StandardOutput.ReadLineAsync().WaitAsync(s_patience, _stop.Token) == Mark) return true;
         }
-        catch (LabException)
+        catch (Exception e) when (e is LabException or IOException or TimeoutException)
         {
-            return false;
+            // The host is off, or its server does not answer.
         }
+
+        Disconnect();
+        return false;
+    }
+
+    private void Disconnect()
+    {
+        _psql?.Kill(entireProcessTree: true);
+        _psql?.Dispose();
+        _psql = null;
     }
 }

@@ -97,14 +97,18 @@ internal static class KilledOperator
         var errors = process.StandardError.ReadToEndAsync();
         try
         {
-            for (var clock = Stopwatch.StartNew(); !hasCome(Journal(stateFolder)); await Task.Delay(2))
+            var size = -1L;
+            for (var clock = Stopwatch.StartNew(); !(HasGrown() && hasCome(Journal(stateFolder))); await Task.Delay(4))
             {
                 Assert.False(
                     process.HasExited && !hasCome(Journal(stateFolder)),
                     $"it ended before it was killed: {(process.HasExited ? await output + await errors : "")}");
-                Assert.True(
-                    clock.Elapsed < s_limit, $"after {s_limit} its journal has {Count(Journal(stateFolder))} lines");
+                if (clock.Elapsed > s_limit)
+                    Assert.Fail($"after {s_limit} its journal has {Count(Journal(stateFolder))} lines");
             }
+
+            // Reading a journal so often would take the processor from the run.
+            bool HasGrown() => size != (size = Journals(stateFolder).Sum(file => new FileInfo(file).Length));
         }
         finally
         {
@@ -115,10 +119,12 @@ internal static class KilledOperator
         return Count(Journal(stateFolder));
     }
 
-    private static string Journal(string stateFolder)
+    private static string Journal(string stateFolder) => string.Concat(Journals(stateFolder).Select(File.ReadAllText));
+
+    private static string[] Journals(string stateFolder)
     {
         var runs = Path.Combine(stateFolder, "zabbixdr", "runs");
-        return Directory.Exists(runs) ? string.Concat(Directory.EnumerateFiles(runs).Select(File.ReadAllText)) : "";
+        return Directory.Exists(runs) ? Directory.GetFiles(runs) : [];
     }
 
     private static int Count(string journal) => journal.Count(letter => letter == '\n');

@@ -50,8 +50,11 @@ internal sealed class GuestKernel(LabFolder folder, LabNetwork network, LabHost 
         var link = await new ExternalCommand("ip", "-n", network.NamespaceOf(host), "-brief", "link", "show", "eth0")
             .RunCheckedAsync(cancellation);
         var hardware = link.Output.Split(' ', StringSplitOptions.RemoveEmptyEntries)[2];
+
+        // Each system call in the guest wakes another process of this machine, which is far slower across processors.
         return network.Inside(
-            "sh", LabHome.Description("storage/in-tree.sh"), tree, home, "linux.uml", "mem=1024M", "uml_dir=/tmp",
+            "taskset", "--cpu-list", Processor(), "sh", LabHome.Description("storage/in-tree.sh"), tree, home,
+            "linux.uml", "mem=1024M", "uml_dir=/tmp",
             "ubd0=/mnt/disk", "root=/dev/ubda", "rw", $"vec0:transport=tap,ifname={Tap},mac={hardware}",
             "con=null", "con0=null,fd:1", selinux == "1" ? "security=selinux" : "lsm=capability");
     }
@@ -65,5 +68,13 @@ internal sealed class GuestKernel(LabFolder folder, LabNetwork network, LabHost 
             "-o", $"UserKnownHostsFile={Path.Combine(folder.Operator, "known_hosts")}", "-o", "ConnectTimeout=8",
             $"zabbixdr@{host.Address}",
             string.Join(' ', words.Select(word => $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'")));
+    }
+
+    // One of the processors that this program may use: the first for site A, the last for the others.
+    private string Processor()
+    {
+        var allowed = File.ReadLines("/proc/self/status")
+            .Single(line => line.StartsWith("Cpus_allowed_list:", StringComparison.Ordinal)).Split('\t', ',', '-');
+        return host.Site == "A" ? allowed[1] : allowed[^1];
     }
 }

@@ -100,7 +100,7 @@ public abstract class PointInTimeGround : IAsyncLifetime
                 host, "sh", "-c",
                 "ls -d /etc/systemd/system/*.d/zabbixdr-* /var/lib/zabbixdr/server-* /var/lib/zabbixdr/units/* "
                     + "/var/lib/zabbixdr/lock 2>/dev/null");
-            Assert.Equal("", left.Output);
+            Assert.True(left.Output.Length == 0, $"left on {host}: {left.Output}");
         }
     }
 
