@@ -6,6 +6,7 @@ namespace ZabbixDR.Lab.Tests;
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "plain")]
 [Trait("Category", "Campaign")]
+[Trait(TestMethod.MinutesTrait, "30")]
 public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : StorageGround(fixture, output)
 {
     private const string Diagnose = "Debug-DrDeployment Storage | Format-List Id, Node, Finding, Remediation";
@@ -19,25 +20,25 @@ public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : Sto
         runuser -u postgres -- ls /mnt/backup/pgbackrest
         """;
 
+    // One chain, because guests boot slowly.
     [PowerShellFact]
-    public async Task A_failover_gets_past_a_server_that_was_lost_with_the_site()
-    {
-        await ServeAsync(isEnforcing: false);
-
-        await LoseSiteWithStorageAsync(() => Lab.FileServer.HangAsync(default));
-
-        await Lab.FileServer.ResumeAsync(default);
-        await TypeAsync("Mount-PgBackRestRepository pg-siteB");
-        Assert.Contains("Full", await TypeAsync("Get-PgBackRestBackup"), StringComparison.Ordinal);
-    }
-
-    [PowerShellFact]
-    public async Task Everything_is_rebuilt_from_the_server()
+    public async Task Each_remedy_works_a_failover_gets_past_the_lost_server_and_everything_is_rebuilt_from_it()
     {
         await ServeAsync(isEnforcing: false);
         await TypeAsync("Backup-DrConfiguration");
+        await RepairStaleHandleAsync();
 
+        await LoseSiteWithStorageAsync(() => Lab.FileServer.HangAsync(default));
+        await Lab.FileServer.ResumeAsync(default);
+        await TypeAsync("Mount-PgBackRestRepository pg-siteB");
+        Assert.Contains("Full", await TypeAsync("Get-PgBackRestBackup"), StringComparison.Ordinal);
+
+        // The WAL that the lost site could not archive is a gap.
+        await TypeAsync("Invoke-PgBackRestBackup Full");
         await LoseEverythingAsync(() => TypeAsync("Mount-PgBackRestRepository; Restore-DrCluster"));
+
+        await RepairUidAsync();
+        await DismountLostServerAsync();
     }
 
     [PowerShellFact]
@@ -56,10 +57,8 @@ public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : Sto
         await OnServersAsync("[ $(getenforce) = Enforcing ]; ps -o label= -C postgres | grep :postgresql_t:");
     }
 
-    [PowerShellFact]
-    public async Task Another_uid_a_stale_handle_and_a_lost_server_each_get_a_remedy_that_works()
+    private async Task RepairUidAsync()
     {
-        await ServeAsync(isEnforcing: false);
         var uid = (await Lab.ExecCheckedAsync("pg-siteB", "id", "-u", "postgres")).Output.Trim();
         await Lab.ExecCheckedAsync("pg-siteB", "sh", "-ec", "systemctl stop patroni; usermod -u 26 postgres");
         await Lab.FileServer.StartAsync(squashesRoot: false, Phases.Silent(), default);
@@ -70,7 +69,10 @@ public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : Sto
         Assert.Contains($"usermod -u {uid} postgres", await TypeAsync(Diagnose), StringComparison.Ordinal);
         await Lab.ExecCheckedAsync("pg-siteB", "usermod", "-u", uid, "postgres");
         Assert.Equal("0", await TypeAsync("(Mount-PgBackRestRepository).Changes.Count"));
+    }
 
+    private async Task RepairStaleHandleAsync()
+    {
         await Lab.FileServer.StopAsync(default);
         await new ExternalCommand("sh", "-ec", "mv $0 $0.old; cp -a $0.old $0; rm -r $0.old", Lab.Paths.Shared)
             .RunCheckedAsync();
@@ -78,7 +80,11 @@ public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : Sto
         Assert.Contains("storage.stale", await TypeAsync(Diagnose), StringComparison.Ordinal);
         await TypeAsync("Dismount-PgBackRestRepository -Force; Mount-PgBackRestRepository");
         Assert.Equal("storage.ok", await TypeAsync("(Debug-DrDeployment Storage).Id | Select-Object -Unique"));
+        await Lab.WaitHealthyAsync();
+    }
 
+    private async Task DismountLostServerAsync()
+    {
         await Lab.ExecCheckedAsync("pg-siteB", ["sh", "-ec", Automount], Patience);
         await Lab.FileServer.HangAsync(default);
         Assert.Contains("Dismount-PgBackRestRepository -Force", await TypeAsync(Diagnose), StringComparison.Ordinal);

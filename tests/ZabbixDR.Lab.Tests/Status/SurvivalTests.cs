@@ -7,6 +7,8 @@ namespace ZabbixDR.Lab.Tests;
 /// Test-DrSurvival predicts, then the loss really happens. What came must be what was predicted, row by row.
 /// </summary>
 [Collection(LabTestGroup.Name)]
+[Trait("Category", "Campaign")]
+[Trait(TestMethod.MinutesTrait, "30")]
 public sealed class SurvivalTests(LabFixture fixture) : IDisposable
 {
     // On a quiet machine it takes less than 2 s, and less than 5 s after a loss. If hosts answer late, everything is
@@ -20,30 +22,39 @@ public sealed class SurvivalTests(LabFixture fixture) : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public async Task A_lost_site_is_seen_within_seconds_and_becomes_what_was_predicted() =>
-        await LoseAsync(fixture.Lab, new("site A", "pg-siteA"));
-
-    // Three facts instead of a theory: each takes long, and --resume keeps results by method.
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public Task Every_loss_comes_as_predicted_with_the_third_etcd_member_at_site_A() => LoseEverythingOnceAsync("A");
+    // The third etcd member is at site B. With the primary there, the lab is the mirror image of one that has both at
+    // site A.
+    [Theory]
+    [InlineData("pg-siteA")]
+    [InlineData("pg-siteB")]
+    public Task A_lost_site_or_link_is_seen_within_seconds_and_becomes_what_was_predicted(string leader) =>
+        LoseAndResetAsync(leader, "site A", "site B", "link A-B");
 
     [Fact]
-    [Trait("Category", "Campaign")]
-    public Task Every_loss_comes_as_predicted_with_the_third_etcd_member_at_site_B() => LoseEverythingOnceAsync("B");
+    public Task So_does_a_lost_host() => LoseAndResetAsync("pg-siteA", "pg-siteB", "etcd-3", "zbx-siteA", "pg-siteA");
 
     [Fact]
-    [Trait("Category", "Campaign")]
-    public Task Every_loss_comes_as_predicted_with_the_third_etcd_member_at_site_C() => LoseEverythingOnceAsync("C");
+    public async Task So_does_each_site_and_the_link_with_the_third_etcd_member_at_a_site_of_its_own()
+    {
+        const string Name = "losec";
+        string[] losses = ["site C", "site B", "link A-B", "site A"];
+        var lab = await Lifecycle.UpAsync(
+            new LabPlan(Name, fixture.Lab.Plan.Generation, "C"), Phases.Silent(), CancellationToken.None);
+        try
+        {
+            await LoseEachAsync(lab, [.. losses.Select(lost => new Loss(lost, "pg-siteA"))]);
+        }
+        finally
+        {
+            await Lifecycle.DownAsync(Name, CancellationToken.None);
+        }
+    }
 
     // In failsafe mode the primary goes on without etcd while it reaches each other server, and only then. Lost sites
     // without this mode are above.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    [Trait("Category", "Campaign")]
     public async Task Failsafe_mode_helps_where_only_etcd_is_lost_and_changes_nothing_where_a_site_is(bool isOn)
     {
         var lab = fixture.Lab;
@@ -60,25 +71,15 @@ public sealed class SurvivalTests(LabFixture fixture) : IDisposable
         }
     }
 
-    private async Task LoseEverythingOnceAsync(string third)
+    private async Task LoseAndResetAsync(string leader, params string[] losses)
     {
-        var name = $"lose{third}".ToLowerInvariant();
-        var isHere = fixture.Lab.Plan.Etcd3Site == third;
-        var lab = isHere ? fixture.Lab : await Lifecycle.UpAsync(
-            new LabPlan(name, fixture.Lab.Plan.Generation, third), Phases.Silent(), CancellationToken.None);
         try
         {
-            string[] losses = ["site A", "site B", "link A-B", "pg-siteA", "pg-siteB", "etcd-3", "zbx-siteA"];
-            await LoseEachAsync(
-                lab,
-                [
-                    .. (third == "C" ? [.. losses, "site C"] : losses).Select(lost => new Loss(lost, "pg-siteA")),
-                    new("link A-B", "pg-siteB"),
-                ]);
+            await LoseEachAsync(fixture.Lab, [.. losses.Select(lost => new Loss(lost, leader))]);
         }
         finally
         {
-            await (isHere ? fixture.Lab.ResetAsync() : Lifecycle.DownAsync(name, CancellationToken.None));
+            await fixture.Lab.ResetAsync();
         }
     }
 

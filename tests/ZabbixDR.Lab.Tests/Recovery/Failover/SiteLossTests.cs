@@ -19,8 +19,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     private readonly string? _stateHome = Environment.GetEnvironmentVariable("XDG_STATE_HOME");
 
     /// <summary>The lines of a failover's journal.</summary>
-    public static TheoryData<int> Lines =>
-        JournalLines.IsExhaustive ? [.. Enumerable.Range(1, 19)] : [1, 6, 11, 16];
+    public static TheoryData<int?> Lines => JournalLines.UpTo(19);
 
     private TwoSiteLab Lab => fixture.Lab;
 
@@ -239,12 +238,12 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     [Theory]
     [MemberData(nameof(Lines))]
     [Trait("Category", "Campaign")]
-    public async Task Killed_after_a_line_of_its_journal_the_failover_is_resumed(int line)
+    public async Task A_killed_failover_is_resumed(int? line)
     {
         await LeadAsync("pg-siteA");
         await InsertAsync("pg-siteA", 1, 100);
         await Lab.KillAsync("B");
-        await KilledOperator.RunAsync(Lab, _folder, "Invoke-DrFailover -To A -Fenced B -Confirm:$false", line);
+        await KilledOperator.InterruptAsync(Lab, _folder, "Invoke-DrFailover -To A -Fenced B -Confirm:$false", line);
 
         var run = Assert.Single(
             fixture.Session.Run("Get-DrRun -ErrorAction Ignore | Resume-DrRun -Confirm:$false").Require().As<DrRun>());

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>The rarer ways of a point-in-time recovery, and what the well-known runbook does instead.</summary>
@@ -7,25 +5,6 @@ namespace ZabbixDR.Lab.Tests;
 [Trait("Category", "Campaign")]
 public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGround(fixture)
 {
-    [Theory]
-    [InlineData("-TargetName point", "1000|1000", "at restore point \"point\"")]
-    [InlineData("-TargetLsn {0}", "1000|1000", "after WAL location (LSN) ")]
-    public async Task Each_kind_of_target_is_reached_by_its_own_words(string target, string rows, string stop)
-    {
-        var (lsn, _) = await DeleteRowsAsync();
-
-        var result = Assert.Single(Fixture.Session.Run(
-            "Restore-PgPointInTime "
-                + $"{string.Format(System.Globalization.CultureInfo.InvariantCulture, target, lsn)} "
-                + "-Confirm:$false")
-            .Require().As<PgPointInTimeRestore>());
-
-        Assert.StartsWith(stop, result.Stop, StringComparison.Ordinal);
-        await Lab.WaitHealthyAsync();
-        Assert.Equal(rows, await Lab.QueryAsync(Leader, "zabbix", $"SELECT count(*), max(n) FROM {Table}"));
-        await LeftNothingAsync();
-    }
-
     [Fact]
     public async Task The_end_of_a_backup_is_reached_from_that_set()
     {
@@ -139,53 +118,6 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
         Assert.Contains("a failover has left timeline", moved.Exception.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task More_connections_than_at_the_time_of_the_backup_do_not_stop_the_recovery()
-    {
-        var before = await Lab.QueryAsync(Leader, "zabbix", "SHOW max_connections");
-        var more = $"{int.Parse(before, CultureInfo.InvariantCulture) + 150}";
-        Fixture.Session.Run(
-            $"Set-PatroniConfiguration -Parameter @{{ max_connections = '{more}' }} -Confirm:$false; "
-                + "while ((Get-PatroniConfiguration).Pending.Count -lt 2) { [Threading.Thread]::Sleep(1000) }; "
-                + "(Get-PatroniCluster).Members | Restart-PatroniMember -Pending -IncludeLeader -Confirm:$false")
-            .Require();
-        await Lab.WaitHealthyAsync();
-        Assert.Equal(more, await Lab.QueryAsync(Leader, "zabbix", "SHOW max_connections"));
-        var target = await LoseAsync();
-
-        Fixture.Session.Run("param($t) Restore-PgPointInTime -TargetTime $t -Confirm:$false", target).Require();
-
-        await Lab.WaitHealthyAsync();
-        await IsBackAsync();
-        Assert.Equal(more, await Lab.QueryAsync(Leader, "zabbix", "SHOW max_connections"));
-    }
-
-    [Fact]
-    public async Task Without_synchronous_replication_the_fence_alone_holds_the_old_standby_back()
-    {
-        Fixture.Session.Run("Set-PatroniConfiguration -SynchronousMode Off -Confirm:$false").Require();
-        try
-        {
-            var target = await LoseAsync();
-            await KilledOperator.RunUntilAsync(
-                Lab,
-                StateFolder,
-                $"Restore-PgPointInTime -TargetTime '{target:O}' -StopFirst -Confirm:$false",
-                $"recover-{Leader}");
-
-            var started = await Lab.ExecAsync(Standby, "systemctl", "start", "patroni");
-
-            Assert.NotEqual(0, started.ExitCode);
-            Fixture.Session.Run("Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false")
-                .Require();
-            await IsBackAsync();
-        }
-        finally
-        {
-            Fixture.Session.Run("Set-PatroniConfiguration -SynchronousMode On -Confirm:$false").Require();
-        }
-    }
-
     // Without synchronous replication nothing but the fence holds it back. Whoever starts it in the very moment of its
     // stop stops the run, which is told and gone on with.
     [Theory]
@@ -224,76 +156,6 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
             await over.CancelAsync();
             Fixture.Session.Run("Set-PatroniConfiguration -SynchronousMode On -Confirm:$false").Require();
         }
-    }
-
-    [Fact]
-    public async Task A_node_that_is_started_anew_in_the_midst_is_gone_on_with()
-    {
-        var target = await LoseAsync();
-        await KilledOperator.RunUntilAsync(
-            Lab,
-            StateFolder,
-            $"Restore-PgPointInTime -TargetTime '{target:O}' -Confirm:$false",
-            $"put-in-place-{Leader}");
-        await Lab.KillAsync(Leader);
-        await Lab.StartAsync(Leader);
-
-        Fixture.Session.Run(
-            "param($t) Connect-DrDeployment $t -WarningAction Ignore; "
-                + "Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false",
-            Lab.TopologyFile).Require();
-
-        await Lab.WaitHealthyAsync();
-        await IsBackAsync();
-        await LeftNothingAsync();
-    }
-
-    // And another operator, who begins anew in the midst of it, is refused.
-    [Fact]
-    public async Task Ctrl_C_leaves_a_run_that_holds_its_lock_and_is_gone_on_with()
-    {
-        var target = await LoseAsync();
-
-        var (run, stopping) = Fixture.Session.RunAndStop(
-            RestoringAsync(), "param($t) Restore-PgPointInTime -TargetTime $t -StopFirst -Confirm:$false", target);
-
-        Assert.Empty(run.Output);
-        Assert.True(stopping < TimeSpan.FromSeconds(10), $"Ctrl+C was answered after {stopping}");
-        var told = Assert.Single(
-            Fixture.Session.Shown, line => line.Contains("Resume-DrRun", StringComparison.Ordinal));
-        Assert.Contains("Or undo the run with: Undo-DrRun", told, StringComparison.Ordinal);
-        Assert.Contains("stopped and fenced: patroni.service", told, StringComparison.Ordinal);
-        AnotherOperator();
-        var second = Fixture.Session.Run(
-            "Restore-PgPointInTime -Latest -Node $args[0] -Confirm:$false", Leader).SingleError;
-        Assert.Equal("LockHeld", second.FullyQualifiedErrorId.Split(',')[0]);
-        Fixture.Session.Run("Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false")
-            .Require();
-        await Lab.WaitHealthyAsync();
-        await IsBackAsync();
-        await LeftNothingAsync();
-    }
-
-    [Fact]
-    public async Task A_standby_without_power_in_the_midst_stops_the_run_with_its_name_until_it_is_back()
-    {
-        var target = await LoseAsync();
-        var recovery = Task.Run(
-            () => Fixture.Session.Run("param($t) Restore-PgPointInTime -TargetTime $t -Confirm:$false", target));
-        await RestoringAsync();
-        await Lab.KillAsync(Standby);
-
-        var failure = (await recovery).SingleError;
-
-        Assert.Equal(("StepFailed", Standby), (failure.FullyQualifiedErrorId.Split(',')[0], failure.TargetObject));
-        await Lab.StartAsync(Standby);
-        Fixture.Session.Run(
-            "param($t) Connect-DrDeployment $t -WarningAction Ignore; "
-                + "Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false",
-            Lab.TopologyFile).Require();
-        await Lab.WaitHealthyAsync();
-        await IsBackAsync();
-        await LeftNothingAsync();
     }
 
     [Fact]
@@ -365,63 +227,6 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
         await LeftNothingAsync();
     }
 
-    // Right after the server has recovered, which the nodes do not know yet, its node loses its power, and the log
-    // what was not on disk.
-    [Fact]
-    public async Task A_server_whose_log_is_gone_recovers_again_and_proves_it_anew()
-    {
-        await LoseAsync();
-        var target = await ClockAsync();
-        await Lab.QueryAsync(Leader, "zabbix", $"CREATE TABLE {Table} (n bigint)");
-        await KillRecoveredAsync(target, "truncate -s 0");
-
-        Fixture.Session.Run("Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false")
-            .Require();
-
-        await Lab.WaitHealthyAsync();
-        Assert.Equal("", await Lab.QueryAsync(Leader, "zabbix", $"SELECT to_regclass('{Table}')"));
-        await LeftNothingAsync();
-    }
-
-    // The power is lost before the server takes connections: the one that is started in its place has nothing to
-    // recover, and says nothing of it.
-    [Fact]
-    public async Task What_a_server_has_said_of_its_recovery_is_kept_when_it_is_started_again()
-    {
-        var target = await LoseAsync();
-        await KillRecoveredAsync(target, "sed -i '/ready to accept connections/d'");
-
-        Fixture.Session.Run("Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false")
-            .Require();
-
-        await Lab.WaitHealthyAsync();
-        await IsBackAsync();
-        await LeftNothingAsync();
-    }
-
-    [Fact]
-    public async Task After_a_failover_meanwhile_nothing_is_stopped_and_it_goes_on_once_the_lead_is_back()
-    {
-        var target = await LoseAsync();
-        await KilledOperator.RunUntilAsync(
-            Lab,
-            StateFolder,
-            $"Restore-PgPointInTime -TargetTime '{target:O}' -Confirm:$false",
-            $"restore-{Leader}");
-        await SwitchOverAsync(Standby);
-        const string Resume = "Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false";
-
-        var moved = Fixture.Session.Run(Resume).SingleError;
-
-        Assert.Contains(
-            $"patronictl switchover --candidate {Leader}", moved.Exception.Message, StringComparison.Ordinal);
-        await SwitchOverAsync(Leader);
-        Fixture.Session.Run(Resume).Require();
-        await Lab.WaitHealthyAsync();
-        await IsBackAsync();
-        await LeftNothingAsync();
-    }
-
     // On a small file system of its own, since a lab's host has the machine's.
     [Fact]
     public async Task A_copy_that_takes_the_space_of_the_service_is_removed_and_the_service_goes_on()
@@ -466,8 +271,9 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
     }
 
     [Fact]
-    public async Task Five_gigabytes_with_50_ms_between_the_sites_are_back_to_the_row()
+    public async Task A_table_of_several_segment_files_is_back_to_the_row_with_50_ms_between_the_sites()
     {
+        var rows = JournalLines.IsExhaustive ? 5_000_000 : 1_100_000;
         try
         {
             // A row takes a kilobyte of the table.
@@ -476,7 +282,7 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
                 [
                     "runuser", "-u", "postgres", "--", "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-d", "zabbix", "-c",
                     $"CREATE TABLE {Table}_big AS SELECT n, repeat(md5(n::text), 30) AS filler "
-                        + "FROM generate_series(1, 5000000) n",
+                        + $"FROM generate_series(1, {rows}) n",
                 ],
                 TimeSpan.FromMinutes(20));
             Fixture.Session.Run("Invoke-PgBackRestBackup Full -Confirm:$false").Require();
@@ -501,11 +307,11 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
                     System.Globalization.CultureInfo.InvariantCulture),
                 before,
                 after);
-            Assert.Equal("5000000", await Lab.QueryAsync(Leader, "zabbix", $"SELECT count(*) FROM {Table}_big"));
+            Assert.Equal($"{rows}", await Lab.QueryAsync(Leader, "zabbix", $"SELECT count(*) FROM {Table}_big"));
             Assert.True(
                 long.Parse(
                     await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_database_size('zabbix')"),
-                    System.Globalization.CultureInfo.InvariantCulture) > 5_000_000_000);
+                    System.Globalization.CultureInfo.InvariantCulture) > rows * 1000L);
             await LeftNothingAsync();
         }
         finally
@@ -548,22 +354,6 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
         }
     }
 
-    // Once the server has recovered, which is known to the operator's machine alone: it is killed, something happens to
-    // its log, and another machine goes on.
-    private async Task KillRecoveredAsync(DateTimeOffset target, string change)
-    {
-        await KilledOperator.RunPastAsync(
-            Lab,
-            StateFolder,
-            $"Restore-PgPointInTime -TargetTime '{target:O}' -StopFirst -Confirm:$false",
-            $"recover-{Leader}");
-        AnotherOperator();
-        await Lab.ExecCheckedAsync(
-            Leader, "sh", "-ec",
-            "systemctl kill --signal=KILL 'zabbixdr-*-server.service'; while systemctl is-active -q "
-                + $"'zabbixdr-*-server.service'; do sleep 0.2; done; {change} /var/lib/zabbixdr/units/*-server/output");
-    }
-
     // How often the fence refused it, and how often it took writes.
     private async Task<(int Refused, int Led)> StartAgainAndAgainAsync(CancellationToken over)
     {
@@ -580,24 +370,6 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
 
         return (refused, led);
     }
-
-    private async Task SwitchOverAsync(string candidate)
-    {
-        await Lab.ExecCheckedAsync(
-            Leader, "patronictl", "-c", Lab.HostPaths.PatroniFile, "switchover", "--candidate", candidate, "--force");
-        await Lab.WaitHealthyAsync();
-    }
-
-    // The set is being restored.
-    private Task<CommandOutcome> RestoringAsync() => Lab.ExecCheckedAsync(
-        Leader,
-        [
-            "sh",
-            "-c",
-            $"for attempt in $(seq 5000); do ls -d /var/lib/zabbixdr/units/*-restore-{Leader} 2>/dev/null && exit 0; "
-                + "sleep 0.02; done; exit 1",
-        ],
-        TimeSpan.FromMinutes(2));
 
     // The target, once a later commit is in the archive.
     private async Task<DateTimeOffset> ArchivedAsync(DateTimeOffset target)

@@ -143,16 +143,14 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
         Assert.Equal("disabled", (await ShellAsync("etcd-1", "systemctl is-enabled nftables || :")).Trim());
     }
 
-    [Theory]
-    [InlineData("restore-pg-siteA")]
-    [InlineData("unfence-patroni-pg-siteA")]
-    [InlineData("join-etcd-1")]
-    [InlineData("enable-etcd-1")]
+    [Fact]
     [Trait("Category", "Campaign")]
-    public async Task Its_operator_is_killed_in_a_step_and_the_run_is_resumed(string step)
+    public async Task Its_operator_is_killed_again_and_again_and_the_run_is_resumed()
     {
         await LoseAsync();
-        await KilledOperator.RunUntilAsync(Lab, _folder, "Restore-DrSite A -Confirm:$false", step);
+        await KilledOperator.RunThroughAsync(
+            Lab, _folder, "Restore-DrSite A -Confirm:$false",
+            "join-etcd-1", "enable-etcd-1", "restore-pg-siteA", "unfence-patroni-pg-siteA");
 
         var run = Assert.Single(Run("Get-DrRun -Topology $t | Resume-DrRun -Topology $t -Confirm:$false").As<DrRun>());
 
