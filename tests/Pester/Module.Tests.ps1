@@ -124,6 +124,19 @@ configuration: { directory: archives }
     }
 }
 
+Describe 'An error at the prompt' -Skip:(-not $IsLinux -or -not (Get-Command script -ErrorAction Ignore)) {
+    It 'breaks between words, and its exception has one line: <_>' -ForEach 'Get-DrStatus', '1 | Undo-ZabbixChange' {
+        $kept = Join-Path $TestDrive 'message'
+        $typed = "Import-Module '$manifest'; $_; `$Error[0].Exception.Message | Set-Content '$kept'"
+        $shell = 'stty cols 60 rows 24; pwsh -NoProfile -Command "$typed"'
+        $raw = '' | env TERM=dumb NO_COLOR=1 "typed=$typed" script -qec $shell /dev/null
+        $screen = $raw -replace '\e\[[\d;?]*\w|\e.'
+        ($screen | Measure-Object Length -Maximum).Maximum | Should -BeLessThan 60
+        ($screen -join ' ' -replace '\s+', ' ') | Should -BeLike "*: $(Get-Content $kept)*"
+        @(Get-Content $kept).Count | Should -Be 1
+    }
+}
+
 Describe 'A session' {
     It 'knows the module''s types by name' {
         [ZabbixDR.DrNode].Assembly.GetName().Name | Should -Be 'ZabbixDR.Model'

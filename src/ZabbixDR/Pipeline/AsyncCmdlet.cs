@@ -104,6 +104,15 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
     /// <param name="text">The message.</param>
     public new void WriteVerbose(string text) => base.WriteVerbose(Terminal.Fit(Host, text, "VERBOSE: "));
 
+    /// <summary>Writes an error. On a screen, its lines break between words.</summary>
+    /// <param name="errorRecord">The error.</param>
+    public new void WriteError(ErrorRecord errorRecord) => base.WriteError(ErrorRecords.Fit(errorRecord, this));
+
+    /// <summary>Ends the command with an error. On a screen, its lines break between words.</summary>
+    /// <param name="errorRecord">The error.</param>
+    public new void ThrowTerminatingError(ErrorRecord errorRecord) =>
+        base.ThrowTerminatingError(ErrorRecords.Fit(errorRecord, this));
+
     /// <summary>Creates a sink for the messages of tools on the nodes.</summary>
     /// <param name="progress">The bar for messages that tell progress; null for none.</param>
     protected PipelineMessages Messages(PipelineProgress? progress = null) => new(this, progress);

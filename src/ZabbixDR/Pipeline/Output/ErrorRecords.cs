@@ -12,6 +12,22 @@ internal static class ErrorRecords
         new(failure, failure.Id, CategoryOf(failure.Kind), failure.Node);
 
     /// <summary>
+    /// Breaks the lines of an error between words, for a command at the prompt. PowerShell does that only for one in a
+    /// script. The exception keeps its message on one line.
+    /// </summary>
+    public static ErrorRecord Fit(ErrorRecord error, PSCmdlet cmdlet)
+    {
+        var call = cmdlet.MyInvocation;
+        if (Terminal.IsScreen(cmdlet.Host) && string.IsNullOrEmpty(call.ScriptName)
+            && !call.BoundParameters.ContainsKey("ErrorVariable"))
+        {
+            error.ErrorDetails = new(Terminal.Fit(cmdlet.Host, error.Exception.Message, $"{call.MyCommand.Name}: "));
+        }
+
+        return error;
+    }
+
+    /// <summary>
     /// True if nothing could be tried and nothing was changed: the input or a precondition is wrong, or no primary is
     /// known.
     /// </summary>

@@ -13,15 +13,15 @@ internal sealed class PipelineGuardAttribute : ArgumentTransformationAttribute
     private const string ParameterName = "PipelineInput";
     private static readonly ConcurrentDictionary<Type, IReadOnlyList<PipelineParameter>> s_parameters = new();
 
-    private readonly PSCmdlet _cmdlet;
+    private readonly AsyncCmdlet _cmdlet;
     private readonly IReadOnlyList<PipelineParameter> _parameters;
     private bool _hasPassedAny;
 
-    private PipelineGuardAttribute(PSCmdlet cmdlet) =>
+    private PipelineGuardAttribute(AsyncCmdlet cmdlet) =>
         (_cmdlet, _parameters) = (cmdlet, s_parameters.GetOrAdd(cmdlet.GetType(), PipelineParameter.Of));
 
     /// <summary>The dynamic parameters of a cmdlet that gets pipeline input; null if it needs no guard.</summary>
-    public static RuntimeDefinedParameterDictionary? For(PSCmdlet cmdlet)
+    public static RuntimeDefinedParameterDictionary? For(AsyncCmdlet cmdlet)
     {
         var guard = new PipelineGuardAttribute(cmdlet);
         if (guard._parameters.Any(guard.HasScriptBlock))
