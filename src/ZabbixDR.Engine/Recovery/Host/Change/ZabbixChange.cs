@@ -94,6 +94,10 @@ internal sealed record ZabbixChange
             when one.Entry.Resource is not (ZabbixAuditResource.Sla or ZabbixAuditResource.Module) =>
             field.Old == "0" ? "enable" : "disable",
         (_, []) => "set back",
+
+        // Zabbix logs an unlinking only as this change of what was inherited.
+        (_, var fields) when fields.Exists(field => field is ("templateid", not (null or "0"))) =>
+            "restore the template link of",
         (_, var fields) => $"set back {NameList.Of(fields.Select(field => field.Name).Distinct(), most: 4)} of",
     };
 

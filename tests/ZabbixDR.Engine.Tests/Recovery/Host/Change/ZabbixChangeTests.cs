@@ -23,6 +23,8 @@ public sealed class ZabbixChangeTests
     [InlineData(ApiToken, """{"token.status":["update","1","0"]}""", "enable API token a", "the old API token a")]
     [InlineData(UserGroup, """{"usergroup.users_status":["update","1","0"]}""",
         "enable user group a", "the logins of user group a")]
+    [InlineData(Item, """{"item.templateid":["update","0","50692"],"item.valuemapid":["update","0","1483"]}""",
+        "restore the template link of item a", null)]
     [InlineData(Host, "", "set back host a", null)]
     [InlineData(Host, "[1]", "set back host a", null)]
     public void An_update_is_described_by_its_fields(
