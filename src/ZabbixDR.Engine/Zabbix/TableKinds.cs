@@ -26,8 +26,8 @@ internal static partial class TableKinds
     public static IReadOnlyList<string> Usual { get; } =
     [
         "hosts", "hosts_groups", "hosts_templates", "hstgrp", "group_prototype", "interface", "items", "triggers",
-        "trigger_rtdata", "functions", "graphs_items", "httptest", "problem", "changelog", Tasks, "ids", "actions",
-        "dbversion",
+        "trigger_rtdata", "functions", "item_preproc", "graphs", "graphs_items", "httptest", "problem", "changelog",
+        Tasks, "ids", "actions", "dbversion",
     ];
 
     /// <summary>The lines of a script that set psql's variables unsearched, recorded and usual.</summary>

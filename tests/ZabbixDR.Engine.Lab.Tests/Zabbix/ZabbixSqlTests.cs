@@ -193,6 +193,46 @@ public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<Plain
         Assert.Equal(Enumerable.Repeat(Warning, warnings), result.Warnings);
     }
 
+    [Theory]
+    [InlineData("7.0", "INSERT INTO items (itemid, hostid, key_) VALUES (103, 10, 'new')", 1)]
+    [InlineData("7.0", "UPDATE items SET history = '2d'", 1)]
+    [InlineData("7.0", "INSERT INTO item_preproc (item_preprocid, itemid) VALUES (1, 100)", 1)]
+    [InlineData("8.0", "UPDATE triggers SET expression = '{300}>500'", 1)]
+    [InlineData("8.0", "INSERT INTO graphs (graphid) VALUES (1); INSERT INTO graphs_items VALUES (1, 1, 100)", 1)]
+    [InlineData("7.0", "UPDATE items SET history = history; UPDATE triggers SET priority = priority", 0)]
+    public async Task A_host_that_has_missed_a_change_of_its_template_is_named(
+        string version, string later, int warnings)
+    {
+        const string Trigger =
+            """
+            INSERT INTO triggers (triggerid, description, expression) VALUES (200, 'high load', '{300}>5');
+            INSERT INTO functions VALUES (300, 100, 200, 'last', '$');
+            UPDATE triggers SET templateid = 200 WHERE triggerid = 201
+            """;
+        const string Delete =
+            """
+            DELETE FROM functions WHERE itemid = 101; DELETE FROM triggers WHERE triggerid = 201;
+            DELETE FROM items WHERE hostid = 11; DELETE FROM host_tag; DELETE FROM hosts WHERE hostid = 11
+            """;
+        var change = await SampleChange.MakeAsync(postgres, version, Delete, Trigger);
+        await change.QueryAsync(later);
+
+        var result = await change.RestoreHostAsync("web01");
+
+        const string Warning =
+            "Template Linux was changed since, and web01 lacks that change. Unlink the template, and link it again.";
+        Assert.Equal(Enumerable.Repeat(Warning, warnings), result.Warnings);
+    }
+
+    [Fact]
+    public async Task A_value_that_a_host_has_overridden_is_no_change_of_its_template()
+    {
+        var change = await SampleChange.MakeAsync(
+            postgres, "7.0", DeleteHost, "UPDATE items SET history = '2d' WHERE hostid = 11");
+
+        Assert.Empty((await change.RestoreHostAsync("web01")).Warnings);
+    }
+
     [Fact]
     public async Task What_a_network_discovery_has_found_goes_with_a_check_and_comes_back_with_its_rule()
     {

@@ -81,11 +81,38 @@ SELECT host.hostid, host.host::text, template.hostid AS templateid, template.hos
 FROM new_rows JOIN :"schema".hosts host ON host.hostid = (content->>'hostid')::bigint AND host.flags & 2 = 0
     JOIN :"schema".hosts template ON template.hostid = (content->>'templateid')::bigint
 WHERE relname = 'hosts_templates';
+
+-- Zabbix copies a change of a template only to the hosts that are linked at that moment. A host may have values of its
+-- own, so a difference counts only in a row that was written since. "content" has no id that differs on a host.
+CREATE TEMP VIEW inheritable (hostid, kind, id, templateid, written, content) AS
+SELECT hostid, 'item', itemid, templateid, xmin,
+    to_jsonb(items.*) - '{itemid, hostid, templateid, uuid, interfaceid, master_itemid}'::text[]
+FROM :"schema".items
+UNION ALL SELECT hostid, 'step', itemid, templateid, step.xmin, to_jsonb(step.*) - '{item_preprocid, itemid}'::text[]
+FROM :"schema".items JOIN :"schema".item_preproc step USING (itemid)
+UNION ALL SELECT hostid, 'trigger', triggerid, triggers.templateid, triggers.xmin,
+    to_jsonb(triggers.*) - '{triggerid, templateid, uuid, value, state, error, lastchange}'::text[]
+        || jsonb_build_object(
+            'expression', regexp_replace(expression, '\{\d+\}', '', 'g'),
+            'recovery_expression', regexp_replace(recovery_expression, '\{\d+\}', '', 'g'),
+            'function', ARRAY[key_, functions.name, parameter])
+FROM :"schema".items JOIN :"schema".functions USING (itemid) JOIN :"schema".triggers USING (triggerid)
+UNION ALL SELECT hostid, 'graph', graphid, graphs.templateid, line.xmin, to_jsonb(key_)
+FROM :"schema".items JOIN :"schema".graphs_items line USING (itemid) JOIN :"schema".graphs USING (graphid);
+WITH newer AS MATERIALIZED (
+    SELECT * FROM inheritable
+    WHERE hostid = ANY (ARRAY(SELECT DISTINCT templateid FROM linked))
+        AND age(written) BETWEEN 1 AND age(:'xid'::xid) - 1
+), lacking AS (
+    SELECT linked.hostid, kind, id, content FROM linked JOIN newer ON newer.hostid = linked.templateid
+    EXCEPT SELECT hostid, kind, templateid, content FROM inheritable
+    WHERE templateid = ANY (ARRAY(SELECT id FROM newer))
+)
 INSERT INTO warnings
-SELECT format('Template %s has items that %s lacks: they were added since. Unlink the template, and link it again.',
+SELECT format('Template %s was changed since, and %s lacks that change. Unlink the template, and link it again.',
     template, min(host) || CASE WHEN count(DISTINCT host) > 1 THEN ' (and others)' ELSE '' END)
-FROM linked JOIN :"schema".items original ON original.hostid = linked.templateid
-WHERE NOT EXISTS (SELECT FROM :"schema".items own WHERE own.hostid = linked.hostid AND own.key_ = original.key_)
+FROM lacking JOIN newer USING (kind, id, content)
+    JOIN linked ON (linked.hostid, linked.templateid) = (lacking.hostid, newer.hostid)
 GROUP BY template ORDER BY template;
 
 -- A host that was linked later has inherited the changed template, and none of its rows are in the transaction.
