@@ -87,7 +87,7 @@ internal sealed record PromoteSurvivor : RunStep
             LeaderKey = leaderKey,
             MayLackCommits = mayRequest,
             IsBarLifted = isBarLifted,
-            HasEveryCommit = found.HasEveryCommit,
+            HasEveryCommit = found.HasEveryCommit && !found.MayHaveLostCommits,
             User = postgres.User,
             Write = [.. write],
         };

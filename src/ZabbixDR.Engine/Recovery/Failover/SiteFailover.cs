@@ -29,6 +29,9 @@ internal sealed record SiteFailover(
     /// <summary>Whether the successor is known to have every confirmed commit.</summary>
     public bool HasEveryCommit { get; init; }
 
+    /// <summary>Whether Patroni may have promoted it already, without commits that the old primary confirmed.</summary>
+    public bool MayHaveLostCommits { get; init; }
+
     /// <summary>Whether the tags of the successor forbid its promotion.</summary>
     public bool IsBarred { get; init; }
 
@@ -51,9 +54,14 @@ internal sealed record SiteFailover(
         var areNamesMet = next.Next.Facts.Value is { } facts
             ? StandbyNames.Parse(facts.SynchronousStandbyNames).AreMetBy(standbys.Select(one => one.Name))
             : standbys.Count > 0;
+        var hasLed = state.Writers.Contains(next.Next)
+            || string.Equals(state.Keys?.LastLeader, state.MemberName(next.Next), StringComparison.OrdinalIgnoreCase);
+        var isAsynchronous = state.Patroni is { SynchronousMode: PatroniSynchronousMode.Off }
+            || CommitLoss.OfSettings(state, next.Next).IsPossible is true;
         return this with
         {
             HasEveryCommit = next.Loss.IsPossible is false,
+            MayHaveLostCommits = hasLed && isAsynchronous && state.Etcd.HasQuorum is true,
             IsBarred = next.Has(ObstacleKind.Barred),
             IsPaused = state.Patroni is { Paused: true },
             MayBlockCommits = !standbys.Exists(PromotionRules.CanBeSynchronous) && state.Patroni

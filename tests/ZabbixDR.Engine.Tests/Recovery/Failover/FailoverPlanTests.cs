@@ -25,6 +25,16 @@ public sealed class FailoverPlanTests
     public void With_a_quorum_the_leader_key_of_a_server_that_is_not_fenced_is_left_to_expire() =>
         Assert.Equal("PromoteSurvivor WaitForZabbix", Draft(Healthy.Without(A)).Outline());
 
+    [Theory]
+    [InlineData(""" "synchronous_mode": true """, true)]
+    [InlineData(""" "synchronous_mode": false """, false)]
+    public void A_server_that_Patroni_has_promoted_has_every_commit_only_in_synchronous_mode(string config, bool has)
+    {
+        var draft = Draft(Healthy.Without(A) with { Leader = B, Config = config });
+
+        Assert.Equal(has, draft.Steps.OfType<PromoteSurvivor>().Single().HasEveryCommit);
+    }
+
     [Fact]
     public void A_second_etcd_cluster_is_refused()
     {
