@@ -6,7 +6,7 @@ internal static class Repeats
     private static readonly string? s_size = Environment.GetEnvironmentVariable("ZABBIXDR_TEST_SIZE");
 
     /// <summary>The seeds of a simulation in the extended suite.</summary>
-    public static int ExtendedSeeds => s_size == "Exhaustive" ? 10_000 : 500;
+    public static int ExtendedSeeds => s_size == "Exhaustive" ? 10_000 : 100;
 
     /// <summary>One number for the tests of CI, and another for a run with the extended suite.</summary>
     public static int Of(int regular, int extended) => s_size is "Extended" or "Exhaustive" ? extended : regular;

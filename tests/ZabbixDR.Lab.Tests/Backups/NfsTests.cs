@@ -92,6 +92,10 @@ public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : Sto
         await OnServersAsync("! grep ' /mnt/backup ' /proc/mounts");
     }
 
-    private async Task ServeAsync(bool isEnforcing) =>
+    // A guest is slow for each file, so its backups bundle the small ones.
+    private async Task ServeAsync(bool isEnforcing)
+    {
+        await OnServersAsync(@"sed -i 's/^process-max=.*/process-max=1\nrepo1-bundle=y/' /etc/pgbackrest/*.conf");
         await ConnectAsync(await Lab.FileServer.ServeGuestsAsync(isEnforcing, Phases.Silent(), default));
+    }
 }

@@ -24,7 +24,7 @@ internal static class Wait
                     CultureInfo.InvariantCulture, $"waited {limit.TotalSeconds:0} s for {what}: {reason}"));
 
             // A question that starts many programs would take the processors from what it waits for.
-            var pause = Math.Clamp((clock.Elapsed - began).Ticks * 2, Pause.Ticks, TimeSpan.TicksPerSecond);
+            var pause = Math.Clamp((clock.Elapsed - began).Ticks * 2, Pause.Ticks, 3 * TimeSpan.TicksPerSecond);
             await Task.Delay(TimeSpan.FromTicks(pause), cancellation);
         }
     }

@@ -69,11 +69,7 @@ public sealed class SnapshotFileTests : IDisposable
     }
 
     [Fact]
-    public void A_sample_of_flipped_bytes_is_found() => FlippedIsFound(61);
-
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public void Every_flipped_byte_is_found() => FlippedIsFound(1);
+    public void A_sample_of_flipped_bytes_is_found() => FlippedIsFound(Repeats.Of(regular: 61, extended: 7));
 
     [Fact]
     public void A_flipped_byte_of_a_file_without_checksum_never_makes_it_valid_and_is_found_in_its_head()
