@@ -82,7 +82,9 @@ public static class FailoverPlan
         var steps = Steps(deployment, run, failover with { IsForced = request.Force });
         return new PlanDraft($"Fail over to site {site}", [.. steps])
         {
-            Loses = candidate.Loss.Text,
+            Loses = failover.MayHaveLostCommits
+                ? $"nothing more; replication was asynchronous, so {candidate.Next} may lack the last commits already"
+                : candidate.Loss.Text,
             Observed =
             [
                 new("etcd", repair is null ? "has a quorum" : "no quorum"),

@@ -33,6 +33,7 @@ public sealed class FailoverPlanTests
         var draft = Draft(Healthy.Without(A) with { Leader = B, Config = config });
 
         Assert.Equal(has, draft.Steps.OfType<PromoteSurvivor>().Single().HasEveryCommit);
+        Assert.Equal(has, !draft.Loses!.Contains("may lack the last commits", StringComparison.Ordinal));
     }
 
     [Fact]

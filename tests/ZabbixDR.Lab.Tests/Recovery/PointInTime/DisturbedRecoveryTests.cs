@@ -4,6 +4,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>Point-in-time recoveries during which the operator, the cluster or a host does something else.</summary>
 [Collection(LabTestGroup.Name)]
+[Trait(TestMethod.MinutesTrait, "10")]
 [Trait("Category", "Campaign")]
 public sealed class DisturbedRecoveryTests(LabFixture fixture) : PointInTimeGround(fixture)
 {
@@ -14,25 +15,19 @@ public sealed class DisturbedRecoveryTests(LabFixture fixture) : PointInTimeGrou
     {
         // Then nothing but the fence holds the old standby back.
         Fixture.Session.Run("Set-PatroniConfiguration -SynchronousMode Off -Confirm:$false").Require();
-        try
-        {
-            var (lsn, _) = await DeleteRowsAsync();
-            PressCtrlC($"Restore-PgPointInTime -TargetLsn {lsn} -StopFirst -Confirm:$false");
-            await KilledOperator.RunUntilAsync(Lab, StateFolder, Resume, $"recover-{Leader}");
-            Assert.NotEqual(0, (await Lab.ExecAsync(Standby, "systemctl", "start", "patroni")).ExitCode);
+        var (lsn, _) = await DeleteRowsAsync();
+        PressCtrlC($"Restore-PgPointInTime -TargetLsn {lsn} -StopFirst -Confirm:$false");
+        await KilledOperator.RunUntilAsync(Lab, StateFolder, Resume, $"recover-{Leader}");
+        Assert.NotEqual(0, (await Lab.ExecAsync(Standby, "systemctl", "start", "patroni")).ExitCode);
 
-            // A loss of power takes the part of the log that was not on disk: the server recovers again.
-            await KillRecoveredServerAsync("truncate -s 0");
+        // A loss of power takes the part of the log that was not on disk: the server recovers again.
+        await KillRecoveredServerAsync("truncate -s 0");
 
-            // The power is lost before the server takes connections. The next one has nothing to recover or to say.
-            await KillRecoveredServerAsync("sed -i '/ready to accept connections/d'");
+        // The power is lost before the server takes connections. The next one has nothing to recover or to say.
+        await KillRecoveredServerAsync("sed -i '/ready to accept connections/d'");
 
-            Assert.StartsWith("after WAL location (LSN) ", (await FinishAsync()).Stop, StringComparison.Ordinal);
-        }
-        finally
-        {
-            Fixture.Session.Run("Set-PatroniConfiguration -SynchronousMode On -Confirm:$false").Require();
-        }
+        var result = await FinishAsync(then: "$null = Set-PatroniConfiguration -SynchronousMode On -Confirm:$false");
+        Assert.StartsWith("after WAL location (LSN) ", result.Stop, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -115,10 +110,10 @@ public sealed class DisturbedRecoveryTests(LabFixture fixture) : PointInTimeGrou
         return more;
     }
 
-    private async Task<PgPointInTimeRestore> FinishAsync()
+    private async Task<PgPointInTimeRestore> FinishAsync(string then = "")
     {
         Fixture.Session.Run("param($t) Connect-DrDeployment $t -WarningAction Ignore", Lab.TopologyFile).Require();
-        var result = Assert.Single(Fixture.Session.Run(Resume).Require().As<PgPointInTimeRestore>());
+        var result = Assert.Single(Fixture.Session.Run($"{Resume}; {then}").Require().As<PgPointInTimeRestore>());
 
         await Lab.WaitHealthyAsync();
         await IsBackAsync();
