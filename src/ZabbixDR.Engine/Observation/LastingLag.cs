@@ -10,7 +10,7 @@ internal static class LastingLag
 {
     private static readonly Poll s_catchUp = Poll.Every(TimeSpan.FromSeconds(0.5)).For(TimeSpan.FromSeconds(3));
 
-    /// <summary>Reads the state again for a short time, while all streaming standbys lag too far.</summary>
+    /// <summary>Reads the state again for a short time, while a streaming standby lags too far.</summary>
     public static async Task<DeploymentState> ConfirmAsync(
         DeploymentState state, Func<Task<DeploymentState>> read, CancellationToken cancellation) =>
         Lags(state) ? await s_catchUp.UntilAsync(read, now => !Lags(now), cancellation).ConfigureAwait(false) : state;
@@ -22,8 +22,8 @@ internal static class LastingLag
             return false;
         }
 
-        var streaming = cluster.Members.Where(one => one.State == PatroniState.Streaming).ToList();
-        return streaming.Count > 0
-            && streaming.TrueForAll(one => PromotionRules.LagOf(one, state.Keys) > cluster.MaximumLagOnFailover);
+        // One is enough: in synchronous mode, Patroni may promote no other.
+        return cluster.Members.Any(one => one.State == PatroniState.Streaming
+            && PromotionRules.LagOf(one, state.Keys) > cluster.MaximumLagOnFailover);
     }
 }

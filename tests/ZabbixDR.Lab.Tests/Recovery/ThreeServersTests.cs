@@ -3,6 +3,7 @@ namespace ZabbixDR.Lab.Tests;
 /// <summary>A deployment of three PostgreSQL nodes: a lab of its own, in a session of its own.</summary>
 [Collection(LabTestGroup.Name)]
 [Trait("Category", "Campaign")]
+[Trait(TestMethod.MinutesTrait, "10")]
 public sealed class ThreeServersTests(LabFixture fixture) : IDisposable
 {
     private const string Name = "servers3";
@@ -43,7 +44,7 @@ public sealed class ThreeServersTests(LabFixture fixture) : IDisposable
                 Standbys = @(Get-PgReplicationStatus | ForEach-Object { "$($_.State)" })
                 Configuration = @(Test-PgBackRestConfiguration | Where-Object { $_.Status -notin 'Pass' } | ForEach-Object { "$($_.Id) $($_.Node)" })
                 Topology = @(Test-DrTopology | Where-Object { $_.Status -notin 'Pass' } | ForEach-Object { "$($_.Id) $($_.Node)" })
-                Readiness = @(Test-DrReadiness | Where-Object { $_.Status -in 'Fail', 'Error' } | ForEach-Object { "$($_.Id) $($_.Node)" })
+                Readiness = @(Test-DrReadiness | Where-Object Status -in Fail, Error | ForEach-Object Finding)
             }
             """);
 
@@ -51,7 +52,7 @@ public sealed class ThreeServersTests(LabFixture fixture) : IDisposable
         Assert.Equal(["Streaming", "Streaming"], said["Standbys"]);
         Assert.Empty(said["Configuration"]);
         Assert.Empty(said["Topology"]);
-        Assert.Empty(said["Readiness"]);
+        Assert.False(said["Readiness"].Any(), string.Join('\n', said["Readiness"]));
     }
 
     private async Task ChangeAsync(TwoSiteLab lab)

@@ -8,7 +8,7 @@ namespace ZabbixDR.Lab.Tests;
 /// </summary>
 [Collection(LabTestGroup.Name)]
 [Trait("Category", "Campaign")]
-[Trait(TestMethod.MinutesTrait, "30")]
+[Trait(TestMethod.MinutesTrait, "40")]
 public sealed class SurvivalTests(LabFixture fixture) : IDisposable
 {
     // On a quiet machine it takes less than 2 s, and less than 5 s after a loss. If hosts answer late, everything is
