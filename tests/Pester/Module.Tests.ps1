@@ -124,8 +124,11 @@ configuration: { directory: archives }
     }
 }
 
-Describe 'An error at the prompt' -Skip:(-not $IsLinux -or -not (Get-Command script -ErrorAction Ignore)) {
+Describe 'An error at the prompt' {
     It 'breaks between words, and its exception has one line: <_>' -ForEach 'Get-DrStatus', '1 | Undo-ZabbixChange' {
+        if (-not $IsLinux -or -not (Get-Command script -ErrorAction Ignore)) {
+            Set-ItResult -Skipped -Because 'its terminal needs the program script of util-linux'
+        }
         $kept = Join-Path $TestDrive 'message'
         $typed = "Import-Module '$manifest'; $_; `$Error[0].Exception.Message | Set-Content '$kept'"
         $shell = 'stty cols 60 rows 24; pwsh -NoProfile -Command "$typed"'

@@ -19,7 +19,7 @@ internal sealed class ConfirmedRows : IAsyncDisposable
     private readonly ConcurrentDictionary<int, (long Sent, long Confirmed)> _log = new();
     private Task _writing = Task.CompletedTask;
 
-    // It stays until a write fails: a process for each row would take a fifth of a processor.
+    // One psql writes all rows until a write fails: a new process for each row would slow the lab down.
     private Process? _psql;
 
     private ConfirmedRows(TwoSiteLab lab) => _lab = lab;

@@ -51,7 +51,7 @@ internal sealed class GuestKernel(LabFolder folder, LabNetwork network, LabHost 
             .RunCheckedAsync(cancellation);
         var hardware = link.Output.Split(' ', StringSplitOptions.RemoveEmptyEntries)[2];
 
-        // Each system call in the guest wakes another process of this machine, which is far slower across processors.
+        // Each system call in the guest wakes another process of this machine. Both stay on one processor.
         return network.Inside(
             "taskset", "--cpu-list", Processor(), "sh", LabHome.Description("storage/in-tree.sh"), tree, home,
             "linux.uml", "mem=1024M", "uml_dir=/tmp",
