@@ -101,7 +101,7 @@ internal sealed record ClusterToRestore(
         var search = new RecoverySearch(RecoveryTarget.Latest, null, request.Repository, request.Timeline)
         {
             StopsAtGap = request.StopAtWalGap,
-            GapRemedy = "If the segment is on no old disk, recover up to it: Restore-DrCluster -StopAtWalGap.",
+            GapRemedy = "To recover to the state before the gap and lose the rest: Restore-DrCluster -StopAtWalGap.",
         };
         try
         {

@@ -83,7 +83,7 @@ public static class FailoverPlan
         return new PlanDraft($"Fail over to site {site}", [.. steps])
         {
             Loses = failover.MayHaveLostCommits
-                ? $"nothing more; replication was asynchronous, so {candidate.Next} may lack the last commits already"
+                ? $"unknown: {candidate.Next} may lack the last commits, because replication was asynchronous"
                 : candidate.Loss.Text,
             Observed =
             [

@@ -10,7 +10,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// renames the restored one to DATADIRECTORY.undone-RUN. Nothing deletes them automatically, and each takes as much
 /// disk space as the database did.</para>
 /// <para>Restore-ZabbixHistory carries the history from there that a recovery has undone. Use Remove-PgKeptData to
-/// remove them. Needed says why a directory may not be removed yet. It needs the profile Operate.</para>
+/// remove them. Needed says why a directory may not be removed yet. This command needs the profile Operate.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-PgKeptData</code>
