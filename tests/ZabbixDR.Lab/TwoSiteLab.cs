@@ -206,6 +206,13 @@ public sealed class TwoSiteLab
         return Task.CompletedTask;
     }
 
+    /// <summary>
+    /// sshd adds up the refused logins of an address, and then drops all its connections (PerSourcePenalties). A test
+    /// with a wrong key would fail the next one. A restart clears the penalties, and keeps the sessions.
+    /// </summary>
+    public Task ClearSshPenaltiesAsync() => Task.WhenAll(Plan.Hosts.Select(host =>
+        ExecCheckedAsync(host.Name, "sh", "-c", "systemctl reset-failed ssh; systemctl restart ssh")));
+
     /// <summary>Puts the whole lab back to its saved state, links and lines included.</summary>
     public Task ResetAsync(CancellationToken cancellation = default) =>
         Lifecycle.ResetAsync(this, Phases.Silent(), cancellation);

@@ -109,14 +109,26 @@ public sealed class NodeTests(LabFixture fixture)
     }
 
     [Fact]
-    public void A_key_that_no_host_accepts_is_refused_with_the_way_out()
+    public async Task A_key_that_no_host_accepts_is_refused_with_the_way_out_and_locks_nobody_out()
     {
         var topology = fixture.TopologyWith("identityFile: id_ed25519", "identityFile: id_wrong");
+        using var session = ModuleSession.Open(topology);
+        await fixture.Lab.ClearSshPenaltiesAsync();
+        try
+        {
+            var nodes = session.Run("1..6 | ForEach-Object { Get-DrNode }").Require().As<DrNode>();
 
-        var nodes = fixture.Session.Run("param($t) Get-DrNode -Topology $t", topology).Require().As<DrNode>();
-
-        Assert.All(nodes, node => Assert.Equal(NodeState.Refused, node.State));
-        Assert.All(nodes, node => Assert.Contains("authorized_keys", node.Reason, StringComparison.Ordinal));
+            Assert.All(nodes, node => Assert.Equal(NodeState.Refused, node.State));
+            Assert.All(nodes, node => Assert.Contains("authorized_keys", node.Reason, StringComparison.Ordinal));
+            using var corrected = ModuleSession.Open(fixture.TopologyWith("name: lab", "name: corrected"));
+            Assert.All(
+                corrected.Run("Get-DrNode").Require().As<DrNode>(),
+                node => Assert.Equal(NodeState.Reachable, node.State));
+        }
+        finally
+        {
+            await fixture.Lab.ClearSshPenaltiesAsync();
+        }
     }
 
     [Fact]

@@ -2,8 +2,12 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>Two runspaces, each with a deployment of its own, at work at the same time.</summary>
 [Collection(LabTestGroup.Name)]
-public sealed class TwoDeploymentsTests(LabFixture fixture)
+public sealed class TwoDeploymentsTests(LabFixture fixture) : IAsyncLifetime
 {
+    public Task InitializeAsync() => fixture.Lab.ClearSshPenaltiesAsync();
+
+    public Task DisposeAsync() => fixture.Lab.ClearSshPenaltiesAsync();
+
     [Fact]
     public async Task Neither_sees_the_others_key_nodes_or_password()
     {

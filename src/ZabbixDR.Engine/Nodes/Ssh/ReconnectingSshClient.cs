@@ -6,12 +6,14 @@ namespace ZabbixDR.Engine.Nodes.Ssh;
 internal sealed class ReconnectingSshClient : IAsyncDisposable
 {
     private readonly Func<SshTarget> _target;
+    private readonly LoginPenalty _penalty;
     private readonly SemaphoreSlim _connecting = new(1, 1);
     private readonly List<SshConnection> _left = [];
     private SshConnection? _connection;
     private volatile DrException? _failure;
 
-    public ReconnectingSshClient(Func<SshTarget> target) => _target = target;
+    public ReconnectingSshClient(Func<SshTarget> target, LoginPenalty penalty) =>
+        (_target, _penalty) = (target, penalty);
 
     /// <summary>The connected client.</summary>
     /// <exception cref="DrException">One of <see cref="SshErrors"/>.</exception>
@@ -31,12 +33,13 @@ internal sealed class ReconnectingSshClient : IAsyncDisposable
 
                 _connection?.Dispose();
                 _connection = null;
-                _connection = await SshConnection.OpenAsync(_target(), cancellation).ConfigureAwait(false);
+                _connection = await OpenAsync(cancellation).ConfigureAwait(false);
             }
 
             return _connection.Client;
         }
-        catch (DrException failure) when (failure.Kind is DrErrorKind.Unreachable or DrErrorKind.Timeout)
+        catch (DrException failure)
+            when (failure.Kind is DrErrorKind.Unreachable or DrErrorKind.Timeout or DrErrorKind.Authentication)
         {
             _failure = failure;
             throw;
@@ -74,5 +77,23 @@ internal sealed class ReconnectingSshClient : IAsyncDisposable
         _connection = null;
         _left.ForEach(connection => connection.Dispose());
         _connecting.Dispose();
+    }
+
+    private async Task<SshConnection> OpenAsync(CancellationToken cancellation)
+    {
+        if (_penalty.StandingRefusal is { } standing)
+        {
+            throw standing;
+        }
+
+        try
+        {
+            return await SshConnection.OpenAsync(_target(), cancellation).ConfigureAwait(false);
+        }
+        catch (DrException refusal) when (SshErrors.IsLoginRefused(refusal))
+        {
+            _penalty.Add(refusal);
+            throw;
+        }
     }
 }

@@ -35,6 +35,9 @@ internal static class SshErrors
     /// <summary>True if no file has a key for the host.</summary>
     public static bool IsHostKeyUnknown(DrException? refusal) => refusal?.Id == nameof(HostKeyUnknown);
 
+    /// <summary>True if the host accepted no key and no password.</summary>
+    public static bool IsLoginRefused(DrException error) => error.Id == nameof(LoginRefused);
+
     /// <summary>Converts an exception of SSH.NET while connecting.</summary>
     /// <param name="target">The host.</param>
     /// <param name="error">The exception.</param>
@@ -219,7 +222,10 @@ internal static class SshErrors
         target.Node,
         $"Connecting to {target.Title}",
         cause.Message,
-        "Check that the host is up and that its SSH server runs on that port.",
+        cause is SshConnectionException or SocketException { SocketErrorCode: SocketError.ConnectionReset }
+            ? "The SSH server's log says why it closed the connection. After several refused logins, it drops all"
+                + " connections from this address for up to ten minutes (PerSourcePenalties)."
+            : "Check that the host is up and that its SSH server runs on that port.",
         cause);
 
     private static string Credentials(SshTarget target)

@@ -15,6 +15,7 @@ internal sealed class SshTransport : INodeTransport
     private static readonly TimeSpan s_loginLimit = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan s_admissionPause = TimeSpan.FromMilliseconds(100);
     private readonly Lazy<SshTarget> _target;
+    private readonly LoginPenalty _penalty = new();
     private readonly ReconnectingSshClient _commands;
     private readonly ReconnectingSshClient _bulk;
     private ReconnectingSshClient? _trial;
@@ -26,8 +27,8 @@ internal sealed class SshTransport : INodeTransport
     public SshTransport(Func<SshTarget> target)
     {
         _target = new Lazy<SshTarget>(target, LazyThreadSafetyMode.PublicationOnly);
-        _commands = new ReconnectingSshClient(() => _target.Value);
-        _bulk = new ReconnectingSshClient(() => _target.Value);
+        _commands = new ReconnectingSshClient(() => _target.Value, _penalty);
+        _bulk = new ReconnectingSshClient(() => _target.Value, _penalty);
     }
 
     public string LoginUser => _target.Value.User;
@@ -56,7 +57,8 @@ internal sealed class SshTransport : INodeTransport
         var line = use switch
         {
             ChannelUse.Bulk => _bulk,
-            ChannelUse.NewConnection => await ReplaceTrialAsync(new(() => _target.Value)).ConfigureAwait(false),
+            ChannelUse.NewConnection =>
+                await ReplaceTrialAsync(new(() => _target.Value, _penalty)).ConfigureAwait(false),
             _ => _commands,
         };
         var client = await line.ConnectedAsync(cancellation).ConfigureAwait(false);
