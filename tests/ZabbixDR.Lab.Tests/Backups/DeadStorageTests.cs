@@ -121,7 +121,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
         await Task.WhenAll(Servers.Select(host => new FuseShare(Lab, host).HangAsync()));
 
         var listed = await TypeAsync("(Get-PgBackRestBackup -ErrorAction Continue 2>$null).Repository");
-        var status = await TypeAsync("(Get-DrStatus -Timeout 10s).Backup.Repository");
+        var status = await TypeAsync("(Get-DrStatus -Timeout 20s).Backup.Repository");
         await WitnessedRecovery.RunAsync(Lab, time => TypeAsync($"Restore-PgPointInTime '{time:O}'"));
 
         Assert.Equal(("2", "2"), (listed, status));

@@ -48,10 +48,15 @@ internal sealed class SeparateReads(
 
         // If all have answered, the whole answer is near. Only that one compares the repositories.
         await ((Task)whole).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        cancellation.ThrowIfCancellationRequested();
-        return whole.IsCompletedSuccessfully || parts.All(part => part.Repositories.Count == 0)
-            ? await whole.ConfigureAwait(false)
-            : StanzaContent.Of(parts);
+        var hasPart = parts.Any(part => part.Repositories.Count > 0);
+
+        // On a busy node, the caller's time may be over before its patience. What was read by then is its answer.
+        if (patience is null || !hasPart)
+        {
+            cancellation.ThrowIfCancellationRequested();
+        }
+
+        return whole.IsCompletedSuccessfully || !hasPart ? await whole.ConfigureAwait(false) : StanzaContent.Of(parts);
 
         async Task<StanzaContent> AloneAsync(int repository)
         {

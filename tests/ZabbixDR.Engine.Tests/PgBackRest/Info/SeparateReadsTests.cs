@@ -20,6 +20,17 @@ public sealed class SeparateReadsTests
     }
 
     [Fact]
+    public async Task A_repository_that_has_answered_counts_when_the_time_is_over_first()
+    {
+        var time = new TestTime();
+        using var deadline = Clock.Limit(TimeSpan.FromSeconds(5), default);
+        var reading = Reads(hanging: 1).RunAsync(TimeSpan.FromSeconds(8), deadline.Token);
+        await time.PassAsync(TimeSpan.FromSeconds(6));
+
+        Assert.Equal([2], (await reading).Repositories);
+    }
+
+    [Fact]
     public async Task Repositories_that_all_answer_are_read_with_one_question()
     {
         var content = await Reads(hanging: 3).RunAsync(null, default);
