@@ -171,7 +171,7 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
     {
         using var limit = Clock.Limit(command.TimeLimit, cancellation);
         var start = command.Input is { CanSeek: true } input ? input.Position : 0;
-        var hadTerminal = _needsTerminal;
+        var (hadTerminal, canRewind) = (_needsTerminal, command.Input is null or { CanSeek: true });
         try
         {
             try
@@ -179,13 +179,12 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
                 return await AttemptAsync(command, use, drain, limit.Token).ConfigureAwait(false);
             }
             catch (DrException lost)
-                when (command is ObservingCommand { Input: null } && NodeErrors.IsConnectionLost(lost) && startAgain())
+                when (command is ObservingCommand && canRewind && NodeErrors.IsConnectionLost(lost) && startAgain())
             {
+                _ = command.Input?.Seek(start, SeekOrigin.Begin);
                 return await AttemptAsync(command, use, drain, limit.Token).ConfigureAwait(false);
             }
-            catch (DrException refused)
-                when (!hadTerminal && NodeErrors.IsTerminalMissing(refused)
-                    && command.Input is null or { CanSeek: true })
+            catch (DrException refused) when (!hadTerminal && canRewind && NodeErrors.IsTerminalMissing(refused))
             {
                 // sudo did not run the command. Later commands of the session get a terminal from the start.
                 _needsTerminal = true;

@@ -16,6 +16,17 @@ public sealed class ReconnectTests
     }
 
     [Fact]
+    public async Task So_is_one_with_input_which_it_gets_whole_again()
+    {
+        using var input = new MemoryStream("one\ntwo\n"u8.ToArray());
+        var echo = new ObservingCommand("cat") { Input = input };
+
+        var result = await LocalNode.Over(new BreakingTransport(1, "on")).RunAsync(echo, CancellationToken.None);
+
+        Assert.Equal(["one", "two"], result.Lines);
+    }
+
+    [Fact]
     public async Task A_second_break_is_told()
     {
         var transport = new BreakingTransport(2);
