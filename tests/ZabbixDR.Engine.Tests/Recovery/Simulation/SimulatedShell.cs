@@ -146,7 +146,10 @@ internal sealed class SimulatedShell(SimulatedNode node)
 
         SimulatedSystemctl.Run(node, ["stop", unit]);
         Action end = () => SimulatedSystemctl.Run(node, afterwards.Split(' ')[1..]);
-        return new(folder, [end, () => Files.Write($"{folder}/result", "result exited 0 2\n")])
+
+        // A whole pause is long enough for a standby to take over, also if nobody reads ha_node meanwhile.
+        Action sleep = node.Deployment.Zabbix.TakeOver;
+        return new(folder, [sleep, end, () => Files.Write($"{folder}/result", "result exited 0 2\n")])
         {
             LooksLeft = 1,
             Afterwards = end,
