@@ -8,7 +8,7 @@ internal static class XfsDisk
         [ -e "$1" ] || mknod "$1" b 7 "${1#/dev/loop}"
         mv "$0" "$0.old"
         mkdir "$0"
-        mount "$1" "$0"
+        mount -o discard "$1" "$0"
         cp -a "$0.old/." "$0"
         rm -r "$0.old"
         """;
