@@ -223,8 +223,8 @@ internal static class SshErrors
         $"Connecting to {target.Title}",
         cause.Message,
         cause is SshConnectionException or SocketException { SocketErrorCode: SocketError.ConnectionReset }
-            ? "The SSH server's log says why it closed the connection. After several refused logins, it drops all"
-                + " connections from this address for up to ten minutes (PerSourcePenalties)."
+            ? "See the SSH server's log. After several refused logins, sshd may block this address"
+                + " for up to ten minutes (PerSourcePenalties)."
             : "Check that the host is up and that its SSH server runs on that port.",
         cause);
 

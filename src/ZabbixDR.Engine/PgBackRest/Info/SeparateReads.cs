@@ -50,7 +50,7 @@ internal sealed class SeparateReads(
         await ((Task)whole).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var hasPart = parts.Any(part => part.Repositories.Count > 0);
 
-        // On a busy node, the caller's time may be over before its patience. What was read by then is its answer.
+        // On a busy node, the caller's time limit may end first. The repositories that have answered still count.
         if (patience is null || !hasPart)
         {
             cancellation.ThrowIfCancellationRequested();
