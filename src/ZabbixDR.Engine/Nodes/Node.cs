@@ -1,4 +1,3 @@
-using System.Text;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Processes;
 using ZabbixDR.Engine.Nodes.Shells;
@@ -11,7 +10,6 @@ namespace ZabbixDR.Engine.Nodes;
 internal sealed class Node : IChangingNode, IAsyncDisposable
 {
     internal const int OutputLimit = 64 * 1024 * 1024;
-    private const int ErrorTail = 64 * 1024;
 
     private readonly INodeTransport _transport;
     private readonly AccessSettings _access;
@@ -103,7 +101,7 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         try
         {
             // If the program ended early, the reason follows when its end is read.
-            await TryWriteAsync(process, invocation.Opening, cancellation).ConfigureAwait(false);
+            await ProcessPipes.TryWriteAsync(process, invocation.Opening, cancellation).ConfigureAwait(false);
             return conversation;
         }
         catch
@@ -215,12 +213,13 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
                 using var abort = limit.Register(process.Abort);
                 var error = new MemoryStream();
                 await Task.WhenAll(
-                    OrAbortAsync(drain(process, limit), process),
-                    OrAbortAsync(KeepTailAsync(process.Error, error, limit), process),
-                    FeedUntilEndAsync(process, invocation.Opening, command.Input, limit)).ConfigureAwait(false);
+                    ProcessPipes.OrAbortAsync(drain(process, limit), process),
+                    ProcessPipes.OrAbortAsync(ProcessPipes.KeepTailAsync(process.Error, error, limit), process),
+                    ProcessPipes.FeedUntilEndAsync(process, invocation.Opening, command.Input, limit))
+                    .ConfigureAwait(false);
                 var end = await process.Ended.WaitAsync(limit).ConfigureAwait(false);
                 limit.ThrowIfCancellationRequested();
-                return Judge(command, end, Tail(error));
+                return Judge(command, end, ProcessPipes.Tail(error));
             }
         }
         catch (Exception error)
@@ -274,20 +273,6 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         };
     }
 
-    // If one stream is not read any more, the program blocks until its time limit, and the other stream does not end.
-    private static async Task OrAbortAsync(Task reading, INodeProcess process)
-    {
-        try
-        {
-            await reading.ConfigureAwait(false);
-        }
-        catch
-        {
-            process.Abort();
-            throw;
-        }
-    }
-
     private async Task BoundedCopyAsync(
         NodeCommand command, Stream source, CapturedOutput captured, CancellationToken cancellation)
     {
@@ -299,87 +284,6 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
             {
                 throw NodeErrors.OutputTooLarge(Name, command, OutputLimit);
             }
-        }
-    }
-
-    internal static async Task KeepTailAsync(Stream source, MemoryStream tail, CancellationToken cancellation)
-    {
-        var buffer = new byte[8192];
-        int read;
-        while ((read = await source.ReadAsync(buffer, cancellation).ConfigureAwait(false)) > 0)
-        {
-            tail.Write(buffer, 0, read);
-            if (tail.Length > 2 * ErrorTail)
-            {
-                var kept = tail.GetBuffer().AsSpan((int)tail.Length - ErrorTail, ErrorTail).ToArray();
-                tail.SetLength(0);
-                tail.Write(kept);
-            }
-        }
-    }
-
-    private static string Tail(MemoryStream error)
-    {
-        var length = (int)Math.Min(error.Length, ErrorTail);
-        return SafeText.Of(Encoding.UTF8.GetString(error.GetBuffer(), (int)error.Length - length, length));
-    }
-
-    // A program that has ended reads nothing more, and whoever writes its input may wait for its answer.
-    private static async Task FeedUntilEndAsync(
-        INodeProcess process, ReadOnlyMemory<byte> opening, Stream? input, CancellationToken cancellation)
-    {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var feeding = FeedAsync(process, opening, input, over.Token);
-        if (await Task.WhenAny(feeding, process.Ended).ConfigureAwait(false) == feeding)
-        {
-            await feeding.ConfigureAwait(false);
-            return;
-        }
-
-        await over.CancelAsync().ConfigureAwait(false);
-        await feeding.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    // A command without input stays alive through its open standard input (Lifeline), so that is not closed here.
-    private static async Task FeedAsync(
-        INodeProcess process, ReadOnlyMemory<byte> opening, Stream? input, CancellationToken cancellation)
-    {
-        if (!await TryWriteAsync(process, opening, cancellation).ConfigureAwait(false) || input is null)
-        {
-            return;
-        }
-
-        var buffer = new byte[256 * 1024];
-        int read;
-        while ((read = await input.ReadAsync(buffer, cancellation).ConfigureAwait(false)) > 0)
-        {
-            if (!await TryWriteAsync(process, buffer.AsMemory(0, read), cancellation).ConfigureAwait(false))
-            {
-                return;
-            }
-        }
-
-        await process.Input.DisposeAsync().ConfigureAwait(false);
-    }
-
-    // A failed write is no error here. If the program ended before it read all input, its exit code and message say
-    // why. If the connection broke, the end of the program is missing.
-    private static async Task<bool> TryWriteAsync(
-        INodeProcess process, ReadOnlyMemory<byte> content, CancellationToken cancellation)
-    {
-        try
-        {
-            if (!content.IsEmpty)
-            {
-                await process.Input.WriteAsync(content, cancellation).ConfigureAwait(false);
-                await process.Input.FlushAsync(cancellation).ConfigureAwait(false);
-            }
-
-            return true;
-        }
-        catch (Exception error) when (error is not OperationCanceledException)
-        {
-            return false;
         }
     }
 }

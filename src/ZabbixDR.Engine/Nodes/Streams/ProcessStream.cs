@@ -122,7 +122,7 @@ internal sealed class ProcessStream : Stream
     {
         try
         {
-            await Node.KeepTailAsync(errors, _errorTail, CancellationToken.None).ConfigureAwait(false);
+            await ProcessPipes.KeepTailAsync(errors, _errorTail, CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
         {
