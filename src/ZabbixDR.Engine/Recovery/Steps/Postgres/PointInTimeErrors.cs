@@ -112,7 +112,7 @@ internal static class PointInTimeErrors
     public static DrException NotAServer(string node) => DrException.Of(
         DrErrorKind.InvalidInput,
         node,
-        "Choosing the server to restore on",
+        "Planning the restore",
         "the node does not have the role postgres in the topology",
         $"Name a node that has it. {NothingChanged}");
 }
