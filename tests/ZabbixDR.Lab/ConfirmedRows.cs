@@ -16,7 +16,7 @@ internal sealed class ConfirmedRows : IAsyncDisposable
     private static readonly TimeSpan s_usual = TimeSpan.FromSeconds(2);
     private readonly TwoSiteLab _lab;
     private readonly CancellationTokenSource _stop = new();
-    private readonly ConcurrentDictionary<int, (long Sent, long Confirmed)> _log = new();
+    private readonly ConcurrentDictionary<int, (long Sent, long Confirmed, long? Refused)> _log = new();
     private Task _writing = Task.CompletedTask;
 
     // One psql writes all rows until a write fails: a new process for each row would slow the lab down.
@@ -60,6 +60,14 @@ internal sealed class ConfirmedRows : IAsyncDisposable
     public (TimeSpan Least, TimeSpan Most) Between(int first, int last) => (
         Stopwatch.GetElapsedTime(_log[first].Confirmed, _log[last].Sent),
         Stopwatch.GetElapsedTime(_log[first].Sent, _log[last].Confirmed));
+
+    /// <summary>
+    /// The time without a primary after a confirmed row. On a busy machine, the writer needs seconds to try each
+    /// server. So the outage is proven only until the last refusal by the server that then confirmed the next row.
+    /// </summary>
+    public (TimeSpan Least, TimeSpan Most) OutageAfter(int row) => (
+        Stopwatch.GetElapsedTime(_log[row].Confirmed, _log[row + 1].Refused ?? _log[row].Confirmed),
+        Between(row, row + 1).Most);
 
     /// <summary>Ends the writing, and counts the confirmed rows that the primary does not have.</summary>
     public async Task<int> CountLostAsync()
@@ -111,6 +119,7 @@ internal sealed class ConfirmedRows : IAsyncDisposable
     private async Task WriteAsync(string leader, TimeSpan pause)
     {
         var servers = _lab.Plan.WithRole(LabPlan.PostgresRole).Select(host => host.Name).ToList();
+        var refusals = new Dictionary<string, long?>();
         for (var gap = Stopwatch.StartNew(); !_stop.IsCancellationRequested;)
         {
             var sent = Stopwatch.GetTimestamp();
@@ -121,12 +130,14 @@ internal sealed class ConfirmedRows : IAsyncDisposable
             {
                 Outage += gap.Elapsed > s_usual ? gap.Elapsed : TimeSpan.Zero;
                 gap.Restart();
-                _log[Count + 1] = (sent, Stopwatch.GetTimestamp());
+                _log[Count + 1] = (sent, Stopwatch.GetTimestamp(), refusals.GetValueOrDefault(leader));
+                refusals.Clear();
                 Count++;
                 await Task.Delay(pause);
             }
             else
             {
+                refusals[leader] = sent;
                 leader = servers[(servers.IndexOf(leader) + 1) % servers.Count];
                 await Task.Delay((pause / 2) + TimeSpan.FromMilliseconds(100));
             }
@@ -147,6 +158,7 @@ internal sealed class ConfirmedRows : IAsyncDisposable
 
             await _psql.StandardInput.WriteAsync($"{sql};\n\\echo {Mark}\n");
             if (await _psql.StandardOutput.ReadLineAsync().WaitAsync(s_patience, _stop.Token) == Mark) return true;
+            await _psql.WaitForExitAsync().WaitAsync(s_patience, _stop.Token);
         }
         catch (Exception e) when (e is LabException or IOException or TimeoutException)
         {
@@ -159,7 +171,8 @@ internal sealed class ConfirmedRows : IAsyncDisposable
 
     private void Disconnect()
     {
-        _psql?.Kill(entireProcessTree: true);
+        // Killing a tree reads all processes of the machine, which takes a tenth of a second of processor time.
+        if (_psql is { HasExited: false }) _psql.Kill(entireProcessTree: true);
         _psql?.Dispose();
         _psql = null;
     }

@@ -80,7 +80,7 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         // The row after the kept ones may have been under way at the target.
         Assert.Contains(kept + 2, _lost);
         RequireNear("loss", result.Lost, Rows.Between(_lost[0] - 1, _lost[^1]));
-        RequireNear("outage", result.Outage, Rows.Between(_lost[^1], _lost[^1] + 1));
+        RequireNear("outage", result.Outage, Rows.OutageAfter(_lost[^1]));
     }
 
     /// <summary>Loses site B, which has the primary, for good. Then fails over, rebuilds it and fails back.</summary>
@@ -93,8 +93,8 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         await RequireServiceAsync(site: "A", lostAfter: replicated);
         if (replicated is null)
         {
-            var gaps = Enumerable.Range(before, Rows.Count - before).Select(row => Rows.Between(row, row + 1));
-            RequireNear("outage", failover.Outage, gaps.Max());
+            var gaps = Enumerable.Range(before, Rows.Count - before).Select(Rows.OutageAfter);
+            RequireNear("outage", failover.Outage, gaps.MaxBy(gap => gap.Most));
         }
 
         await Lab.ReplaceAsync("B");
