@@ -23,5 +23,47 @@ public sealed class TestLabsTests
     [InlineData("trixie", "colocated", false)]
     [InlineData("trixie", null, true)]
     public void A_colocated_lab_takes_its_own_tests_and_no_others(string lab, string? trait, bool expected) =>
-        Assert.Equal(expected, TestRun.Takes(Generation.Find(lab), trait));
+        Assert.Equal(expected, ExtendedPile.Takes(Generation.Find(lab), trait));
+
+    [Fact]
+    public void A_long_class_runs_alone_and_first_and_the_batches_of_short_ones_shrink_with_the_pile()
+    {
+        var tests = Enumerable.Range(0, 40).Select(number => ("Lab", new TestMethod($"Short{number}.Test")));
+        var pile = new ExtendedPile(tests.Append(("Lab", new TestMethod("Long.Test") { Minutes = 20 })));
+
+        var batches = TakeAll(pile, Generation.Default);
+
+        Assert.Equal(["Long"], batches[0]);
+        Assert.Equal(4, batches[1].Length);
+        Assert.All(batches.TakeLast(10), batch => Assert.Single(batch));
+        Assert.Equal(41, batches.SelectMany(batch => batch).Count());
+        Assert.Distinct(batches.SelectMany(batch => batch));
+    }
+
+    [Fact]
+    public void A_batch_has_classes_of_one_suite_that_its_lab_can_run()
+    {
+        var pile = new ExtendedPile(
+            from number in Enumerable.Range(0, 60)
+            let suite = number % 2 == 0 ? "Even" : "Odd"
+            select (suite, new TestMethod($"{suite}{number}.Test", Generation: number < 10 ? "reference" : null)));
+
+        var batches = TakeAll(pile, Generation.Default);
+
+        Assert.All(batches, batch => Assert.Single(batch.DistinctBy(title => title[0])));
+        Assert.Equal(10, pile.Count);
+        Assert.True(pile.HasWorkFor(Generation.Reference));
+        Assert.False(pile.HasWorkFor(Generation.Default));
+    }
+
+    private static List<string[]> TakeAll(ExtendedPile pile, Generation lab)
+    {
+        List<string[]> batches = [];
+        while (pile.Take(lab) is [_, ..] batch)
+        {
+            batches.Add([.. batch.Select(one => one.Title)]);
+        }
+
+        return batches;
+    }
 }

@@ -30,6 +30,12 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
     /// <summary>The overlay's upper folder: all that this host has written itself.</summary>
     public string Upper => folder.HostFolder(host.Name, "upper");
 
+    /// <summary>
+    /// Makes fsync do nothing on the hosts that this process or a child starts from now on. A host that is killed keeps
+    /// the page cache, so no test can tell. A benchmark can.
+    /// </summary>
+    public static void SkipSyncs() => Environment.SetEnvironmentVariable("LAB_OVERLAY_OPTIONS", ",volatile");
+
     /// <summary>Powers it on; returns once its first process runs, long before it has booted.</summary>
     public async Task StartAsync(IEnumerable<string> lowerLayers, string? sharedFolder, CancellationToken cancellation)
     {

@@ -49,7 +49,7 @@ internal sealed class TestRun
 
     private bool HasExtended => _options.Size != TestSize.Regular;
 
-    // The extended suite takes hours. It comes last and class by class, so that each result is kept as it comes.
+    // The extended suite takes hours. It runs a few classes at a time, so that each result is kept as it comes.
     private bool IsExtendedByClass => HasExtended && _options.Filter is null;
 
     public static async Task<int> RunAsync(TestOptions options, CancellationToken cancellation)
@@ -62,6 +62,7 @@ internal sealed class TestRun
     {
         if (_kept.HasDiscarded) _phases.Say("the earlier results are not of this commit and work tree: all tests run");
         ShortLivedRuntime.SetForChildren();
+        HostMachine.SkipSyncs();
         await (_options.UnitOnly ? RunWithoutLabAsync() : RunWithLabsAsync());
 
         var summary = new TestSummary(
@@ -81,7 +82,7 @@ internal sealed class TestRun
         var (engine, cmdlets) = (_unitSuites[0], _unitSuites[1]);
         await BuildAsync(engine);
         await Task.WhenAll(RunUnitAsync(engine), TestModuleAsync());
-        await RunExtendedAsync(_unitSuites, [null]);
+        await RunExtendedUnitsAsync();
 
         // Its build stages the module.
         async Task TestModuleAsync()
@@ -129,15 +130,27 @@ internal sealed class TestRun
 
         var labSuites = _labSuites.Where(suite => !TryKeep(suite)).ToList();
         var once = new ConcurrentQueue<Func<TwoSiteLab, Task>>([RunPesterAsync]);
-        var labs = await Task.WhenAll(coming.Select(async up =>
+        var pile = PileOf(_labSuites, [.. AllLabs.Select(lab => lab.Generation)]);
+        Task[] runs = [.. coming.Select(RunOnLabAsync), RunOnThirdLabAsync(pile)];
+
+        // They take the processor time of the first lab that has no more work.
+        await Task.WhenAny(runs);
+        await Task.WhenAll([.. runs, RunExtendedUnitsAsync()]);
+
+        async Task RunOnLabAsync(Task<TwoSiteLab?> up)
         {
-            if (await up is not { } lab) return null;
+            if (await up is not { } lab) return;
             foreach (var suite in labSuites) await RunAsync(suite, lab);
             if (once.TryDequeue(out var run)) await run(lab);
-            return lab;
-        }));
-        await RunExtendedAsync(_labSuites, [.. labs.OfType<TwoSiteLab>()]);
-        await RunExtendedAsync(_unitSuites, [null]);
+            await RunExtendedAsync(pile, lab);
+        }
+    }
+
+    private async Task RunOnThirdLabAsync(ExtendedPile pile)
+    {
+        if (_options.ColocatedLab is not { } name) return;
+        foreach (var kind in new[] { Generation.Colocated, Generation.Default }.Where(pile.HasWorkFor))
+            if (await FreshLabAsync(name, kind, _cancellation) is { } lab) await RunExtendedAsync(pile, lab);
     }
 
     // In a process of its own: who makes a root tree ends all that was started meanwhile.
@@ -187,54 +200,31 @@ internal sealed class TestRun
         return earlier is not null;
     }
 
+    private ExtendedPile PileOf(XunitSuite[] suites, Generation?[] labs) => new(
+        from suite in suites
+        where IsExtendedByClass
+        from method in suite.Methods
+        where method.IsExtended && labs.Any(lab => ExtendedPile.Takes(lab, method.Generation))
+        where !TryKeep(_kept.Find(suite.Name, [method]))
+        select (suite.Name, method));
+
+    private Task RunExtendedUnitsAsync() => RunExtendedAsync(PileOf(_unitSuites, [null]), lab: null);
+
     /// <summary>
-    /// Each lab takes the next class that it can run, the long ones first. The order differs from run to run, and a
-    /// class may leave journals or a stuck archiver behind. So each class begins on a lab that was reset.
+    /// The order of the classes differs from run to run, and a class may leave journals or a stuck archiver behind. So
+    /// each class begins on a lab that was reset: here, or within a batch by the test process.
     /// </summary>
-    private async Task RunExtendedAsync(XunitSuite[] suites, IReadOnlyList<TwoSiteLab?> labs)
+    private async Task RunExtendedAsync(ExtendedPile pile, TwoSiteLab? lab)
     {
-        if (!IsExtendedByClass) return;
-        var third = labs is [not null, ..] ? _options.ColocatedLab : null;
-        var kinds = labs.Select(lab => lab?.Plan.Generation).ToList();
-        if (third is not null) kinds.Add(Generation.Colocated);
-        var pile = (
-            from suite in suites
-            from method in suite.Methods
-            where method.IsExtended && kinds.Any(kind => Takes(kind, method.Generation))
-            where !TryKeep(_kept.Find(suite.Name, [method]))
-            group method by (Suite: suite, method.FullClass, method.Class, method.Generation) into one
-            orderby one.Max(method => method.Minutes) descending, one.Key.Generation is null, one.Count() descending
-            select (one.Key.Suite, one.Key.Class, one.Key.Generation, Methods: one.ToList())).ToList();
-        var (all, done) = (pile.Count, 0);
-        var isColocatedNeeded = pile.Exists(one => one.Generation == Generation.Colocated.Name);
-        await Task.WhenAll([.. labs.Select(RunClassesAsync), RunOnThirdLabAsync()]);
-
-        async Task RunOnThirdLabAsync()
+        while (pile.Take(lab?.Plan.Generation) is [var first, ..] batch)
         {
-            // A colocated lab with a failure stays for a look.
-            if (third is null || (isColocatedNeeded && !await RunOnFreshLabAsync(third, Generation.Colocated))) return;
-            if (all - Volatile.Read(ref done) > labs.Count) await RunOnFreshLabAsync(third, Generation.Default);
-        }
-
-        async Task<bool> RunOnFreshLabAsync(string name, Generation kind) =>
-            await FreshLabAsync(name, kind, _cancellation) is { } lab && await RunClassesAsync(lab);
-
-        // Returns whether all have passed.
-        async Task<bool> RunClassesAsync(TwoSiteLab? lab)
-        {
-            var (kind, isGood) = (lab?.Plan.Generation, true);
-            while (Take(pile, one => Takes(kind, one.Generation)) is var (suite, name, generation, methods))
-            {
-                if (lab is not null && !WasJustReset(lab) && !await TryResetAsync(lab)) return false;
-                string[] conditions = [string.Join('|', methods.Select(method => $"FullyQualifiedName={method.Name}"))];
-                var title = Title(generation is null ? $"extended {name}" : $"extended {name} ({generation})", lab);
-                var result = await _phases.RunAsync(title, () => suite.RunAsync(title, lab, conditions));
-                Add(result);
-                _phases.Say($"  class {Interlocked.Increment(ref done)} of {all}: {TestSummary.Counts(result)}");
-                isGood &= result.Failed == 0;
-            }
-
-            return isGood;
+            if (lab is { Paths.WasJustReset: false } && !await TryResetAsync(lab)) return;
+            var suite = _unitSuites.Concat(_labSuites).Single(one => one.Name == first.Suite);
+            var methods = batch.SelectMany(one => one.Methods).Select(method => $"FullyQualifiedName={method.Name}");
+            var title = Title($"extended {string.Join(" + ", batch.Select(one => one.Title))}", lab);
+            var result = await _phases.RunAsync(title, () => suite.RunAsync(title, lab, [string.Join('|', methods)]));
+            Add(result);
+            _phases.Say($"  {TestSummary.Counts(result)}; classes left to begin: {pile.Count}");
         }
     }
 
@@ -252,10 +242,6 @@ internal sealed class TestRun
 
         return result;
     }
-
-    // Many classes end with a reset of their own.
-    private static bool WasJustReset(TwoSiteLab lab) =>
-        DateTime.UtcNow - File.GetLastWriteTimeUtc(lab.Paths.ResetMark) < TimeSpan.FromSeconds(5);
 
     private Task<bool> TryResetAsync(TwoSiteLab lab) =>
         TryAsync($"lab {lab.Plan.Name} reset", () => Lifecycle.ResetAsync(lab, Phases.Silent(), _cancellation));
@@ -288,36 +274,18 @@ internal sealed class TestRun
     private string? WhyLeftOut(TestMethod method)
     {
         if (method.IsExtended && !HasExtended) return LeftOutTest.Extended;
-        if (method.Generation is { } only && AllLabs.All(lab => Kind(lab.Generation) != only))
+        if (method.Generation is { } only && AllLabs.All(lab => ExtendedPile.TraitOf(lab.Generation) != only))
             return LeftOutTest.OtherGeneration;
         return _options.Filter is null ? null : LeftOutTest.Filtered;
     }
 
-    private static string Kind(Generation generation) =>
-        generation.IsReference || generation.IsColocated ? generation.Name : "plain";
-
-    // Tests without the trait name hosts that a colocated lab lacks.
-    internal static bool Takes(Generation? lab, string? trait) =>
-        trait is null ? lab is not { IsColocated: true } : lab is not null && Kind(lab) == trait;
-
     private static IEnumerable<string> OfLab(TwoSiteLab? lab) => lab?.Plan.Generation switch
     {
         null => [],
-        { IsColocated: true } own => [$"{GenerationTrait}={Kind(own)}"],
-        var own => Generation.All.Select(Kind).Except([Kind(own)]).Select(other => $"{GenerationTrait}!={other}"),
+        { IsColocated: true } own => [$"{GenerationTrait}={ExtendedPile.TraitOf(own)}"],
+        var own => Generation.All.Select(ExtendedPile.TraitOf).Except([ExtendedPile.TraitOf(own)])
+            .Select(other => $"{GenerationTrait}!={other}"),
     };
 
     private static string Title(string what, TwoSiteLab? lab) => lab is null ? what : $"{what} on {lab.Plan.Name}";
-
-    private static T? Take<T>(List<T> pile, Predicate<T> fits) where T : struct
-    {
-        lock (pile)
-        {
-            var index = pile.FindIndex(fits);
-            if (index < 0) return null;
-            var taken = pile[index];
-            pile.RemoveAt(index);
-            return taken;
-        }
-    }
 }
