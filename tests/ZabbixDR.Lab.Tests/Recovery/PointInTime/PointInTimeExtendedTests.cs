@@ -274,15 +274,15 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
     [Fact]
     public async Task A_table_of_several_segment_files_is_back_to_the_row_with_50_ms_between_the_sites()
     {
-        var rows = JournalLines.IsExhaustive ? 5_000_000 : 1_100_000;
+        var rows = JournalLines.IsExhaustive ? 700_000 : 140_000;
         try
         {
-            // A row takes a kilobyte of the table.
+            // A row has a page to itself, so the table outgrows a segment file with little WAL.
             await Lab.ExecCheckedAsync(
                 Leader,
                 [
                     "runuser", "-u", "postgres", "--", "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-d", "zabbix", "-c",
-                    $"CREATE TABLE {Table}_big AS SELECT n, repeat(md5(n::text), 30) AS filler "
+                    $"CREATE TABLE {Table}_big WITH (fillfactor = 10) AS SELECT n, repeat(md5(n::text), 14) AS filler "
                         + $"FROM generate_series(1, {rows}) n",
                 ],
                 TimeSpan.FromMinutes(20));
@@ -312,7 +312,7 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
             Assert.True(
                 long.Parse(
                     await Lab.QueryAsync(Leader, "zabbix", "SELECT pg_database_size('zabbix')"),
-                    System.Globalization.CultureInfo.InvariantCulture) > rows * 1000L);
+                    System.Globalization.CultureInfo.InvariantCulture) > rows * 8192L);
             await LeftNothingAsync();
         }
         finally
