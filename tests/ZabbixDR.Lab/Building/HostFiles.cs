@@ -42,12 +42,28 @@ internal sealed class HostFiles(LabPlan plan, string tree, LabSecrets secrets)
             await ApplyAsync(Path.Combine(folder, ManifestName), upper, values, cancellation);
         }
 
+        await MaskGeneratorsAsync(upper, cancellation);
+
         // Zabbix's frontend shows an error on each widget without this locale. glibc always has C.utf8.
         if (host.Roles.Contains(LabPlan.ZabbixRole) && !Path.Exists(Path.Combine(tree, FrontendLocale)))
         {
             await CreateFoldersAsync(upper, Path.GetDirectoryName(FrontendLocale)!, cancellation);
             File.Delete(Path.Combine(upper, FrontendLocale));
             File.CreateSymbolicLink(Path.Combine(upper, FrontendLocale), "C.utf8");
+        }
+    }
+
+    // Each generator is a process at every boot and daemon-reload. Of systemd's own, a host needs only that of fstab.
+    private async Task MaskGeneratorsAsync(string upper, CancellationToken cancellation)
+    {
+        const string Masks = "usr/local/lib/systemd/system-generators";
+        await CreateFoldersAsync(upper, Masks, cancellation);
+        var generators = new DirectoryInfo(Path.Combine(tree, "usr/lib/systemd/system-generators"))
+            .EnumerateFiles("systemd-*").Where(file => file.Name != "systemd-fstab-generator");
+        foreach (var mask in generators.Select(file => Path.Combine(upper, Masks, file.Name)))
+        {
+            File.Delete(mask);
+            File.CreateSymbolicLink(mask, "/dev/null");
         }
     }
 

@@ -5,9 +5,12 @@
 set -e
 exec </dev/null >>"$LAB_CONSOLE" 2>&1
 echo $$ >"$LAB_CGROUP/cgroup.procs"
+# A volatile overlay leaves this mark, and the kernel refuses to mount it again.
+rm -rf "$LAB_WORK/work/incompat"
 # shellcheck disable=SC2016 # The inner shell expands them.
 exec unshare --mount --propagation private sh -ec '
     if mountpoint -q /sys/fs/cgroup; then umount -R /sys/fs/cgroup; fi
     mount -t cgroup2 cgroup2 /sys/fs/cgroup
-    mount -t overlay overlay -o "lowerdir=$LAB_LOWER,upperdir=$LAB_UPPER,workdir=$LAB_WORK,redirect_dir=on" "$LAB_ROOT"
+    layers=lowerdir=$LAB_LOWER,upperdir=$LAB_UPPER,workdir=$LAB_WORK
+    mount -t overlay overlay -o "$layers,redirect_dir=on${LAB_OVERLAY_OPTIONS-}" "$LAB_ROOT"
     exec "$@"' boot-host "$@"
