@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
+using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Observation;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
@@ -214,6 +215,28 @@ public sealed class ScenarioCauseTests
 
         Assert.Equal(title, scenario.Title);
         Assert.Equal($"ssh {node}.example sudo systemctl kill --signal={signal}", scenario.Next);
+    }
+
+    [Theory]
+    [InlineData("server closed the connection unexpectedly")]
+    [InlineData("SSL SYSCALL error: EOF detected")]
+    [InlineData("SSL connection has been closed unexpectedly")]
+    [InlineData("could not receive data from server: Connection reset by peer")]
+    [InlineData("could not send data to server: Broken pipe")]
+    [InlineData("no connection to the server")]
+    [InlineData("connection not open")]
+    public void The_closed_port_of_the_pooler_is_named_however_Zabbix_has_lost_its_connection(string error)
+    {
+        var logged = ServiceError.Of($"[Z3005] query failed: [0] PGRES_FATAL_ERROR:{error}", isPermanent: false);
+        var pooler = new ServiceReading(NodeRole.Postgres, "pgbouncer.service", "active", default);
+        var state = ((DeploymentState)(s_healthy with { Stopped = ["zbx-siteA", "zbx-siteB"] }))
+            .WithService("zbx-siteA", service => service with { ActiveState = "active", Error = new(logged) })
+            .WithService("zbx-siteB", service => service with { ActiveState = "active", Error = new(logged) })
+            .WithNode("pg-siteA", node => node with { Pooler = new(pooler with { ClosedPort = "No route to host" }) });
+
+        var cause = JudgeScenario.Of(state).Cause;
+
+        Assert.EndsWith("port of PgBouncer on pg-siteA is closed: No route to host", cause, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -98,8 +98,11 @@ internal static partial class FaultPatterns
         + "(?<!(FATAL|PANIC):  .*)")]
     private static partial Regex DataDamaged();
 
+    // libpq has other words for a broken connection with TLS than without (fe-secure-openssl.c, fe-secure.c).
     [GeneratedRegex(
         "[Cc]onnection refused|timed out|timeout|[Nn]o route to host|[Nn]etwork is unreachable"
-        + "|could not translate host name|server closed the connection")]
+        + "|could not translate host name|server closed the connection|no connection to the server"
+        + "|could not (receive data from|send data to) server|connection not open|SSL SYSCALL error"
+        + "|SSL connection has been closed")]
     private static partial Regex Connection();
 }
