@@ -171,7 +171,7 @@ internal sealed class ConfirmedRows : IAsyncDisposable
 
     private void Disconnect()
     {
-        // Killing a tree reads all processes of the machine, which takes a tenth of a second of processor time.
+        // Killing a tree reads all processes of the machine, which is too slow for each failed write.
         if (_psql is { HasExited: false }) _psql.Kill(entireProcessTree: true);
         _psql?.Dispose();
         _psql = null;

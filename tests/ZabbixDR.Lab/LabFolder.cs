@@ -29,7 +29,7 @@ internal sealed class LabFolder(LabPlan plan)
     /// <summary>An empty file that is written at the end of a reset.</summary>
     public string ResetMark => System.IO.Path.Combine(Path, "reset");
 
-    /// <summary>Whether another reset can be saved: many classes of tests end with one of their own.</summary>
+    /// <summary>Many test classes end with a reset. The next class then needs none.</summary>
     public bool WasJustReset => DateTime.UtcNow - File.GetLastWriteTimeUtc(ResetMark) < TimeSpan.FromSeconds(5);
 
     public string CertificateAuthority => System.IO.Path.Combine(Path, "ca");

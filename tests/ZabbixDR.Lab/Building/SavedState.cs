@@ -117,6 +117,8 @@ internal sealed class SavedState(
         Directory.CreateDirectory(Path.Combine(part, "hosts"));
         foreach (var host in lab.Hosts) Directory.Move(lab.Machine(host.Name).Upper, LayerOf(part, host.Name));
         foreach (var folder in OtherParts) Directory.Move(folder, Path.Combine(part, Path.GetFileName(folder)));
+
+        // The hosts may have skipped their syncs. After a crash of this machine, a saved state must still be whole.
         await new ExternalCommand("sync", "--file-system", part) { Limit = TimeSpan.FromMinutes(10) }
             .RunCheckedAsync(cancellation);
         Directory.Move(part, saved);

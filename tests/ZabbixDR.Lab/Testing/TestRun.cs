@@ -133,7 +133,7 @@ internal sealed class TestRun
         var pile = PileOf(_labSuites, [.. AllLabs.Select(lab => lab.Generation)]);
         Task[] runs = [.. coming.Select(RunOnLabAsync), RunOnThirdLabAsync(pile)];
 
-        // They take the processor time of the first lab that has no more work.
+        // The extended unit tests would slow the labs down, so they begin when one lab has no more work.
         await Task.WhenAny(runs);
         await Task.WhenAll([.. runs, RunExtendedUnitsAsync()]);
 

@@ -5,7 +5,7 @@
 set -e
 exec </dev/null >>"$LAB_CONSOLE" 2>&1
 echo $$ >"$LAB_CGROUP/cgroup.procs"
-# A volatile overlay leaves this mark, and the kernel refuses to mount it again.
+# A volatile overlay leaves a mark in its work folder. With that mark, the kernel refuses the next mount.
 rm -rf "$LAB_WORK/work/incompat"
 # shellcheck disable=SC2016 # The inner shell expands them.
 exec unshare --mount --propagation private sh -ec '
