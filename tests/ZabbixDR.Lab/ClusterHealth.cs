@@ -83,6 +83,27 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
     }
 
     /// <summary>
+    /// As <see cref="LeaderAsync"/>, where a leader is expected. On a busy machine Patroni may answer late, or call its
+    /// state unknown, which would pass for a cluster without a leader. So it asks again, unless each member says that
+    /// it does not lead.
+    /// </summary>
+    public async Task<string> RequireLeaderAsync(CancellationToken cancellation)
+    {
+        string? leader = null;
+        await Wait.UntilAsync("a leader", TimeSpan.FromMinutes(1), AskAsync, cancellation);
+        return leader!;
+
+        async Task<string?> AskAsync(CancellationToken stop)
+        {
+            if ((leader = await LeaderAsync(stop)) is not null) return null;
+            var members = await MembersAsync(stop);
+            return members.All(member => member.Value is { IsLeader: false } || !lab.IsRunning(member.Key))
+                ? throw new LabException($"no PostgreSQL host leads: {Describe(members)}")
+                : Describe(members);
+        }
+    }
+
+    /// <summary>
     /// The state of each Zabbix node, as in table ha_node (3 active, 0 standby), that has reported within its failover
     /// delay and since its server was last started: the table still knows for a while one that has ended, and for that
     /// while the next one ends at once ("found standby duplicate").
@@ -128,13 +149,21 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
         return said is ["active", ['@', .. var seconds], ..] ? long.Parse(seconds, CultureInfo.InvariantCulture) : null;
     }
 
-    private async Task<string?> MissingOfPatroniAsync(CancellationToken cancellation)
+    private async Task<Dictionary<string, PatroniMember?>> MembersAsync(CancellationToken cancellation)
     {
         var members = new Dictionary<string, PatroniMember?>();
         foreach (var host in lab.Plan.WithRole(LabPlan.PostgresRole))
             members[host.Name] = await PatroniAsync(host.Name, cancellation);
-        var seen = string.Join(
-            "; ", members.Select(member => $"{member.Key} {member.Value?.ToString() ?? "does not answer"}"));
+        return members;
+    }
+
+    private static string Describe(Dictionary<string, PatroniMember?> members) =>
+        string.Join("; ", members.Select(member => $"{member.Key} {member.Value?.ToString() ?? "does not answer"}"));
+
+    private async Task<string?> MissingOfPatroniAsync(CancellationToken cancellation)
+    {
+        var members = await MembersAsync(cancellation);
+        var seen = Describe(members);
         if (await LeaderAsync(cancellation) is not { } leader) return $"Patroni has no leader: {seen}";
         if (lab.Plan.Generation.IsColocated)
             return await MissingOfStandbysAsync(leader, cancellation) ?? await FarBehindAsync(leader, cancellation);

@@ -121,8 +121,8 @@ public sealed class TwoSiteLab
 
     /// <summary>The host that leads: Patroni runs there as leader, and PostgreSQL is not in recovery.</summary>
     /// <exception cref="LabException">None does.</exception>
-    public async Task<string> LeaderAsync(CancellationToken cancellation = default) =>
-        await Health.LeaderAsync(cancellation) ?? throw new LabException("no PostgreSQL host leads");
+    public Task<string> LeaderAsync(CancellationToken cancellation = default) =>
+        Health.RequireLeaderAsync(cancellation);
 
     /// <summary>Cuts the power of a host, or of all hosts of a site at once.</summary>
     public Task KillAsync(string hostOrSite, CancellationToken cancellation = default) =>

@@ -26,6 +26,12 @@ internal sealed class FileServer(TwoSiteLab lab)
         await StartAsync(squashesRoot: true, phases, cancellation);
         var servers = lab.Plan.WithRole(LabPlan.PostgresRole).Where(one => !lab.Machine(one.Name).Guest.IsWanted)
             .ToList();
+
+        // A guest is slow. With the lab's short timeouts, its Patroni would give up the leader lock under load.
+        await lab.ExecCheckedAsync(
+            await lab.LeaderAsync(cancellation),
+            ["patronictl", "edit-config", "--force", "--set", "ttl=40", "--set", "retry_timeout=15"],
+            cancellation: cancellation);
         foreach (var host in servers.AsEnumerable().Reverse())
         {
             var script = $"systemctl stop patroni; echo '{Listed}' >>/etc/fstab";
