@@ -42,7 +42,9 @@ internal sealed class SuiteProcess(TestOptions options, CancellationToken cancel
     /// <param name="isShared">Whether it passes by the classes that another lab has taken.</param>
     public async Task<CommandOutcome> RunAsync(string title, TwoSiteLab? lab, IReadOnlyList<string> argv, bool isShared)
     {
-        var command = (lab?.AsOperator(argv) ?? new ExternalCommand(argv)) with
+        // Linux shares the processors among sessions, and each service of a host has one. In a common session the
+        // tests of all labs would get one share, and see everything late. So each has its own.
+        var command = (lab?.AsOperator(["setsid", .. argv]) ?? new ExternalCommand(argv)) with
         {
             Limit = Limit,
             WorkingDirectory = Repository.Root,
