@@ -94,13 +94,16 @@ internal sealed class SampleObjects(FrontendApi frontend, bool isZabbix6)
             ("user", "Medias", ""), ("usergroup", isZabbix6 ? "Rights" : "HostGroupRights", ""), ("settings", "", ""),
             ("housekeeping", "", ""),
         ];
-        var lines = new HashSet<string>();
-        foreach (var (kind, selected, filter) in kinds)
+        var calls = kinds.Select(one =>
         {
-            var options = selected.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            var options = one.Selected.Split(' ', StringSplitOptions.RemoveEmptyEntries)
                 .Select(part => $"\"select{part}\":{(part == "Hosts" ? "[\"hostid\"]" : Extend)}")
-                .Append($"\"output\":{Extend}").Append(filter).Where(option => option.Length > 0);
-            var found = await frontend.AskAsync($"{kind}.get", $"{{{string.Join(',', options)}}}");
+                .Append($"\"output\":{Extend}").Append(one.Filter).Where(option => option.Length > 0);
+            return ($"{one.Kind}.get", $"{{{string.Join(',', options)}}}");
+        });
+        var lines = new HashSet<string>();
+        foreach (var ((kind, _, _), found) in kinds.Zip(await frontend.AskAsync([.. calls])))
+        {
             var answer = JsonNode.Parse(found.GetRawText());
             lines.UnionWith((answer as JsonArray ?? [answer]).Select(one => $"{kind} {Describe(one, kind)}"));
         }

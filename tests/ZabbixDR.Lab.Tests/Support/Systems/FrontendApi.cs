@@ -15,17 +15,15 @@ internal sealed class FrontendApi(TwoSiteLab lab)
     private const string Script =
         """
         ask() {
-            printf '{"jsonrpc":"2.0","id":1,"method":"%s","params":%s%s}' "$1" "$2" "$auth" |
-                curl -sk --fail -H 'Content-Type: application/json-rpc' "https://$address/api_jsonrpc.php" \
-                    --data-binary @-
+            curl -sk --fail -H 'Content-Type: application/json-rpc' "https://$address/api_jsonrpc.php" --data-binary @-
         }
-        address=$1 auth= parameters=$(cat)
-        until answer=$(ask user.login "$2") && token=$(echo "$answer" | grep -o '"result":"[^"]*'); do
+        address=$1 calls=$(cat)
+        login=$(printf '{"jsonrpc":"2.0","id":1,"method":"user.login","params":%s}' "$2")
+        until answer=$(printf %s "$login" | ask) && token=$(echo "$answer" | grep -o '"result":"[^"]*'); do
             sleep 0.5
         done
         token=${token##*\"}
-        auth=",\"auth\":\"$token\""
-        ask "$3" "$parameters"
+        printf %s "$calls" | sed "s/\"auth\":null/\"auth\":\"$token\"/g" | ask
         """;
 
     // The button "Delete" in the list of templates unlinks and deletes in one transaction. The API has no such method.
@@ -58,17 +56,32 @@ internal sealed class FrontendApi(TwoSiteLab lab)
     public Task StopAsync() => lab.ExecCheckedAsync(Host, "sh", "-c", $"systemctl stop {Units}");
 
     /// <summary>Calls a method, and returns its result.</summary>
-    public async Task<JsonElement> AskAsync(string method, string parameters, string? user = null)
+    public async Task<JsonElement> AskAsync(string method, string parameters, string? user = null) =>
+        (await AskAsync([(method, parameters)], user))[0];
+
+    /// <summary>Calls methods in one request, since the login takes longer than most of them.</summary>
+    /// <returns>Their results, in the order of the calls.</returns>
+    public async Task<JsonElement[]> AskAsync(
+        IReadOnlyList<(string Method, string Parameters)> calls, string? user = null)
     {
         var login = JsonSerializer.Serialize(
             new { username = user ?? "Admin", password = user is null ? "zabbix" : Password });
-        var address = lab.Plan.Host(Host).Address;
+        var batch = calls.Select((call, id) =>
+            $$"""{"jsonrpc":"2.0","id":{{id}},"method":"{{call.Method}}","params":{{call.Parameters}},"auth":null}""");
         var said = await lab.ExecCheckedAsync(
-            Host, ["sh", "-c", Script, "sh", address, login, method], TimeSpan.FromMinutes(3), parameters);
+            Host,
+            ["sh", "-c", Script, "sh", lab.Plan.Host(Host).Address, login],
+            TimeSpan.FromMinutes(3),
+            $"[{string.Join(',', batch)}]");
         using var answer = JsonDocument.Parse(said.Output);
-        return answer.RootElement.TryGetProperty("result", out var result)
-            ? result.Clone()
-            : throw new InvalidOperationException($"{method} {parameters}: {said.Output}");
+        if (answer.RootElement.ValueKind != JsonValueKind.Array) throw new InvalidOperationException(said.Output);
+        var answers = answer.RootElement.EnumerateArray().ToDictionary(one => one.GetProperty("id").GetInt32());
+        return
+        [
+            .. calls.Select((call, id) => answers[id].TryGetProperty("result", out var result)
+                ? result.Clone()
+                : throw new InvalidOperationException($"{call.Method} {call.Parameters}: {answers[id]}")),
+        ];
     }
 
     /// <summary>Whether it is Zabbix 6.0, whose API differs for proxies and template groups.</summary>
