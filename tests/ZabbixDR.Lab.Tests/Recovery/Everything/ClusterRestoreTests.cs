@@ -5,6 +5,7 @@ namespace ZabbixDR.Lab.Tests;
 /// </summary>
 [Collection(LabTestGroup.Name)]
 [Trait("Category", "Campaign")]
+[Trait(TestMethod.MinutesTrait, "5")]
 public sealed class ClusterRestoreTests(LabFixture fixture) : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("zabbixdr-cluster-").FullName;

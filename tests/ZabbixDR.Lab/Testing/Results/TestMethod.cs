@@ -15,7 +15,7 @@ internal sealed record TestMethod(string Name, bool IsExtended = false, string? 
     /// <summary>The value of the trait Category that marks the extended suite.</summary>
     public const string ExtendedCategory = "Campaign";
 
-    /// <summary>The trait of an extended class that takes ten minutes or more: roughly how many.</summary>
+    /// <summary>The trait of an extended class that takes about five minutes or more: roughly how many.</summary>
     public const string MinutesTrait = "Minutes";
 
     private const BindingFlags Any =

@@ -3,6 +3,7 @@ namespace ZabbixDR.Lab.Tests;
 /// <summary>History is carried in databases and at moments that make it hard.</summary>
 [Collection(LabTestGroup.Name)]
 [Trait("Category", "Campaign")]
+[Trait(TestMethod.MinutesTrait, "5")]
 public sealed class RestoreHistoryTests(LabFixture fixture) : HistoryGround(fixture)
 {
     private const int Many = 600_000;
