@@ -50,6 +50,9 @@ public sealed class ConfigurePatroni
     public static async Task<ConfigurePatroni> PrepareAsync(
         DeploymentSession deployment, JsonObject desired, CancellationToken cancellation)
     {
+        // Patroni answers /config with what it read last, so an edit of the last seconds would be missed. A request for
+        // /cluster makes it read the DCS. If that fails, the read of the configuration reports why.
+        await DrException.TryAsync(() => deployment.Patroni.GetClusterAsync(cancellation)).ConfigureAwait(false);
         var found = await deployment.Patroni.GetConfigurationAsync(cancellation).ConfigureAwait(false);
         var change = new ConfigurePatroni(deployment, found, desired);
         PatroniRules.Require(change._patch.Result, desired);

@@ -52,6 +52,19 @@ public sealed class PatroniChangeTests(LabFixture fixture)
     }
 
     [Fact]
+    public async Task An_edit_by_patronictl_is_seen_before_the_next_loop_of_Patroni()
+    {
+        await fixture.Lab.ExecCheckedAsync(
+            "pg-siteA", "patronictl", "edit-config", "--force", "--pg", "log_min_duration_sample=500");
+
+        fixture.Session.Run(
+            "Set-PatroniConfiguration -Parameter @{ log_min_duration_sample = $null } -Confirm:$false").Require();
+
+        var stored = await fixture.Lab.ExecCheckedAsync("pg-siteA", "patronictl", "show-config");
+        Assert.DoesNotContain("log_min_duration_sample", stored.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Timings_that_do_not_fit_are_refused_with_the_reason()
     {
         var before = await ConfigAsync();

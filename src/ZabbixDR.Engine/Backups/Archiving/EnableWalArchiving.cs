@@ -79,13 +79,15 @@ public sealed class EnableWalArchiving
         await RequireStanzaAsync(deployment, leader, request.TimeLimit, cancellation).ConfigureAwait(false);
         ArchivingOverrides.RequireNoLibrary(
             await deployment.Postgres.GetArchiverAsync(leader, cancellation).ConfigureAwait(false));
+
+        // First, because it makes each Patroni read the DCS: see ConfigurePatroni.PrepareAsync.
+        var pending = await PendingAsync(deployment, cancellation).ConfigureAwait(false);
         var current = await deployment.Patroni.GetConfigurationAsync(leader, cancellation).ConfigureAwait(false);
         var desired = DynamicArchiving.Of(current, target, [.. nodes.Select(one => one.Patroni)]);
         var after = PatroniPatch.Between(current, desired).Result;
         var warnings = CheckNodes(nodes, target, current, after);
         var configuration = await ConfigurePatroni.PrepareAsync(deployment, desired, cancellation)
             .ConfigureAwait(false);
-        var pending = await PendingAsync(deployment, cancellation).ConfigureAwait(false);
         return new EnableWalArchiving(deployment, request, target, leader, configuration, pending)
         {
             Warnings = warnings,
