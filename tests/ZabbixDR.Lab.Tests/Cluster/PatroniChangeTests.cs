@@ -52,13 +52,29 @@ public sealed class PatroniChangeTests(LabFixture fixture)
     }
 
     [Fact]
-    public async Task An_edit_by_patronictl_is_seen_before_the_next_loop_of_Patroni()
+    [Trait(TestRun.GenerationTrait, "plain")]
+    public async Task An_edit_is_seen_while_Patroni_is_still_busy_with_the_one_before()
     {
-        await fixture.Lab.ExecCheckedAsync(
-            "pg-siteA", "patronictl", "edit-config", "--force", "--pg", "log_min_duration_sample=500");
+        // Patroni sleeps for a second after a reload. patronictl starts too slowly to edit twice within it.
+        const string EditTwice =
+            """
+            import json, os, sys, time
+            from patroni.config import Config
+            from patroni.dcs import get_dcs
+            dcs = get_dcs(Config(sys.argv[1], validator=None))
+            for name in ('log_temp_files', 'log_min_duration_sample'):
+                config = dcs.get_cluster().config.data
+                config['postgresql']['parameters'][name] = 500
+                dcs.set_config_value(json.dumps(config))
+                time.sleep(0.15)
+            os._exit(0)
+            """;
+        const string Remove = "Set-PatroniConfiguration -Confirm:$false "
+            + "-Parameter @{ log_temp_files = $null; log_min_duration_sample = $null }";
+        fixture.Session.Run(Remove).Require();
+        await fixture.Lab.ExecCheckedAsync("pg-siteA", "python3", "-c", EditTwice, fixture.Lab.HostPaths.PatroniFile);
 
-        fixture.Session.Run(
-            "Set-PatroniConfiguration -Parameter @{ log_min_duration_sample = $null } -Confirm:$false").Require();
+        fixture.Session.Run(Remove).Require();
 
         var stored = await fixture.Lab.ExecCheckedAsync("pg-siteA", "patronictl", "show-config");
         Assert.DoesNotContain("log_min_duration_sample", stored.Output, StringComparison.Ordinal);
