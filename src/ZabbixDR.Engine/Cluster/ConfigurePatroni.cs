@@ -50,8 +50,8 @@ public sealed class ConfigurePatroni
     public static async Task<ConfigurePatroni> PrepareAsync(
         DeploymentSession deployment, JsonObject desired, CancellationToken cancellation)
     {
-        // Patroni answers /config with what it read last, so an edit of the last seconds would be missed. A request for
-        // /cluster makes it read the DCS. If that fails, the read of the configuration reports why.
+        // Patroni answers /config with what it read last, so it may miss a recent edit. A request for /cluster makes it
+        // read the DCS. Without the DCS the last read is all there is, and a write fails with its own error.
         await DrException.TryAsync(() => deployment.Patroni.GetClusterAsync(cancellation)).ConfigureAwait(false);
         var found = await deployment.Patroni.GetConfigurationAsync(cancellation).ConfigureAwait(false);
         var change = new ConfigurePatroni(deployment, found, desired);
