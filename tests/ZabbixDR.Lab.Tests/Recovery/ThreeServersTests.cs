@@ -24,7 +24,7 @@ public sealed class ThreeServersTests(LabFixture fixture) : IDisposable
             await SeeAsync(lab);
             await ChangeAsync(lab);
             await RecoverAsync(lab);
-            await LoseOneAsync(lab);
+            await LoseStandbyAsync(lab);
             await LoseSiteAsync(lab);
         }
         finally
@@ -102,9 +102,12 @@ public sealed class ThreeServersTests(LabFixture fixture) : IDisposable
                 "select count(*) from pg_stat_replication where state = 'streaming'"));
     }
 
-    private async Task LoseOneAsync(TwoSiteLab lab)
+    // The switchover went to the synchronous standby, which Patroni chooses. Either server of site B may be the
+    // primary now, and a backup needs one, so the other is lost.
+    private async Task LoseStandbyAsync(TwoSiteLab lab)
     {
-        await lab.KillAsync(Third);
+        var standby = await lab.LeaderAsync() == Third ? "pg-siteB" : Third;
+        await lab.KillAsync(standby);
         var said = await RunAsync(lab, """
             $set = Invoke-PgBackRestBackup Incr
             @{
@@ -114,16 +117,16 @@ public sealed class ThreeServersTests(LabFixture fixture) : IDisposable
             }
             """);
 
-        Assert.Equal([Third], said["Silent"]);
-        Assert.All(said["Unwell"], node => Assert.Equal(Third, node));
+        Assert.Equal([standby], said["Silent"]);
+        Assert.All(said["Unwell"], node => Assert.Equal(standby, node));
         Assert.NotEmpty(said["Unwell"]);
         Assert.Single(said["Label"]);
+        await lab.StartAsync(standby);
     }
 
     // Patroni's quorum mode: a commit waits for any one of the two standbys, and only one of those is promoted.
     private async Task LoseSiteAsync(TwoSiteLab lab)
     {
-        await lab.StartAsync(Third);
         var predicted = await RunAsync(lab, """
             Set-PatroniConfiguration -SynchronousMode Quorum | Out-Null
             if ((Get-PatroniCluster).Leader -ne 'pg-siteA') { Invoke-PatroniSwitchover -Candidate pg-siteA | Out-Null }
