@@ -47,8 +47,13 @@ internal static class CommandLine
         Examples.ShowIn(root);
         try
         {
-            return await root.Parse(args)
-                .InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
+            // After a signal, the library ends the process within 2 s. On a busy machine that is too short to end the
+            // test processes, which have sessions of their own and would live on.
+            return await root.Parse(args).InvokeAsync(new InvocationConfiguration
+            {
+                EnableDefaultExceptionHandler = false,
+                ProcessTerminationTimeout = TimeSpan.FromSeconds(30),
+            });
         }
         catch (LabException e)
         {
