@@ -259,10 +259,13 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         // It has read its tasks, and waits for this row.
         var locked = QueryAsync(
             $"BEGIN; SELECT 1 FROM history_uint WHERE itemid = {item} LIMIT 1 FOR UPDATE; SELECT pg_sleep(40); COMMIT");
+        await WaitForSessionAsync("wait_event = 'PgSleep'");
         foreach (var server in Lab.Plan.WithRole(LabPlan.ZabbixRole))
         {
             await Lab.ExecAsync(server.Name, "zabbix_server", "-R", "housekeeper_execute");
         }
+
+        await WaitForSessionAsync("wait_event_type = 'Lock' AND query ~ '^delete from history_uint'");
 
         fixture.Session.Run(Restore, Host).Require();
 
@@ -396,6 +399,12 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
             Assert.True(clock.Elapsed < TimeSpan.FromMinutes(1), "no problem of the host");
         }
     }
+
+    private Task WaitForSessionAsync(string condition) => Wait.UntilAsync(
+        $"a session with {condition}",
+        TimeSpan.FromSeconds(30),
+        async _ => await QueryAsync($"SELECT count(*) FROM pg_stat_activity WHERE {condition}") == "0" ? "none" : null,
+        default);
 
     private async Task SignalSyncerAsync(string signal)
     {
