@@ -289,9 +289,9 @@ internal static class CommandLine
         };
         var command = new Command(
             "test",
-            "Builds everything and runs all tests but the extended suite, those of the lab on two fresh labs named "
-                + "test and test2 (or --name). Without --generation, the second is the reference deployment. "
-                + "--all adds a colocated lab, test3. "
+            "Builds everything and runs all tests but the extended suite, those of the lab on three fresh labs "
+                + "named test, test2 and test3 (or --name). Without --generation, the second is the reference "
+                + "deployment. With --all, test3 begins as a colocated lab, and test4 helps with the long classes. "
                 + "With --generation colocated, only the tests of that generation run.")
         {
             unit, all, exhaustive, resume, filter, GenerationName, byCertificate,

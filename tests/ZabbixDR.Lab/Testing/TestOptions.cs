@@ -26,9 +26,23 @@ internal sealed record TestOptions(
     /// <summary>Whether the suites and extended classes that have passed before are not run again.</summary>
     public bool Resume { get; init; }
 
-    /// <summary>The name of the third lab, which begins with the colocated tests; null if the run has none.</summary>
-    public string? ColocatedLab =>
-        Size != TestSize.Regular && this is { UnitOnly: false, Generation: null, Filter: null } ? LabName + "3" : null;
+    /// <summary>The labs that share the regular suites. A few tests are not worth a second one.</summary>
+    public (string Name, Generation Generation)[] Labs => this switch
+    {
+        { UnitOnly: true } => [],
+        { Filter: not null } => [Lab("", Generation.Default)],
+        { ColocatedLab: not null } => [Lab("", Generation.Default), Lab("2", Generation.Reference)],
+        _ => [Lab("", Generation.Default), Lab("2", Generation.Reference), Lab("3", Generation.Default)],
+    };
+
+    /// <summary>The name of the third lab if it begins with the colocated tests instead; else null.</summary>
+    public string? ColocatedLab => IsWholeExtendedSuite ? LabName + "3" : null;
+
+    /// <summary>The name of the fourth lab, which takes only long classes; null if the run has none.</summary>
+    public string? LongClassLab => IsWholeExtendedSuite ? LabName + "4" : null;
+
+    private bool IsWholeExtendedSuite =>
+        Size != TestSize.Regular && this is { UnitOnly: false, Generation: null, Filter: null };
 
     /// <summary>The other lab tests name hosts that a colocated lab lacks. Its own ones are all extended.</summary>
     public TestOptions ForItsGeneration() => Generation is not { IsColocated: true } || UnitOnly ? this : this with
@@ -41,4 +55,7 @@ internal sealed record TestOptions(
     public string Kind => Filter is not null
         ? "filtered"
         : $"{Size}{(UnitOnly ? "-unit" : "")}{(ByCertificate ? "-certificate" : "")}-{Generation?.Name ?? "default"}";
+
+    private (string Name, Generation Generation) Lab(string number, Generation usual) =>
+        (LabName + number, Generation ?? usual);
 }

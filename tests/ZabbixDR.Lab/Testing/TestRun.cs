@@ -3,9 +3,9 @@ using System.Collections.Concurrent;
 namespace ZabbixDR.Lab;
 
 /// <summary>
-/// All test suites, one summary. The tests on the lab wait more than they compute, so two labs take them from one pile.
-/// Unless a generation is named, one lab is the default one and the other the reference deployment, and the extended
-/// suite has a third lab: a colocated one for as long as its tests run, and then another default one.
+/// All test suites, one summary. The tests on the lab wait more than they compute, so three labs take them from one
+/// pile. Unless a generation is named, the second is the reference deployment. With the extended suite, the third is a
+/// colocated one for as long as those tests run, and a fourth helps with the long classes.
 /// The labs are taken down when everything passed, and stay up for a look when something failed.
 /// </summary>
 internal sealed class TestRun
@@ -32,20 +32,12 @@ internal sealed class TestRun
         _pester = new PesterSuite(process);
     }
 
-    // A few tests are not worth a second lab.
-    private (string Name, Generation Generation)[] Labs => _options switch
-    {
-        { UnitOnly: true } => [],
-        { Filter: not null } => [(_options.LabName, _options.Generation ?? Generation.Default)],
-        _ =>
-        [
-            (_options.LabName, _options.Generation ?? Generation.Default),
-            (_options.LabName + "2", _options.Generation ?? Generation.Reference),
-        ],
-    };
+    private (string Name, Generation Generation)[] Labs => _options.Labs;
 
     private (string Name, Generation Generation)[] AllLabs =>
-        _options.ColocatedLab is { } third ? [.. Labs, (third, Generation.Colocated)] : Labs;
+        _options is { ColocatedLab: { } third, LongClassLab: { } fourth }
+            ? [.. Labs, (third, Generation.Colocated), (fourth, Generation.Reference)]
+            : Labs;
 
     private bool HasExtended => _options.Size != TestSize.Regular;
 
@@ -97,31 +89,20 @@ internal sealed class TestRun
 
     private async Task RunWithLabsAsync()
     {
-        // Before the first suite: some compare with ssh itself, and would be skipped without it.
-        await Prerequisites.EnsureAsync(_phases, _cancellation);
-        // Here, since the lab's network has no way out.
-        await Prerequisites.EnsureS3Async(_phases, _cancellation);
-        await Prerequisites.EnsureEdgeAsync(_phases, _cancellation);
-        await Prerequisites.EnsureBrowserAsync(_phases, _cancellation);
-        await Prerequisites.EnsureOlderProgramsAsync(_phases, _cancellation);
-        if (HasExtended && _options.Generation is not { IsColocated: true })
-        {
-            await Prerequisites.EnsureNfsAsync(_phases, _cancellation);
-            await Prerequisites.EnsureXfsAsync(_phases, _cancellation);
-        }
-
-        // A new machine fetches packages for the second lab for minutes, so that lab begins with the build.
+        // A new machine fetches packages for minutes, so that goes on during the build, which also stages the module.
         using var failed = CancellationTokenSource.CreateLinkedTokenSource(_cancellation);
-        var coming = Labs.Skip(1).Select(lab => FreshLabAsync(lab.Name, lab.Generation, failed.Token)).ToList();
+        var built = _phases.RunAsync("solution built", () => Repository.BuildSolutionAsync(failed.Token));
+        List<Task<TwoSiteLab?>> coming = [];
         try
         {
-            // The build of the test projects stages the module.
-            await _phases.RunAsync("solution built", () => Repository.BuildSolutionAsync(_cancellation));
+            await FetchAsync();
+            coming.AddRange(Labs.Skip(1).Select(lab => FreshLabAsync(lab.Name, lab.Generation, failed.Token)));
+            await built;
         }
         catch (LabException)
         {
             await failed.CancelAsync();
-            await ((Task)Task.WhenAll(coming)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll([built, .. coming]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
 
@@ -131,26 +112,56 @@ internal sealed class TestRun
         var labSuites = _labSuites.Where(suite => !TryKeep(suite)).ToList();
         var once = new ConcurrentQueue<Func<TwoSiteLab, Task>>([RunPesterAsync]);
         var pile = PileOf(_labSuites, [.. AllLabs.Select(lab => lab.Generation)]);
-        Task[] runs = [.. coming.Select(RunOnLabAsync), RunOnThirdLabAsync(pile)];
+        var regular = coming.ConvertAll(RunRegularAsync);
+        Task[] runs = [.. regular.Select(ThenExtendedAsync), RunOnThirdLabAsync(pile)];
+        var fourth = RunOnFourthLabAsync(pile, after: Task.WhenAny(regular));
 
         // The extended unit tests would slow the labs down, so they begin when one lab has no more work.
         await Task.WhenAny(runs);
-        await Task.WhenAll([.. runs, RunExtendedUnitsAsync()]);
+        await Task.WhenAll([.. runs, fourth, RunExtendedUnitsAsync()]);
 
-        async Task RunOnLabAsync(Task<TwoSiteLab?> up)
+        async Task<TwoSiteLab?> RunRegularAsync(Task<TwoSiteLab?> up)
         {
-            if (await up is not { } lab) return;
+            if (await up is not { } lab) return null;
             foreach (var suite in labSuites) await RunAsync(suite, lab);
             if (once.TryDequeue(out var run)) await run(lab);
-            await RunExtendedAsync(pile, lab);
+            return lab;
         }
+
+        async Task ThenExtendedAsync(Task<TwoSiteLab?> done)
+        {
+            if (await done is { } lab) await RunExtendedAsync(pile, lab);
+        }
+    }
+
+    // Before the first suite: some compare with ssh itself, and a lab's network has no way out.
+    private async Task FetchAsync()
+    {
+        await Prerequisites.EnsureAsync(_phases, _cancellation);
+        await Prerequisites.EnsureS3Async(_phases, _cancellation);
+        await Prerequisites.EnsureEdgeAsync(_phases, _cancellation);
+        await Prerequisites.EnsureBrowserAsync(_phases, _cancellation);
+        await Prerequisites.EnsureOlderProgramsAsync(_phases, _cancellation);
+        if (!HasExtended || _options.Generation is { IsColocated: true }) return;
+        await Prerequisites.EnsureNfsAsync(_phases, _cancellation);
+        await Prerequisites.EnsureXfsAsync(_phases, _cancellation);
     }
 
     private async Task RunOnThirdLabAsync(ExtendedPile pile)
     {
         if (_options.ColocatedLab is not { } name) return;
-        foreach (var kind in new[] { Generation.Colocated, Generation.Default }.Where(pile.HasWorkFor))
+        foreach (var kind in new[] { Generation.Colocated, Generation.Default }.Where(kind => pile.HasWorkFor(kind)))
             if (await FreshLabAsync(name, kind, _cancellation) is { } lab) await RunExtendedAsync(pile, lab);
+    }
+
+    // The long classes mostly wait for time limits. With the short ones, three labs keep two cores busy.
+    private async Task RunOnFourthLabAsync(ExtendedPile pile, Task after)
+    {
+        await after;
+        if (_options.LongClassLab is not { } name || !pile.HasWorkFor(Generation.Reference, isLongOnly: true)) return;
+        if (await FreshLabAsync(name, Generation.Reference, _cancellation) is not { } lab) return;
+        await RunExtendedAsync(pile, lab, isLongOnly: true);
+        await TryAsync($"lab {name} taken down", () => Lifecycle.DownAsync(name, _cancellation));
     }
 
     // In a process of its own: who makes a root tree ends all that was started meanwhile.
@@ -214,9 +225,9 @@ internal sealed class TestRun
     /// The order of the classes differs from run to run, and a class may leave journals or a stuck archiver behind. So
     /// each class begins on a lab that was reset: here, or within a batch by the test process.
     /// </summary>
-    private async Task RunExtendedAsync(ExtendedPile pile, TwoSiteLab? lab)
+    private async Task RunExtendedAsync(ExtendedPile pile, TwoSiteLab? lab, bool isLongOnly = false)
     {
-        while (pile.Take(lab?.Plan.Generation) is [var first, ..] batch)
+        while (pile.Take(lab?.Plan.Generation, isLongOnly) is [var first, ..] batch)
         {
             if (lab is { Paths.WasJustReset: false } && !await TryResetAsync(lab)) return;
             var suite = _unitSuites.Concat(_labSuites).Single(one => one.Name == first.Suite);
