@@ -11,7 +11,7 @@ public sealed class DemoTests(LabFixture fixture) : IAsyncLifetime
 
     private TwoSiteLab Lab => fixture.Lab;
 
-    public Task InitializeAsync() => Lab.ResetAsync();
+    public Task InitializeAsync() => Lab.EnsureResetAsync();
 
     public Task DisposeAsync() => Lab.ResetAsync();
 

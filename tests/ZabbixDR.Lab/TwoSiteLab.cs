@@ -61,10 +61,13 @@ public sealed class TwoSiteLab
 
     internal ClusterHealth Health { get; }
 
-    /// <summary>psql as postgres. runuser and Debian's wrapper would take longer than most queries.</summary>
+    /// <summary>psql without Debian's wrapper, which takes longer than most queries.</summary>
+    internal string PsqlProgram => $"{HostPaths.PostgresPrograms}/psql";
+
+    /// <summary>psql as postgres. runuser would take longer than most queries too.</summary>
     internal string[] Psql =>
     [
-        "setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", $"{HostPaths.PostgresPrograms}/psql",
+        "setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", PsqlProgram,
         "-XAtq", "-v", "ON_ERROR_STOP=1",
     ];
 
@@ -216,6 +219,9 @@ public sealed class TwoSiteLab
     /// <summary>Puts the whole lab back to its saved state, links and lines included.</summary>
     public Task ResetAsync(CancellationToken cancellation = default) =>
         Lifecycle.ResetAsync(this, Phases.Silent(), cancellation);
+
+    /// <summary>As <see cref="ResetAsync"/>, unless a reset has just ended.</summary>
+    public Task EnsureResetAsync() => Paths.WasJustReset ? Task.CompletedTask : ResetAsync();
 
     /// <summary>
     /// Waits until etcd, Patroni with its standbys, and Zabbix with active and standby are all well.

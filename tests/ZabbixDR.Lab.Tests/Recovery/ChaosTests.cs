@@ -11,7 +11,7 @@ public sealed class ChaosTests(LabFixture fixture, ITestOutputHelper output) : I
     private readonly List<string> _said = [];
 
     // A plan expects the primary at site A, and no setting of another test.
-    public Task InitializeAsync() => fixture.Lab.ResetAsync();
+    public Task InitializeAsync() => fixture.Lab.EnsureResetAsync();
 
     public Task DisposeAsync() => fixture.Lab.ResetAsync();
 

@@ -128,6 +128,7 @@ public sealed class EtcdSnapshotTests : IDisposable
         finally
         {
             await Lab.StartAsync("etcd-3");
+            await slow.DisposeAsync();
             await Lab.WaitHealthyAsync();
         }
 

@@ -22,11 +22,10 @@ internal sealed class ResettingMessageBus(IMessageBus inner, string labName) : I
 
     public bool QueueMessage(IMessageSinkMessage message)
     {
-        if (message is ITestClassStarting && _isBatch && _isUsed
-            && TwoSiteLab.Open(labName) is { Paths.WasJustReset: false } lab)
+        if (message is ITestClassStarting && _isBatch && _isUsed)
         {
             _hasFailed = false;
-            Task.Run(() => lab.ResetAsync()).GetAwaiter().GetResult();
+            Task.Run(TwoSiteLab.Open(labName).EnsureResetAsync).GetAwaiter().GetResult();
         }
 
         if (message is ITestStarting && _hasFailed)

@@ -12,9 +12,10 @@ internal sealed class RowWriter : IAsyncDisposable
         export PGPASSWORD=$(sed -n 's/^DBPassword=//p' /etc/zabbix/zabbix_server.conf)
         cd "$1" || exit
         while [ -e going ]; do
-            id=$(psql -XAtq "host=10.77.1.21,10.77.2.22 dbname=zabbix user=zabbix connect_timeout=2 $2" \
+            id=$("$3" -XAtq "host=10.77.1.21,10.77.2.22 dbname=zabbix user=zabbix connect_timeout=2 $2" \
                 -c 'INSERT INTO public.confirmed DEFAULT VALUES RETURNING id' 2>/dev/null) && [ -n "$id" ] \
                 && echo "$(date +%s.%N) $id" >>rows
+            sleep 0.2
         done
         exit 0
         """;
@@ -30,7 +31,8 @@ internal sealed class RowWriter : IAsyncDisposable
         _lab = lab;
         _host = host;
         _folder = folder;
-        _writing = lab.ExecCheckedAsync(host, ["sh", "-c", Script, "sh", folder, Primary], TimeSpan.FromMinutes(10));
+        _writing = lab.ExecCheckedAsync(
+            host, ["sh", "-c", Script, "sh", folder, Primary, lab.PsqlProgram], TimeSpan.FromMinutes(10));
     }
 
     /// <summary>Starts to write, and returns after the first row.</summary>

@@ -163,18 +163,16 @@ public sealed class EtcdFreshTests : IAsyncLifetime
         }
     }
 
-    // The lines: 1 the plan, 2 the lock, 3 and 4 the snapshot's copy, 5 the intent of the seed, 7
-    // that of its first copy.
-    [Theory]
+    // The lines: 1 the plan, 2 the lock, 3 and 4 the snapshot's copy, 5 the intent of the seed.
+    [Fact]
     [Trait("Category", "Campaign")]
-    [InlineData(5)]
-    [InlineData(7)]
-    [InlineData(30)]
-    public async Task Killed_anywhere_it_is_resumed(int line)
+    public async Task Killed_in_the_seed_in_its_copy_and_between_the_swaps_it_is_resumed()
     {
         var snapshot = Save();
         await KilledOperator.RunAsync(
-            Lab, _folder, $"Restore-EtcdSnapshot '{snapshot.Path}' -Fresh -Confirm:$false", line);
+            Lab, _folder, $"Restore-EtcdSnapshot '{snapshot.Path}' -Fresh -Confirm:$false", lines: 5);
+        await KilledOperator.RunUntilAsync(Lab, _folder, KilledOperator.Resume, "copy-etcd-2");
+        await KilledOperator.RunPastAsync(Lab, _folder, KilledOperator.Resume, "swap-etcd-1");
 
         Assert.Equal(
             DrRunStatus.Succeeded,

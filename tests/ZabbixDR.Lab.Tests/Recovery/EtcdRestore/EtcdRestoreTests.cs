@@ -50,8 +50,9 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task The_whole_cluster_comes_back_after_every_members_data_is_gone()
+    public async Task After_another_runs_lock_is_removed_the_cluster_comes_back_from_the_loss_of_all_its_data()
     {
+        await ForeignLockIsToldAndRemovedAsync();
         var identifier = await Lab.QueryAsync(
             await Lab.LeaderAsync(), "zabbix", "SELECT system_identifier FROM pg_control_system()");
         foreach (var member in s_members)
@@ -72,6 +73,11 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
             Assert.Equal(
                 "etcd etcd 700", (await Lab.ExecCheckedAsync(member, "stat", "-c", "%U %G %a", Data)).Output.Trim());
         }
+
+        // Above the highest that any node had, and the same on all.
+        Assert.True(
+            Assert.Single(_fixture.Session.Run("Get-DrLock").Require()
+                .As<DrLock>().Select(held => held.FencingNumber).Distinct()) > 700);
     }
 
     [Fact]
@@ -163,42 +169,6 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
                     $"ls {Data}/zabbixdr-* /var/lib/zabbixdr/runs/* 2>/dev/null | grep .")).Succeeded,
                 host.Name);
         }
-    }
-
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public async Task Another_run_is_refused_and_told_who_holds_the_lock()
-    {
-        const string Theirs =
-            """{"run":"20260101T000000Z-beef","owner":"alice@elsewhere","since":"2026-01-01T00:00:00Z"}""";
-        await Lab.ExecCheckedAsync(
-            "zbx-siteB", "sh", "-c",
-            $"mkdir -p /var/lib/zabbixdr; echo '{Theirs}' >/var/lib/zabbixdr/lock; echo 700 >/var/lib/zabbixdr/fence");
-
-        var error = Restore().SingleError;
-
-        Assert.Equal(("LockHeld", "zbx-siteB"), (error.FullyQualifiedErrorId.Split(',')[0], error.TargetObject));
-        Assert.Contains(
-            "run 20260101T000000Z-beef holds it, taken by alice@elsewhere at 2026-01-01 00:00:00Z",
-            error.ToString(),
-            StringComparison.Ordinal);
-        Assert.Equal(
-            DrRunStatus.Abandoned, Assert.Single(_fixture.Session.Run("Get-DrRun").Require().As<DrRun>()).Status);
-        var locks = _fixture.Session.Run("Get-DrLock").Require().As<DrLock>();
-        Assert.Equal(["zbx-siteB"], locks.Where(held => held.Run is not null).Select(held => held.Node));
-
-        _fixture.Session.Run("Get-DrLock | Where-Object Run | Remove-DrLock -Reason 'ticket 4711' -Confirm:$false")
-            .Require();
-        Assert.Contains(
-            "ticket 4711",
-            (await Lab.ExecCheckedAsync("zbx-siteB", "journalctl", "-t", "zabbixdr", "-o", "cat", "--no-pager")).Output,
-            StringComparison.Ordinal);
-        Assert.Equal(DrRunStatus.Succeeded, Assert.Single(Restore().Require().As<DrRun>()).Status);
-
-        // Above the highest that any node had, and the same on all.
-        Assert.True(
-            Assert.Single(_fixture.Session.Run("Get-DrLock").Require()
-                .As<DrLock>().Select(held => held.FencingNumber).Distinct()) > 700);
     }
 
     [Fact]
@@ -409,35 +379,15 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
     // Line 37 is the outcome of the last member's start.
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_user_that_came_in_between_stops_the_run_until_it_is_gone()
-    {
-        await KilledOperator.RunAsync(Lab, _folder, $"Restore-EtcdSnapshot '{_snapshot}' -Confirm:$false", 37);
-        await Lab.ExecCheckedAsync(
-            "etcd-1", "sh", "-c", "until etcdctl endpoint health; do sleep 1; done; etcdctl user add stranger:secret");
-
-        var failed = _fixture.Session.Run("Get-DrRun | Resume-DrRun -Confirm:$false").SingleError;
-
-        Assert.Contains(
-            $"they are {Lab.EtcdUsers()}, stranger (authentication on), and must be {Lab.EtcdUsers()} (authentication",
-            failed.Exception.ToString(),
-            StringComparison.Ordinal);
-        await EtcdctlAsync("user", "delete", "stranger");
-        Assert.Equal(
-            DrRunStatus.Succeeded,
-            Assert.Single(
-                _fixture.Session.Run("Get-DrRun | Resume-DrRun -Confirm:$false").Require().As<DrRun>()).Status);
-        await IsBackAsync();
-    }
-
-    // With line 42 etcd is back and names no leader: a Patroni that runs takes the lead.
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public async Task A_standby_whose_node_is_started_anew_leaves_the_primary_alone_that_no_Patroni_holds()
+    public async Task A_new_user_stops_the_run_and_a_rebooted_standby_leaves_the_primary_alone_that_no_Patroni_holds()
     {
         var leader = await Lab.LeaderAsync();
         var standby = Standby(leader);
-        await KilledOperator.RunAsync(Lab, _folder, $"Restore-EtcdSnapshot '{_snapshot}' -Confirm:$false", 42);
+        await KilledOperator.RunAsync(Lab, _folder, $"Restore-EtcdSnapshot '{_snapshot}' -Confirm:$false", 37);
+        await NewUserStopsTheRunAsync();
 
+        // Then etcd is back and names no leader: a Patroni that runs takes the lead.
+        await KilledOperator.RunUntilAsync(Lab, _folder, KilledOperator.Resume, "delete-leader-key");
         await Lab.KillAsync(standby);
         await Lab.StartAsync(standby);
 
@@ -528,6 +478,48 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
         Assert.All(_fixture.Session.Run("Get-DrLock").Require().As<DrLock>(), held => Assert.Null(held.Run));
         var again = _fixture.Session.Run("param($id) Resume-DrRun $id -Confirm:$false", run.Id).SingleError;
         Assert.Equal("RunHasSucceeded", again.FullyQualifiedErrorId.Split(',')[0]);
+    }
+
+    private async Task ForeignLockIsToldAndRemovedAsync()
+    {
+        const string Theirs =
+            """{"run":"20260101T000000Z-beef","owner":"alice@elsewhere","since":"2026-01-01T00:00:00Z"}""";
+        await Lab.ExecCheckedAsync(
+            "zbx-siteB", "sh", "-c",
+            $"mkdir -p /var/lib/zabbixdr; echo '{Theirs}' >/var/lib/zabbixdr/lock; echo 700 >/var/lib/zabbixdr/fence");
+
+        var error = Restore().SingleError;
+
+        Assert.Equal(("LockHeld", "zbx-siteB"), (error.FullyQualifiedErrorId.Split(',')[0], error.TargetObject));
+        Assert.Contains(
+            "run 20260101T000000Z-beef holds it, taken by alice@elsewhere at 2026-01-01 00:00:00Z",
+            error.ToString(),
+            StringComparison.Ordinal);
+        Assert.Equal(
+            DrRunStatus.Abandoned, Assert.Single(_fixture.Session.Run("Get-DrRun").Require().As<DrRun>()).Status);
+        var locks = _fixture.Session.Run("Get-DrLock").Require().As<DrLock>();
+        Assert.Equal(["zbx-siteB"], locks.Where(held => held.Run is not null).Select(held => held.Node));
+
+        _fixture.Session.Run("Get-DrLock | Where-Object Run | Remove-DrLock -Reason 'ticket 4711' -Confirm:$false")
+            .Require();
+        Assert.Contains(
+            "ticket 4711",
+            (await Lab.ExecCheckedAsync("zbx-siteB", "journalctl", "-t", "zabbixdr", "-o", "cat", "--no-pager")).Output,
+            StringComparison.Ordinal);
+    }
+
+    private async Task NewUserStopsTheRunAsync()
+    {
+        await Lab.ExecCheckedAsync(
+            "etcd-1", "sh", "-c", "until etcdctl endpoint health; do sleep 1; done; etcdctl user add stranger:secret");
+
+        var failed = _fixture.Session.Run("Get-DrRun | Resume-DrRun -Confirm:$false").SingleError;
+
+        Assert.Contains(
+            $"they are {Lab.EtcdUsers()}, stranger (authentication on), and must be {Lab.EtcdUsers()} (authentication",
+            failed.Exception.ToString(),
+            StringComparison.Ordinal);
+        await EtcdctlAsync("user", "delete", "stranger");
     }
 
     private string Standby(string leader) =>

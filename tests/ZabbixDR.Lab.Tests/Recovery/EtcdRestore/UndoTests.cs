@@ -167,11 +167,13 @@ public sealed class UndoTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task From_a_run_that_succeeded_it_goes_back_and_keeps_what_was_restored()
+    public async Task From_a_run_that_succeeded_it_goes_back_only_with_the_old_data_and_keeps_what_was_restored()
     {
         var run = Assert.Single(
             _fixture.Session.Run("param($f) Restore-EtcdSnapshot $f -Confirm:$false", _snapshot).Require().As<DrRun>());
         Assert.Equal("old", await MarkAsync());
+        await IsRefusedWithoutOldDataAsync(run.Id);
+        Assert.Equal("RunNotFound", ErrorOf(_fixture.Session.Run("Undo-DrRun 20200101T000000Z-0000 -Confirm:$false")));
         Assert.Empty(_fixture.Session.Run("param($id) Undo-DrRun $id -WhatIf", run.Id).Require().Output);
         Assert.Equal("old", await MarkAsync());
 
@@ -188,20 +190,17 @@ public sealed class UndoTests : IAsyncLifetime
         }
     }
 
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public async Task Where_the_old_data_is_gone_it_is_refused_and_nothing_is_changed()
+    private async Task IsRefusedWithoutOldDataAsync(string run)
     {
-        var run = Assert.Single(
-            _fixture.Session.Run("param($f) Restore-EtcdSnapshot $f -Confirm:$false", _snapshot).Require().As<DrRun>());
-        await Lab.ExecCheckedAsync("etcd-2", "sh", "-c", $"rm -rf {Data}/member.before-*");
+        var old = $"{Data}/member.before-{run}";
+        await Lab.ExecCheckedAsync("etcd-2", "mv", old, "/var/tmp/old-member");
 
-        var error = _fixture.Session.Run("param($id) Undo-DrRun $id -Confirm:$false", run.Id).SingleError;
+        var error = _fixture.Session.Run("param($id) Undo-DrRun $id -Confirm:$false", run).SingleError;
 
         Assert.Equal(("NothingToGoBackTo", "etcd-2"), (error.FullyQualifiedErrorId.Split(',')[0], error.TargetObject));
-        Assert.Contains($"neither {Data}/member.before-{run.Id} nor", error.ToString(), StringComparison.Ordinal);
+        Assert.Contains($"neither {old} nor", error.ToString(), StringComparison.Ordinal);
         Assert.Equal("old", await MarkAsync());
-        Assert.Equal("RunNotFound", ErrorOf(_fixture.Session.Run("Undo-DrRun 20200101T000000Z-0000 -Confirm:$false")));
+        await Lab.ExecCheckedAsync("etcd-2", "mv", "/var/tmp/old-member", old);
     }
 
     private async Task KillAndUndoAsync(int line)

@@ -22,6 +22,9 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
     /// <summary>The lines of a failover's journal.</summary>
     public static TheoryData<int?> Lines => JournalLines.UpTo(19);
 
+    /// <summary>The seconds after which a lost site starts again. Each samples the same race.</summary>
+    public static TheoryData<int> Delays => JournalLines.IsExhaustive ? [2, 8, 14] : [8];
+
     private TwoSiteLab Lab => fixture.Lab;
 
     public async Task InitializeAsync()
@@ -256,9 +259,7 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
 
     // The old majority returns while its successor is being made, and reaches the survivor.
     [Theory]
-    [InlineData(2)]
-    [InlineData(8)]
-    [InlineData(14)]
+    [MemberData(nameof(Delays))]
     [Trait("Category", "Campaign")]
     public async Task A_lost_site_that_starts_in_the_middle_of_the_failover_costs_no_row(int seconds)
     {
@@ -379,11 +380,8 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
             "its timeline to be archived", async () => await Lab.QueryAsync(server, "zabbix", archived) == "t");
     }
 
-    private async Task<bool> TryAsync(string server, string sql)
-    {
-        string[] psql = ["runuser", "-u", "postgres", "--", "psql", "-Xq", "-d", "zabbix", "-c", sql];
-        return (await Lab.ExecAsync(server, psql)).Succeeded;
-    }
+    private async Task<bool> TryAsync(string server, string sql) =>
+        (await Lab.TryQueryAsync(server, "zabbix", sql, default)).Succeeded;
 
     private Task<string> InsertAsync(string server, int first, int last) =>
         Lab.QueryAsync(server, "zabbix", $"INSERT INTO {Table} SELECT generate_series({first}, {last})");
@@ -397,16 +395,17 @@ public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
             n=0
             while [ ! -e "$3" ]; do
                 n=$((n + 1))
-                PGPASSWORD=$1 PGCONNECT_TIMEOUT=2 timeout 5 psql -XAtq "$2" -c "INSERT INTO site_loss VALUES ($n)" \
+                PGPASSWORD=$1 PGCONNECT_TIMEOUT=2 timeout 5 "$4" -XAtq "$2" -c "INSERT INTO site_loss VALUES ($n)" \
                     2>/dev/null && echo "$n $(date +%s%3N)"
-                sleep 0.1
+                sleep 0.3
             done
             """;
         const string Read = "sed -n 's/^DBPassword=//p' /etc/zabbix/zabbix_server.conf";
         var password = (await Lab.ExecCheckedAsync("zbx-siteA", "sh", "-c", Read)).Output.Trim();
         var servers = $"{Lab.Plan.Host("pg-siteA").Address},{Lab.Plan.Host("pg-siteB").Address}";
         var connection = $"host={servers} dbname=zabbix user=zabbix target_session_attrs=read-write";
-        return await Lab.ExecAsync(host, ["bash", "-c", Script, "sh", password, connection, Stop], s_limit);
+        string[] bash = ["bash", "-c", Script, "sh", password, connection, Stop, Lab.PsqlProgram];
+        return await Lab.ExecAsync(host, bash, s_limit);
     }
 
     private Task WrittenAsync(string server, int rows) => UntilAsync(

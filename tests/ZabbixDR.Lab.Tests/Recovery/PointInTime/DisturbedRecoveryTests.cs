@@ -135,7 +135,7 @@ public sealed class DisturbedRecoveryTests(LabFixture fixture) : PointInTimeGrou
             "sh",
             "-c",
             $"for attempt in $(seq 5000); do ls -d /var/lib/zabbixdr/units/*-restore-{Leader} 2>/dev/null && exit 0; "
-                + "sleep 0.02; done; exit 1",
+                + "sleep 0.05; done; exit 1",
         ],
         TimeSpan.FromMinutes(2));
 }

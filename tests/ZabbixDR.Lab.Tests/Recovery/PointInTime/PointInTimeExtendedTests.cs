@@ -6,6 +6,8 @@ namespace ZabbixDR.Lab.Tests;
 [Trait("Category", "Campaign")]
 public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGround(fixture)
 {
+    public static TheoryData<string> SynchronousModes => JournalLines.IsExhaustive ? ["On", "Off"] : ["Off"];
+
     [Fact]
     public async Task The_end_of_a_backup_is_reached_from_that_set()
     {
@@ -122,8 +124,7 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
     // Without synchronous replication nothing but the fence holds it back. Whoever starts it in the very moment of its
     // stop stops the run, which is told and gone on with.
     [Theory]
-    [InlineData("On")]
-    [InlineData("Off")]
+    [MemberData(nameof(SynchronousModes))]
     public async Task An_old_standby_that_is_started_again_and_again_never_takes_the_lead(string synchronous)
     {
         Fixture.Session.Run("param($m) Set-PatroniConfiguration -SynchronousMode $m -Confirm:$false", synchronous)
@@ -363,10 +364,9 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
         {
             var started = await Lab.ExecAsync(Standby, "systemctl", "start", "patroni");
             refused += started.ExitCode == 0 ? 0 : 1;
-            var asked = await Lab.ExecAsync(
-                Standby, "runuser", "-u", "postgres", "--", "psql", "-XAtqc", "SELECT pg_is_in_recovery()");
+            var asked = await Lab.TryQueryAsync(Standby, "postgres", "SELECT pg_is_in_recovery()", default);
             led += asked.Output.Trim() == "f" ? 1 : 0;
-            await Task.Delay(100, CancellationToken.None);
+            await Task.Delay(200, CancellationToken.None);
         }
 
         return (refused, led);

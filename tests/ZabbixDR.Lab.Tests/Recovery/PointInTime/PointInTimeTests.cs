@@ -8,18 +8,22 @@ namespace ZabbixDR.Lab.Tests;
 [Collection(LabTestGroup.Name)]
 public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper output) : PointInTimeGround(fixture)
 {
+    private const string Resume =
+        "Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false";
+
     // 15 s on a quiet machine. Other labs and tests may run beside this one.
     private static readonly TimeSpan s_mostOutage = TimeSpan.FromSeconds(45);
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_dropped_table_is_back_with_every_row_from_before_and_none_from_after()
+    public async Task A_dropped_table_is_back_to_the_row_and_the_service_runs_until_the_data_is_exchanged()
     {
         var identifier = await Lab.QueryAsync(Leader, "zabbix", "SELECT system_identifier FROM pg_control_system()");
         var configuration = await ConfigurationAsync();
         var timeline = await TimelineAsync();
         await using var planted = await PlantedFunctions.OnAsync(Lab, "hosts");
         await Lab.QueryAsync(Leader, "zabbix", $"CREATE ROLE {Login} LOGIN PASSWORD 'of then'");
+        await using var service = await ConfirmedRows.BeginAsync(Lab, TimeSpan.FromSeconds(0.2));
         var writer = WriteAsync();
         var before = await RowsAsync(50);
         var target = await ClockAsync();
@@ -35,6 +39,10 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         var result = Assert.Single(run.As<PgPointInTimeRestore>());
         await planted.WereNotRunAsync();
         await Lab.WaitHealthyAsync();
+        await ServiceWasDownBrieflyAsync(service, result);
+        Assert.Equal(
+            Lab.Plan.Generation.IsReference ? "not checked: the database has no checksums" : "correct in the backup",
+            result.Checks["page checksums"]);
 
         // A script gets the facts of the question, and all of them could be read in spite of the planted functions.
         Assert.Equal([$"public.{Table}"], result.Findings.Single(finding => finding.Id == "tables.back").Names);
@@ -95,27 +103,6 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         Assert.True(kept.Size > 10 << 20, $"its size is {kept.Size}");
         Fixture.Session.Run("Get-PgKeptData | Remove-PgKeptData -Confirm:$false").Require();
         Assert.Empty(Fixture.Session.Run("Get-PgKeptData").Require().Output);
-    }
-
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public async Task The_service_runs_until_the_data_is_exchanged()
-    {
-        await using var rows = await ConfirmedRows.BeginAsync(Lab);
-        var target = await LoseAsync();
-
-        var result = Assert.Single(
-            Fixture.Session.Run("param($t) Restore-PgPointInTime -TargetTime $t -Confirm:$false", target)
-                .Require().As<PgPointInTimeRestore>());
-
-        Assert.True(await rows.GrowsAsync(TimeSpan.FromSeconds(30)), "nothing is written after the recovery");
-        await IsBackAsync();
-        Assert.Equal(
-            Lab.Plan.Generation.IsReference ? "not checked: the database has no checksums" : "correct in the backup",
-            result.Checks["page checksums"]);
-        var steps = result.Run.Steps.Select(step => $"{step.Step} {step.Elapsed?.TotalSeconds:0.0}");
-        output.WriteLine($"No row for {rows.Outage.TotalSeconds:0.0} s. {string.Join(", ", steps)}");
-        Assert.True(rows.Outage < s_mostOutage, $"no row was confirmed for {rows.Outage}");
     }
 
     [Fact]
@@ -297,12 +284,12 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task A_standby_that_dies_meanwhile_does_not_keep_the_service_down()
+    public async Task A_standby_without_its_fence_stops_the_run_and_a_dead_one_does_not_keep_the_service_down()
     {
-        const string Resume = "Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false";
         var target = await LoseAsync();
         var script = $"Restore-PgPointInTime -TargetTime '{target:O}' -Confirm:$false";
         await KilledOperator.RunUntilAsync(Lab, StateFolder, script, $"move-aside-{Leader}");
+        await MissingFenceStopsTheRunAsync();
         await Lab.KillAsync(Standby);
         try
         {
@@ -323,44 +310,29 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
 
         Fixture.Session.Run(Resume).Require();
         await Lab.WaitHealthyAsync();
+        await IsBackAsync();
         await LeftNothingAsync();
     }
 
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public async Task A_standby_that_somebody_may_start_again_stops_the_run()
+    private async Task ServiceWasDownBrieflyAsync(ConfirmedRows rows, PgPointInTimeRestore result)
     {
-        var target = await LoseAsync();
-        await KilledOperator.RunUntilAsync(
-            Lab,
-            StateFolder,
-            $"Restore-PgPointInTime -TargetTime '{target:O}' -Confirm:$false",
-            $"move-aside-{Leader}");
+        Assert.True(await rows.GrowsAsync(TimeSpan.FromSeconds(30)), "nothing is written after the recovery");
+        var steps = result.Run.Steps.Select(step => $"{step.Step} {step.Elapsed?.TotalSeconds:0.0}");
+        output.WriteLine($"No row for {rows.Outage.TotalSeconds:0.0} s. {string.Join(", ", steps)}");
+        Assert.True(rows.Outage < s_mostOutage, $"no row was confirmed for {rows.Outage}");
+    }
+
+    private async Task MissingFenceStopsTheRunAsync()
+    {
         const string Fence = "/etc/systemd/system/patroni.service.d/zabbixdr-fence.conf";
-        await Lab.ExecCheckedAsync(
-            Standby, "sh", "-c",
-            $"mv {Fence} /root/fence && systemctl daemon-reload");
-        try
-        {
-            var error = Fixture.Session.Run(
-                "Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false").SingleError;
+        await Lab.ExecCheckedAsync(Standby, "sh", "-ec", $"mv {Fence} /root/fence; systemctl daemon-reload");
+        var run = Fixture.Session.Run(Resume);
+        await Lab.ExecCheckedAsync(Standby, "sh", "-ec", $"mv /root/fence {Fence}; systemctl daemon-reload");
 
-            Assert.Equal("StepFailed", error.FullyQualifiedErrorId.Split(',')[0]);
-            Assert.Contains(
-                $"Checking that the other servers are still stopped on {Standby}",
-                error.Exception.Message,
-                StringComparison.Ordinal);
-        }
-        finally
-        {
-            await Lab.ExecCheckedAsync(
-                Standby, "sh", "-c", $"mv /root/fence {Fence}; systemctl daemon-reload");
-        }
-
-        Fixture.Session.Run("Get-DrRun | Where-Object Status -in Failed, Unfinished | Resume-DrRun -Confirm:$false")
-            .Require();
-        await Lab.WaitHealthyAsync();
-        await IsBackAsync();
-        await LeftNothingAsync();
+        Assert.StartsWith("StepFailed,", run.SingleError.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.Contains(
+            $"Checking that the other servers are still stopped on {Standby}",
+            run.SingleError.Exception.Message,
+            StringComparison.Ordinal);
     }
 }

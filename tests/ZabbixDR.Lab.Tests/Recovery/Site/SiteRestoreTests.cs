@@ -97,27 +97,6 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task Missing_packages_of_all_hosts_are_told_before_anything_is_changed()
-    {
-        await LoseAsync();
-        var library = Lab.Plan.Generation.IsReference ? "timescaledb" : "pg_stat_statements";
-        await ShellAsync("etcd-1", "rm -f /usr/bin/etcd /usr/local/bin/etcd");
-        await ShellAsync("pg-siteA", $"rm {Lab.HostPaths.PostgresPrograms}/../lib/{library}.so");
-        await ShellAsync("zbx-siteA", "rm /usr/sbin/zabbix_server");
-
-        var error = fixture.Session.Run("param($t) Restore-DrSite A -Topology $t -Confirm:$false", Lab.TopologyFile)
-            .SingleError;
-
-        Assert.StartsWith("HostsNotPrepared,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
-        Assert.Matches("etcd-1 lacks the program /usr/(local/)?bin/etcd", error.Exception.Message);
-        Assert.Matches($"pg-siteA lacks the library {library}", error.Exception.Message);
-        Assert.Matches("zbx-siteA lacks the program /usr/sbin/zabbix_server", error.Exception.Message);
-        Assert.Matches(@"The old etcd-1 had \S*etcd\S* 3\.", error.Exception.Message);
-        Assert.Equal("", await ShellAsync("pg-siteA", "ls /etc/pgbackrest/pgbackrest.conf /var/lib/zabbixdr || :"));
-    }
-
-    [Fact]
-    [Trait("Category", "Campaign")]
     [Trait("Generation", "reference")]
     public async Task A_firewall_that_locks_the_module_out_is_rolled_back_and_a_failed_service_is_named()
     {
@@ -145,9 +124,10 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Campaign")]
-    public async Task Its_operator_is_killed_again_and_again_and_the_run_is_resumed()
+    public async Task Missing_packages_are_told_first_and_then_a_run_that_is_killed_again_and_again_is_resumed()
     {
         await LoseAsync();
+        await MissingPackagesAreToldAsync();
         await KilledOperator.RunThroughAsync(
             Lab, _folder, "Restore-DrSite A -Confirm:$false",
             "join-etcd-1", "enable-etcd-1", "restore-pg-siteA", "unfence-patroni-pg-siteA");
@@ -156,6 +136,32 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
 
         Assert.Equal(DrRunStatus.Succeeded, run.Status);
         await IsWholeAsync();
+    }
+
+    private async Task MissingPackagesAreToldAsync()
+    {
+        var library = Lab.Plan.Generation.IsReference ? "timescaledb" : "pg_stat_statements";
+        (string Host, string Files)[] packaged =
+        [
+            ("etcd-1", "/usr/bin/etcd /usr/local/bin/etcd"),
+            ("pg-siteA", $"{Lab.HostPaths.PostgresPrograms}/../lib/{library}.so"),
+            ("zbx-siteA", "/usr/sbin/zabbix_server"),
+        ];
+        await RenameAsync("$file", "$file.away");
+
+        var error = fixture.Session.Run("param($t) Restore-DrSite A -Topology $t -Confirm:$false", Lab.TopologyFile)
+            .SingleError;
+
+        Assert.StartsWith("HostsNotPrepared,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.Matches("etcd-1 lacks the program /usr/(local/)?bin/etcd", error.Exception.Message);
+        Assert.Matches($"pg-siteA lacks the library {library}", error.Exception.Message);
+        Assert.Matches("zbx-siteA lacks the program /usr/sbin/zabbix_server", error.Exception.Message);
+        Assert.Matches(@"The old etcd-1 had \S*etcd\S* 3\.", error.Exception.Message);
+        Assert.Equal("", await ShellAsync("pg-siteA", "ls /etc/pgbackrest/pgbackrest.conf /var/lib/zabbixdr || :"));
+        await RenameAsync("$file.away", "$file");
+
+        Task RenameAsync(string from, string to) => Task.WhenAll(packaged.Select(
+            one => ShellAsync(one.Host, $"for file in {one.Files}; do [ ! -e {from} ] || mv {from} {to}; done")));
     }
 
     private void AssertNothingToRebuild()
@@ -194,10 +200,11 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
                 n=0
                 until [ -e {Stop} ]; do
                     n=$((n + 1))
-                    timeout 5 psql -XAtq -c "INSERT INTO written VALUES ($n)" '{database}' 2>/dev/null && echo $n
-                    sleep 0.1
+                    timeout 5 "$0" -XAtq -c "INSERT INTO written VALUES ($n)" '{database}' 2>/dev/null && echo $n
+                    sleep 0.3
                 done
                 """,
+                Lab.PsqlProgram,
             ],
             s_limit);
     }
@@ -210,8 +217,7 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
     {
         for (var end = DateTimeOffset.UtcNow + s_limit; ; await Task.Delay(500))
         {
-            var said = await Lab.ExecAsync(
-                server, "runuser", "-u", "postgres", "--", "psql", "-XAtc", "SELECT pg_is_in_recovery()");
+            var said = await Lab.TryQueryAsync(server, "postgres", "SELECT pg_is_in_recovery()", default);
             if (said.Output.Trim() == "f")
             {
                 return;
