@@ -246,8 +246,10 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         await _frontend.DeleteAsync("host", again);
     }
 
+    // Zabbix's schema for TimescaleDB overrides the items' history period. The housekeeper then skips deleted items.
     [Fact]
     [Trait("Category", "Campaign")]
+    [Trait(TestRun.GenerationTrait, "plain")]
     public async Task A_housekeeper_that_is_at_work_does_not_delete_the_values_again()
     {
         var values = await CountValuesAsync();
