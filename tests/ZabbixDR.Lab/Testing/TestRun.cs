@@ -36,7 +36,7 @@ internal sealed class TestRun
 
     private (string Name, Generation Generation)[] AllLabs =>
         _options is { ColocatedLab: { } third, LongClassLab: { } fourth }
-            ? [.. Labs, (third, Generation.Colocated), (fourth, Generation.Reference)]
+            ? [.. Labs, (third, Generation.Colocated), (fourth, Generation.Default)]
             : Labs;
 
     private bool HasExtended => _options.Size != TestSize.Regular;
@@ -154,12 +154,12 @@ internal sealed class TestRun
             if (await FreshLabAsync(name, kind, _cancellation) is { } lab) await RunExtendedAsync(pile, lab);
     }
 
-    // The long classes mostly wait for time limits. With the short ones, three labs keep two cores busy.
+    // Long classes often wait for time limits. With the short ones, three labs keep two cores busy.
     private async Task RunOnFourthLabAsync(ExtendedPile pile, Task after)
     {
         await after;
-        if (_options.LongClassLab is not { } name || !pile.HasWorkFor(Generation.Reference, isLongOnly: true)) return;
-        if (await FreshLabAsync(name, Generation.Reference, _cancellation) is not { } lab) return;
+        if (_options.LongClassLab is not { } name || !pile.HasWorkFor(Generation.Default, isLongOnly: true)) return;
+        if (await FreshLabAsync(name, Generation.Default, _cancellation) is not { } lab) return;
         await RunExtendedAsync(pile, lab, isLongOnly: true);
         await TryAsync($"lab {name} taken down", () => Lifecycle.DownAsync(name, _cancellation));
     }
