@@ -5,7 +5,7 @@ public sealed class TestLabsTests
     private static readonly TestOptions s_all = new("test", null, false, false, TestSize.Extended, null);
 
     [Fact]
-    public void Only_the_whole_extended_suite_has_a_colocated_lab_and_a_fourth_one()
+    public void Only_the_whole_extended_suite_makes_the_third_lab_a_colocated_one()
     {
         TestOptions[] others =
         [
@@ -13,21 +13,10 @@ public sealed class TestLabsTests
             s_all with { Generation = Generation.Reference },
         ];
 
-        Assert.Equal(("test3", "test4"), (s_all.ColocatedLab, s_all.LongClassLab));
-        Assert.All(others, options => Assert.Null(options.ColocatedLab ?? options.LongClassLab));
+        Assert.Equal("test3", s_all.ColocatedLab);
+        Assert.All(others, options => Assert.Null(options.ColocatedLab));
         Assert.Equal(["test", "test2"], s_all.Labs.Select(lab => lab.Name));
         Assert.Equal([3, 0, 1, 3], others.Select(options => options.Labs.Length));
-    }
-
-    [Fact]
-    public void The_fourth_lab_leaves_the_short_classes_to_the_others()
-    {
-        var pile = new ExtendedPile(
-            [("Lab", new TestMethod("Short.Test")), ("Lab", new TestMethod("Long.Test") { Minutes = 5 })]);
-
-        Assert.Equal("Long", Assert.Single(pile.Take(Generation.Reference, isLongOnly: true)).Title);
-        Assert.Empty(pile.Take(Generation.Reference, isLongOnly: true));
-        Assert.True(pile.HasWorkFor(Generation.Reference));
     }
 
     [Theory]

@@ -52,7 +52,7 @@ internal static class CommandLine
             return await root.Parse(args).InvokeAsync(new InvocationConfiguration
             {
                 EnableDefaultExceptionHandler = false,
-                ProcessTerminationTimeout = TimeSpan.FromSeconds(30),
+                ProcessTerminationTimeout = TimeSpan.FromMinutes(1),
             });
         }
         catch (LabException e)
@@ -291,7 +291,7 @@ internal static class CommandLine
             "test",
             "Builds everything and runs all tests but the extended suite, those of the lab on three fresh labs "
                 + "named test, test2 and test3 (or --name). Without --generation, the second is the reference "
-                + "deployment. With --all, test3 begins as a colocated lab, and test4 helps with the long classes. "
+                + "deployment. With --all, test3 begins as a colocated lab. "
                 + "With --generation colocated, only the tests of that generation run.")
         {
             unit, all, exhaustive, resume, filter, GenerationName, byCertificate,

@@ -35,20 +35,20 @@ internal sealed class ExtendedPile(IEnumerable<(string Suite, TestMethod Method)
 
     public static string TraitOf(Generation lab) => lab.IsReference || lab.IsColocated ? lab.Name : "plain";
 
-    public bool HasWorkFor(Generation lab, bool isLongOnly = false)
+    public bool HasWorkFor(Generation lab)
     {
-        lock (_classes) return Fitting(lab, isLongOnly).Count > 0;
+        lock (_classes) return _classes.Exists(one => Takes(lab, one.Generation));
     }
 
     /// <summary>
     /// Takes the classes for one test process; none if the lab can run no more. A new process compiles the module and
     /// PowerShell again, which takes longer than many a class. So short classes share a process.
     /// </summary>
-    public IReadOnlyList<ExtendedClass> Take(Generation? lab, bool isLongOnly = false)
+    public IReadOnlyList<ExtendedClass> Take(Generation? lab)
     {
         lock (_classes)
         {
-            var fitting = Fitting(lab, isLongOnly);
+            var fitting = _classes.FindAll(one => Takes(lab, one.Generation));
             if (fitting is not [var first, ..]) return [];
             var size = first.Minutes > 0 ? 1 : Math.Clamp(_classes.Count / ShareOfPile, 1, LargestBatch);
             var batch = fitting.Where(one => one.Suite == first.Suite).Take(size).ToList();
@@ -56,7 +56,4 @@ internal sealed class ExtendedPile(IEnumerable<(string Suite, TestMethod Method)
             return batch;
         }
     }
-
-    private List<ExtendedClass> Fitting(Generation? lab, bool isLongOnly) =>
-        _classes.FindAll(one => Takes(lab, one.Generation) && (one.Minutes > 0 || !isLongOnly));
 }

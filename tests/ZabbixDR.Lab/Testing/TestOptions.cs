@@ -36,13 +36,8 @@ internal sealed record TestOptions(
     };
 
     /// <summary>The name of the third lab if it begins with the colocated tests instead; else null.</summary>
-    public string? ColocatedLab => IsWholeExtendedSuite ? LabName + "3" : null;
-
-    /// <summary>The name of the fourth lab, which takes only long classes; null if the run has none.</summary>
-    public string? LongClassLab => IsWholeExtendedSuite ? LabName + "4" : null;
-
-    private bool IsWholeExtendedSuite =>
-        Size != TestSize.Regular && this is { UnitOnly: false, Generation: null, Filter: null };
+    public string? ColocatedLab =>
+        Size != TestSize.Regular && this is { UnitOnly: false, Generation: null, Filter: null } ? LabName + "3" : null;
 
     /// <summary>The other lab tests name hosts that a colocated lab lacks. Its own ones are all extended.</summary>
     public TestOptions ForItsGeneration() => Generation is not { IsColocated: true } || UnitOnly ? this : this with

@@ -5,7 +5,7 @@ namespace ZabbixDR.Lab;
 /// <summary>
 /// All test suites, one summary. The tests on the lab wait more than they compute, so three labs take them from one
 /// pile. Unless a generation is named, the second is the reference deployment. With the extended suite, the third is a
-/// colocated one for as long as those tests run, and a fourth helps with the long classes.
+/// colocated one for as long as those tests run, and then another default one. A fourth would starve the others.
 /// The labs are taken down when everything passed, and stay up for a look when something failed.
 /// </summary>
 internal sealed class TestRun
@@ -35,9 +35,7 @@ internal sealed class TestRun
     private (string Name, Generation Generation)[] Labs => _options.Labs;
 
     private (string Name, Generation Generation)[] AllLabs =>
-        _options is { ColocatedLab: { } third, LongClassLab: { } fourth }
-            ? [.. Labs, (third, Generation.Colocated), (fourth, Generation.Default)]
-            : Labs;
+        _options.ColocatedLab is { } third ? [.. Labs, (third, Generation.Colocated)] : Labs;
 
     private bool HasExtended => _options.Size != TestSize.Regular;
 
@@ -112,25 +110,18 @@ internal sealed class TestRun
         var labSuites = _labSuites.Where(suite => !TryKeep(suite)).ToList();
         var once = new ConcurrentQueue<Func<TwoSiteLab, Task>>([RunPesterAsync]);
         var pile = PileOf(_labSuites, [.. AllLabs.Select(lab => lab.Generation)]);
-        var regular = coming.ConvertAll(RunRegularAsync);
-        Task[] runs = [.. regular.Select(ThenExtendedAsync), RunOnThirdLabAsync(pile)];
-        var fourth = RunOnFourthLabAsync(pile, after: Task.WhenAny(regular));
+        Task[] runs = [.. coming.Select(RunOnLabAsync), RunOnThirdLabAsync(pile)];
 
         // The extended unit tests would slow the labs down, so they begin when one lab has no more work.
         await Task.WhenAny(runs);
-        await Task.WhenAll([.. runs, fourth, RunExtendedUnitsAsync()]);
+        await Task.WhenAll([.. runs, RunExtendedUnitsAsync()]);
 
-        async Task<TwoSiteLab?> RunRegularAsync(Task<TwoSiteLab?> up)
+        async Task RunOnLabAsync(Task<TwoSiteLab?> up)
         {
-            if (await up is not { } lab) return null;
+            if (await up is not { } lab) return;
             foreach (var suite in labSuites) await RunAsync(suite, lab);
             if (once.TryDequeue(out var run)) await run(lab);
-            return lab;
-        }
-
-        async Task ThenExtendedAsync(Task<TwoSiteLab?> done)
-        {
-            if (await done is { } lab) await RunExtendedAsync(pile, lab);
+            await RunExtendedAsync(pile, lab);
         }
     }
 
@@ -150,18 +141,8 @@ internal sealed class TestRun
     private async Task RunOnThirdLabAsync(ExtendedPile pile)
     {
         if (_options.ColocatedLab is not { } name) return;
-        foreach (var kind in new[] { Generation.Colocated, Generation.Default }.Where(kind => pile.HasWorkFor(kind)))
+        foreach (var kind in new[] { Generation.Colocated, Generation.Default }.Where(pile.HasWorkFor))
             if (await FreshLabAsync(name, kind, _cancellation) is { } lab) await RunExtendedAsync(pile, lab);
-    }
-
-    // Long classes often wait for time limits. With the short ones, three labs keep two cores busy.
-    private async Task RunOnFourthLabAsync(ExtendedPile pile, Task after)
-    {
-        await after;
-        if (_options.LongClassLab is not { } name || !pile.HasWorkFor(Generation.Default, isLongOnly: true)) return;
-        if (await FreshLabAsync(name, Generation.Default, _cancellation) is not { } lab) return;
-        await RunExtendedAsync(pile, lab, isLongOnly: true);
-        await TryAsync($"lab {name} taken down", () => Lifecycle.DownAsync(name, _cancellation));
     }
 
     // In a process of its own: who makes a root tree ends all that was started meanwhile.
@@ -225,9 +206,9 @@ internal sealed class TestRun
     /// The order of the classes differs from run to run, and a class may leave journals or a stuck archiver behind. So
     /// each class begins on a lab that was reset: here, or within a batch by the test process.
     /// </summary>
-    private async Task RunExtendedAsync(ExtendedPile pile, TwoSiteLab? lab, bool isLongOnly = false)
+    private async Task RunExtendedAsync(ExtendedPile pile, TwoSiteLab? lab)
     {
-        while (pile.Take(lab?.Plan.Generation, isLongOnly) is [var first, ..] batch)
+        while (pile.Take(lab?.Plan.Generation) is [var first, ..] batch)
         {
             if (lab is { Paths.WasJustReset: false } && !await TryResetAsync(lab)) return;
             var suite = _unitSuites.Concat(_labSuites).Single(one => one.Name == first.Suite);
