@@ -81,7 +81,9 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     {
         var folder = fixture.Lab.HostPaths.PostgresHome + "/space";
         var leader = await fixture.Lab.LeaderAsync();
-        fixture.Session.Run("Suspend-PatroniCluster -Confirm:$false").Require();
+
+        // Other tests leave gaps in the WAL. One after the newest backup would be named in place of the pause.
+        fixture.Session.Run("Invoke-PgBackRestBackup Diff; Suspend-PatroniCluster -Confirm:$false").Require();
         try
         {
             Assert.Equal(CheckStatus.Fail, One("patroni.paused").Status);
@@ -107,7 +109,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
             await fixture.Lab.QueryAsync(leader, "postgres", "DROP TABLESPACE space");
         }
 
-        // Other tests leave gaps in the WAL, and the first gap after the newest backup is the one that is named.
+        // The first gap after the newest backup is the one that is named.
         fixture.Session.Run("Invoke-PgBackRestBackup Diff").Require();
 
         // A segment that archive_command called done, and that never arrived.
