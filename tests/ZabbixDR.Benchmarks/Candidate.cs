@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 
@@ -61,7 +62,7 @@ internal sealed record Candidate(string Name, IReadOnlyList<string> Argv)
                 : long.Parse(line["VmHWM:".Length..^"kB".Length], CultureInfo.InvariantCulture) * 1024;
             return (Math.Max(peak, now), process.TotalProcessorTime);
         }
-        catch (Exception error) when (error is IOException or InvalidOperationException)
+        catch (Exception error) when (error is IOException or InvalidOperationException or Win32Exception)
         {
             return (peak, processor);
         }
