@@ -17,8 +17,8 @@ internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<Etc
     public string Name => Endpoint.Name;
 
     /// <summary>
-    /// Reads all members before a change, each with the client's own time limit. A member that has lost its majority
-    /// still knows a leader for an election timeout, so members are read again until that agrees with the quorum.
+    /// Reads all members before a change, each with the client's own time limit. Members are read again while their
+    /// answers contradict each other.
     /// </summary>
     public static async Task<EtcdReading[]> ReadSettledAsync(
         DeploymentSession deployment, CancellationToken cancellation)
@@ -27,7 +27,7 @@ internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<Etc
         var members = await Task.WhenAll(nodes.Select(ReadOneAsync)).ConfigureAwait(false);
 
         // The time counts from here: the first answers may be old once the members that are off have timed out.
-        if (IsUnsettled())
+        if (AreUnsettled(members))
         {
             await Poll.UpTo(s_pause).For(s_settling).UntilAsync(HasSettledAsync, cancellation).ConfigureAwait(false);
         }
@@ -37,7 +37,7 @@ internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<Etc
         async Task<bool> HasSettledAsync()
         {
             members = await Task.WhenAll(members.Select(ReadAgainAsync)).ConfigureAwait(false);
-            return !IsUnsettled();
+            return !AreUnsettled(members);
         }
 
         Task<EtcdReading> ReadAgainAsync(EtcdReading member) => member.Endpoint.Version is null
@@ -50,10 +50,24 @@ internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<Etc
                 .ConfigureAwait(false);
             return reading ?? Failed(deployment, node, failure!);
         }
+    }
 
+    /// <summary>
+    /// Whether the answers straddle a change of the quorum, so that a plan would rest on a state that is over. A member
+    /// that has lost its majority still knows a leader for an election timeout. And an election can end between two
+    /// answers: one member proves a quorum, while another that the quorum needs has known no leader.
+    /// </summary>
+    public static bool AreUnsettled(IReadOnlyList<EtcdReading> members)
+    {
         // A refused login proves no quorum either, and does not heal.
-        bool IsUnsettled() => !members.Any(one => QuorumRules.IsProvenBy(one.Endpoint))
-            && members.Any(one => one.Endpoint is { HasLeader: true, State: not EtcdEndpointState.Refused });
+        var proving = members.Where(one => QuorumRules.IsProvenBy(one.Endpoint)).ToList();
+        var others = members.Except(proving).Select(one => one.Endpoint)
+            .Where(one => one.State != EtcdEndpointState.Refused).ToList();
+        if (proving.Count == 0) return others.Exists(one => one.HasLeader is true);
+
+        return proving.GroupBy(one => one.Endpoint.ClusterId).Any(cluster =>
+            cluster.Count() <= cluster.First().Members.Value?.Count(member => !member.IsLearner) / 2
+            && others.Exists(one => one.IsLearner is false && one.ClusterId == cluster.Key));
     }
 
     public static async Task<EtcdReading> ReadAsync(DeploymentSession deployment, INode node, Deadline deadline)
