@@ -233,6 +233,17 @@ public sealed class TwoSiteLab
         Wait.UntilAsync(
             $"lab {Plan.Name} to be healthy", limit ?? TimeSpan.FromMinutes(3), Health.MissingAsync, cancellation);
 
+    /// <summary>
+    /// Waits until each other etcd member is healthy. If the lost member led, the others have no quorum until they
+    /// have elected a new leader, and the module rightly says so.
+    /// </summary>
+    public Task WaitForEtcdElectionAsync(string lost) => Task.WhenAll(
+        Plan.WithRole(LabPlan.EtcdRole).Where(host => host.Name != lost).Select(host => Wait.UntilAsync(
+            $"an etcd leader without {lost}",
+            TimeSpan.FromMinutes(1),
+            async token => await Health.IsEtcdHealthyAsync(host, token) ? null : $"{host.Name} is not healthy",
+            CancellationToken.None)));
+
     internal Task WaitForLeaderAsync(CancellationToken cancellation) => Wait.UntilAsync(
         "a leader",
         TimeSpan.FromMinutes(2),

@@ -374,7 +374,7 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
         await fixture.Lab.KillAsync("etcd-3");
         try
         {
-            await ElectedAsync();
+            await fixture.Lab.WaitForEtcdElectionAsync("etcd-3");
 
             var checks = Run("etcd.endpoints");
 
@@ -387,18 +387,6 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
         {
             await fixture.Lab.StartAsync("etcd-3");
             await fixture.Lab.WaitHealthyAsync(TimeSpan.FromMinutes(3));
-        }
-    }
-
-    // Where the killed member led, the two are without a leader for an election's time: nothing of theirs
-    // passes then, rightly.
-    private async Task ElectedAsync()
-    {
-        foreach (var member in new[] { "etcd-1", "etcd-2" })
-        {
-            await fixture.Lab.ExecCheckedAsync(
-                member, "timeout", "30", "sh", "-c",
-                "until ETCDCTL_ENDPOINTS=https://127.0.0.1:2379 etcdctl endpoint health; do sleep 0.2; done");
         }
     }
 

@@ -111,6 +111,7 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
         Run("Backup-DrConfiguration -Topology $t");
         _isReplaced = true;
         await Lab.ReplaceAsync("etcd-1");
+        await Lab.WaitForEtcdElectionAsync("etcd-1");
 
         var run = Assert.Single(Run("Restore-DrSite -Node etcd-1 -Topology $t -Confirm:$false").As<DrRun>());
 
