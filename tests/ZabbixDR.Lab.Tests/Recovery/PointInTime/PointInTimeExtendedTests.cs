@@ -293,10 +293,7 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
 
             // Each commit waits for the other site, and that one for what it has not got yet.
             var writer = WriteAsync(TimeSpan.FromMinutes(10));
-            var before = await RowsAsync(50);
-            var target = await ClockAsync();
-            var after = await RowsAsync(before);
-            await RowsAsync(after + 50);
+            var (target, inserted) = await TargetAmongCommitsAsync();
             await Lab.QueryAsync(Leader, "zabbix", $"DROP TABLE {Table}; DROP TABLE {Table}_big");
             await writer;
 
@@ -307,8 +304,8 @@ public sealed class PointInTimeExtendedTests(LabFixture fixture) : PointInTimeGr
                 int.Parse(
                     await Lab.QueryAsync(Leader, "zabbix", $"SELECT count(*) FROM {Table}"),
                     System.Globalization.CultureInfo.InvariantCulture),
-                before,
-                after);
+                inserted - 1,
+                inserted);
             Assert.Equal($"{rows}", await Lab.QueryAsync(Leader, "zabbix", $"SELECT count(*) FROM {Table}_big"));
             Assert.True(
                 long.Parse(

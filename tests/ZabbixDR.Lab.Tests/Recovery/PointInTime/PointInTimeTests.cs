@@ -25,10 +25,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         await Lab.QueryAsync(Leader, "zabbix", $"CREATE ROLE {Login} LOGIN PASSWORD 'of then'");
         await using var service = await ConfirmedRows.BeginAsync(Lab, TimeSpan.FromSeconds(0.2));
         var writer = WriteAsync();
-        var before = await RowsAsync(50);
-        var target = await ClockAsync();
-        var after = await RowsAsync(before);
-        await RowsAsync(after + 50);
+        var (target, inserted) = await TargetAmongCommitsAsync();
         await Lab.QueryAsync(Leader, "zabbix", $"ALTER ROLE {Login} PASSWORD 'of now'; DROP TABLE {Table}");
         await writer;
         await planted.ForgetAsync();
@@ -56,7 +53,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         Assert.Equal(
             Enumerable.Range(1, rows.Length),
             rows.Select(row => int.Parse(row.Split('|')[0], CultureInfo.InvariantCulture)));
-        Assert.InRange(rows.Length, before, after);
+        Assert.InRange(rows.Length, inserted - 1, inserted);
         Assert.InRange(result.ReachedTime!.Value, target.AddSeconds(-30), target);
         Assert.Matches("^before commit of transaction [0-9]+, time ", result.Stop);
         Assert.True(DateTimeOffset.Parse(result.Stop.Split(", time ")[1], CultureInfo.InvariantCulture) > target);

@@ -130,6 +130,20 @@ public abstract class PointInTimeGround : IAsyncLifetime
         }
     }
 
+    /// <summary>
+    /// Takes a target while the writer commits, and lets the writer pass it. A commit gets its time at once, but is
+    /// visible only when the standby has confirmed it, so a count at the target can be one short. The rows are counted
+    /// by the time of their insert. Only the last of them can have committed after the target.
+    /// </summary>
+    protected async Task<(DateTimeOffset Target, int Inserted)> TargetAmongCommitsAsync()
+    {
+        await RowsAsync(50);
+        var target = await ClockAsync();
+        await RowsAsync(await RowsAsync(0) + 50);
+        var inserted = await Lab.QueryAsync(Leader, "zabbix", $"SELECT count(*) FROM {Table} WHERE at <= '{target:O}'");
+        return (target, int.Parse(inserted, CultureInfo.InvariantCulture));
+    }
+
     protected async Task<DateTimeOffset> ClockAsync() =>
         DateTimeOffset.Parse(
             await Lab.QueryAsync(
