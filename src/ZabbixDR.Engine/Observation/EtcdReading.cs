@@ -53,9 +53,9 @@ internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<Etc
     }
 
     /// <summary>
-    /// Whether the answers straddle a change of the quorum, so that a plan would rest on a state that is over. A member
-    /// that has lost its majority still knows a leader for an election timeout. And an election can end between two
-    /// answers: one member proves a quorum, while another that the quorum needs has known no leader.
+    /// Whether the answers contradict each other, so that a plan would use a stale state. A member that has lost its
+    /// majority still reports a leader for an election timeout. And if an election ends between two answers, one member
+    /// proves a quorum, while another member that this quorum needs looks unhealthy.
     /// </summary>
     public static bool AreUnsettled(IReadOnlyList<EtcdReading> members)
     {
