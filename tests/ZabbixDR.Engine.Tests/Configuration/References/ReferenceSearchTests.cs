@@ -30,6 +30,30 @@ public sealed class ReferenceSearchTests
         Assert.Equal([authority], without.KeysLeftOut);
     }
 
+    // Each line is printed after the path of its file, so these few megabytes would exceed the limit of an output.
+    [RootFact]
+    public async Task Exported_templates_and_encoded_data_beside_the_configuration_do_not_fail_the_search()
+    {
+        await using var here = new LocalConfiguration("/var/cache");
+        var home = Path.GetDirectoryName(here.Folder)!;
+        here.Write("patroni.yml", $"config_dir: {home}/conf\n");
+        foreach (var (line, at) in new[] { "</a>\n", "a/b\n", "a://b\n" }.Select((line, at) => (line, at)))
+        {
+            here.Write(
+                $"../conf/{new string('x', 240)}/{new string('x', 240)}{at}",
+                string.Concat(Enumerable.Repeat(line, 150_000)));
+        }
+
+        string[] before = ["", "\t", "a=-", "a:", "a,", "a;", "a'", "a\"", "(", "[", "a <", "a|", "a&", "`"];
+        var named = before.Select((_, at) => here.Write($"{home}/named/{at}.conf", "x")).ToList();
+        here.Write("../conf/own.conf", string.Join('\n', before.Zip(named, string.Concat)));
+        var source = ConfigurationSource.Of(here.Nodes.Get("pg-a"), here.Topology, includeHostKeys: false);
+
+        var found = await new ReferenceSearch(source, here.Topology).RunAsync(default);
+
+        Assert.Empty(named.Except(found.Paths.Select(path => path.Path)));
+    }
+
     [RootFact]
     public async Task What_the_configuration_names_is_archived_and_may_be_restored_but_no_data_or_log()
     {
