@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.Tests.Nodes.Probes;
@@ -14,6 +16,36 @@ public sealed class DiskSpaceTests
         var disk = DiskSpace.Parse("/path", line);
 
         Assert.Equal((mountPoint, bytes, inodes), (disk.MountPoint, disk.FreePercent, disk.FreeInodePercent));
+    }
+
+    [Fact]
+    public async Task Each_path_gets_its_own_file_system_even_if_it_does_not_exist()
+    {
+        string[] paths = ["/proc/self", "/no such/folder", "/proc/no such/folder", "/", "/proc"];
+
+        var disks = await DiskSpace.ReadAsync(LocalNode.Here(), paths, default);
+
+        Assert.Equal(["/proc", "/", "/proc", "/", "/proc"], disks.Select(disk => disk.MountPoint));
+        Assert.All(disks, disk => Assert.NotNull(disk.Size));
+    }
+
+    [Fact]
+    public async Task A_path_that_cannot_be_measured_hides_no_other()
+    {
+        var folder = Directory.CreateTempSubdirectory("zabbixdr-df-");
+        var df = Path.Combine(folder.FullName, "df");
+        await File.WriteAllTextAsync(df, "case $* in */proc*) exit 124 ;; esac; exec /bin/df \"$@\"");
+        File.SetUnixFileMode(df, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        string[] paths = ["/proc/self", "/"];
+        var command = new ObservingCommand(
+            "env", [$"PATH={folder}:/usr/bin:/bin", "sh", "-c", NodeScript.Read("disk-space.sh"), "sh", .. paths]);
+
+        var printed = await LocalNode.Here().RunAsync(command, default);
+        folder.Delete(recursive: true);
+
+        Assert.Equal(
+            [("/proc", false), ("/", true)],
+            paths.Zip(printed.Lines, DiskSpace.Parse).Select(disk => (disk.MountPoint, disk.Size > 0)));
     }
 
     [Theory]
