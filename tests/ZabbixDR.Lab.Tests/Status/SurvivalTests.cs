@@ -1,4 +1,4 @@
-using System.Globalization;
+using System.Text.Json.Nodes;
 using Xunit.Sdk;
 
 namespace ZabbixDR.Lab.Tests;
@@ -9,7 +9,7 @@ namespace ZabbixDR.Lab.Tests;
 [Collection(LabTestGroup.Name)]
 [Trait("Category", "Campaign")]
 [Trait(TestMethod.MinutesTrait, "40")]
-public sealed class SurvivalTests(LabFixture fixture) : IDisposable
+public sealed class SurvivalTests(LabFixture fixture) : IAsyncLifetime
 {
     // On a quiet machine it takes less than 2 s, and less than 5 s after a loss. If hosts answer late, everything is
     // asked again for up to 15 s.
@@ -18,22 +18,27 @@ public sealed class SurvivalTests(LabFixture fixture) : IDisposable
 
     // Patroni stops the primary this long after the quorum is lost, at the latest.
     private static readonly TimeSpan s_stop = TimeSpan.FromSeconds(30);
-    private readonly string _folder = Directory.CreateTempSubdirectory("zabbixdr-survival-").FullName;
+    private OperatorShell? _shell;
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        if (_shell is not null) await _shell.DisposeAsync();
+    }
 
     // The third etcd member is at site B. With the primary there, the lab is the mirror image of one that has both at
     // site A.
-    [Theory]
+    [PowerShellTheory]
     [InlineData("pg-siteA")]
     [InlineData("pg-siteB")]
     public Task A_lost_site_or_link_is_seen_within_seconds_and_becomes_what_was_predicted(string leader) =>
         LoseAndResetAsync(leader, "site A", "site B", "link A-B");
 
-    [Fact]
+    [PowerShellFact]
     public Task So_does_a_lost_host() => LoseAndResetAsync("pg-siteA", "pg-siteB", "etcd-3", "zbx-siteA", "pg-siteA");
 
-    [Fact]
+    [PowerShellFact]
     public async Task So_does_each_site_and_the_link_with_the_third_etcd_member_at_a_site_of_its_own()
     {
         const string Name = "losec";
@@ -52,7 +57,7 @@ public sealed class SurvivalTests(LabFixture fixture) : IDisposable
 
     // In failsafe mode the primary goes on without etcd while it reaches each other server, and only then. Lost sites
     // without this mode are above.
-    [Theory]
+    [PowerShellTheory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Failsafe_mode_helps_where_only_etcd_is_lost_and_changes_nothing_where_a_site_is(bool isOn)
@@ -138,43 +143,50 @@ public sealed class SurvivalTests(LabFixture fixture) : IDisposable
             $loss = Test-DrSurvival | Where-Object Lost -eq '{{loss.Lost}}'
             @{
                 Status = "$($loss.Status)"; Finding = $loss.Finding; Primary = "$($loss.Primary)"
-                Outage = "$($loss.Outage.TotalSeconds)"; Next = "$($loss.Remediation)"
+                Outage = $loss.Outage.TotalSeconds; Next = "$($loss.Remediation)"
             }
             """);
-        var finding = predicted["Finding"].Single();
-        Assert.False(predicted["Status"].Single() == nameof(CheckStatus.Error), $"no prediction: {finding}");
-        var isBack = predicted["Primary"].Single().Length > 0;
-        var outage = isBack ? TimeSpan.FromSeconds(Number(predicted["Outage"].Single())) : s_stop;
+        var finding = $"{predicted["Finding"]}";
+        Assert.False($"{predicted["Status"]}" == nameof(CheckStatus.Error), $"no prediction: {finding}");
+        var isBack = $"{predicted["Primary"]}".Length > 0;
+        var outage = isBack ? TimeSpan.FromSeconds((double)predicted["Outage"]!) : s_stop;
         Assert.True(await rows.GrowsAsync(s_margin));
         await HarmAsync(lab, loss.Lost);
 
         var seen = await SeeAsync(lab);
-        Assert.InRange(Number(seen["Seconds"].Single()), 0, LongestLook);
+        Assert.InRange((double)seen["Seconds"]!, 0, LongestLook);
         await Task.Delay(outage);
         Assert.True(isBack == await rows.GrowsAsync(s_margin), $"not as predicted: {finding}");
         Assert.True(!isBack || rows.Outage < outage + s_margin, $"no row for {rows.Outage}");
         var came = isBack
             ? $"no commit for {outage.TotalSeconds:0} s as predicted, {rows.Outage.TotalSeconds:0.0} s in fact"
             : "no commit until an operator acts, as predicted";
-        Console.WriteLine($"{loss}: seen in {Number(seen["Seconds"].Single()):0.0} s; {came}");
+        Console.WriteLine($"{loss}: seen in {(double)seen["Seconds"]!:0.0} s; {came}");
 
         seen = await SeeAsync(lab);
-        Assert.Equal(predicted["Primary"].Single(), seen["Primary"].Single());
+        Assert.Equal($"{predicted["Primary"]}", $"{seen["Primary"]}");
         if (!isBack)
         {
-            Assert.Equal(predicted["Next"].Single(), seen["Next"].Single());
+            Assert.Equal($"{predicted["Next"]}", $"{seen["Next"]}");
         }
     }
 
-    private Task<ILookup<string, string>> SeeAsync(TwoSiteLab lab) => RunAsync(lab, """
+    private Task<JsonNode> SeeAsync(TwoSiteLab lab) => RunAsync(lab, """
         $primary = (Get-DrStatus).Primary
         $clock = [Diagnostics.Stopwatch]::StartNew()
         $scenario = Get-DrScenario
         @{ Seconds = $clock.Elapsed.TotalSeconds; Next = "$($scenario.Next)"; Primary = "$primary" }
         """);
 
-    private Task<ILookup<string, string>> RunAsync(TwoSiteLab lab, string script) =>
-        ScriptOnLab.RunAsync(lab, _folder, script);
+    // A new process would compile the module again for each script. Each script still has to log in anew.
+    private async Task<JsonNode> RunAsync(TwoSiteLab lab, string script)
+    {
+        _shell ??= await OperatorShell.OpenAsync(lab, ModuleSession.Manifest, lab.TopologyFile, CancellationToken.None);
+        _shell.Limit = TimeSpan.FromMinutes(10);
+        var file = Path.Combine(lab.OperatorFolder, "survival.ps1");
+        await File.WriteAllTextAsync(file, $"Connect-DrDeployment '{lab.TopologyFile}' | Out-Null\n{script}");
+        return await _shell.AskAsync($"& '{file}'");
+    }
 
     private static Task HarmAsync(TwoSiteLab lab, string lost) => lost.Split(' ') switch
     {
@@ -189,8 +201,6 @@ public sealed class SurvivalTests(LabFixture fixture) : IDisposable
         [.., var name] => lab.StartAsync(name),
         _ => throw new ArgumentException(lost, nameof(lost)),
     };
-
-    private static double Number(string text) => double.Parse(text, CultureInfo.InvariantCulture);
 
     /// <summary>A loss to be tried.</summary>
     /// <param name="Lost">As Test-DrSurvival names it.</param>
