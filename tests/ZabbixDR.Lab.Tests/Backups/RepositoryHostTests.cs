@@ -1,3 +1,5 @@
+using System.Management.Automation;
+
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>A repository on a host of its own, beside the one that the PostgreSQL nodes reach by themselves.</summary>
@@ -135,16 +137,31 @@ public sealed class RepositoryHostTests(LabFixture fixture) : IAsyncLifetime
     public async Task A_stanza_waits_for_the_lock_that_a_push_of_WAL_holds_there_and_tells_where_it_is_when_it_stays()
     {
         const string archiveLock = "/tmp/pgbackrest/zabbix-cluster-archive-1.lock";
-        Run("Install-PgBackRestConfiguration -Merge");
-        await RunAsync(
-            Host,
-            $"install -d -o {User} -g {User} -m 0770 /tmp/pgbackrest; "
-                + $"setsid -f runuser -u {User} -- flock {archiveLock} sleep 60 >/dev/null 2>&1; "
-                + $"until pgrep -u {User} -x sleep >/dev/null; do sleep 0.1; done");
+        const string archiver = "-f '^postgres: .*archiver'";
+        var leader = await fixture.Lab.LeaderAsync();
+        ErrorRecord refused;
 
-        var refused = fixture.Session.Run(
-            "param($t) Initialize-PgBackRestStanza -Timeout 10s -SkipCheck -Confirm:$false -Topology $t",
-            _topology).SingleError;
+        // A push of the primary takes the lock on its own host first, and the error would rightly name that one.
+        await RunAsync(
+            leader,
+            $"pkill -STOP {archiver}; while pgrep -f '^[^ ]*pgbackrest .*archive-push' >/dev/null; do sleep 0.2; done");
+        try
+        {
+            Run("Install-PgBackRestConfiguration -Merge");
+            await RunAsync(
+                Host,
+                $"install -d -o {User} -g {User} -m 0770 /tmp/pgbackrest; "
+                    + $"setsid -f runuser -u {User} -- flock {archiveLock} sleep 60 >/dev/null 2>&1; "
+                    + $"until pgrep -u {User} -x sleep >/dev/null; do sleep 0.1; done");
+
+            refused = fixture.Session.Run(
+                "param($t) Initialize-PgBackRestStanza -Timeout 10s -SkipCheck -Confirm:$false -Topology $t",
+                _topology).SingleError;
+        }
+        finally
+        {
+            await RunAsync(leader, $"pkill -CONT {archiver}");
+        }
 
         Assert.StartsWith("LockHeld,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Contains($"{archiveLock} is held on {HostAddress}", refused.Exception.Message, StringComparison.Ordinal);

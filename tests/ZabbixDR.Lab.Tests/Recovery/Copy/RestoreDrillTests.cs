@@ -52,11 +52,21 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
         }
 
         await Lab.QueryAsync(_leader, "zabbix", $"CREATE TABLESPACE space LOCATION '{space}'");
+
+        // The standby itself must not write there either: no vacuum, and nothing left to replay.
         await Lab.QueryAsync(
-            _leader, "zabbix", "CREATE TABLE drill TABLESPACE space AS SELECT generate_series(1, 10000) n");
+            _leader,
+            "zabbix",
+            "CREATE TABLE drill WITH (autovacuum_enabled = off) TABLESPACE space AS SELECT generate_series(1, 10000)");
         await _pgBackRest.ArchiveWalAsync(_leader);
         await Lab.QueryAsync(_leader, "zabbix", "DELETE FROM drill; CHECKPOINT");
-        await Lab.WaitHealthyAsync();
+        var end = await Lab.QueryAsync(_leader, "zabbix", "SELECT pg_current_wal_lsn()");
+        var isReplayed = $"SELECT pg_last_wal_replay_lsn() >= '{end}'";
+        await Wait.UntilAsync(
+            "the standby to replay the checkpoint",
+            TimeSpan.FromMinutes(1),
+            async _ => await Lab.QueryAsync(_standby, "zabbix", isReplayed) == "t" ? null : "it is behind",
+            CancellationToken.None);
         await Lab.QueryAsync(_standby, "zabbix", "CHECKPOINT");
         try
         {

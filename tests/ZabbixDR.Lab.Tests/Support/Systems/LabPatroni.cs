@@ -14,7 +14,9 @@ internal static class LabPatroni
         """
         foreach ($attempt in 1..60) {
             $cluster = try { Get-PatroniCluster } catch { $null }
-            if ($cluster.Leader -and -not $cluster.Members.Where{ -not $_.IsAnswering }) { break }
+            # A lease outlasts etcd's outage. It may name a member that runs as a standby and will lose the election.
+            $isLed = $cluster -and $cluster.Members.Where{ $_.IsPrimary -and $_.Name -eq $cluster.Leader }
+            if ($isLed -and -not $cluster.Members.Where{ -not $_.IsAnswering }) { break }
             [Threading.Thread]::Sleep(2000)
         }
         $cluster.Members.Where{ $_.Name -ne $cluster.Leader -and $_.State -ne 'Streaming' } |
