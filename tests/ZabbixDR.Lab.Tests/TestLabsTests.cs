@@ -13,8 +13,8 @@ public sealed class TestLabsTests
             s_all with { Generation = Generation.Reference },
         ];
 
-        Assert.Equal("test3", s_all.ColocatedLab);
-        Assert.All(others, options => Assert.Null(options.ColocatedLab));
+        Assert.Equal(("test3", "test4"), (s_all.ColocatedLab, s_all.WaitingLab));
+        Assert.All(others, options => Assert.Null(options.ColocatedLab ?? options.WaitingLab));
         Assert.Equal(["test", "test2"], s_all.Labs.Select(lab => lab.Name));
         Assert.Equal([3, 0, 1, 3], others.Select(options => options.Labs.Length));
     }
@@ -40,6 +40,23 @@ public sealed class TestLabsTests
         Assert.All(batches.TakeLast(10), batch => Assert.Single(batch));
         Assert.Equal(41, batches.SelectMany(batch => batch).Count());
         Assert.Distinct(batches.SelectMany(batch => batch));
+    }
+
+    [Fact]
+    public void The_short_classes_begin_after_the_long_ones_and_not_with_those_of_a_colocated_lab()
+    {
+        var pile = new ExtendedPile(
+        [
+            ("Lab", new TestMethod("Chain.Test", Generation: "colocated")),
+            ("Lab", new TestMethod("Long.Test") { Minutes = 20 }),
+            ("Lab", new TestMethod("Short.Test")),
+        ]);
+
+        Assert.Single(pile.Take(Generation.Colocated));
+        Assert.Single(pile.Take(Generation.Default));
+        Assert.False(pile.ShortClassesBegun.IsCompleted);
+        Assert.Single(pile.Take(Generation.Default));
+        Assert.True(pile.ShortClassesBegun.IsCompleted);
     }
 
     [Fact]

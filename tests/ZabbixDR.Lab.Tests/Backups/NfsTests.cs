@@ -6,7 +6,7 @@ namespace ZabbixDR.Lab.Tests;
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "plain")]
 [Trait("Category", "Campaign")]
-[Trait(TestMethod.MinutesTrait, "30")]
+[Trait(TestMethod.MinutesTrait, "25")]
 public sealed class NfsTests(LabFixture fixture, ITestOutputHelper output) : StorageGround(fixture, output)
 {
     private const string Diagnose = "Debug-DrDeployment Storage | Format-List Id, Node, Finding, Remediation";

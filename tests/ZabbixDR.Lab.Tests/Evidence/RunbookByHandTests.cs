@@ -7,7 +7,7 @@ namespace ZabbixDR.Lab.Tests;
 /// recover from it. A writer keeps its record outside of the cluster.
 /// </summary>
 [Collection(LabTestGroup.Name)]
-[Trait(TestMethod.MinutesTrait, "10")]
+[Trait(TestMethod.MinutesTrait, "15")]
 [Trait("Category", "Campaign")]
 [Trait(TestRun.GenerationTrait, "reference")]
 public sealed class RunbookByHandTests(LabFixture fixture, ITestOutputHelper output) : IAsyncLifetime

@@ -9,6 +9,7 @@ namespace ZabbixDR.Lab.Tests;
 [Collection(LabTestGroup.Name)]
 [Trait("Category", "Campaign")]
 [Trait(TestMethod.MinutesTrait, "40")]
+[Trait("Load", TestMethod.WaitingLoad)]
 public sealed class SurvivalTests(LabFixture fixture) : IAsyncLifetime
 {
     // On a quiet machine it takes less than 2 s, and less than 5 s after a loss. If hosts answer late, everything is

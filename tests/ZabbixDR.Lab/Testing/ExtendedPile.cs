@@ -25,7 +25,12 @@ internal sealed class ExtendedPile(IEnumerable<(string Suite, TestMethod Method)
            select one,
     ];
 
+    private readonly TaskCompletionSource _shortBegun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     public int Count => _classes.Count;
+
+    /// <summary>Ends when a lab that shares the pile has no more long classes to take.</summary>
+    public Task ShortClassesBegun => _shortBegun.Task;
 
     /// <summary>Whether a kind of lab can run tests with a value of the trait Generation.</summary>
     /// <param name="lab">Null for the suites that need no lab.</param>
@@ -50,6 +55,7 @@ internal sealed class ExtendedPile(IEnumerable<(string Suite, TestMethod Method)
         {
             var fitting = _classes.FindAll(one => Takes(lab, one.Generation));
             if (fitting is not [var first, ..]) return [];
+            if (first.Minutes == 0 && lab is not { IsColocated: true }) _shortBegun.TrySetResult();
             var size = first.Minutes > 0 ? 1 : Math.Clamp(_classes.Count / ShareOfPile, 1, LargestBatch);
             var batch = fitting.Where(one => one.Suite == first.Suite).Take(size).ToList();
             _classes.RemoveAll(batch.Contains);

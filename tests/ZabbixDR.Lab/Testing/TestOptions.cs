@@ -39,6 +39,9 @@ internal sealed record TestOptions(
     public string? ColocatedLab =>
         Size != TestSize.Regular && this is { UnitOnly: false, Generation: null, Filter: null } ? LabName + "3" : null;
 
+    /// <summary>The name of the lab for the extended classes that mostly wait; null if the others take them.</summary>
+    public string? WaitingLab => ColocatedLab is null ? null : LabName + "4";
+
     /// <summary>The other lab tests name hosts that a colocated lab lacks. Its own ones are all extended.</summary>
     public TestOptions ForItsGeneration() => Generation is not { IsColocated: true } || UnitOnly ? this : this with
     {

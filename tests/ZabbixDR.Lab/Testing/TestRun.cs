@@ -5,7 +5,8 @@ namespace ZabbixDR.Lab;
 /// <summary>
 /// All test suites, one summary. The tests on the lab wait more than they compute, so three labs take them from one
 /// pile. Unless a generation is named, the second is the reference deployment. With the extended suite, the third is a
-/// colocated one for as long as those tests run, and then another default one. A fourth would starve the others.
+/// colocated one for as long as those tests run, and then another default one. A fourth would starve the others,
+/// so it takes only the extended classes that mostly wait.
 /// The labs are taken down when everything passed, and stay up for a look when something failed.
 /// </summary>
 internal sealed class TestRun
@@ -109,12 +110,13 @@ internal sealed class TestRun
 
         var labSuites = _labSuites.Where(suite => !TryKeep(suite)).ToList();
         var once = new ConcurrentQueue<Func<TwoSiteLab, Task>>([RunPesterAsync]);
-        var pile = PileOf(_labSuites, [.. AllLabs.Select(lab => lab.Generation)]);
+        var pile = PileOf(_labSuites, [.. AllLabs.Select(lab => lab.Generation)], method => !IsForFourthLab(method));
         Task[] runs = [.. coming.Select(RunOnLabAsync), RunOnThirdLabAsync(pile)];
+        var fourth = RunOnFourthLabAsync(after: Task.WhenAny(pile.ShortClassesBegun, Task.WhenAll(runs)));
 
         // The extended unit tests would slow the labs down, so they begin when one lab has no more work.
         await Task.WhenAny(runs);
-        await Task.WhenAll([.. runs, RunExtendedUnitsAsync()]);
+        await Task.WhenAll([.. runs, fourth, RunExtendedUnitsAsync()]);
 
         async Task RunOnLabAsync(Task<TwoSiteLab?> up)
         {
@@ -144,6 +146,21 @@ internal sealed class TestRun
         foreach (var kind in new[] { Generation.Colocated, Generation.Default }.Where(pile.HasWorkFor))
             if (await FreshLabAsync(name, kind, _cancellation) is { } lab) await RunExtendedAsync(pile, lab);
     }
+
+    // The regular suites and the long classes leave no processor time over. Even an idle lab takes some.
+    private async Task RunOnFourthLabAsync(Task after)
+    {
+        var pile = PileOf(_labSuites, [Generation.Default], IsForFourthLab);
+        if (_options.WaitingLab is not { } name || pile.Count == 0) return;
+        await after;
+        if (await FreshLabAsync(name, Generation.Default, _cancellation) is not { } lab) return;
+        await RunExtendedAsync(pile, lab);
+        await TryAsync($"lab {name} down", () => Lifecycle.DownAsync(name, _cancellation));
+    }
+
+    private bool IsForFourthLab(TestMethod method) =>
+        method.MostlyWaits && _options.WaitingLab is not null
+        && ExtendedPile.Takes(Generation.Default, method.Generation);
 
     // In a process of its own: who makes a root tree ends all that was started meanwhile.
     private async Task<TwoSiteLab?> FreshLabAsync(string name, Generation kind, CancellationToken cancellation)
@@ -192,15 +209,15 @@ internal sealed class TestRun
         return earlier is not null;
     }
 
-    private ExtendedPile PileOf(XunitSuite[] suites, Generation?[] labs) => new(
+    private ExtendedPile PileOf(XunitSuite[] suites, Generation?[] labs, Func<TestMethod, bool> isWanted) => new(
         from suite in suites
         where IsExtendedByClass
         from method in suite.Methods
-        where method.IsExtended && labs.Any(lab => ExtendedPile.Takes(lab, method.Generation))
+        where method.IsExtended && isWanted(method) && labs.Any(lab => ExtendedPile.Takes(lab, method.Generation))
         where !TryKeep(_kept.Find(suite.Name, [method]))
         select (suite.Name, method));
 
-    private Task RunExtendedUnitsAsync() => RunExtendedAsync(PileOf(_unitSuites, [null]), lab: null);
+    private Task RunExtendedUnitsAsync() => RunExtendedAsync(PileOf(_unitSuites, [null], _ => true), lab: null);
 
     /// <summary>
     /// The order of the classes differs from run to run, and a class may leave journals or a stuck archiver behind. So

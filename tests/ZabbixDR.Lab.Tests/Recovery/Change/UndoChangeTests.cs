@@ -86,7 +86,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
 
     [Theory]
     [Trait("Category", "Campaign")]
-    [Trait(TestMethod.MinutesTrait, "20")]
+    [Trait(TestMethod.MinutesTrait, "10")]
     [InlineData(1)]
     public async Task Each_kind_of_change_is_undone_as_if_it_had_never_been_made(int seed)
     {

@@ -9,7 +9,7 @@ namespace ZabbixDR.Lab.Tests;
 /// was told of is counted. etcd-3 is at site B: its loss takes the quorum along, that of site A does not.
 /// </summary>
 [Collection(LabTestGroup.Name)]
-[Trait(TestMethod.MinutesTrait, "20")]
+[Trait(TestMethod.MinutesTrait, "25")]
 public sealed class SiteLossTests(LabFixture fixture) : IAsyncLifetime
 {
     private const string Table = "site_loss";

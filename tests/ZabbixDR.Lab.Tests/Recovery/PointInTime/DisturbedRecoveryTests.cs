@@ -4,7 +4,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>Point-in-time recoveries during which the operator, the cluster or a host does something else.</summary>
 [Collection(LabTestGroup.Name)]
-[Trait(TestMethod.MinutesTrait, "10")]
+[Trait(TestMethod.MinutesTrait, "5")]
 [Trait("Category", "Campaign")]
 public sealed class DisturbedRecoveryTests(LabFixture fixture) : PointInTimeGround(fixture)
 {

@@ -5,7 +5,7 @@ namespace ZabbixDR.Lab.Tests;
 /// backup lies in an object store.
 /// </summary>
 [Collection(LabTestGroup.Name)]
-[Trait(TestMethod.MinutesTrait, "10")]
+[Trait(TestMethod.MinutesTrait, "5")]
 [Trait("Category", "Campaign")]
 public sealed class PointInTimeLayoutTests(LabFixture fixture) : PointInTimeGround(fixture)
 {

@@ -18,11 +18,17 @@ internal sealed record TestMethod(string Name, bool IsExtended = false, string? 
     /// <summary>The trait of an extended class that takes about five minutes or more: roughly how many.</summary>
     public const string MinutesTrait = "Minutes";
 
+    /// <summary>The value of the trait Load for a long class that mostly waits for time limits.</summary>
+    public const string WaitingLoad = "Waiting";
+
     private const BindingFlags Any =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
 
     /// <summary>The value of <see cref="MinutesTrait"/>, or 0.</summary>
     public int Minutes { get; init; }
+
+    /// <summary>Whether it has <see cref="WaitingLoad"/>.</summary>
+    public bool MostlyWaits { get; init; }
 
     /// <summary>Its class, with the namespace.</summary>
     public string FullClass => Name[..Math.Max(Name.LastIndexOf('.'), 0)];
@@ -51,6 +57,7 @@ internal sealed record TestMethod(string Name, bool IsExtended = false, string? 
             traits[GenerationTrait].FirstOrDefault())
         {
             Minutes = int.Parse(traits[MinutesTrait].FirstOrDefault("0"), CultureInfo.InvariantCulture),
+            MostlyWaits = traits["Load"].Contains(WaitingLoad),
         };
     }
 
