@@ -5,7 +5,6 @@ namespace ZabbixDR.Lab.Tests;
 /// <summary>A repository whose mount hangs, or that is gone.</summary>
 [Collection(LabTestGroup.Name)]
 [Trait(TestMethod.MinutesTrait, "20")]
-[Trait("Load", TestMethod.WaitingLoad)]
 [Trait(TestRun.GenerationTrait, "plain")]
 public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper output) : StorageGround(fixture, output)
 {

@@ -37,7 +37,8 @@ public sealed class ReferenceSearchTests
         await using var here = new LocalConfiguration("/var/cache");
         var home = Path.GetDirectoryName(here.Folder)!;
         here.Write("patroni.yml", $"config_dir: {home}/conf\n");
-        foreach (var (line, at) in new[] { "</a>\n", "a/b\n", "a://b\n" }.Select((line, at) => (line, at)))
+        string[] data = ["</a>\n", "a/b\n", "a://b\n"];
+        foreach (var (at, line) in data.Index())
         {
             here.Write(
                 $"../conf/{new string('x', 240)}/{new string('x', 240)}{at}",

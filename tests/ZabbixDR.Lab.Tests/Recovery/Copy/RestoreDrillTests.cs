@@ -65,7 +65,7 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
         await Wait.UntilAsync(
             "the standby to replay the checkpoint",
             TimeSpan.FromMinutes(1),
-            async _ => await Lab.QueryAsync(_standby, "zabbix", isReplayed) == "t" ? null : "it is behind",
+            async stop => await Lab.QueryAsync(_standby, "zabbix", isReplayed, stop) == "t" ? null : "it is behind",
             CancellationToken.None);
         await Lab.QueryAsync(_standby, "zabbix", "CHECKPOINT");
         try
