@@ -29,14 +29,17 @@ public sealed class DiskSpaceTests
         Assert.All(disks, disk => Assert.NotNull(disk.Size));
     }
 
-    [Fact]
-    public async Task A_path_that_cannot_be_measured_hides_no_other()
+    // df ends with 1 on a stale mount. On one that hangs, it is killed.
+    [Theory]
+    [InlineData(1)]
+    [InlineData(137)]
+    public async Task A_mount_that_cannot_be_measured_has_no_figures_and_hides_no_other(int status)
     {
         var folder = Directory.CreateTempSubdirectory("zabbixdr-df-");
         var df = Path.Combine(folder.FullName, "df");
-        await File.WriteAllTextAsync(df, "case $* in */proc*) exit 124 ;; esac; exec /bin/df \"$@\"");
+        await File.WriteAllTextAsync(df, $"case $* in */proc*) exit {status} ;; esac; exec /bin/df \"$@\"");
         File.SetUnixFileMode(df, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        string[] paths = ["/proc/self", "/"];
+        string[] paths = ["/proc/no such folder", "/"];
         var command = new ObservingCommand(
             "env", [$"PATH={folder}:/usr/bin:/bin", "sh", "-c", NodeScript.Read("disk-space.sh"), "sh", .. paths]);
 
