@@ -40,7 +40,7 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
         var leader = await Lab.LeaderAsync();
         await Lab.QueryAsync(leader, "zabbix", "CREATE TABLE public.example AS SELECT generate_series(1, 7) AS n");
         fixture.Session.Run("Invoke-PgBackRestBackup Incr -Confirm:$false").Require();
-        var after = $"{DateTimeOffset.UtcNow:u}";
+        var after = $"{DateTimeOffset.UtcNow:O}";
         await Lab.QueryAsync(leader, "zabbix", "DROP TABLE public.example");
 
         var log = await RunAsync(0, "deleted-data.ps1", "-Table", "example", "-After", after, "-Confirm:$false");
@@ -60,7 +60,7 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
         {
             var hosts = await frontend.CreateHostsAsync("example01");
             fixture.Session.Run("Invoke-PgBackRestBackup Incr -Confirm:$false").Require();
-            var after = $"{DateTimeOffset.UtcNow:u}";
+            var after = $"{DateTimeOffset.UtcNow:O}";
             await frontend.DeleteAsync("host", hosts);
 
             await RunAsync(0, "deleted-data.ps1", "-Name", "example01", "-After", after, "-Confirm:$false");

@@ -25,7 +25,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
     [Fact]
     public async Task A_mass_update_is_undone_and_a_later_change_of_one_of_its_hosts_is_kept()
     {
-        var since = $"{DateTimeOffset.UtcNow:u}";
+        var since = $"{DateTimeOffset.UtcNow:O}";
         var hosts = await _frontend.CreateHostsAsync("undo01", "undo02", "undo03");
         var named = string.Join(',', hosts.Select(host => $$"""{"hostid":"{{host}}"}"""));
         await _frontend.AskAsync("host.massupdate", $$"""{"hosts":[{{named}}],"status":1}""");
@@ -69,17 +69,18 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         var proxy = await _frontend.IsZabbix6Async() ? "\"proxy_hostid\"" : "\"monitored_by\":1,\"proxyid\"";
         await _frontend.AskAsync("host.update", $$"""{"hostid":"{{host}}",{{proxy}}:"90001"}""");
         var item = await _frontend.CreateTrapperItemAsync(host, "load");
-        await WaitForProxyAsync(takesValue: true);
+
+        // A proxy gets a host's items from the database, but only after the server's cache has seen a change. If an
+        // item is deleted before the cache has it, the proxy keeps it. So wait until the server stores a value.
+        await WaitForValueAsync(item);
         var process = await Lab.ExecCheckedAsync(Trapper.Sender, "sh", "-c", ProxyProcess);
-        var since = $"{DateTimeOffset.UtcNow:u}";
+        var since = $"{DateTimeOffset.UtcNow:O}";
         await _frontend.DeleteAsync("item", item);
-        await WaitForProxyAsync(takesValue: false);
+        await WaitForProxyAsync("to drop the item", isTaken => Task.FromResult(!isTaken));
 
         fixture.Session.Run($"param($since) @({Find} -Name load)[-1] | {Undo}", since).Require();
 
-        var undoneAt = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
-        await WaitForProxyAsync(takesValue: true);
-        await WaitForAsync($"SELECT count(*) > 0 FROM history_uint WHERE itemid = {item} AND clock >= {undoneAt}");
+        await WaitForValueAsync(item);
         Assert.Equal(process.Output, (await Lab.ExecCheckedAsync(Trapper.Sender, "sh", "-c", ProxyProcess)).Output);
         await Lab.ResetAsync();
     }
@@ -124,7 +125,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         var changes = objects.Changes.ToArray();
         random.Shuffle(changes);
         var views = new List<HashSet<string>> { await objects.DescribeAsync() };
-        var since = $"{DateTimeOffset.UtcNow:u}";
+        var since = $"{DateTimeOffset.UtcNow:O}";
         foreach (var (method, parameters) in changes)
         {
             await objects.ChangeAsync(method, parameters);
@@ -137,7 +138,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
             .Where(one => one.Audit.Any(entry => entry is { User: "Admin", Action: <= ZabbixAuditAction.Delete })
                 || one.Changes.Any(change => change.Deleted > 0 && change.Table.Split('.')[^1] == "item_discovery"))
             .ToList();
-        Assert.Equal(changes.Length, found.Count);
+        Assert.True(changes.Length == found.Count, string.Join('\n', found));
         var made = found.Select((one, index) =>
             (one, views[index].Except(views[index + 1]).ToArray(), views[index + 1].Except(views[index]).ToArray()))
             .ToArray();
@@ -146,9 +147,16 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         return made;
     }
 
-    // A proxy of Zabbix 6.0 asks for its configuration once an hour. The test asks for it instead.
-    private Task WaitForProxyAsync(bool takesValue) => Wait.UntilAsync(
-        "the proxy to read its configuration",
+    private Task WaitForValueAsync(string item)
+    {
+        var now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        var isStored = $"SELECT count(*) > 0 FROM history_uint WHERE itemid = {item} AND clock >= {now}";
+        return WaitForProxyAsync("to deliver a value", async isTaken => isTaken && await QueryAsync(isStored) == "t");
+    }
+
+    // Sends a value in each round. A proxy of Zabbix 6.0 asks for its configuration once an hour, so the test asks.
+    private Task WaitForProxyAsync(string what, Func<bool, Task<bool>> isDone) => Wait.UntilAsync(
+        $"the proxy {what}",
         TimeSpan.FromMinutes(2),
         async stop =>
         {
@@ -160,7 +168,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
             }
 
             var said = await Lab.ExecCheckedAsync(Trapper.Sender, ["python3", "-c", Send], cancellation: stop);
-            return said.Output.Trim() == $"{takesValue}" ? null : "not yet";
+            return await isDone(bool.Parse(said.Output)) ? null : $"it takes the value: {said.Output.Trim()}";
         },
         default);
 
