@@ -95,28 +95,38 @@ internal static class KilledOperator
         using var process = Process.Start(start)!;
         var output = process.StandardOutput.ReadToEndAsync();
         var errors = process.StandardError.ReadToEndAsync();
+        var hasComeInTime = await Task.Factory.StartNew(
+            () => WatchAndKill(process, stateFolder, hasCome),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+        await process.WaitForExitAsync();
+        var lines = Count(Journal(stateFolder));
+        if (!hasComeInTime)
+            Assert.Fail($"it ended, or {s_limit} passed, after {lines} lines: {await output}{await errors}");
+        return lines;
+    }
+
+    // The run goes on until the signal comes. On a busy machine, a timer and the thread pool can be a whole step late.
+    // So one thread watches and kills, without an await between.
+    private static bool WatchAndKill(Process process, string stateFolder, Predicate<string> hasCome)
+    {
         try
         {
             var size = -1L;
-            for (var clock = Stopwatch.StartNew(); !(HasGrown() && hasCome(Journal(stateFolder))); await Task.Delay(4))
+            for (var clock = Stopwatch.StartNew(); clock.Elapsed < s_limit && !process.HasExited; Thread.Sleep(4))
             {
-                Assert.False(
-                    process.HasExited && !hasCome(Journal(stateFolder)),
-                    $"it ended before it was killed: {(process.HasExited ? await output + await errors : "")}");
-                if (clock.Elapsed > s_limit)
-                    Assert.Fail($"after {s_limit} its journal has {Count(Journal(stateFolder))} lines");
+                // Reading a journal so often would take the processor from the run.
+                var hasGrown = size != (size = Journals(stateFolder).Sum(file => new FileInfo(file).Length));
+                if (hasGrown && hasCome(Journal(stateFolder))) return true;
             }
 
-            // Reading a journal so often would take the processor from the run.
-            bool HasGrown() => size != (size = Journals(stateFolder).Sum(file => new FileInfo(file).Length));
+            return hasCome(Journal(stateFolder));
         }
         finally
         {
             process.Kill();
-            await process.WaitForExitAsync();
         }
-
-        return Count(Journal(stateFolder));
     }
 
     private static string Journal(string stateFolder) => string.Concat(Journals(stateFolder).Select(File.ReadAllText));

@@ -184,13 +184,13 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
         await IsBackAsync("etcd-3", broken);
     }
 
-    // Line 10 is the end of the copy: all members are stopped and fenced.
+    // During the copy, all members are stopped and fenced. The next step is the point of no return.
     [Fact]
     [Trait("Category", "Campaign")]
     public async Task Before_the_survivor_stands_alone_a_run_goes_back_and_after_it_no_more()
     {
         await LoseAsync("etcd-1", "etcd-2");
-        await KilledOperator.RunAsync(Lab, _folder, "Repair-EtcdQuorum etcd-3 -Confirm:$false", 10);
+        await KilledOperator.RunUntilAsync(Lab, _folder, "Repair-EtcdQuorum etcd-3 -Confirm:$false", "copy-etcd-3");
         Assert.Equal("0", await PidAsync("etcd-3"));
 
         var undo = Assert.Single(_fixture.Session.Run("Get-DrRun | Undo-DrRun -Confirm:$false").Require().As<DrRun>());
