@@ -60,6 +60,7 @@ public sealed class EtcdRestoreTests : IAsyncLifetime
             await Lab.DestroyEtcdAsync(member);
         }
 
+        await Lab.WaitForDemotionAsync();
         var run = Restore().Require();
 
         Assert.Equal(DrRunStatus.Succeeded, Assert.Single(run.As<DrRun>()).Status);

@@ -140,6 +140,7 @@ public sealed class UndoTests : IAsyncLifetime
                 member, "sh", "-c", $"systemctl kill --signal=KILL etcd; systemctl stop etcd; rm -rf {Data}");
         }
 
+        await Lab.WaitForDemotionAsync();
         await KilledOperator.RunAsync(Lab, _folder, $"Restore-EtcdSnapshot '{_snapshot}' -Confirm:$false", 17);
         var broken = Assert.Single(_fixture.Session.Run("Get-DrRun").Require().As<DrRun>());
 

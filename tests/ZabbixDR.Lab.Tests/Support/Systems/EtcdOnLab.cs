@@ -32,6 +32,22 @@ internal static class EtcdOnLab
         "systemctl kill --signal=KILL etcd; systemctl stop etcd; rm -rf $0/member*; [ -d $0/backup ] || rm -rf $0",
         lab.HostPaths.EtcdData);
 
+    /// <summary>
+    /// Without etcd and failsafe mode, Patroni restarts the primary as a standby. A restore of etcd that is planned
+    /// during that restart is refused, so this waits until each server answers as a standby.
+    /// </summary>
+    public static Task WaitForDemotionAsync(this TwoSiteLab lab) => lab.Plan.Generation.IsReference
+        ? Task.CompletedTask
+        : Task.WhenAll(lab.Plan.WithRole(LabPlan.PostgresRole).Select(server => Wait.UntilAsync(
+            $"{server.Name} to answer as a standby",
+            TimeSpan.FromMinutes(2),
+            async stop =>
+            {
+                var said = await lab.TryQueryAsync(server.Name, "postgres", "SELECT pg_is_in_recovery()", stop);
+                return said.Output.Trim() == "t" ? null : $"{said.Output}{said.Error}";
+            },
+            default)));
+
     /// <summary>Whether etcd refuses a certificate that names none of its users. 3.4 has no `auth status`.</summary>
     public static async Task<bool> EtcdRequiresLoginAsync(this TwoSiteLab lab) =>
         (await lab.AsNoEtcdUserAsync("etcdctl get /")).Error.Contains("permission denied", StringComparison.Ordinal);
