@@ -35,6 +35,7 @@ internal static class EtcdOnLab
     /// <summary>
     /// Without etcd and failsafe mode, Patroni restarts the primary as a standby. A restore of etcd that is planned
     /// during that restart is refused, so this waits until each server answers as a standby.
+    /// The reference lab has failsafe mode, so its primary stays.
     /// </summary>
     public static Task WaitForDemotionAsync(this TwoSiteLab lab) => lab.Plan.Generation.IsReference
         ? Task.CompletedTask
