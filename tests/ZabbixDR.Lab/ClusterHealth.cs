@@ -26,9 +26,11 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
     {
         var off = lab.Plan.Hosts.Where(host => !lab.Machine(host.Name).IsRunning).Select(host => host.Name).ToList();
         if (off.Count > 0) return $"{string.Join(", ", off)} off";
-        return await MissingOfEtcdAsync(cancellation)
-            ?? await MissingOfPatroniAsync(cancellation)
-            ?? await MissingOfZabbixAsync(cancellation);
+        if (await MissingOfEtcdAsync(cancellation) is { } missing) return missing;
+        var members = await MembersAsync(cancellation);
+        if (await LeaderAsync(cancellation) is not { } leader) return $"Patroni has no leader: {Describe(members)}";
+        return await MissingOfPatroniAsync(leader, members, cancellation)
+            ?? await MissingOfZabbixAsync(leader, cancellation);
     }
 
     public async Task<string?> MissingOfEtcdAsync(CancellationToken cancellation)
@@ -54,9 +56,8 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
     public async Task<PatroniMember?> PatroniAsync(string host, CancellationToken cancellation)
     {
         if (!lab.Machine(host).IsRunning) return null;
-        var outcome = await GetAsync(host, "patroni", cancellation);
-        if (!outcome.Succeeded) return null;
-        using var answer = JsonDocument.Parse(outcome.Output);
+        using var answer = await GetAsync(host, "patroni", cancellation);
+        if (answer is null) return null;
         return new PatroniMember(
             Text("role"),
             Text("state"),
@@ -160,16 +161,14 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
     private static string Describe(Dictionary<string, PatroniMember?> members) =>
         string.Join("; ", members.Select(member => $"{member.Key} {member.Value?.ToString() ?? "does not answer"}"));
 
-    private async Task<string?> MissingOfPatroniAsync(CancellationToken cancellation)
+    private async Task<string?> MissingOfPatroniAsync(
+        string leader, Dictionary<string, PatroniMember?> members, CancellationToken cancellation)
     {
-        var members = await MembersAsync(cancellation);
-        var seen = Describe(members);
-        if (await LeaderAsync(cancellation) is not { } leader) return $"Patroni has no leader: {seen}";
         if (lab.Plan.Generation.IsColocated)
             return await MissingOfStandbysAsync(leader, cancellation) ?? await FarBehindAsync(leader, cancellation);
         return members.Values.Any(member => member is { IsSyncStandby: true, IsRunning: true })
             ? await FarBehindAsync(leader, cancellation)
-            : $"Patroni has no sync standby: {seen}";
+            : $"Patroni has no sync standby: {Describe(members)}";
     }
 
     /// <summary>Null if every other server streams from the primary.</summary>
@@ -184,9 +183,8 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
     private async Task<string?> FarBehindAsync(string leader, CancellationToken cancellation)
     {
         const long most = 1 << 20;
-        var outcome = await GetAsync(leader, "cluster", cancellation);
-        if (!outcome.Succeeded) return $"Patroni on {leader} does not answer";
-        using var answer = JsonDocument.Parse(outcome.Output);
+        using var answer = await GetAsync(leader, "cluster", cancellation);
+        if (answer is null) return $"Patroni on {leader} does not answer";
         return answer.RootElement.GetProperty("members").EnumerateArray()
             .Where(member => member.TryGetProperty("lag", out var lag)
                 && lag.ValueKind == JsonValueKind.Number && lag.GetInt64() > most)
@@ -194,9 +192,8 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
             .FirstOrDefault();
     }
 
-    private async Task<string?> MissingOfZabbixAsync(CancellationToken cancellation)
+    private async Task<string?> MissingOfZabbixAsync(string leader, CancellationToken cancellation)
     {
-        if (await LeaderAsync(cancellation) is not { } leader) return "Patroni has no leader";
         var nodes = await ZabbixNodesAsync(leader, cancellation);
         if (nodes.Values.Count(state => state == "active") == 1 && nodes.Values.Count(state => state == "standby") == 1)
             return null;
@@ -204,15 +201,23 @@ internal sealed class ClusterHealth(TwoSiteLab lab)
             + $"{string.Join(", ", nodes.Select(node => $"{node.Key} {node.Value}"))}";
     }
 
-    // Patroni with TLS drops a plain request, which curl reports with one of these exit codes.
-    private async Task<CommandOutcome> GetAsync(string host, string path, CancellationToken cancellation)
+    // Every wait asks Patroni, and curl takes several times as long to start as bash. So curl is only for TLS, where
+    // Patroni drops a plain request without an answer.
+    private async Task<JsonDocument?> GetAsync(string host, string path, CancellationToken cancellation)
     {
-        if (lab.Plan.Generation.IsColocated) return await CurlAsync("https");
-        var plain = await CurlAsync("http");
-        return plain.ExitCode is 52 or 56 ? await CurlAsync("https") : plain;
-
-        Task<CommandOutcome> CurlAsync(string scheme) =>
-            ExecAsync(host, ["curl", "-sk", "-m", "3", $"{scheme}://127.0.0.1:8008/{path}"], cancellation);
+        const string Script =
+            """
+            exec 3<>/dev/tcp/127.0.0.1/8008 || exit
+            printf 'GET /%s HTTP/1.0\r\n\r\n' "$0" >&3
+            IFS= read -rd '' answer <&3
+            [[ $answer == HTTP/* ]] || exec curl -sk "https://127.0.0.1:8008/$0"
+            printf %s "${answer#*$'\r\n\r\n'}"
+            """;
+        string[] get = lab.Plan.Generation.IsColocated
+            ? ["curl", "-sk", $"https://127.0.0.1:8008/{path}"]
+            : ["bash", "-c", Script, path];
+        var outcome = await ExecAsync(host, ["timeout", "3", .. get], cancellation);
+        return outcome is { Succeeded: true, Output: [.., '}'] } ? JsonDocument.Parse(outcome.Output) : null;
     }
 
     private Task<CommandOutcome> ExecAsync(string host, IReadOnlyList<string> argv, CancellationToken cancellation) =>

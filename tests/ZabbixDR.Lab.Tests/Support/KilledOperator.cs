@@ -92,6 +92,9 @@ internal static class KilledOperator
         }
 
         start.Environment["XDG_STATE_HOME"] = stateFolder;
+
+        // It lives for seconds, so counting calls to find hot methods costs more than it gains.
+        start.Environment["DOTNET_TC_CallCounting"] = "0";
         using var process = Process.Start(start)!;
         var output = process.StandardOutput.ReadToEndAsync();
         var errors = process.StandardError.ReadToEndAsync();

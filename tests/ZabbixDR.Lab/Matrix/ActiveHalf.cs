@@ -16,6 +16,9 @@ internal sealed class ActiveHalf(
     private static readonly TimeSpan s_recoveryLimit = TimeSpan.FromSeconds(100);
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
 
+    // A reading keeps a processor busy for seconds, and a wait mostly ends only with a loop of Patroni.
+    private static readonly TimeSpan s_waitPause = TimeSpan.FromSeconds(5);
+
     private readonly List<string> _transcript = [];
     private string _last = "";
 
@@ -62,7 +65,7 @@ internal sealed class ActiveHalf(
                 || FaultCell.Matches(scenario.Next, @"\b(journalctl|tail|df|status)\b");
             if (scenario.IsWait || (isReading && typed.Contains(scenario.Next)))
             {
-                await Task.Delay(s_pause, cancellation);
+                await Task.Delay(s_waitPause, cancellation);
                 continue;
             }
 
