@@ -195,6 +195,9 @@ public sealed class DiagnosisTests(LabFixture fixture)
     public async Task A_command_that_ALTER_SYSTEM_fixed_otherwise_is_told_as_such()
     {
         var leader = await fixture.Lab.LeaderAsync();
+
+        // A segment that this command got would be a gap for later tests. After a switch, archive_timeout begins anew.
+        await _pgBackRest.ArchiveWalAsync(leader);
         await fixture.Lab.QueryAsync(leader, "postgres", "ALTER SYSTEM SET archive_command = '/bin/true'");
         try
         {

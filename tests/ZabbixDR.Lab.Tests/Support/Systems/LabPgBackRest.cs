@@ -32,11 +32,14 @@ internal sealed class LabPgBackRest(TwoSiteLab lab)
     {
         await lab.QueryAsync(leader, "postgres", "CREATE TABLE archive_behind (); DROP TABLE archive_behind");
         var segment = await lab.QueryAsync(leader, "postgres", "SELECT pg_walfile_name(pg_switch_wal())");
-        while (await lab.QueryAsync(
-            leader, "postgres", $"SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name = '{segment}.done'") == "0")
-        {
-            await Task.Delay(200);
-        }
+
+        // A checkpoint may remove the mark .done before anybody has seen it.
+        var waiting = $"SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name = '{segment}.ready'";
+        await Wait.UntilAsync(
+            $"{segment} to be archived",
+            TimeSpan.FromMinutes(5),
+            async stop => await lab.QueryAsync(leader, "postgres", waiting, stop) == "0" ? null : "it is not",
+            CancellationToken.None);
     }
 
     /// <summary>
