@@ -55,7 +55,8 @@ internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<Etc
     /// <summary>
     /// Whether the answers contradict each other, so that a plan would use a stale state. A member that has lost its
     /// majority still reports a leader for an election timeout. And if an election ends between two answers, one member
-    /// proves a quorum, while another member that this quorum needs looks unhealthy.
+    /// proves a quorum, while another member that this quorum needs looks unhealthy. A majority without a
+    /// leader is usually in the midst of an election.
     /// </summary>
     public static bool AreUnsettled(IReadOnlyList<EtcdReading> members)
     {
@@ -63,11 +64,15 @@ internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<Etc
         var proving = members.Where(one => QuorumRules.IsProvenBy(one.Endpoint)).ToList();
         var others = members.Except(proving).Select(one => one.Endpoint)
             .Where(one => one.State != EtcdEndpointState.Refused).ToList();
-        if (proving.Count == 0) return others.Exists(one => one.HasLeader is true);
+        if (proving.Count == 0) return others.Exists(one => one.HasLeader is true) || members.Any(IsOfMajority);
 
         return proving.GroupBy(one => one.Endpoint.ClusterId).Any(cluster =>
             cluster.Count() <= cluster.First().Members.Value?.Count(member => !member.IsLearner) / 2
             && others.Exists(one => one.IsLearner is false && one.ClusterId == cluster.Key));
+
+        bool IsOfMajority(EtcdReading reading) =>
+            others.Count(one => one.IsLearner is false && one.ClusterId == reading.Endpoint.ClusterId)
+                > reading.Members.Value?.Count(member => !member.IsLearner) / 2;
     }
 
     public static async Task<EtcdReading> ReadAsync(DeploymentSession deployment, INode node, Deadline deadline)

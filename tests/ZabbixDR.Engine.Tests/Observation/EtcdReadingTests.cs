@@ -9,6 +9,8 @@ public sealed class EtcdReadingTests
     [InlineData("off healthy timed-out")]
     [InlineData("off off healthy healthy leaderless")]
     [InlineData("off off timed-out")]
+    [InlineData("off leaderless leaderless")]
+    [InlineData("leaderless leaderless leaderless")]
     public void Answers_that_straddle_a_change_of_the_quorum_are_read_again(string answers) =>
         Assert.True(EtcdReading.AreUnsettled(Readings(answers)));
 
@@ -21,6 +23,8 @@ public sealed class EtcdReadingTests
     [InlineData("off healthy refused")]
     [InlineData("refused refused refused")]
     [InlineData("off healthy foreign")]
+    [InlineData("off leaderless foreign")]
+    [InlineData("off off off leaderless leaderless")]
     public void A_state_that_can_last_costs_no_wait(string answers) =>
         Assert.False(EtcdReading.AreUnsettled(Readings(answers)));
 
