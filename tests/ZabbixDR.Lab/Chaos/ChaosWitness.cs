@@ -32,7 +32,10 @@ internal sealed class ChaosWitness(TwoSiteLab lab, ConfirmedRows rows, Cancellat
     /// <summary>The first thing that is not as it should be; null if the deployment is whole.</summary>
     public async Task<string?> MissingAsync()
     {
-        if (await ServingAsync(TimeSpan.FromSeconds(45)) is not { } primary) return "the service does not run";
+        var before = rows.Count;
+        if (await ServingAsync(TimeSpan.FromSeconds(45)) is not { } primary)
+            return $"the service does not run: {(await PrimariesAsync()).Length} primaries, "
+                + $"{rows.Count - before} rows confirmed while waiting for a value of Zabbix";
         if (await lab.Health.MissingOfStandbysAsync(primary, cancellation) is { } standbys) return standbys;
         if ((await lab.Health.ZabbixNodesAsync(primary, cancellation)).Count < 2) return "a Zabbix server is missing";
         return await lab.Health.MissingOfEtcdAsync(cancellation);

@@ -18,7 +18,7 @@ internal sealed class LoadBalancers(TwoSiteLab lab)
         var configuration = Path.Combine(lab.Folder, "balancer.cfg");
         var text = await File.ReadAllTextAsync(LabHome.Description("hosts/reference/balancer.cfg"), cancellation);
         if (hasRestTls) text = text.Replace("port 8008", "port 8008 check-ssl verify none", StringComparison.Ordinal);
-        await File.WriteAllTextAsync(configuration, text, cancellation);
+        await File.WriteAllLinesAsync(configuration, text.Split('\n').Where(IsForThisLab), cancellation);
         await _cgroup.KillAsync(cancellation);
         _cgroup.Create();
         foreach (var site in lab.Plan.WithRole(LabPlan.ZabbixRole).Select(host => host.Site))
@@ -40,4 +40,9 @@ internal sealed class LoadBalancers(TwoSiteLab lab)
             }.RunCheckedAsync(cancellation);
         }
     }
+
+    // haproxy starts with all servers up. A client that it sends to an address without a host can hang for good, and
+    // Zabbix connects without a time limit. So only the servers that this lab has are listed.
+    private bool IsForThisLab(string line) =>
+        line.Trim().Split(' ') is not ["server", var name, ..] || lab.Hosts.Any(host => host.Name == name);
 }
