@@ -221,12 +221,23 @@ internal static class SshErrors
         DrErrorKind.Unreachable,
         target.Node,
         $"Connecting to {target.Title}",
-        cause.Message,
-        cause is SshConnectionException or SocketException { SocketErrorCode: SocketError.ConnectionReset }
-            ? "See the SSH server's log. After several refused logins, sshd may block this address"
-                + " for up to ten minutes (PerSourcePenalties)."
-            : "Check that the host is up and that its SSH server runs on that port.",
+        IsNameUnresolved(cause) ? $"its name cannot be resolved ({cause.Message.TrimEnd('.')})" : cause.Message,
+        cause switch
+        {
+            SshConnectionException or SocketException { SocketErrorCode: SocketError.ConnectionReset } =>
+                "See the SSH server's log. After several refused logins, sshd may block this address"
+                    + " for up to ten minutes (PerSourcePenalties).",
+            _ when IsNameUnresolved(cause) =>
+                "Check the name and this machine's DNS servers, or add the name to its hosts file.",
+            _ => "Check that the host is up and that its SSH server runs on that port.",
+        },
         cause);
+
+    // A DNS server may be lost with its site. .NET then says only "Resource temporarily unavailable" (EAI_AGAIN).
+    private static bool IsNameUnresolved(Exception cause) => cause is SocketException
+    {
+        SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData,
+    };
 
     private static string Credentials(SshTarget target)
     {
