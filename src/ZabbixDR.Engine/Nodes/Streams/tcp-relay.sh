@@ -9,7 +9,9 @@ echo ok
 exec 4<&0
 cat <&3 &
 answers=$!
-cat <&4 >&3 &
-wait -n
-kill "$answers" $! 2>/dev/null
+# Either side's end is the end. `wait -n` can miss a job that has already ended, so the wait names one job, and the
+# other job ends that one.
+{ cat; kill "$answers"; } <&4 >&3 2>/dev/null &
+wait "$answers"
+kill $! 2>/dev/null
 exit 0

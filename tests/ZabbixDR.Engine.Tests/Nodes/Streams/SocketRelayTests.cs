@@ -41,7 +41,7 @@ public sealed class SocketRelayTests
 
         listener.Stop();
         using var reader = new StreamReader(relay, leaveOpen: true);
-        Assert.Equal("a\0b", await reader.ReadToEndAsync());
+        Assert.Equal("a\0b", await reader.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(1)));
         Assert.Equal(SocketRelay.RefusedId, (await Assert.ThrowsAsync<DrException>(connect)).Id);
     }
 
@@ -57,7 +57,11 @@ public sealed class SocketRelayTests
 
         public Task<INodeProcess> StartAsync(
             IReadOnlyList<string> arguments, ChannelUse use, CancellationToken cancellation) => _here.StartAsync(
-            [.. arguments.Select(word => word == "python3" ? "/nowhere/python3" : word)], use, cancellation);
+            [.. arguments.Select(word => word == "python3" ? "/nowhere/python3" : Delay(word))], use, cancellation);
+
+        // On a busy node, the server may close the connection before the relay begins to wait for that.
+        private static string Delay(string script) =>
+            script.Replace("\nwait ", "\nsleep 0.5\nwait ", StringComparison.Ordinal);
 
         public ValueTask DisposeAsync() => _here.DisposeAsync();
     }
