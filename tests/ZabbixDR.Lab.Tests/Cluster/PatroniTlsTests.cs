@@ -81,9 +81,18 @@ public sealed class PatroniTlsTests(LabFixture fixture) : IAsyncLifetime
             }
 
             Directory.Delete(own, recursive: true);
+            await Task.WhenAll(s_nodes.Select(node => WaitForPlainAsync(node.Name)));
             await fixture.Lab.WaitHealthyAsync(TimeSpan.FromMinutes(3));
         }
     }
+
+    // Patroni reloads in its next loop. Until then the lab counts as healthy, but the next test cannot reach Patroni.
+    private Task WaitForPlainAsync(string node) => Wait.UntilAsync(
+        $"Patroni on {node} to answer without TLS",
+        TimeSpan.FromMinutes(1),
+        async _ => (await fixture.Lab.ExecAsync(node, "curl", "-s", "-m", "3", "http://127.0.0.1:8008/patroni"))
+            .Succeeded ? null : "it does not",
+        CancellationToken.None);
 
     private async Task SetUpAsync(string own)
     {
