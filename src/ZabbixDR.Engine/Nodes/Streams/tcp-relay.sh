@@ -9,8 +9,8 @@ echo ok
 exec 4<&0
 cat <&3 &
 answers=$!
-# Either side's end is the end. `wait -n` can miss a job that has already ended, so the wait names one job, and the
-# other job ends that one.
+# The relay must end when either side closes, but `wait -n` can miss a job that has already ended. So the shell waits
+# only for the copy of the answers, and the end of the input kills that copy.
 { cat; kill "$answers"; } <&4 >&3 2>/dev/null &
 wait "$answers"
 kill $! 2>/dev/null
