@@ -72,6 +72,47 @@ public sealed class LabTests(LabFixture fixture)
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task A_value_reaches_a_host_that_was_created_again_while_the_configuration_cache_is_stale()
+    {
+        var leader = await _lab.LeaderAsync();
+        var frontend = new FrontendApi(_lab);
+        await frontend.StartAsync();
+        try
+        {
+            var (old, _) = await CreateAsync();
+            await Trapper.SendAsync(_lab, "again", "value", "1");
+
+            // The configuration syncer reads this table before the hosts.
+            var stall = QueryAsync("BEGIN; LOCK config_autoreg_tls; SELECT pg_sleep(8); COMMIT");
+            await frontend.DeleteAsync("host", old);
+            var (host, item) = await CreateAsync();
+            await Task.WhenAll(stall, Trapper.SendAsync(_lab, "again", "value", "2"));
+
+            var query = $"SELECT value FROM history_uint WHERE itemid = {item}";
+            await Wait.UntilAsync(
+                "the new item's value",
+                TimeSpan.FromMinutes(1),
+                async _ => await QueryAsync(query) == "2" ? null : "not yet",
+                default);
+            await frontend.DeleteAsync("host", host);
+        }
+        finally
+        {
+            await frontend.StopAsync();
+        }
+
+        async Task<(string Host, string Item)> CreateAsync()
+        {
+            var host = (await frontend.CreateHostsAsync("again"))[0];
+            return (host, await frontend.CreateTrapperItemAsync(host, "value"));
+        }
+
+        Task<string> QueryAsync(string query) =>
+            _lab.QueryAsync(leader, "zabbix", $"SET search_path = {_lab.Plan.Generation.ZabbixSchema}; {query}");
+    }
+
+    [Fact]
     public async Task A_hung_sshd_accepts_and_says_nothing_until_it_is_resumed()
     {
         await _lab.HangAsync("etcd-3");

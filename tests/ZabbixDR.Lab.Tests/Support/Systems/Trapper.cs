@@ -29,6 +29,25 @@ internal static class Trapper
             time.sleep(0.5)
         """;
 
+    // config_cache_reload returns before the cache is loaded. Until then the server takes a value for a deleted item
+    // of the same name, and drops it. So wait for a sync that begins after this call: the title of the configuration
+    // syncer has the duration of its last one. A standby has no such process.
+    private const string Reload =
+        """
+        wait_for_sync_after() {
+            while title=$(pgrep -a -f '^[^ ]*zabbix_server: configuration syncer \[') || exit 0; do
+                case $title in
+                    "$1") ;;
+                    *idle*) return ;;
+                esac
+                sleep 0.2
+            done
+        }
+        wait_for_sync_after ''
+        zabbix_server -R config_cache_reload
+        wait_for_sync_after "$title"
+        """;
+
     /// <summary>Sends a value to the active server, once that knows the item.</summary>
     public static async Task SendAsync(TwoSiteLab lab, string host, string key, string value)
     {
@@ -37,7 +56,7 @@ internal static class Trapper
         await lab.ExecCheckedAsync(Sender, ["python3", "-c", Script, host, key, value, .. servers]);
     }
 
-    /// <summary>Has the active server read its configuration now. The standby refuses.</summary>
+    /// <summary>Has the active server read its configuration now, and waits until it has.</summary>
     public static Task ReloadServersAsync(TwoSiteLab lab) => Task.WhenAll(lab.Plan.WithRole(LabPlan.ZabbixRole)
-        .Select(server => lab.ExecAsync(server.Name, "zabbix_server", "-R", "config_cache_reload")));
+        .Select(server => lab.ExecCheckedAsync(server.Name, "sh", "-c", Reload)));
 }
