@@ -17,6 +17,12 @@ internal static class SshNetInternals
     private static readonly Type? s_channelType = s_library.GetType("Renci.SshNet.Channels.Channel");
     private static readonly PropertyInfo? s_windowLeft = s_channelType?.GetProperty("LocalWindowSize");
     private static readonly FieldInfo? s_window = s_channelType?.GetField("_initialWindowSize", Private);
+    private static readonly PropertyInfo? s_remoteWindow = s_channelType?.GetProperty("RemoteWindowSize");
+    private static readonly FieldInfo? s_closing = s_channelType?.GetField("_messagingLock", Private);
+
+    // The lock's type differs between the builds of SSH.NET. Each has these two methods.
+    private static readonly MethodInfo? s_tryEnter = s_closing?.FieldType.GetMethod("TryEnter", []);
+    private static readonly MethodInfo? s_exit = s_closing?.FieldType.GetMethod("Exit", []);
     private static readonly PropertyInfo? s_session = typeof(BaseClient).GetProperty("Session", Private);
     private static readonly FieldInfo? s_socket =
         s_library.GetType("Renci.SshNet.Session")?.GetField("_socket", Private);
@@ -27,6 +33,40 @@ internal static class SshNetInternals
 
     /// <summary>Whether <see cref="SocketOf"/> works with this version. Otherwise a dead host is found late.</summary>
     public static bool HasSocket => s_session is not null && s_socket?.FieldType == typeof(Socket);
+
+    /// <summary>Whether <see cref="CreateInput"/> keeps data from following a close with this version.</summary>
+    public static bool HasClosingLock =>
+        s_channel is not null && s_tryEnter is not null && s_exit is not null
+        && s_remoteWindow?.PropertyType == typeof(uint);
+
+    /// <summary>Creates the standard input of a running command.</summary>
+    /// <exception cref="InvalidOperationException">The command has ended.</exception>
+    public static Stream CreateInput(SshCommand command)
+    {
+        var input = command.CreateInputStream();
+        if (!HasClosingLock || s_channel!.GetValue(command) is not { } channel)
+        {
+            return input;
+        }
+
+        var closing = s_closing!.GetValue(channel);
+        var tryEnter = s_tryEnter!.CreateDelegate<Func<bool>>(closing);
+        var exit = s_exit!.CreateDelegate<Action>(closing);
+        return new ChannelInput(input, UnderLock, () => (uint)s_remoteWindow!.GetValue(channel)!);
+
+        void UnderLock(Action send)
+        {
+            SpinWait.SpinUntil(tryEnter);
+            try
+            {
+                send();
+            }
+            finally
+            {
+                exit();
+            }
+        }
+    }
 
     /// <summary>Sets how many bytes the node may send ahead, for a command that has not started yet.</summary>
     public static void SetWindow(SshCommand command, uint size)

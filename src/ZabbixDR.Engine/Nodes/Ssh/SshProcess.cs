@@ -78,7 +78,7 @@ internal sealed class SshProcess : INodeProcess
     {
         try
         {
-            return command.CreateInputStream();
+            return SshNetInternals.CreateInput(command);
         }
         catch (InvalidOperationException)
         {

@@ -8,7 +8,7 @@ public sealed class SshNetInternalsTests
 {
     [Fact]
     public void The_SSH_library_has_the_window_and_the_socket() =>
-        Assert.True(SshNetInternals.HasWindow && SshNetInternals.HasSocket);
+        Assert.True(SshNetInternals.HasWindow && SshNetInternals.HasSocket && SshNetInternals.HasClosingLock);
 
     [Fact]
     public void The_streams_of_a_command_can_be_replaced()

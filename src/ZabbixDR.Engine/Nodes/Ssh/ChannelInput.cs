@@ -1,0 +1,60 @@
+namespace ZabbixDR.Engine.Nodes.Ssh;
+
+/// <summary>
+/// The input of an SSH channel. Either side may close the channel while a thread writes, and SSH.NET may then send data
+/// after its SSH_MSG_CHANNEL_CLOSE. sshd answers that by dropping the connection, with all other commands on it. So
+/// data is sent under the lock with which SSH.NET closes the channel.
+/// </summary>
+/// <param name="input">SSH.NET's own stream, which sends nothing on a closed channel.</param>
+/// <param name="underLock">Runs an action under that lock.</param>
+/// <param name="window">Reads how many bytes the node accepts at the moment.</param>
+internal sealed class ChannelInput(Stream input, Action<Action> underLock, Func<uint> window) : Stream
+{
+    public override bool CanRead => false;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => true;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
+
+    public override void Write(byte[] buffer, int offset, int count)
+    {
+        for (var end = offset + count; offset < end;)
+        {
+            var length = (int)Math.Min(end - offset, window());
+            if (length == 0)
+            {
+                // This waits until the program reads. Under the lock, it would hold up the thread of the connection.
+                input.Write(buffer, offset++, 1);
+                continue;
+            }
+
+            underLock(() => input.Write(buffer, offset, length));
+            offset += length;
+        }
+    }
+
+    public override void Flush()
+    {
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    // This sends SSH_MSG_CHANNEL_EOF, which must not follow the close either.
+    protected override void Dispose(bool disposing)
+    {
+        underLock(input.Dispose);
+        base.Dispose(disposing);
+    }
+}
