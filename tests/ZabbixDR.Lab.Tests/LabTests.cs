@@ -112,6 +112,19 @@ public sealed class LabTests(LabFixture fixture)
             _lab.QueryAsync(leader, "zabbix", $"SET search_path = {_lab.Plan.Generation.ZabbixSchema}; {query}");
     }
 
+    [PowerShellFact]
+    [Trait("Category", "Campaign")]
+    public async Task A_command_that_does_not_end_fails_with_what_it_has_shown()
+    {
+        await using var shell = await OperatorShell.OpenAsync(_lab, ModuleSession.Manifest, _lab.TopologyFile, default);
+        shell.Limit = TimeSpan.FromSeconds(10);
+
+        var failure = await Assert.ThrowsAsync<TimeoutException>(
+            () => shell.TypeAsync("Write-Host (6 * 7); [Console]::Error.WriteLine(7 * 8); Start-Sleep 600"));
+
+        Assert.Superset(new HashSet<string> { "42", "56" }, failure.Message.Split('\n').ToHashSet());
+    }
+
     [Fact]
     public async Task A_hung_sshd_accepts_and_says_nothing_until_it_is_resumed()
     {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 
@@ -25,6 +26,7 @@ internal sealed class OperatorShell : IAsyncDisposable
 
     private readonly Process _process;
     private readonly CancellationToken _cancellation;
+    private readonly ConcurrentQueue<string?> _shown = new();
 
     private OperatorShell(Process process, CancellationToken cancellation) =>
         (_process, _cancellation) = (process, cancellation);
@@ -46,8 +48,9 @@ internal sealed class OperatorShell : IAsyncDisposable
                 ["NO_COLOR"] = "1",
             },
         }).Converse();
-        process.BeginErrorReadLine();
         var shell = new OperatorShell(process, cancellation);
+        process.ErrorDataReceived += (_, line) => shell._shown.Enqueue(line.Data);
+        process.BeginErrorReadLine();
         (await shell.TypeAsync($"Import-Module '{module}'; Connect-DrDeployment '{topology}'")).OrThrow();
         return shell;
     }
@@ -64,11 +67,12 @@ internal sealed class OperatorShell : IAsyncDisposable
     /// <exception cref="TimeoutException">It took longer than <see cref="Limit"/>.</exception>
     public async Task<CommandOutcome> TypeAsync(string command)
     {
+        _shown.Clear();
         await _process.StandardInput.WriteLineAsync(command.AsMemory(), _cancellation);
         for (; ; )
         {
-            var line = await _process.StandardOutput.ReadLineAsync(_cancellation).AsTask()
-                .WaitAsync(Limit, _cancellation) ?? throw new LabException($"pwsh ended during '{command}'");
+            var line = await ReadLineAsync(command) ?? throw new LabException($"pwsh ended during '{command}'");
+            _shown.Enqueue(line);
             if (!line.StartsWith(Mark, StringComparison.Ordinal)) continue;
             var answer = JsonNode.Parse(line[Mark.Length..])!;
             var code = answer["Error"] is null ? 0 : 1;
@@ -81,5 +85,17 @@ internal sealed class OperatorShell : IAsyncDisposable
         _process.Kill(entireProcessTree: true);
         await _process.WaitForExitAsync(CancellationToken.None);
         _process.Dispose();
+    }
+
+    private async Task<string?> ReadLineAsync(string command)
+    {
+        try
+        {
+            return await _process.StandardOutput.ReadLineAsync(_cancellation).AsTask().WaitAsync(Limit, _cancellation);
+        }
+        catch (TimeoutException)
+        {
+            throw new TimeoutException($"'{command}' does not end. It has shown:\n{string.Join('\n', _shown)}");
+        }
     }
 }

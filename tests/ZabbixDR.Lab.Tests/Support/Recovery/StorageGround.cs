@@ -8,6 +8,10 @@ public abstract class StorageGround(LabFixture fixture, ITestOutputHelper output
 {
     private protected static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
+    // The output of a command that never ends is lost. Its warnings say what it waited for, so they are copied at once.
+    private const string ShowWarnings = "ForEach-Object { "
+        + "if ($_ -is [Management.Automation.WarningRecord]) { [Console]::Error.WriteLine($_.Message) }; $_ }";
+
     private OperatorShell? _shell;
 
     private protected static string[] Servers => ["pg-siteA", "pg-siteB"];
@@ -41,7 +45,7 @@ public abstract class StorageGround(LabFixture fixture, ITestOutputHelper output
     private protected async Task<CommandOutcome> TryAsync(string command)
     {
         var clock = Stopwatch.StartNew();
-        var outcome = await _shell!.TypeAsync($". {{ {command} }} 3>&1 | Out-String -Width 1000");
+        var outcome = await _shell!.TypeAsync($". {{ {command} }} 3>&1 | {ShowWarnings} | Out-String -Width 1000");
         output.WriteLine($"PS> {command} ({clock.Elapsed.TotalSeconds:0} s)\n{outcome.Output.Trim()}{outcome.Error}");
         return outcome;
     }
