@@ -5,6 +5,10 @@ namespace ZabbixDR.Engine.Nodes.Ssh;
 /// after its SSH_MSG_CHANNEL_CLOSE. sshd answers that by dropping the connection, with all other commands on it. So
 /// data is sent under the lock with which SSH.NET closes the channel.
 /// </summary>
+/// <remarks>
+/// It is no <see cref="Streams.WriteOnlyStream"/>: SSH.NET's writes block, so it needs the asynchronous write of
+/// <see cref="Stream"/>, which runs them on the thread pool, one at a time.
+/// </remarks>
 /// <param name="input">SSH.NET's own stream, which sends nothing on a closed channel.</param>
 /// <param name="underLock">Runs an action under that lock.</param>
 /// <param name="window">Reads how many bytes the node accepts at the moment.</param>
@@ -31,7 +35,8 @@ internal sealed class ChannelInput(Stream input, Action<Action> underLock, Func<
             var length = (int)Math.Min(end - offset, window());
             if (length == 0)
             {
-                // This waits until the program reads. Under the lock, it would hold up the thread of the connection.
+                // The window is used up, and SSH.NET waits for a new one. Under the lock, that wait could block the
+                // thread of the connection. So one byte is sent without the lock, and may still follow a close.
                 input.Write(buffer, offset++, 1);
                 continue;
             }
