@@ -125,15 +125,20 @@ public sealed class ThreeServersTests(LabFixture fixture) : IDisposable
     }
 
     // Patroni's quorum mode: a commit waits for any one of the two standbys, and only one of those is promoted.
+    // After a promotion, Patroni needs some loops to find its voters, and /sync may name none in between. A site loss
+    // then promotes nobody, although all standbys stream. So the prediction waits until both of them vote.
     private async Task LoseSiteAsync(TwoSiteLab lab)
     {
         var predicted = await RunAsync(lab, """
             Set-PatroniConfiguration -SynchronousMode Quorum | Out-Null
             if ((Get-PatroniCluster).Leader -ne 'pg-siteA') { Invoke-PatroniSwitchover -Candidate pg-siteA | Out-Null }
-            while (-not (Get-DrScenario).IsHealthy) { [Threading.Thread]::Sleep(1000) }
-            @{ Status = "$((Test-DrSurvival A).Status)" }
+            while (@((Get-PatroniCluster).Members | Where-Object Role -eq QuorumStandby).Count -lt 2 -or
+                @(Get-PgReplicationStatus | Where-Object SyncState -eq Quorum).Count -lt 2 -or
+                -not (Get-DrScenario).IsHealthy) { [Threading.Thread]::Sleep(1000) }
+            $survival = Test-DrSurvival A
+            @{ Status = "$($survival.Status)"; Finding = $survival.Finding }
             """);
-        Assert.Equal(["Pass"], predicted["Status"]);
+        Assert.True(predicted["Status"].Single() == "Pass", predicted["Finding"].Single());
 
         await using var rows = await ConfirmedRows.BeginAsync(lab);
         Assert.True(await rows.GrowsAsync(TimeSpan.FromSeconds(30)));
