@@ -322,6 +322,17 @@ internal sealed class RunExecutor
         async Task<StepState> OnceAsync()
         {
             await work.DoAsync(messages, limit).ConfigureAwait(false);
+
+            // A node can stall just after the work, and a look takes a silent service for one that is not there. That
+            // must not stop the run, so the step fails only if no look finds it done.
+            return await RepeatAsync(VerifyAsync, IsUnproven, limit).ConfigureAwait(false);
+        }
+
+        static bool IsUnproven(DrException failure) =>
+            failure.Kind == DrErrorKind.Timeout || failure.Id == nameof(RunErrors.StepUnproven);
+
+        async Task<StepState> VerifyAsync()
+        {
             var after = await work.LookAsync(limit).ConfigureAwait(false);
             return after.IsDone ? after : throw RunErrors.StepUnproven(step, after);
         }
