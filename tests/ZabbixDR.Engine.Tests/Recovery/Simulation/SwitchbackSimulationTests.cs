@@ -11,6 +11,20 @@ public sealed class SwitchbackSimulationTests : PlanSimulation
     public Task A_failback_that_does_not_wait_for_a_synchronous_standby_is_caught() =>
         RequireViolationWithoutAsync(step => step is WaitForSyncStandby, "without a synchronous standby");
 
+    // Without the switchover, the roles are as after a failover that has reversed it.
+    [Fact]
+    public async Task A_run_does_not_wait_for_a_standby_that_is_the_primary()
+    {
+        var world = Create(0);
+        var plan = await PlanAsync(world);
+        plan = plan with { Steps = [.. plan.Steps.Where(step => step is not SwitchPrimary)] };
+
+        var error = await Assert.ThrowsAsync<DrException>(() => new SimulatedRuns(world).LiveAsync(plan, int.MaxValue));
+
+        Assert.Contains("it is the primary now, and pg-b is a standby", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Invoke-PatroniSwitchover -Candidate pg-b", error.Message, StringComparison.Ordinal);
+    }
+
     private protected override SimulatedDeployment Create(int seed) => SimulatedDeployment.WithZabbix(seed);
 
     private protected override Task<DrPlan> PlanAsync(SimulatedDeployment world) => PlanFailbackAsync(world);

@@ -97,8 +97,25 @@ internal sealed record WaitForReplica : NodeStep
                 await RebuildIfStuckAsync(diverged, messages, cancellation).ConfigureAwait(false);
                 nextCheck = waited.Elapsed + s_betweenChecks;
             }
+            else if (status is { IsRunningPrimary: true })
+            {
+                await RefuseIfPromotedAsync(cancellation).ConfigureAwait(false);
+            }
 
             return false;
+        }
+    }
+
+    // An old primary may run for a moment beside the new one, until Patroni demotes it. But if the plan's primary is
+    // in recovery meanwhile, Patroni has failed over, and the stream would never begin.
+    private async Task RefuseIfPromotedAsync(CancellationToken cancellation)
+    {
+        var primary = Deployment.Nodes.Get(Primary);
+        if ((await Deployment.Postgres.GetStatusAsync(primary, cancellation).ConfigureAwait(false)).IsInRecovery)
+        {
+            var (status, _) = await DrException.TryAsync(() => Deployment.Patroni.GetStatusAsync(primary, cancellation))
+                .ConfigureAwait(false);
+            throw StandbyWasPromoted(status?.Name ?? Primary);
         }
     }
 
@@ -154,6 +171,15 @@ internal sealed record WaitForReplica : NodeStep
             return null;
         }
     }
+
+    /// <error>Patroni has promoted the server that a run waits for as a standby.</error>
+    private DrException StandbyWasPromoted(string member) => DrException.Of(
+        DrErrorKind.Precondition,
+        Node,
+        What,
+        $"it is the primary now, and {Primary} is a standby",
+        $"Patroni's log on {Primary} says why. Then run Invoke-PatroniSwitchover -Candidate {member}.")
+        .Advising(RepairCmdlets.Switchover);
 
     /// <error>The standby diverges from the primary even after Patroni rebuilt it.</error>
     private DrException StandbyStillDiverged(string evidence) => DrException.Of(
