@@ -76,6 +76,14 @@ internal static class SimulatedChanges
     private static CommandResult Inner(
         SimulatedNode node, long number, string program, string[] arguments, Stream? input)
     {
+        // The advice is a part of the lock, and is written after its step has failed.
+        if (arguments is ["-c", var sent, var lockFolder, .. var advice]
+            && SimulatedScripts.NameOf(sent) == SimulatedScripts.WriteAdvice)
+        {
+            node.Files.Write($"{lockFolder}/advice", string.Join('\n', advice));
+            return SimulatedLooks.Ok();
+        }
+
         // The commit is a step of the deployment's, whichever server takes it: its intent lies on a node of each site.
         if (program != "psql"
             && !Array.Exists(

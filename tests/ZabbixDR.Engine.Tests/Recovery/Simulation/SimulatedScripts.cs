@@ -51,6 +51,7 @@ internal static class SimulatedScripts
     public const string Pause = "systemctl stop \"$1\" && sleep \"$2\"";
     public const string RemoveFiles = "set -e; remove \"$@\"";
     public const string RunAsOwner = "as_owner \"$@\"";
+    public const string WriteAdvice = "printf '%s\\n' \"$@\" >\"$0/advice\"";
 
     // Functions that stand before a script of root's. What they do is proven on real hosts.
     private static readonly string[] s_functions =

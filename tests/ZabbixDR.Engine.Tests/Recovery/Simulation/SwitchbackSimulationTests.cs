@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Switchback;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
@@ -23,6 +24,7 @@ public sealed class SwitchbackSimulationTests : PlanSimulation
 
         Assert.Contains("it is the primary now, and pg-b is a standby", error.Message, StringComparison.Ordinal);
         Assert.Contains("Invoke-PatroniSwitchover -Candidate pg-b", error.Message, StringComparison.Ordinal);
+        Assert.Equal("1 Invoke-PatroniSwitchover", world.Node("pg-a").Files.Text($"{GuardedNode.Folder}/advice"));
     }
 
     private protected override SimulatedDeployment Create(int seed) => SimulatedDeployment.WithZabbix(seed);
