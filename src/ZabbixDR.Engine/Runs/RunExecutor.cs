@@ -323,8 +323,8 @@ internal sealed class RunExecutor
         {
             await work.DoAsync(messages, limit).ConfigureAwait(false);
 
-            // A node can stall just after the work, and a look takes a silent service for one that is not there. That
-            // must not stop the run, so the step fails only if no look finds it done.
+            // If a node stalls just after the work, the check times out or reports the step as not done. That would
+            // stop the run, so the check is repeated.
             return await RepeatAsync(VerifyAsync, IsUnproven, limit).ConfigureAwait(false);
         }
 

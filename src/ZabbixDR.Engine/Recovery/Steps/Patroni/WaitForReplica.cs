@@ -178,7 +178,7 @@ internal sealed record WaitForReplica : NodeStep
         Node,
         What,
         $"it is the primary now, and {Primary} is a standby",
-        $"Patroni's log on {Primary} says why. Then run Invoke-PatroniSwitchover -Candidate {member}.")
+        $"Find the cause in Patroni's log on {Primary}. Then run Invoke-PatroniSwitchover -Candidate {member}.")
         .Advising(RepairCmdlets.Switchover);
 
     /// <error>The standby diverges from the primary even after Patroni rebuilt it.</error>
