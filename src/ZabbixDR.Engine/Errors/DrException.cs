@@ -60,11 +60,13 @@ public sealed class DrException : Exception
         Exception? cause = null,
         [CallerMemberName] string id = "")
     {
-        var where = node is null ? "" : $" on {node}";
-        var finding = SafeText.Of($"{tried}{where} failed: {cameBack.TrimEnd().TrimEnd('.')}");
+        var finding = SafeText.Of(Lead(tried, node) + cameBack.TrimEnd().TrimEnd('.'));
         var action = SafeText.Of(remedy);
         return new DrException(id, kind, node, $"{finding}{(finding is [.., '?'] ? "" : ".")} {action}", action, cause);
     }
+
+    /// <summary>The start of a message, up to what came back.</summary>
+    internal static string Lead(string tried, string? node) => $"{tried}{(node is null ? "" : $" on {node}")} failed: ";
 
     /// <summary>The same failure, with the name of the node that it makes unreachable.</summary>
     internal DrException At(string node) => Copy(node, $"{node}: {Message}", Remedy);

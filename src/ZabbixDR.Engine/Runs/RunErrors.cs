@@ -15,7 +15,7 @@ internal sealed class RunErrors(RunHistory history)
         failure.Kind,
         step?.Node ?? failure.Node,
         Tried(step),
-        string.Join(' ', history.EarlierFailures.Prepend(failure.Message)),
+        string.Join(' ', history.EarlierFailures.Prepend(Cause(step, failure))),
         $"Fix the cause, then resume with: Resume-DrRun {Plan.Id}.{UndoHint()} The run keeps its lock until then. "
             + $"To abandon the run, and leave everything as it is: {LockErrors.Abandon(Plan.Id)}. {NodesNow()}",
         failure);
@@ -52,7 +52,7 @@ internal sealed class RunErrors(RunHistory history)
             failure.Kind,
             step?.Node ?? failure.Node,
             Tried(step),
-            failure.Message,
+            Cause(step, failure),
             $"Nothing that is in use was changed. {release} Fix the cause and start again.",
             failure);
     }
@@ -61,6 +61,15 @@ internal sealed class RunErrors(RunHistory history)
     {
         var run = $"{Plan.Title} (run {Plan.Id})";
         return step is null ? run : $"Step {step.Id} of {run}";
+    }
+
+    // The error of the run already says which step failed, and where. The step's own error need not say it again.
+    private static string Cause(DrPlanStep? step, DrException failure)
+    {
+        var lead = DrException.Lead(step?.What ?? "", step?.Node);
+        return step is not null && failure.Message.StartsWith(lead, StringComparison.Ordinal)
+            ? $"{step.What}: {failure.Message[lead.Length..]}"
+            : failure.Message;
     }
 
     // One line for each node on which the run has begun a step.

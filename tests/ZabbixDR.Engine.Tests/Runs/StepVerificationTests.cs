@@ -30,6 +30,20 @@ public sealed class StepVerificationTests
         Assert.Equal(1, work.Runs);
     }
 
+    [Fact]
+    public async Task The_error_of_the_run_says_once_that_the_step_failed_and_the_inner_error_stands_alone()
+    {
+        var step = RunExecutorTests.Plan("one", 1).Steps[0];
+
+        var error = await Assert.ThrowsAsync<DrException>(() => RunAsync(new StallingWork(int.MaxValue, false)));
+
+        Assert.StartsWith(
+            $"Step step-1 of A simulated run (run one) on node-1 failed: {step.What}: its commands reported",
+            error.Message,
+            StringComparison.Ordinal);
+        Assert.StartsWith($"{step.What} on node-1 failed: ", error.InnerException!.Message, StringComparison.Ordinal);
+    }
+
     private static async Task<DrRun> RunAsync(IStepWork work)
     {
         Clock.Provider = new FastClock();
