@@ -60,5 +60,7 @@ for folder in bin lib sbin; do cp -a "$debs/files/$folder"/. "$debs/files/usr/$f
 rm -r "$debs"/files/usr/{share,lib/systemd,lib/tmpfiles.d}
 cp -a --remove-destination "$debs"/files/usr/. usr/
 ln -sf python3.9 usr/bin/python3
+# A package's own scripts would do this. Without bytecode, Python compiles each module that it imports at every start.
+usr/bin/python3.9 -m compileall -q usr/lib/python3.9
 ln -sf gawk usr/bin/awk
 rm -r "$debs" usr/bin/{apt,dpkg}*
