@@ -36,6 +36,12 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
     /// </summary>
     public static void SkipSyncs() => Environment.SetEnvironmentVariable("LAB_OVERLAY_OPTIONS", ",volatile");
 
+    /// <summary>
+    /// Lets timers fire up to 2 ms late on the hosts that this process or a child starts from now on. An idle etcd
+    /// member otherwise wakes hundreds of times a second, and takes processor time from the tests.
+    /// </summary>
+    public static void CoalesceTimers() => Environment.SetEnvironmentVariable("LAB_TIMER_SLACK_NS", "2000000");
+
     /// <summary>Powers it on; returns once its first process runs, long before it has booted.</summary>
     public async Task StartAsync(IEnumerable<string> lowerLayers, string? sharedFolder, CancellationToken cancellation)
     {

@@ -54,6 +54,7 @@ internal sealed class TestRun
         if (_kept.HasDiscarded) _phases.Say("the earlier results are not of this commit and work tree: all tests run");
         ShortLivedRuntime.SetForChildren();
         HostMachine.SkipSyncs();
+        HostMachine.CoalesceTimers();
         await (_options.UnitOnly ? RunWithoutLabAsync() : RunWithLabsAsync());
 
         var summary = new TestSummary(

@@ -5,6 +5,8 @@
 set -e
 exec </dev/null >>"$LAB_CONSOLE" 2>&1
 echo $$ >"$LAB_CGROUP/cgroup.procs"
+# Each process of the host inherits it.
+[ -z "${LAB_TIMER_SLACK_NS-}" ] || echo "$LAB_TIMER_SLACK_NS" >/proc/self/timerslack_ns
 # A volatile overlay leaves a mark in its work folder. With that mark, the kernel refuses the next mount.
 rm -rf "$LAB_WORK/work/incompat"
 # shellcheck disable=SC2016 # The inner shell expands them.
