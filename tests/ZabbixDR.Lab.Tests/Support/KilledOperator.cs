@@ -24,10 +24,10 @@ internal static class KilledOperator
     public static Task<int> RunAsync(TwoSiteLab lab, string stateFolder, string script, int lines) =>
         RunAsync(lab, stateFolder, script, journal => Count(journal) >= lines);
 
-    /// <summary>Likewise, once a step was begun.</summary>
+    /// <summary>Likewise, once a step was begun, or was found to be done.</summary>
     /// <inheritdoc cref="RunAsync(TwoSiteLab, string, string, int)"/>
     public static Task<int> RunUntilAsync(TwoSiteLab lab, string stateFolder, string script, string step) =>
-        RunAsync(lab, stateFolder, script, journal => Has(journal, step, "Begun"));
+        RunAsync(lab, stateFolder, script, journal => IsReached(journal, step));
 
     /// <summary>Likewise, once a step has ended, which the nodes do not know yet.</summary>
     /// <inheritdoc cref="RunAsync(TwoSiteLab, string, string, int)"/>
@@ -53,11 +53,10 @@ internal static class KilledOperator
         Assert.Empty(named.Except(steps));
         foreach (var step in steps)
         {
-            // Parallel steps begin together. A step that is done already ends without a beginning.
-            bool IsReached(string journal) => Has(journal, step, "Begun") || Has(journal, step, "Ended");
-            if (!IsReached(Journal(stateFolder)))
+            // Parallel steps begin together.
+            if (!IsReached(Journal(stateFolder), step))
             {
-                await RunAsync(lab, stateFolder, Resume, IsReached);
+                await RunUntilAsync(lab, stateFolder, Resume, step);
                 Console.WriteLine($"Killed in {step}");
             }
         }
@@ -71,6 +70,11 @@ internal static class KilledOperator
 
         bool Is(string flag) => step.GetProperty(flag).GetBoolean();
     }
+
+    // Time alone can do a step's work, as when a leader key expires. Such a step ends without a beginning, and a wait
+    // for that would let the run finish. So its end counts too.
+    private static bool IsReached(string journal, string step) =>
+        Has(journal, step, "Begun") || Has(journal, step, "Ended");
 
     private static bool Has(string journal, string step, string what) => journal.Split('\n').Any(
         line => line.Contains($"\"step\":\"{step}\"", StringComparison.Ordinal)
