@@ -62,6 +62,15 @@ public sealed class ScenarioEvidenceTests
     }
 
     [Fact]
+    public void Missing_values_may_come_from_a_dead_connection_that_a_restart_would_wait_for()
+    {
+        var state = s_healthy.Where(
+            all => all with { Collection = new(new ZabbixCollection(TimeSpan.FromMinutes(20))) });
+
+        Assert.Matches("dead connection.* a restart would wait", JudgeScenario.Of(state).Decision);
+    }
+
+    [Fact]
     public void A_primary_without_a_free_connection_is_not_healthy()
     {
         var state = ((DeploymentState)s_healthy)
