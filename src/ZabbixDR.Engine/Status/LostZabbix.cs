@@ -207,8 +207,8 @@ internal static class LostZabbix
             Since = state.At - age,
             Cause = node is null ? null : Causes.Of(state, node, NodeRole.ZabbixServer),
             Decision = "Wait a minute if it has just taken over. Otherwise look for a lock on the history tables in "
-                + "pg_stat_activity, and for a missing partition. If there is neither, a history syncer may wait on a "
-                + "dead connection. Close that connection, because a restart would wait for it too.",
+                + "pg_stat_activity, and for a missing partition. If there is neither, a history syncer may hang on a "
+                + "dead database connection. Close that connection first: a restart of Zabbix would hang too.",
             Next = service is null ? "Get-ZabbixHaNode" : NextCommand.Log(state, node!, service),
         };
     }

@@ -62,12 +62,12 @@ public sealed class ScenarioEvidenceTests
     }
 
     [Fact]
-    public void Missing_values_may_come_from_a_dead_connection_that_a_restart_would_wait_for()
+    public void The_advice_for_missing_values_names_a_dead_connection_and_warns_of_a_restart()
     {
         var state = s_healthy.Where(
             all => all with { Collection = new(new ZabbixCollection(TimeSpan.FromMinutes(20))) });
 
-        Assert.Matches("dead connection.* a restart would wait", JudgeScenario.Of(state).Decision);
+        Assert.Matches("dead database connection.* restart of Zabbix would hang", JudgeScenario.Of(state).Decision);
     }
 
     [Fact]

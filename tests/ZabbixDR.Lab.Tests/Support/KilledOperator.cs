@@ -71,8 +71,8 @@ internal static class KilledOperator
         bool Is(string flag) => step.GetProperty(flag).GetBoolean();
     }
 
-    // Time alone can do a step's work, as when a leader key expires. Such a step ends without a beginning, and a wait
-    // for that would let the run finish. So its end counts too.
+    // A step may be done already, as when the leader key that it deletes has expired. The journal then has no Begun
+    // line for it, and the kill would never come. So an Ended line counts too.
     private static bool IsReached(string journal, string step) =>
         Has(journal, step, "Begun") || Has(journal, step, "Ended");
 
