@@ -48,6 +48,14 @@ public sealed class ModuleSession : IDisposable
         return ScriptRun.Of(shell);
     }
 
+    /// <summary>Runs a script, and passes on each progress record while the script still runs.</summary>
+    public ScriptRun RunWatching(Action<ProgressRecord> onProgress, string script, params object?[] arguments)
+    {
+        using var shell = Prepare(script, arguments);
+        shell.Streams.Progress.DataAdded += (_, added) => onProgress(shell.Streams.Progress[added.Index]);
+        return ScriptRun.Of(shell);
+    }
+
     /// <summary>
     /// Runs a script and stops it, as Ctrl+C does, when the signal comes; gives what it had written and
     /// how long stopping took.

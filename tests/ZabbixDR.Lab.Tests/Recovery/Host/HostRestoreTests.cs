@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Management.Automation;
 
 namespace ZabbixDR.Lab.Tests;
 
@@ -258,9 +259,12 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         await _frontend.DeleteAsync("host", HostId);
         await _pgBackRest.ArchiveWalAsync(_leader);
 
-        // It has read its tasks, and waits for this row.
-        var locked = QueryAsync(
-            $"BEGIN; SELECT 1 FROM history_uint WHERE itemid = {item} LIMIT 1 FOR UPDATE; SELECT pg_sleep(40); COMMIT");
+        // The housekeeper reads its tasks, and then waits for this row. On a slow machine, a short lock would end
+        // before the restore writes. So the lock is held until the restore has twice said that it waits.
+        var hold = $"BEGIN; SELECT 1 FROM {Schema}.history_uint WHERE itemid = {item} LIMIT 1 FOR UPDATE; "
+            + "SELECT pg_sleep(300)";
+        var locked = Lab.ExecAsync(
+            _leader, ["runuser", "-u", "postgres", "--", "psql", "-d", "zabbix", "-c", hold], TimeSpan.FromMinutes(6));
         await WaitForSessionAsync("wait_event = 'PgSleep'");
         foreach (var server in Lab.Plan.WithRole(LabPlan.ZabbixRole))
         {
@@ -268,12 +272,28 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         }
 
         await WaitForSessionAsync("wait_event_type = 'Lock' AND query ~ '^delete from history_uint'");
+        var waiting = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var reports = 0;
 
-        fixture.Session.Run(Restore, Host).Require();
+        var restoring = Task.Run(() => fixture.Session.RunWatching(OnProgress, Restore, Host));
+        await Task.WhenAny(waiting.Task, restoring);
+        var isHeldBack = !restoring.IsCompleted
+            && await QueryAsync($"SELECT count(*) FROM hosts WHERE hostid = {HostId}") == "0";
+        await QueryAsync("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
+        await locked;
 
-        Assert.True(locked.IsCompletedSuccessfully, "it did not wait");
+        (await restoring).Require();
+        Assert.True(isHeldBack, "the restore did not wait for the housekeeper");
         await Task.Delay(TimeSpan.FromSeconds(5));
         Assert.True(await CountValuesAsync() >= values, $"{await CountValuesAsync()} of {values} values");
+
+        void OnProgress(ProgressRecord record)
+        {
+            if (record.StatusDescription.Contains("housekeeper", StringComparison.Ordinal) && ++reports == 2)
+            {
+                waiting.SetResult();
+            }
+        }
     }
 
     [Fact]
