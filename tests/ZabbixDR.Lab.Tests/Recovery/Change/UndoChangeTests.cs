@@ -46,6 +46,35 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_copies_of_several_transactions_are_planned_on_one_reading_of_the_archive()
+    {
+        const string Wrapper = "/usr/local/bin/pgbackrest";
+        const string Log = "/tmp/pgbackrest-calls";
+        var hosts = await _frontend.CreateHostsAsync("once01", "once02");
+        var since = $"{DateTimeOffset.UtcNow:O}";
+        foreach (var host in hosts) await _frontend.DeleteAsync("host", host);
+        var found = fixture.Session.Run($"param($since) {Find} -Name once0*", since).Require().As<PgWalTransaction>();
+        Assert.Equal(2, found.Count);
+        await OnServersAsync(
+            $"install -o postgres /dev/null {Log}; "
+                + $"printf '#!/bin/sh\\necho \"$*\" >>{Log}\\nexec /usr/bin/pgbackrest \"$@\"\\n' >{Wrapper}; "
+                + $"chmod 755 {Wrapper}");
+
+        var planned = fixture.Session.Run("param($found) $found | Undo-ZabbixChange -WhatIf", found);
+
+        var calls = await OnServersAsync($"rm {Wrapper}; cat {Log}");
+        planned.Require();
+        Assert.Single(calls, call => call.Contains("repo-ls archive/", StringComparison.Ordinal));
+
+        async Task<string[]> OnServersAsync(string script)
+        {
+            var outcomes = await Task.WhenAll(Lab.Hosts.Where(host => host.Has("postgres"))
+                .Select(host => Lab.ExecCheckedAsync(host.Name, "sh", "-c", script)));
+            return [.. outcomes.SelectMany(outcome => outcome.Output.Split('\n'))];
+        }
+    }
+
+    [Fact]
     public async Task An_unknown_version_of_the_schema_is_refused_before_a_copy_is_made()
     {
         await QueryAsync("UPDATE dbversion SET mandatory = mandatory + 9000000");

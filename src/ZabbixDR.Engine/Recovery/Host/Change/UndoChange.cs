@@ -58,6 +58,11 @@ public sealed class UndoChange
         progress?.Report(new OperationProgress("Reading Zabbix's audit log"));
         var writer = await ZabbixWriter.FindAsync(deployment, cancellation).ConfigureAwait(false);
         await writer.RequireSafeAsync(cancellation).ConfigureAwait(false);
+
+        // Each transaction needs two copies, and listing the archive or searching its WAL can take minutes. So all
+        // copies are planned on one reading.
+        var reads = new SharedReads();
+        await using var ending = reads.ConfigureAwait(false);
         var undos = new List<(UndoChange Undo, PgLsn? Commit)>();
         foreach (var target in targets.DistinctBy(one => (one.Xid, one.Timeline ?? writer.Timeline)))
         {
@@ -74,11 +79,12 @@ public sealed class UndoChange
             progress?.Report(new OperationProgress($"Finding transaction {target.Xid} in the archive"));
             var time = target.Found?.Time ?? change.Entries.Select(one => (DateTimeOffset?)one.Entry.Time).Max();
             var request = copy with { Timeline = target.Timeline };
-            var before = await writer.PrepareCopyAsync(request, target.Xid, time, isBefore: true, cancellation)
-                .ConfigureAwait(false);
-            var after = await writer.PrepareCopyAsync(request, target.Xid, time, isBefore: false, cancellation)
-                .ConfigureAwait(false);
+            var before = await PrepareCopyAsync(isBefore: true).ConfigureAwait(false);
+            var after = await PrepareCopyAsync(isBefore: false).ConfigureAwait(false);
             undos.Add((new UndoChange(writer, change, before, after), target.Found?.Lsn ?? before.Script.Path.At));
+
+            Task<RunDrill> PrepareCopyAsync(bool isBefore) =>
+                reads.Start(() => writer.PrepareCopyAsync(request, target.Xid, time, isBefore, cancellation));
         }
 
         return
