@@ -45,7 +45,9 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         Assert.NotEqual("0", $"{log}");
     }
 
+    // A script in /usr/local/bin logs the calls of pgBackRest. On the reference lab, sudo does not search there.
     [Fact]
+    [Trait(TestRun.GenerationTrait, "plain")]
     public async Task The_copies_of_several_transactions_are_planned_on_one_reading_of_the_archive()
     {
         const string Wrapper = "/usr/local/bin/pgbackrest";
