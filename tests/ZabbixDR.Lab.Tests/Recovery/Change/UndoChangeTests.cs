@@ -45,12 +45,12 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         Assert.NotEqual("0", $"{log}");
     }
 
-    // A script in /usr/local/bin logs the calls of pgBackRest. On the reference lab, sudo does not search there.
+    // A script logs the calls of pgBackRest. On Rocky Linux, sudo does not search /usr/local/bin. So the script is in
+    // /usr/sbin, which sudo searches before /usr/bin on each lab.
     [Fact]
-    [Trait(TestRun.GenerationTrait, "plain")]
     public async Task The_copies_of_several_transactions_are_planned_on_one_reading_of_the_archive()
     {
-        const string Wrapper = "/usr/local/bin/pgbackrest";
+        const string Wrapper = "/usr/sbin/pgbackrest";
         const string Log = "/tmp/pgbackrest-calls";
         var hosts = await _frontend.CreateHostsAsync("once01", "once02");
         var since = $"{DateTimeOffset.UtcNow:O}";
