@@ -62,7 +62,7 @@ public sealed class UndoTests : IAsyncLifetime
         await KilledOperator.RunAsync(Lab, _folder, $"Restore-EtcdSnapshot '{_snapshot}' -Confirm:$false", 34);
         var broken = Assert.Single(_fixture.Session.Run("Get-DrRun").Require().As<DrRun>());
 
-        // The undo's own lines come after those of the run. It is killed while it puts the old data back.
+        // The undo's own lines come after those of the run. The kill comes 14 lines into the undo.
         var before = await File.ReadAllLinesAsync(Path.Combine(_folder, "zabbixdr", "runs", $"{broken.Id}.jsonl"));
         await KilledOperator.RunAsync(Lab, _folder, $"Undo-DrRun '{broken.Id}' -Confirm:$false", before.Length + 14);
         var runs = _fixture.Session.Run("Get-DrRun").Require().As<DrRun>();
