@@ -10,21 +10,21 @@ namespace ZabbixDR.Loader;
 /// </summary>
 public sealed class ModuleInitializer : IModuleAssemblyInitializer
 {
-    private static int s_hooked;
+    // Once per process: a second import uses the assemblies of the first. In another runspace it can come at the same
+    // time, and would not find them. So it waits for the first.
+    private static readonly Lazy<Assembly> s_model = new(Load);
 
     /// <inheritdoc/>
-    public void OnImport()
-    {
-        // Once per process: a second import uses the assemblies of the first.
-        if (Interlocked.Exchange(ref s_hooked, 1) == 0)
-        {
-            var folder = Path.GetDirectoryName(typeof(ModuleInitializer).Assembly.Location)!;
-            var engine = new EngineLoadContext(Path.Combine(folder, "deps"));
-            AssemblyLoadContext.Default.Resolving += (context, name) => Resolve(context, name, folder, engine);
+    public void OnImport() => _ = s_model.Value;
 
-            // Load it now and not at its first use: a script can name its types before it runs a command.
-            AssemblyLoadContext.Default.LoadFromAssemblyPath(Path.Combine(folder, "ZabbixDR.Model.dll"));
-        }
+    private static Assembly Load()
+    {
+        var folder = Path.GetDirectoryName(typeof(ModuleInitializer).Assembly.Location)!;
+        var engine = new EngineLoadContext(Path.Combine(folder, "deps"));
+        AssemblyLoadContext.Default.Resolving += (context, name) => Resolve(context, name, folder, engine);
+
+        // Load it now and not at its first use: a script can name its types before it runs a command.
+        return AssemblyLoadContext.Default.LoadFromAssemblyPath(Path.Combine(folder, "ZabbixDR.Model.dll"));
     }
 
     private static Assembly? Resolve(
