@@ -60,19 +60,28 @@ internal sealed class Deadline : IDisposable
 
     /// <summary>
     /// Asks a question that may hang if it is asked at the moment of a loss. It is asked again in time for an answer.
+    /// A node that is only slow could not answer anew in the rest of the time, so the first attempt goes on. Its answer
+    /// counts if it is good: a bad one may come from the moment of the loss.
     /// </summary>
     /// <returns>As <see cref="AskAsync"/>.</returns>
-    public Task<Fact<T>> AskTwiceAsync<T>(string? node, string tried, Func<CancellationToken, Task<T>> question)
+    public Task<Fact<T>> AskTwiceAsync<T>(
+        string? node, string tried, Func<CancellationToken, Task<T>> question, Predicate<T> isGood)
         where T : class => AskAsync(node, tried, async late =>
         {
-            using var first = Clock.Limit(_limit * 2 / 3, late);
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(late);
+            var first = question(stop.Token);
+            await Task.WhenAny(first, Clock.DelayAsync(_limit * 2 / 3, stop.Token)).ConfigureAwait(false);
+            var second = first.IsCompleted || late.IsCancellationRequested ? first : question(stop.Token);
+            await Task.WhenAny(first, second).ConfigureAwait(false);
             try
             {
-                return await question(first.Token).ConfigureAwait(false);
+                var isFirstGood = first.IsCompletedSuccessfully && isGood(await first.ConfigureAwait(false));
+                return await (isFirstGood ? first : second).ConfigureAwait(false);
             }
-            catch (OperationCanceledException) when (!late.IsCancellationRequested)
+            finally
             {
-                return await question(late).ConfigureAwait(false);
+                await stop.CancelAsync().ConfigureAwait(false);
+                await ((Task)Task.WhenAll(first, second)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         });
 

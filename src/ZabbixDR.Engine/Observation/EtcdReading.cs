@@ -78,9 +78,12 @@ internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<Etc
     public static async Task<EtcdReading> ReadAsync(DeploymentSession deployment, INode node, Deadline deadline)
     {
         var (reading, failure) = await deadline
-            .AskTwiceAsync(node.Name, "Asking etcd", stop => AskAsync(deployment, node.Name, stop))
+            .AskTwiceAsync(node.Name, "Asking etcd", stop => AskAsync(deployment, node.Name, stop), IsWhole)
             .ConfigureAwait(false);
         return reading ?? Failed(deployment, node, failure!);
+
+        static bool IsWhole(EtcdReading answer) =>
+            answer is { Endpoint.State: EtcdEndpointState.Healthy, Members.Unknown: null, Keys.Unknown: null };
     }
 
     public override string ToString() => Name;

@@ -1,0 +1,60 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Tests.Time;
+
+namespace ZabbixDR.Engine.Tests.Observation;
+
+/// <summary>The limit is 15 s, so a question is asked again after 10 s. Each attempt has its own duration.</summary>
+public sealed class DeadlineTests
+{
+    private const int Never = 1000;
+
+    [Theory]
+    [InlineData("good", 9)]
+    [InlineData("bad", 9)]
+    public async Task An_answer_in_time_is_not_asked_for_again(string answer, int seconds) =>
+        Assert.Equal(answer, await AskTwiceAsync((answer, seconds)));
+
+    [Fact]
+    public async Task A_slow_node_has_the_whole_time_for_its_answer() =>
+        Assert.Equal("good", await AskTwiceAsync(("good", 13), ("second", 13)));
+
+    [Theory]
+    [InlineData("good", Never)]
+    [InlineData("bad", 11)]
+    [InlineData("error", 11)]
+    public async Task The_second_answer_replaces_one_that_hangs_or_ends_badly(string first, int seconds) =>
+        Assert.Equal("second", await AskTwiceAsync((first, seconds), ("second", 3)));
+
+    [Theory]
+    [InlineData("good", Never)]
+    [InlineData("bad", 11)]
+    public async Task Without_a_good_answer_or_a_second_one_the_node_is_late(string first, int seconds) =>
+        Assert.Equal("AnswerLate of etcd-1", await AskTwiceAsync((first, seconds), ("second", Never)));
+
+    // Also asserts that exactly these attempts were made, and that none is left running.
+    private static async Task<string> AskTwiceAsync(params (string Answer, int Seconds)[] attempts)
+    {
+        var time = new TestTime();
+        using var deadline = new Deadline(TimeSpan.FromSeconds(15), CancellationToken.None);
+        var made = new List<Task<string>>();
+
+        var asking = deadline.AskTwiceAsync("etcd-1", "Asking etcd", Begin, answer => answer == "good");
+        await time.PassAsync(TimeSpan.FromSeconds(16));
+        var (value, failure) = await asking;
+
+        Assert.Equal(attempts.Length, made.Count(attempt => attempt.IsCompleted));
+        return value ?? $"{failure!.Id} of {deadline.LateNodes.Single()}";
+
+        Task<string> Begin(CancellationToken stop)
+        {
+            made.Add(AnswerAsync(attempts[made.Count], stop));
+            return made[^1];
+        }
+    }
+
+    private static async Task<string> AnswerAsync((string Answer, int Seconds) attempt, CancellationToken stop)
+    {
+        await Clock.DelayAsync(TimeSpan.FromSeconds(attempt.Seconds), stop).ConfigureAwait(false);
+        return attempt.Answer == "error" ? throw new IOException("The connection was reset.") : attempt.Answer;
+    }
+}
