@@ -28,8 +28,15 @@ internal sealed class NodeFileKept : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         // A directory such as zabbix_server.conf.d belongs to the package.
+        // An archive-push keeps the configuration that it began with. With a test's S3 store, which is then stopped, it
+        // tries each segment for three minutes, and later tests get no WAL archived. So it ends with that file.
         const string PutBack =
-            """for copy in "$1".*; do [ -d "$copy" ] || rm -f -- "$copy"; done; mv -f -- "$2" "$1";""";
+            """
+            stores=$(grep -s '^repo[0-9]*-type=s3' "$1" || true)
+            for copy in "$1".*; do [ -d "$copy" ] || rm -f -- "$copy"; done
+            mv -f -- "$2" "$1"
+            if [ -n "$stores" ]; then pkill -f '^[^ ]*pgbackrest .*archive-push' || true; fi
+            """;
         foreach (var host in _hosts)
         {
             await _lab.ExecCheckedAsync(host, "sh", "-ec", PutBack, "sh", _path, Kept);
