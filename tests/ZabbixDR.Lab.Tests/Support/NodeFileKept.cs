@@ -29,7 +29,7 @@ internal sealed class NodeFileKept : IAsyncDisposable
     {
         // A directory such as zabbix_server.conf.d belongs to the package.
         // An archive-push keeps the configuration that it began with. With a test's S3 store, which is then stopped, it
-        // tries each segment for three minutes, and later tests get no WAL archived. So it ends with that file.
+        // tries each segment for three minutes, and later tests get no WAL archived. So end that process too.
         const string PutBack =
             """
             stores=$(grep -s '^repo[0-9]*-type=s3' "$1" || true)
