@@ -108,7 +108,7 @@ internal sealed class PgBackRestSection(
         var type = section.Choice<RepositoryType>("type");
         if (type is null)
         {
-            section.Error("type", () => $"{section.Path}.type must be posix, nfs or s3.");
+            section.Error("type", () => $"{section.Path}.type must be posix, nfs, cifs, s3, azure, gcs or sftp.");
             return new RepositorySettings { Type = default, Path = "", Number = number };
         }
 
@@ -136,9 +136,9 @@ internal sealed class PgBackRestSection(
 
     private RepositorySettings OfType(YamlSection section, RepositoryType type) => type switch
     {
-        RepositoryType.Posix => new RepositorySettings
+        RepositoryType.Posix or RepositoryType.Cifs => new RepositorySettings
         {
-            Type = RepositoryType.Posix,
+            Type = type,
             Path = section.RequiredNodePath("path") ?? "",
             Mount = MountAbove(section, section.NodePath("path")),
             FileSystem = section.Text("fileSystem"),
@@ -154,7 +154,7 @@ internal sealed class PgBackRestSection(
             Export = section.RequiredNodePath("export"),
             MountOptions = section.Text("mountOptions"),
         },
-        _ => new RepositorySettings
+        RepositoryType.S3 => new RepositorySettings
         {
             Type = RepositoryType.S3,
             Path = section.NodePath("path") ?? "/pgbackrest",
@@ -170,6 +170,7 @@ internal sealed class PgBackRestSection(
             CaFile = section.NodePath("caFile"),
             VerifyTls = section.Flag("verifyTls"),
         },
+        _ => new RepositorySettings { Type = type, Path = section.RequiredNodePath("path") ?? "" },
     };
 
     private string? HostOf(YamlSection section)

@@ -10,7 +10,7 @@ public sealed record RepositorySettings
     public const string External = "external";
 
     /// <summary>The values of pgBackRest's <c>repo-s3-key-type</c>.</summary>
-    public static IReadOnlyList<string> KeyTypes { get; } = [SharedKeys, "auto", "web-id"];
+    public static IReadOnlyList<string> KeyTypes { get; } = [SharedKeys, "auto", "web-id", "pod-id", "process"];
 
     /// <summary>The values of pgBackRest's <c>repo-s3-uri-style</c>.</summary>
     public static IReadOnlyList<string> UriStyles { get; } = ["host", "path"];
@@ -31,7 +31,7 @@ public sealed record RepositorySettings
     public required RepositoryType Type { get; init; }
 
     /// <summary>
-    /// The path of the repository: on its host, on the PostgreSQL nodes if it has no host, or in the bucket.
+    /// The path of the repository: on its host, on the PostgreSQL nodes if it has no host, or in the remote storage.
     /// </summary>
     public required string Path { get; init; }
 
@@ -74,7 +74,7 @@ public sealed record RepositorySettings
     /// <summary>Where the S3 secret key is stored; null for a key type without keys.</summary>
     public SecretReference? KeySecret { get; init; }
 
-    /// <summary>pgBackRest's <c>repo-s3-key-type</c>: shared, auto or web-id.</summary>
+    /// <summary>pgBackRest's <c>repo-s3-key-type</c>: shared, auto, web-id, pod-id or process.</summary>
     public string? KeyType { get; init; }
 
     /// <summary>pgBackRest's <c>repo-s3-uri-style</c>: host or path.</summary>

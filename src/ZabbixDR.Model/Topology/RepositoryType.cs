@@ -11,4 +11,16 @@ public enum RepositoryType
 
     /// <summary>A bucket in an S3-compatible object store.</summary>
     S3,
+
+    /// <summary>A directory on an SMB share, in which pgBackRest makes no links.</summary>
+    Cifs,
+
+    /// <summary>A container in Azure Blob Storage. pgbackrest.conf on each node says how to reach it.</summary>
+    Azure,
+
+    /// <summary>A bucket in Google Cloud Storage. pgbackrest.conf on each node says how to reach it.</summary>
+    Gcs,
+
+    /// <summary>A directory on an SFTP server. pgbackrest.conf on each node says how to reach it.</summary>
+    Sftp,
 }

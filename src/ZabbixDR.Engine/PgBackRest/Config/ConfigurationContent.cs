@@ -1,4 +1,5 @@
 using System.Globalization;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.PgBackRest.Config;
 
@@ -106,11 +107,12 @@ internal static class ConfigurationContent
         // Without bundles, each of the database's files costs a request.
         var isS3 = repository.Type == RepositoryType.S3;
         var bundled = isS3 ? Option("bundle", "y", "bundle")! with { IsDefault = true } : null;
+        var type = repository.Type.OptionValue();
         return
         [
             .. new[]
             {
-                Option("type", isS3 ? "s3" : "posix", "type")! with { IsImplied = !isS3 },
+                Option("type", type, "type")! with { IsImplied = type == "posix" },
                 Option("path", repository.Path, repository.Type == RepositoryType.Nfs ? "mount" : "path"),
                 Option("s3-endpoint", repository.Endpoint, "endpoint"),
                 Option("s3-bucket", repository.Bucket, "bucket"),
