@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Promotion;
 
 namespace ZabbixDR.Engine.Observation;
@@ -12,8 +13,14 @@ internal static class LastingLag
 
     /// <summary>Reads the state again for a short time, while a streaming standby lags too far.</summary>
     public static async Task<DeploymentState> ConfirmAsync(
-        DeploymentState state, Func<Task<DeploymentState>> read, CancellationToken cancellation) =>
-        Lags(state) ? await s_catchUp.UntilAsync(read, now => !Lags(now), cancellation).ConfigureAwait(false) : state;
+        DeploymentState state, Func<Task<DeploymentState>> read, CancellationToken cancellation)
+    {
+        // The checks of one run share Patroni's first answer, in which the standby would never catch up.
+        var readAnew = () => SharedReads.Anew(read);
+        return Lags(state)
+            ? await s_catchUp.UntilAsync(readAnew, now => !Lags(now), cancellation).ConfigureAwait(false)
+            : state;
+    }
 
     private static bool Lags(DeploymentState state)
     {

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Tests.Observation;
@@ -20,6 +21,21 @@ public sealed class LastingLagTests
             default);
 
         Assert.Equal(expected, Standby(state).Status);
+    }
+
+    [Fact]
+    public async Task The_standby_is_asked_again_although_the_checks_share_its_first_answer()
+    {
+        await using var shared = new SharedReads();
+        var answers = new Queue<DeploymentState>([s_behind, new SampleDeployment()]);
+
+        var state = await shared.Start(
+            async () => await LastingLag.ConfirmAsync(await ReadAsync(), ReadAsync, default));
+
+        Assert.Equal(CheckStatus.Pass, Standby(state).Status);
+
+        Task<DeploymentState> ReadAsync() =>
+            SharedReads.ReadAsync("view", _ => Task.FromResult(answers.Dequeue()), default);
     }
 
     private static DrCheck Standby(DeploymentState state) =>
