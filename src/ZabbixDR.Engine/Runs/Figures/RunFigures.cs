@@ -9,6 +9,9 @@ internal sealed record RunFigures
     public TimeSpan? ZabbixOutage { get; init; }
     public TimeSpan? RecoveryTime { get; init; }
 
+    /// <summary>The time in which PostgreSQL accepted writes, but its Patroni passed no health check.</summary>
+    public TimeSpan? BalancerOutage { get; init; }
+
     /// <summary>The time from one moment to another. Clocks differ a little, so it is never below zero.</summary>
     public static TimeSpan? Between(DateTimeOffset? from, DateTimeOffset? to) =>
         to < from ? TimeSpan.Zero : to - from;
@@ -30,6 +33,8 @@ internal sealed record RunFigures
         var outage = Outage switch
         {
             null => "outage not measured",
+            { Ticks: 0 } when BalancerOutage is { } dropped =>
+                $"outage about {Ages.Text(dropped)} behind a load balancer that asks Patroni, otherwise none",
             { Ticks: 0 } => "no outage",
             { } time => $"outage {Ages.Text(time)}",
         };

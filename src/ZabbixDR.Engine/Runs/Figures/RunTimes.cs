@@ -24,7 +24,7 @@ internal sealed class RunTimes(RunHistory history)
             var figures = new RunFigures { RecoveryTime = WorkUntil(null) };
             if (Promotion is not { } promotion)
             {
-                return started < Start ? figures with { Outage = TimeSpan.Zero, Lost = TimeSpan.Zero } : figures;
+                return started < Start ? WithRunningPrimary(figures) : figures;
             }
 
             // Patroni demotes a primary by a restart. If that server is promoted again, it has replayed no commit.
@@ -60,6 +60,21 @@ internal sealed class RunTimes(RunHistory history)
         var end = EndOf(last) ?? history.Lines.First(line => line.Outcome == DrRunStatus.Succeeded).At;
         var waits = history.Plan.Steps.Where(step => EndOf(step) <= end).Sum(step => WaitIn(step).Ticks);
         return RunFigures.Between(Start + TimeSpan.FromTicks(waits), end);
+    }
+
+    // A load balancer drops a primary whose Patroni is frozen, so Zabbix can lose a database that runs. A rollback may
+    // find Patroni frozen already, and its journal does not tell since when.
+    private RunFigures WithRunningPrimary(RunFigures figures)
+    {
+        var steps = history.Plan.Steps;
+        var frozen = steps.LastOrDefault(step => step is IAffectsHealthCheck { AnswersAfterwards: false });
+        var back = steps.FirstOrDefault(step => step is IAffectsHealthCheck { AnswersAfterwards: true });
+        return figures with
+        {
+            Outage = frozen is null && back is not null ? null : TimeSpan.Zero,
+            BalancerOutage = RunFigures.Between(BeginOf(frozen), EndOf(back)),
+            Lost = TimeSpan.Zero,
+        };
     }
 
     // A step's duration leaves the wait out. A run that was interrupted at its question waits until it is resumed.

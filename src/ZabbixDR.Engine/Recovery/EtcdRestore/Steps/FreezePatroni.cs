@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
@@ -14,13 +15,15 @@ namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 /// comes first: a reboot of the node would otherwise start a Patroni that is not frozen, beside a primary that still
 /// runs.
 /// </summary>
-internal sealed record FreezePatroni : NodeStep
+internal sealed record FreezePatroni : NodeStep, IAffectsHealthCheck
 {
     private const string Reason = "etcd is being restored. Resume-DrRun or Undo-DrRun removes this file.";
 
     public required string Unit { get; init; }
     public required string Run { get; init; }
     public required string First { get; init; }
+
+    bool IAffectsHealthCheck.AnswersAfterwards => false;
 
     /// <param name="patroni">The Patroni.</param>
     /// <param name="first">The server that will be the primary. Its Patroni is frozen last.</param>

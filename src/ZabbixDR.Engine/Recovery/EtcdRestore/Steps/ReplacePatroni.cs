@@ -2,13 +2,14 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 
 /// <summary>Kills the frozen Patroni process and starts a new one, which takes over the running PostgreSQL.</summary>
-internal sealed record ReplacePatroni : NodeStep
+internal sealed record ReplacePatroni : NodeStep, IAffectsHealthCheck
 {
     // Patroni takes over a running server within seconds. The rewind of a standby takes longer.
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
@@ -16,6 +17,8 @@ internal sealed record ReplacePatroni : NodeStep
 
     public required string Unit { get; init; }
     public required bool Leads { get; init; }
+
+    bool IAffectsHealthCheck.AnswersAfterwards => true;
 
     public static ReplacePatroni Plan(PatroniToReplace patroni, bool leads) => new()
     {

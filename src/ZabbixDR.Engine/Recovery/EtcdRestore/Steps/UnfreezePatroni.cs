@@ -2,14 +2,17 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 
 /// <summary>Unfreezes or starts Patroni if etcd is down, so that a new process could not log in.</summary>
-internal sealed record UnfreezePatroni : NodeStep
+internal sealed record UnfreezePatroni : NodeStep, IAffectsHealthCheck
 {
     public required string Unit { get; init; }
+
+    bool IAffectsHealthCheck.AnswersAfterwards => true;
 
     public static UnfreezePatroni Plan(PatroniToReplace patroni) => new()
     {
