@@ -45,7 +45,7 @@ internal static class EtcdGrants
     private static string Join(IEnumerable<string> names) =>
         string.Join(", ", names.Order(StringComparer.Ordinal).DefaultIfEmpty(None));
 
-    private static T? Parsed<T>(MessageParser<T> parser, ReadOnlySpan<byte> record)
+    public static T? Parsed<T>(MessageParser<T> parser, ReadOnlySpan<byte> record)
         where T : class, IMessage<T>
     {
         try

@@ -1,4 +1,5 @@
 using System.Net;
+using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Patroni.Documents;
@@ -17,6 +18,11 @@ internal sealed record MemberSettings
     /// <summary>restapi.allowlist: who may send POST /failsafe. If it is empty, everybody may.</summary>
     public IReadOnlyList<string> Allowlist { get; init; } = [];
 
+    public EtcdLogin? EtcdLogin { get; init; }
+
+    /// <summary>Why etcd refuses that login now. Only <see cref="Diagnosis.ReadDiagnosis"/> tries it.</summary>
+    public string? EtcdRefusal { get; init; }
+
     /// <exception cref="DrException">Those of <see cref="PatroniOnNode"/>.</exception>
     public static async Task<MemberSettings> ReadAsync(DrTopology topology, INode node, CancellationToken cancellation)
     {
@@ -32,6 +38,7 @@ internal sealed record MemberSettings
             HasPrePromote = patroni.Has("postgresql", "pre_promote"),
             EtcdHosts = [.. hosts.Select(host => PatroniFile.HostAndPort(host).Host).OfType<string>()],
             Allowlist = patroni.List("restapi", "allowlist"),
+            EtcdLogin = PatroniEtcdLogin.Of(topology, patroni),
         };
     }
 

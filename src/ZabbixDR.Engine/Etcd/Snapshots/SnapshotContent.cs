@@ -31,6 +31,8 @@ internal sealed class SnapshotContent : IBoltVisitor
     private string? _storageVersion;
     private string? _clusterVersion;
 
+    public SnapshotUsers Users { get; } = new();
+
     /// <summary>Adds the content to the result of a check.</summary>
     public EtcdSnapshotCheck AddTo(EtcdSnapshotCheck check) => check with
     {
@@ -91,9 +93,11 @@ internal sealed class SnapshotContent : IBoltVisitor
             case "authUsers":
                 _users.Add(SafeText.Of(Encoding.UTF8.GetString(_key)));
                 _grants.AddRange(EtcdGrants.OfUser(isWhole ? value : []));
+                Users.AddUser(isWhole ? value : []);
                 break;
             case "authRoles":
                 _grants.AddRange(EtcdGrants.OfRole(isWhole ? value : []));
+                Users.AddRole(isWhole ? value : []);
                 break;
             case "members" when isWhole:
                 // JSON (server/etcdserver/api/membership/member.go). A member that has never started has no name.

@@ -19,12 +19,17 @@ public static class SnapshotFile
     /// gigabyte from a warm cache; otherwise the storage sets the speed.
     /// </summary>
     /// <exception cref="DrException"><c>SnapshotFileMissing</c>, <c>SnapshotFileUnreadable</c>.</exception>
-    public static async Task<EtcdSnapshotCheck> CheckAsync(string path, CancellationToken cancellation)
+    public static Task<EtcdSnapshotCheck> CheckAsync(string path, CancellationToken cancellation) =>
+        CheckIntoAsync(path, new SnapshotContent(), cancellation);
+
+    /// <summary>The same, for a caller that needs the content which no result may show: the password hashes.</summary>
+    internal static async Task<EtcdSnapshotCheck> CheckIntoAsync(
+        string path, SnapshotContent content, CancellationToken cancellation)
     {
         try
         {
             using var file = File.OpenHandle(path, options: FileOptions.SequentialScan);
-            return await ReadAsync(path, file, cancellation).ConfigureAwait(false);
+            return await ReadAsync(path, file, content, cancellation).ConfigureAwait(false);
         }
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -37,7 +42,7 @@ public static class SnapshotFile
     }
 
     private static async Task<EtcdSnapshotCheck> ReadAsync(
-        string path, SafeFileHandle file, CancellationToken cancellation)
+        string path, SafeFileHandle file, SnapshotContent content, CancellationToken cancellation)
     {
         var clock = ElapsedTimer.StartNew();
         var length = RandomAccess.GetLength(file);
@@ -54,7 +59,7 @@ public static class SnapshotFile
             check = Sized(check with { DatabaseSize = database.Meta.Size }, database.Meta.Size);
             if (check.Status is EtcdSnapshotStatus.Valid or EtcdSnapshotStatus.ChecksumMissing)
             {
-                check = await ReadAsync(check, file, database, cancellation).ConfigureAwait(false);
+                check = await ReadAsync(check, file, database, content, cancellation).ConfigureAwait(false);
             }
         }
         catch (InvalidDataException error)
@@ -67,9 +72,9 @@ public static class SnapshotFile
 
     // Uses two processors, one for the checksum and one for the pages. The second read of a byte is from the cache.
     private static async Task<EtcdSnapshotCheck> ReadAsync(
-        EtcdSnapshotCheck check, SafeFileHandle file, BoltFile database, CancellationToken cancellation)
+        EtcdSnapshotCheck check, SafeFileHandle file, BoltFile database, SnapshotContent content,
+        CancellationToken cancellation)
     {
-        var content = new SnapshotContent();
         var walk = Task.Run(() => Walk(database, content, cancellation), cancellation);
         var hash = Task.Run(
             () => check.Status is EtcdSnapshotStatus.Valid ? Hash(file, cancellation) : null, cancellation);

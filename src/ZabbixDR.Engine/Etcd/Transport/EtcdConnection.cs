@@ -191,6 +191,15 @@ internal sealed class EtcdConnection : IDisposable
         failure.InnerException is RpcException { StatusCode: StatusCode.FailedPrecondition } rpc
         && rpc.Status.Detail.Contains("authentication is not enabled", StringComparison.Ordinal);
 
+    /// <summary>Throws if a password would cross the network unencrypted.</summary>
+    public void RequireEncryption()
+    {
+        if (Target is { UsesTls: false, Tunnel: null, Endpoint.IsLoopback: false })
+        {
+            throw EtcdErrors.EtcdPasswordUnprotected(Target);
+        }
+    }
+
     private async Task AuthenticateAsync(CancellationToken cancellation)
     {
         if (Target.Settings is not { User: { } user, Password: { } password })
@@ -198,11 +207,7 @@ internal sealed class EtcdConnection : IDisposable
             return;
         }
 
-        if (Target is { UsesTls: false, Tunnel: null, Endpoint.IsLoopback: false })
-        {
-            throw EtcdErrors.EtcdPasswordUnprotected(Target);
-        }
-
+        RequireEncryption();
         var tried = $"Logging in to etcd as {user}";
         var secret = Target.Secrets.Read(password, "etcd's password", cancellation);
         var request = new AuthenticateRequest { Name = user, Password = secret.Reveal() };

@@ -34,15 +34,32 @@ public static class ReadDiagnosis
     private static async Task<ServerReading> ReadServerAsync(
         DeploymentSession deployment, DeploymentState state, ServerReading server, Deadline deadline)
     {
+        var settings = TryEtcdLoginAsync(deployment, state, server, deadline);
         var mayBeRebuilt = state.Primary is { Facts.Value: not null } primary && primary.Name != server.Name
             && state.Topology.Postgres!.MonitorUser is null && state.MemberOf(server) is { IsAnswering: true }
             && (PageDamage.IsOn(state, server) || !state.IsFollowing(server));
-        return !mayBeRebuilt ? server : server with
+        server = !mayBeRebuilt ? server : server with
         {
             Rebuild = await deadline.AskAsync(
                 server.Name, "Comparing its WAL", stop => RebuildCheck.ReadAsync(deployment, state, server, stop))
                 .ConfigureAwait(false),
         };
+        return server with { Settings = await settings.ConfigureAwait(false) };
+    }
+
+    private static async Task<Fact<MemberSettings>> TryEtcdLoginAsync(
+        DeploymentSession deployment, DeploymentState state, ServerReading server, Deadline deadline)
+    {
+        if (server.Settings.Value is not { EtcdLogin: { } login } settings)
+        {
+            return server.Settings;
+        }
+
+        var tried = await deadline.AskAsync(server.Name, "Trying Patroni's login to etcd", async stop => settings with
+        {
+            EtcdRefusal = await PatroniEtcdLogin.FindRefusalAsync(deployment, state, login, stop).ConfigureAwait(false),
+        }).ConfigureAwait(false);
+        return tried.Value is null ? server.Settings : tried;
     }
 
     private static Task<Fact<ZabbixCollection>> ReadValuesAsync(

@@ -29,6 +29,11 @@ internal sealed record EtcdFreshFacts(
     /// <summary>Whether users, roles or passwords were changed after the snapshot was taken.</summary>
     public bool AreUsersOutdated { get; init; }
 
+    /// <summary>Whether etcd refuses each Patroni now. Its current users are then the damage.</summary>
+    public bool IsPatroniLockedOut { get; init; }
+
+    public PatroniAccess Access { get; init; } = new([]);
+
     /// <exception cref="DrException">Those of <see cref="EtcdFreshPlan"/>.</exception>
     public static async Task<EtcdFreshFacts> ReadAsync(
         DeploymentSession deployment,
@@ -48,15 +53,20 @@ internal sealed record EtcdFreshFacts(
             .ConfigureAwait(false);
         var etcd = await FindAsync("etcd").ConfigureAwait(false);
         var etcdctl = await FindAsync("etcdctl").ConfigureAwait(false);
-        var facts = new EtcdFreshFacts(content, members, patronis, seed, (etcd, etcdctl));
+        var access = await PatroniAccess.ReadAsync(deployment, patronis, file, cancellation).ConfigureAwait(false);
+        var facts = new EtcdFreshFacts(content, members, patronis, seed, (etcd, etcdctl)) { Access = access };
         if (healthy is null)
         {
             return facts;
         }
 
         var folder = DcsKeys.Folder(deployment.Patroni.Settings);
+        var refusals = await Task.WhenAll(
+            access.Logins.Select(one => PatroniEtcdLogin.FindRefusalAsync(deployment, state, one.Login, cancellation)))
+            .ConfigureAwait(false);
         return facts with
         {
+            IsPatroniLockedOut = refusals.Length > 0 && !refusals.Contains(null),
             AreUsersOutdated = !force && content is not null
                 && await CompareUsersAsync(deployment, healthy, content, cancellation).ConfigureAwait(false),
             OtherKeys = await deployment.Etcd

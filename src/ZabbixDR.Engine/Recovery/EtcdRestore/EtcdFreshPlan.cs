@@ -64,13 +64,20 @@ public static class EtcdFreshPlan
     {
         var (content, members, force) = (facts.Content, facts.Members, request.Force);
         RequireReplaceable(state, content, force);
-        if (facts.AreUsersOutdated && !force)
+        if (facts is { AreUsersOutdated: true, IsPatroniLockedOut: false } && !force)
         {
             throw EtcdFreshErrors.SnapshotUsersOld(content!, state.HealthyEtcdMember()!);
         }
 
         var keys = RequireNoOtherKeys(DcsKeys.Folder(state.Topology.Patroni!), facts, force);
         var patronis = Array.ConvertAll(facts.Patronis, unit => unit.In(state));
+        var seed = facts.Seed.Value;
+        if (seed is { Source: { } file })
+        {
+            seed = seed with { PatroniUser = facts.Access.UserToRenew(seed) };
+            facts.Access.Require(file, "Restore-EtcdSnapshot -Fresh", seed.PatroniUser);
+        }
+
         if (content is not null)
         {
             SnapshotFit.Require(deployment, content, patronis, force);
@@ -78,11 +85,13 @@ public static class EtcdFreshPlan
         }
 
         var first = EtcdRestorePlan.First(state, patronis)!;
-        var seed = facts.Seed.Value ?? throw facts.Seed.Unknown!;
+        seed = seed ?? throw facts.Seed.Unknown!;
+        var users = facts.AreUsersOutdated ? "changes of etcd's users, roles and passwords since the snapshot" : null;
+        var losses = string.Join("; ", new[] { EtcdRestorePlan.Loss(patronis, first), users }.OfType<string>());
         var steps = Steps(deployment, run, seed, members, patronis, first, facts.Programs.Etcd, facts.Programs.Etcdctl);
         return new PlanDraft("Make etcd a fresh cluster for Patroni", steps)
         {
-            Loses = EtcdRestorePlan.Loss(patronis, first),
+            Loses = losses.Length > 0 ? losses : null,
             Observed =
             [
                 new("etcd's keys", keys),

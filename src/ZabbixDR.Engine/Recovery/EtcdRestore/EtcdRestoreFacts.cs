@@ -21,6 +21,8 @@ internal sealed record EtcdRestoreFacts(
     /// <summary>The keys that etcd has now; none if it does not answer, as is usual before a restore.</summary>
     public IReadOnlyList<string> Keys { get; init; } = [];
 
+    public PatroniAccess Access { get; init; } = new([]);
+
     /// <exception cref="DrException">Those of <see cref="EtcdRestorePlan"/>.</exception>
     public static async Task<EtcdRestoreFacts> ReadAsync(
         DeploymentSession deployment,
@@ -33,7 +35,11 @@ internal sealed record EtcdRestoreFacts(
         var size = 2 * snapshot.File.Size;
         var members = await MembersToRestore.ReadAsync(deployment, size, run, cancellation).ConfigureAwait(false);
         var patronis = await PatroniUnit.ReadAsync(deployment, state, cancellation).ConfigureAwait(false);
-        var facts = new EtcdRestoreFacts(snapshot.File, snapshot.Content, members, patronis);
+        var facts = new EtcdRestoreFacts(snapshot.File, snapshot.Content, members, patronis)
+        {
+            Access = await PatroniAccess.ReadAsync(deployment, patronis, snapshot.File, cancellation)
+                .ConfigureAwait(false),
+        };
         if (state.HealthyEtcdMember() is not { } healthy)
         {
             return facts;

@@ -93,6 +93,7 @@ public static class EtcdRestorePlan
         state.RequireOneUsedEtcdCluster("Planning the restore of etcd");
         var patronis = Array.ConvertAll(units, unit => unit.In(state));
         SnapshotFit.Require(deployment, content, patronis, request.Force);
+        facts.Access.Require(file, "Restore-EtcdSnapshot");
         Array.ForEach(members, member => SnapshotFit.RequireReadable(content, member.Node.Name, member.ToolVersion));
         if (!request.Force)
         {

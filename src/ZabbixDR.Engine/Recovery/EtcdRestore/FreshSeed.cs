@@ -17,7 +17,7 @@ namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 /// <param name="Configuration">Patroni's dynamic configuration.</param>
 /// <param name="User">The user with all rights that the run logs in as; null if authentication is off.</param>
 /// <param name="PatroniUser">
-/// Patroni's own user, if it must be created; null if there is none, or if the snapshot has it.
+/// Patroni's own user, if it must be created, or has another password in the snapshot; otherwise null.
 /// </param>
 /// <param name="PatroniFile">The file with that user's password, on the server that will be the primary.</param>
 /// <param name="Users">The users of the new cluster.</param>
@@ -38,7 +38,8 @@ internal sealed record FreshSeed(
     /// <summary>Where the users come from, as the plan shows it.</summary>
     public string Origin => (Source, User, PatroniUser) switch
     {
-        ({ } file, _, _) => $"users, roles and passwords of {file.Path}, SHA-256 {file.Sha256}",
+        ({ } file, _, _) => $"users, roles and passwords of {file.Path}, SHA-256 {file.Sha256}"
+            + (PatroniUser is null ? "" : $"; {PatroniUser} gets the password of Patroni's configuration"),
         (_, null, _) => "no snapshot: authentication is off, and there are no users",
         (_, _, null) => $"no snapshot: only {User}. Create any other users again by hand",
         _ => $"no snapshot: only {User} and Patroni's {PatroniUser}. Create any other users again by hand",

@@ -13,6 +13,9 @@ namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 /// </param>
 internal sealed record SnapshotToRestore(string Path, long Size, string Sha256, bool HasChecksum)
 {
+    /// <summary>Who may log in after a restore; null if authentication is off.</summary>
+    public SnapshotUsers? Users { get; init; }
+
     /// <summary>Checks a whole snapshot file.</summary>
     /// <param name="path">The file on this machine.</param>
     /// <param name="force">True to accept a file without a checksum.</param>
@@ -21,7 +24,8 @@ internal sealed record SnapshotToRestore(string Path, long Size, string Sha256, 
     public static async Task<(SnapshotToRestore File, EtcdSnapshotCheck Content)> CheckAsync(
         string path, bool force, CancellationToken cancellation)
     {
-        var check = await SnapshotFile.CheckAsync(path, cancellation).ConfigureAwait(false);
+        var content = new SnapshotContent();
+        var check = await SnapshotFile.CheckIntoAsync(path, content, cancellation).ConfigureAwait(false);
         var isValid = check.Status == EtcdSnapshotStatus.Valid;
         if (!isValid && !(force && check.Status == EtcdSnapshotStatus.ChecksumMissing))
         {
@@ -32,7 +36,8 @@ internal sealed record SnapshotToRestore(string Path, long Size, string Sha256, 
         await using (stream.ConfigureAwait(false))
         {
             var hash = await SHA256.HashDataAsync(stream, cancellation).ConfigureAwait(false);
-            return (new(path, check.Size, Convert.ToHexString(hash).ToLowerInvariant(), isValid), check);
+            var file = new SnapshotToRestore(path, check.Size, Convert.ToHexString(hash).ToLowerInvariant(), isValid);
+            return (file with { Users = check.AuthEnabled is true ? content.Users : null }, check);
         }
     }
 }

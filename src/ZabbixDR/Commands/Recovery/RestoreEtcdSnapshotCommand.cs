@@ -18,6 +18,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <item>The snapshot is undamaged (SnapshotNotRestorable), is of this deployment (SnapshotOfAnotherCluster), and
 /// contains the user with which the topology logs in (SnapshotWithoutUser). To find its deployment, the command
 /// compares Patroni's key initialize with PostgreSQL's system identifier.</item>
+/// <item>Patroni can log in with the users of the snapshot (SnapshotWithoutPatroniUser, SnapshotPasswordDiffers).
+/// -Force does not skip this.</item>
 /// <item>If etcd is running, it accepts our login and permits the changes (EtcdRefusesUs, EtcdPermissionDenied).</item>
 /// <item>Every member has its unit, its data directory, the etcd tool (EtcdToolMissing) and enough disk space
 /// (EtcdRoomMissing).</item>
@@ -40,7 +42,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// there is any other key in etcd, or in the snapshot if etcd does not answer, the command refuses
 /// (EtcdServesOthers).</para>
 /// <para>With -Fresh, users, roles and passwords come from the snapshot in -Path, or from the newest one on the
-/// management host. Authentication is on from the start. If etcd still answers, the snapshot must have its current
+/// management host. Authentication is on from the start. Patroni's own user gets the password of Patroni's
+/// configuration. If etcd still answers and accepts Patroni's login, the snapshot must have its current
 /// users (SnapshotUsersOld): run Save-EtcdSnapshot | Restore-EtcdSnapshot -Fresh. Patroni's dynamic configuration stays
 /// as it was: from etcd, else from patroni.dynamic.json of the future leader, else from the snapshot.</para>
 /// <para>Without any snapshot, -Fresh -Force creates root, with the password in the topology, and the user in Patroni's

@@ -1,9 +1,11 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
+using ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Tests.Etcd;
 using ZabbixDR.Engine.Tests.Observation;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
 using static ZabbixDR.Engine.Tests.Recovery.SamplePlanning;
@@ -111,6 +113,54 @@ public sealed class EtcdRestorePlanTests
         Assert.Equal(
             "SnapshotUsersOld",
             Refusal(() => Fresh(Healthy, change: all => all with { Content = Content(), AreUsersOutdated = true })));
+    }
+
+    // In the recorded snapshot, the user patroni has no role.
+    [Theory]
+    [InlineData("missing")]
+    [InlineData("patroni")]
+    public async Task A_snapshot_that_locks_Patroni_out_is_refused_even_with_force(string user)
+    {
+        var (restore, fresh) = await WithLoginAsync(user, "secret");
+
+        Assert.Equal("SnapshotWithoutPatroniUser", Refusal(restore));
+        Assert.EndsWith("Restore-EtcdSnapshot -Fresh '/good.db'", Assert.Throws<DrException>(fresh).Remedy);
+    }
+
+    [Fact]
+    public async Task Only_a_fresh_cluster_can_take_a_snapshot_from_before_a_change_of_Patronis_password()
+    {
+        var (same, changed) = (await WithLoginAsync("root", "secret"), await WithLoginAsync("root", "another"));
+
+        Assert.Equal(A, First(same.Restore()));
+        Assert.Equal("", same.Fresh().Steps.OfType<MakeSeed>().Single().Patroni);
+        Assert.Equal("SnapshotPasswordDiffers", Refusal(changed.Restore));
+        Assert.Equal("root", changed.Fresh().Steps.OfType<MakeSeed>().Single().Patroni);
+    }
+
+    [Fact]
+    public void Older_users_are_restored_if_the_current_ones_lock_Patroni_out()
+    {
+        var draft = Fresh(
+            Healthy,
+            change: all => all with { Content = Content(), AreUsersOutdated = true, IsPatroniLockedOut = true });
+
+        Assert.Equal("changes of etcd's users, roles and passwords since the snapshot", draft.Loses);
+    }
+
+    private static async Task<(Func<PlanDraft> Restore, Func<PlanDraft> Fresh)> WithLoginAsync(
+        string user, string password)
+    {
+        var (file, _) = await SnapshotToRestore.CheckAsync(Recording.Path("auth.db"), force: false, default);
+        var access = new PatroniAccess([(A, new(user, new(password), "/service/sample"))]) { Alternative = "/good.db" };
+        var facts = new EtcdRestoreFacts(file, Content(), s_members, s_units) { Access = access };
+        DeploymentState state = Healthy;
+        return (
+            () => EtcdRestorePlan.Draft(Session, state.Only(Parts), facts, new("", Force: true), Run),
+            () => Fresh(state, force: true, WithSnapshot));
+
+        EtcdFreshFacts WithSnapshot(EtcdFreshFacts all) =>
+            all with { Content = Content(), Access = access, Seed = new(all.Seed.Value! with { Source = file }) };
     }
 
     private static string First(PlanDraft draft) => draft.Observed.Single(fact => fact.Name == "first").Value;

@@ -163,6 +163,45 @@ public sealed class EtcdFreshTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    [Trait("Category", "Campaign")]
+    [Trait("Generation", "reference")]
+    public async Task Patronis_lost_user_comes_back_from_the_advised_snapshot_with_the_password_of_its_configuration()
+    {
+        var session = _fixture.Session;
+        try
+        {
+            session.Run("Save-EtcdSnapshot").Require();
+            foreach (var server in Servers)
+            {
+                const string Edit = "/^etcd3:/,/^[a-z]/s/^  password: .*/  password: a new one/";
+                await Lab.ExecCheckedAsync(server, "sed", "-i", Edit, Lab.HostPaths.PatroniFile);
+            }
+
+            await EtcdctlAsync("user", "delete", "patroni");
+            await EtcdctlAsync("role", "delete", "patroni-role");
+            await EtcdctlAsync("del", $"{Scope}/initialize");
+            await EtcdctlAsync("del", $"{Scope}/config");
+
+            var scenario = Assert.Single(session.Run("Get-DrScenario").Require().As<DrScenario>());
+            Assert.EndsWith("etcd refuses Patroni's login", scenario.Title, StringComparison.Ordinal);
+
+            // A scheduled job saves the damage.
+            session.Run("Save-EtcdSnapshot").Require();
+            var refusal = session.Run($"{scenario.Next} -Force -Confirm:$false").SingleError;
+            Assert.Equal("SnapshotWithoutPatroniUser", refusal.FullyQualifiedErrorId.Split(',')[0]);
+            var advised = refusal.Exception.Message.Split("has this user: ")[1];
+            var run = Assert.Single(session.Run($"{advised} -Confirm:$false").Require().As<DrRun>());
+
+            Assert.DoesNotContain("no outage", run.Impact, StringComparison.Ordinal);
+            await IsFreshAsync();
+        }
+        finally
+        {
+            await Lab.ResetAsync();
+        }
+    }
+
     // The lines: 1 the plan, 2 the lock, 3 and 4 the snapshot's copy, 5 the intent of the seed.
     [Fact]
     [Trait("Category", "Campaign")]

@@ -193,6 +193,11 @@ internal sealed record MakeSeed : NodeStep
             yield return command;
         }
 
+        if (seed is { Source: not null, PatroniUser: { } renewed })
+        {
+            yield return $"etcdctl user passwd {renewed}  (password of {seed.PatroniFile}, by standard input)";
+        }
+
         yield return "etcdctl compact, defrag";
         yield return $"etcdctl snapshot save {member.CopyPath}";
     }

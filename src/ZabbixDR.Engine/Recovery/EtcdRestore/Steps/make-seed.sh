@@ -38,6 +38,8 @@ if [ $# -eq 0 ] && [ -n "$user" ]; then
     fi
     ask auth enable
     login
+elif [ -n "$patroni" ]; then
+    printf '%s\n' "$ZABBIXDR_PATRONI_PASSWORD" "$ZABBIXDR_PATRONI_PASSWORD" | ask user passwd "$patroni"
 fi
 ask compact --physical=true "$(ask get -w fields "$folder/initialize" | sed -n 's/^"Revision" : //p')" >/dev/null
 ask defrag >/dev/null

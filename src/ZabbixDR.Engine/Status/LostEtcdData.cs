@@ -1,0 +1,42 @@
+using ZabbixDR.Engine.Observation;
+
+namespace ZabbixDR.Engine.Status;
+
+/// <summary>etcd works, but lacks Patroni's user or keys. Patroni's own answers may not show that yet.</summary>
+internal static class LostEtcdData
+{
+    // If etcd accepts one member, the fault is in the file of the other, and no restore cures it.
+    public static DrScenario? LoginRefused(Situation now)
+    {
+        var settings = now.Servers.Select(server => server.Settings.Value).OfType<MemberSettings>();
+        string?[] refusals = [.. settings.Select(own => own.EtcdRefusal)];
+        if (refusals.Length == 0 || refusals.Contains(null))
+        {
+            return null;
+        }
+
+        var title = now.State.Primary is null
+            ? "The database has no primary: etcd refuses Patroni's login"
+            : "etcd refuses Patroni's login";
+        return now.Scenario(title, "nothing: Patroni can neither fail over nor start again", now.LossOfRepair) with
+        {
+            Cause = Causes.Join(refusals),
+            Decision = "If the login was changed on purpose, correct etcd3 in Patroni's configuration, and reload "
+                + "Patroni. Otherwise restore etcd's users from a snapshot.",
+            Next = "Restore-EtcdSnapshot -Fresh",
+            Note = "Do not restart Patroni, and take no new snapshot first: it would have the same fault.",
+        };
+    }
+
+    // The leader writes a missing key again in its next loop (ha.py, _run_cycle), unless etcd refuses that.
+    public static DrScenario? KeysMissing(Situation now) =>
+        now.State is { Primary: not null, Etcd.HasQuorum: true, Keys: { SystemIdentifier: null } }
+            ? now.Scenario("etcd lacks Patroni's key initialize", "Patroni tries to write it", now.LossNow()) with
+            {
+                Decision = "If this lasts, check patroni.namespace in the topology, and the privileges of Patroni's "
+                    + "user in etcd.",
+                Next = "Test-DrTopology",
+                Note = "Restore-EtcdSnapshot -Fresh brings back lost users and keys.",
+            }
+            : null;
+}
