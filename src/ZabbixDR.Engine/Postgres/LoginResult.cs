@@ -15,6 +15,12 @@ internal enum LoginOutcome
 
     /// <summary>The server was not reached, or accepts no connections now.</summary>
     Unreachable,
+
+    /// <summary>The login is valid, but the server accepts no writes.</summary>
+    ReadOnly,
+
+    /// <summary>The server accepts writes, but the pooler before it tells each client that it is a standby.</summary>
+    StalePool,
 }
 
 /// <summary>The result of a new connection to a service.</summary>
@@ -27,12 +33,23 @@ internal sealed partial record LoginResult(LoginOutcome Outcome, string Text)
     /// </summary>
     public const int TimeoutSeconds = 8;
 
+    /// <summary>Whether the server asked for a password, and the client ended the connection for want of one.</summary>
+    public bool LacksPassword => Text.Contains("no password supplied", StringComparison.Ordinal);
+
+    /// <summary>Whether PostgreSQL itself has rejected the credentials. PgBouncer's own message has no user.</summary>
+    public bool IsRejectedByServer => Text.Contains("authentication failed for user", StringComparison.Ordinal);
+
     /// <summary>Classifies an error of libpq, PostgreSQL or PgBouncer.</summary>
     public static LoginResult OfError(string error)
     {
         // With sslmode=prefer, libpq reports two attempts. Either may have the cause.
         var lines = error.Split('\n').Where(line => line is [not ('\t' or ' '), ..]);
         var text = string.Join("; ", lines.Select(line => Preamble().Replace(line, "").Trim()).Distinct());
+        if (NotWritable().IsMatch(text))
+        {
+            return new(LoginOutcome.ReadOnly, text);
+        }
+
         if (NoFreeConnection().IsMatch(text))
         {
             return new(LoginOutcome.Full, text);
@@ -44,6 +61,10 @@ internal sealed partial record LoginResult(LoginOutcome Outcome, string Text)
 
     [GeneratedRegex("^(psql: (error: )?)?(connection to server .*? failed: )?(FATAL: +)?")]
     private static partial Regex Preamble();
+
+    // libpq's words for target_session_attrs: read-write, primary, and read-write before version 14.
+    [GeneratedRegex("session is read-only|server is in hot standby mode|could not make a writable connection")]
+    private static partial Regex NotWritable();
 
     [GeneratedRegex("too many (clients|connections)|slots are reserved|max_wal_senders|no more connections allowed")]
     private static partial Regex NoFreeConnection();

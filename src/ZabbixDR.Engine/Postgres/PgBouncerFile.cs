@@ -8,6 +8,7 @@ internal sealed partial class PgBouncerFile
     private const int DeepestInclude = 10;
     private readonly Dictionary<(string Section, string Name), string> _values = [];
     private readonly List<string> _errors = [];
+    private readonly List<(string Section, string Name, string Value, string Place)> _lines = [];
     private string? _section;
 
     private PgBouncerFile()
@@ -16,6 +17,9 @@ internal sealed partial class PgBouncerFile
 
     /// <summary>The lines that PgBouncer cannot parse. Their text is left out, since it may have a password.</summary>
     public IReadOnlyList<string> SyntaxErrors => _errors;
+
+    /// <summary>All settings, with those that a later line overrides: PgBouncer must accept them too.</summary>
+    public IReadOnlyList<(string Section, string Name, string Value, string Place)> Lines => _lines;
 
     /// <summary>The names in the section [pgbouncer].</summary>
     public IEnumerable<string> Names => _values.Keys.Where(key => key.Section == "pgbouncer").Select(key => key.Name);
@@ -34,10 +38,16 @@ internal sealed partial class PgBouncerFile
     public IReadOnlyDictionary<string, string>? Database(string name)
     {
         var text = _values.GetValueOrDefault(("databases", name)) ?? _values.GetValueOrDefault(("databases", "*"));
-        var parameters = text is null ? null : Parameter().Matches(text).GroupBy(found => found.Groups["name"].Value);
-        return parameters?.ToDictionary(
-            same => same.Key, same => same.Last().Groups["value"].Value.Replace("''", "'", StringComparison.Ordinal));
+        return text is null ? null : Parameters(text);
     }
+
+    public static Dictionary<string, string> Parameters(string entry) =>
+        Parameter().Matches(entry).GroupBy(found => found.Groups["name"].Value).ToDictionary(
+            same => same.Key, same => same.Last().Groups["value"].Value.Replace("''", "'", StringComparison.Ordinal));
+
+    /// <summary>Whether an entry has nothing but pairs of a name and a value that is not empty.</summary>
+    public static bool IsWellFormed(string entry) =>
+        string.IsNullOrWhiteSpace(Parameter().Replace(entry, "")) && !Parameters(entry).ContainsValue("");
 
     private async Task<bool> TakeAsync(string path, Func<string, Task<string?>> readFile, int depth)
     {
@@ -77,7 +87,9 @@ internal sealed partial class PgBouncerFile
         }
         else if (_section is not null && Setting().Match(line) is { Success: true } found)
         {
-            _values[(_section, found.Groups["name"].Value)] = SafeText.Of(found.Groups["value"].Value);
+            var (name, value) = (found.Groups["name"].Value, SafeText.Of(found.Groups["value"].Value));
+            _values[(_section, name)] = value;
+            _lines.Add((_section, name, value, place));
         }
         else
         {

@@ -9,14 +9,12 @@ namespace ZabbixDR.Engine.Postgres;
 /// <summary>PgBouncer's auth_file. The running process keeps the users that it has loaded until a reload.</summary>
 internal static partial class PgBouncerUsers
 {
-    /// <summary>Whether the file has this password for a user, plain or hashed; null without the user.</summary>
-    public static bool? HasPassword(string text, string user, string password) =>
-        SecretOf(text, user) is { } secret ? Matches(secret, user, password) : null;
+    public static bool IsMd5(string secret) => Md5().IsMatch(secret);
 
-    /// <summary>Whether the file has only an MD5 hash for a user.</summary>
-    public static bool HasMd5Hash(string text, string user) => Md5().IsMatch(SecretOf(text, user) ?? "");
+    public static bool IsScram(string secret) => Scram().IsMatch(secret);
 
-    private static string? SecretOf(string text, string user)
+    /// <summary>The password of a user, plain or hashed; null without the user.</summary>
+    public static string? SecretOf(string text, string user)
     {
         var entry = Entry().Matches(text).LastOrDefault(found => Field(found, 1) == user);
         return entry is null ? null : Field(entry, 2);
@@ -26,7 +24,7 @@ internal static partial class PgBouncerUsers
     }
 
     [SuppressMessage("Security", "CA5351", Justification = "The file may have PostgreSQL's MD5 hashes.")]
-    private static bool Matches(string secret, string user, string password)
+    public static bool Matches(string secret, string user, string password)
     {
         if (Scram().Match(secret) is { Success: true } scram)
         {

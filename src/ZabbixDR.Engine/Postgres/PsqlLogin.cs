@@ -26,6 +26,12 @@ internal sealed record PsqlLogin(string Account, string? Host, int Port, string?
         .Where(one => one.Key is ['P', 'G', ..] && one.Key.All(letter => char.IsAsciiLetter(letter) || letter == '_'))
         .ToDictionary(one => one.Key, one => new Secret(one.Value.Split('\n')[0]));
 
+    /// <summary>The same login, which takes no password from a variable or a file.</summary>
+    public PsqlLogin WithoutPassword() => this with { Connection = $"{Connection} password='' passfile=/nonexistent" };
+
+    /// <summary>The same login, which also accepts a standby.</summary>
+    public PsqlLogin ToAnyServer() => this with { Connection = $"{Connection} target_session_attrs=any" };
+
     /// <summary>Logs in, and runs one query.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public async Task<LoginResult> TryAsync(INode node, string query, CancellationToken cancellation)

@@ -12,6 +12,8 @@ internal sealed partial record ZabbixStartup(UnitDefinition Unit, string Path, Z
     /// <summary>The account that connects to the database. A server that starts as root changes to it.</summary>
     public string Account => Unit.User != "root" || this["AllowRoot"] == "1" ? Unit.User : this["User"] ?? "zabbix";
 
+    public string DatabaseUser => this["DBUser"] ?? Unit.Variables.GetValueOrDefault("PGUSER", Account);
+
     /// <summary>Whether the database's user and password come from a vault.</summary>
     public bool UsesVault => this["VaultDBPath"] is not null;
 
@@ -24,9 +26,7 @@ internal sealed partial record ZabbixStartup(UnitDefinition Unit, string Path, Z
     /// <summary>The login at an address; at the Unix socket for null.</summary>
     public PsqlLogin Login(DatabaseAddress? address)
     {
-        // Each address of a list is tried by itself, so a standby must be accepted too.
         var variables = PsqlLogin.OfLibpq(Unit.Variables);
-        variables.Remove("PGTARGETSESSIONATTRS");
         (string Name, string? Value)[] settings =
         [
             ("PGDATABASE", this["DBName"]), ("PGPASSWORD", this["DBPassword"]), ("PGSSLROOTCERT", this["DBTLSCAFile"]),

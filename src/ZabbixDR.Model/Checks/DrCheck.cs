@@ -62,6 +62,9 @@ public partial record DrCheck
     /// <summary>The last second of the acceptance, in UTC, also of one that has ended; null if there is none.</summary>
     public DateTimeOffset? AcceptedUntil { get; init; }
 
+    /// <summary>What the node cannot do if this result is a failure. Test-DrSurvival counts it into a loss.</summary>
+    internal Capability? Verifies { get; init; }
+
     /// <inheritdoc/>
     public sealed override string ToString() => $"{Status} {Id}{(Node is null ? "" : $" on {Node}")}: {Finding}";
 }

@@ -57,6 +57,8 @@ internal sealed class ServiceConfiguration : Check<NodeFact<NextStart>[]>
             "invalid",
             $"{subject} is invalid: {string.Join("; ", start.Faults)}",
             $"Correct it before the service restarts. Compare-DrConfiguration shows what changed on {node}."),
+        { Warning: { } warning } => Verdict.Warn(
+            node, Expected, "valid, with a warning", $"{subject}: {warning}", "Correct the setting, or remove it."),
         { Unvalidated: { } why } => Unexamined.ByDesign(node, $"{subject} cannot be validated: {why}"),
         _ => Verdict.Pass(node, Expected, $"{subject} is valid"),
     };

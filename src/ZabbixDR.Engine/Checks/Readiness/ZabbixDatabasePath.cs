@@ -14,6 +14,8 @@ internal sealed record DatabasePath(
 {
     public ZabbixLogins? Logins { get; init; }
 
+    public DatabaseHosts? Hosts { get; init; }
+
     /// <summary>Why the login was not tried, although the configuration could be read.</summary>
     public string? LoginObstacle { get; init; }
 
@@ -36,9 +38,10 @@ internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
 
     public override string Title => "Zabbix reaches the database, whichever server is the primary";
 
-    public override string Tries => "From each Zabbix server, with its DBUser, DBPassword, DBName and DBTLS settings: "
-        + "a login and a query at DBHost, and at PostgreSQL and the pooler on each server. The pooler's own login to "
-        + "its server. A request to each site's database address.";
+    public override string Tries => "From each Zabbix server, with its database settings and its unit's variables: a "
+        + "login and a query at DBHost, at PostgreSQL on each server, and at the primary's pooler. A connection "
+        + "without a login to each other pooler. Each pooler's own login to its server. A request to each site's "
+        + "database address. Checks that a list in DBHost follows the primary.";
 
     public override string? NotApplicable(DrTopology topology) => new ZabbixServers().NotApplicable(topology);
 
@@ -115,12 +118,14 @@ internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
     {
         foreach (var (at, silence) in path.Probes)
         {
-            yield return silence is null ? Verdict.Pass(node, Expected, $"{at} answers") : Verdict.Fail(
+            var probe = silence is null ? Verdict.Pass(node, Expected, $"{at} answers") : Verdict.Fail(
                 node,
                 Expected,
                 $"{at} does not answer",
                 $"{at} reaches no database: {silence}",
                 "Check the server or load balancer at this address, its health check of /primary, and the pooler.");
+            var isUsed = path.Configured.Contains(at);
+            yield return probe with { Verifies = isUsed ? new(CapabilityKind.ZabbixLogin) : null };
         }
 
         foreach (var result in path.Logins?.Evaluate(node) ?? [])
@@ -146,15 +151,10 @@ internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
             yield return Unexamined.ByDesign(node, $"Zabbix's database login was not tried: {obstacle}");
         }
 
-        if (path.Configured is [var only] && state.Servers.Count > 1 && only.Port == state.Topology.Postgres!.Port
-            && state.Servers.FirstOrDefault(one => one.Node.Address == only.Address) is { } server)
+        var hasMetStandby = path.Logins?.Own.Any(login => login.IsReadOnly) is true;
+        foreach (var result in path.Hosts?.Evaluate(state, node, hasMetStandby) ?? [])
         {
-            yield return Verdict.Warn(
-                node,
-                "an address that follows the primary",
-                $"{only}",
-                $"DBHost names only {server.Name}: this Zabbix server cannot write while another node is the primary",
-                "Set DBHost to a virtual address that routes to the primary.");
+            yield return result;
         }
     }
 
@@ -184,13 +184,14 @@ internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
         {
             var zabbix = await ServiceFiles.ZabbixAsync(state.Topology, node, cancellation)
                 .ConfigureAwait(false);
-            path = path with { Configured = zabbix.Databases };
+            var hosts = await DatabaseHosts.ReadAsync(deployment, state, zabbix, cancellation).ConfigureAwait(false);
+            path = path with { Configured = zabbix.Databases, Hosts = hosts };
             if (zabbix.UsesVault)
             {
                 return path with { LoginObstacle = "its password is in a vault (VaultDBPath)" };
             }
 
-            var logins = await ZabbixLogins.TryAsync(deployment, state, node, zabbix, cancellation)
+            var logins = await new ZabbixLoginTrials(deployment, state, node, zabbix, cancellation).RunAsync()
                 .ConfigureAwait(false);
             return path with { Logins = logins };
         }

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Checks.Trials;
 
@@ -18,15 +17,6 @@ internal static class ConfigurationRules
 
     private static readonly string[] s_etcdNumbers =
         ["heartbeat-interval", "election-timeout", "snapshot-count", "quota-backend-bytes", "max-request-bytes"];
-
-    private static readonly string[] s_poolerNumbers =
-        ["listen_port", "max_client_conn", "default_pool_size", "min_pool_size", "reserve_pool_size"];
-
-    private static readonly Dictionary<string, string[]> s_poolerChoices = new()
-    {
-        ["pool_mode"] = ["session", "transaction", "statement"],
-        ["auth_type"] = ["any", "trust", "plain", "md5", "scram-sha-256", "cert", "hba", "pam", "ldap"],
-    };
 
     public static IEnumerable<string> OfPatroni(PatroniSettings topology, PatroniOnNode own)
     {
@@ -95,17 +85,4 @@ internal static class ConfigurationRules
             var parts => parts is ["unix" or "unixs", _],
         };
     }
-
-    public static IEnumerable<string> OfPooler(PoolerSettings topology, PgBouncerFile file) =>
-    [
-        .. file.SyntaxErrors,
-        .. s_poolerNumbers.Where(name => file[name] is { } value && !int.TryParse(value, out _))
-            .Select(name => $"{name} in {topology.ConfigFile} is not a number"),
-        .. s_poolerChoices
-            .Where(one => file[one.Key] is { } value && !one.Value.Contains(value, StringComparer.OrdinalIgnoreCase))
-            .Select(one => $"{one.Key} in {topology.ConfigFile} is none of {string.Join(", ", one.Value)}"),
-        .. int.TryParse(file["listen_port"], out var port) && port != topology.Port
-            ? new[] { $"listen_port in {topology.ConfigFile} is {port}, and pooler.port is {topology.Port}" }
-            : [],
-    ];
 }

@@ -21,6 +21,8 @@ internal sealed record LoginTrial(string Subject, string Remedy)
     /// <summary>Whether the deployment may work without this connection. A fault is then a warning.</summary>
     public bool IsOptional { get; init; }
 
+    public Capability? Verifies { get; init; }
+
     public bool IsAccepted => Result is { Outcome: LoginOutcome.Accepted };
 
     public async Task<LoginTrial> RunAsync(Func<Task<LoginResult>> connect) =>
@@ -36,9 +38,13 @@ internal sealed record LoginTrial(string Subject, string Remedy)
             null => Verdict.Unknown(node, $"{Subject} could not be tried: {Down}", "See Get-DrScenario."),
             { Outcome: LoginOutcome.Accepted } => Verdict.Pass(node, Expected, $"{Subject} works"),
             { Outcome: LoginOutcome.Refused } => Fault("refused", "is refused", Remedy),
+            { Outcome: LoginOutcome.ReadOnly } => Fault("read-only", "reaches a server that accepts no writes", Remedy),
+            { Outcome: LoginOutcome.StalePool } =>
+                Fault("read-only", "fails, because PgBouncer still reports the primary as a standby", Remedy),
             { Outcome: LoginOutcome.Full } => Fault("refused", "finds no free connection", Limit),
             _ => Fault("no connection", "gets no new connection", Network),
         };
+        check = check with { Verifies = Verifies };
         return IsOptional && check.Status == CheckStatus.Fail ? check with { Status = CheckStatus.Warn } : check;
 
         DrCheck Fault(string actual, string verb, string remedy) =>

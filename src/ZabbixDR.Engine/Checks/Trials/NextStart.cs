@@ -7,6 +7,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Checks.Trials;
 
@@ -26,6 +27,9 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
 
     /// <summary>Why the configuration could not be validated by the program; null if it was.</summary>
     public string? Unvalidated { get; init; }
+
+    /// <summary>An error that the service would log, and with which it can still work.</summary>
+    public string? Warning { get; init; }
 
     /// <summary>Turns a reader's failure that the service would have too into a fault.</summary>
     public static async Task<NextStart> CatchAsync(Task<NextStart> validation)
@@ -121,7 +125,7 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
         string[] arguments =
         [
             "-c", NodeScript.Read("check-pgbouncer.sh"), "zabbixdr", ProgramReading.Of(unit, "pgbouncer") ?? "",
-            pooler.ConfigFile, file["auth_file"] is ['/', ..] users ? users : "", .. file.Names,
+            pooler.ConfigFile, file["auth_file"] is ['/', ..] users ? users : "", .. PoolerRules.Names(file),
         ];
         var command = new ObservingCommand("sh", arguments)
         {
@@ -129,7 +133,17 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
             Title = "a script that checks PgBouncer's files",
         };
         var answer = await node.RunAsync(command, stop).ConfigureAwait(false);
-        return new([.. ConfigurationRules.OfPooler(pooler, file), .. answer.Lines]);
+        return OfPooler(pooler, file, answer.Lines);
+    }
+
+    /// <summary>Adds the lines of check-pgbouncer.sh. An auth_user gets the passwords from the server.</summary>
+    internal static NextStart OfPooler(PoolerSettings pooler, PgBouncerFile file, IReadOnlyList<string> printed)
+    {
+        var unread = printed[0] == "-" ? null : printed[0];
+        var isOptional = file["auth_user"] is not null || file["auth_type"] is "any" or "pam" or "ldap"
+            || file.Lines.Any(line => PgBouncerFile.Parameters(line.Value).ContainsKey("auth_user"));
+        var faults = printed.Skip(unread is null || isOptional ? 1 : 0);
+        return new([.. PoolerRules.Faults(pooler, file), .. faults]) { Warning = isOptional ? unread : null };
     }
 
     public static async Task<NextStart> OfPgBackRestAsync(

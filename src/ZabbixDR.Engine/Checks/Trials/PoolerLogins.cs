@@ -1,5 +1,5 @@
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Postgres;
@@ -13,43 +13,57 @@ namespace ZabbixDR.Engine.Checks.Trials;
 /// </summary>
 internal static class PoolerLogins
 {
+    public const string CopySecret = "If auth_file has hashes, copy the role's rolpassword from pg_authid to it on "
+        + "each server, and reload PgBouncer. ALTER ROLE changes that secret even for the same password.";
+
+    /// <summary>Checks the files, and then logs in, unless PostgreSQL has just rejected Zabbix's password.</summary>
     public static async Task<LoginTrial> TryAsync(
-        DeploymentState state, INode node, ServerReading server, ZabbixStartup zabbix, CancellationToken stop)
+        DeploymentSession deployment,
+        DeploymentState state,
+        INode node,
+        ZabbixStartup zabbix,
+        string? rejection,
+        CancellationToken stop)
     {
         var pooler = state.Topology.Pooler!;
         var trial = new LoginTrial(
             $"PgBouncer's next login for Zabbix to PostgreSQL on {node.Name}",
-            $"Correct the role's password, {pooler.ConfigFile}, its auth_file, or pg_hba.conf on {node.Name}.")
+            $"Correct {pooler.ConfigFile}, the files that it names, or pg_hba.conf on {node.Name}. {CopySecret}")
         {
-            Down = NodeTrials.WhyDown(state, server),
+            Down = NodeTrials.WhyDown(state, state.Server(node.Name)),
             IsOptional = zabbix.Databases.All(used => used.Port == state.Topology.Postgres!.Port),
+            Obstacle = zabbix["DBName"] is null ? "Zabbix's configuration has no DBName" : null,
+            Verifies = new(CapabilityKind.ZabbixLogin, node.Name),
         };
-        if (trial.Down is not null)
+        if (trial.Down is not null || zabbix["DBName"] is not { } database)
         {
             return trial;
         }
 
         try
         {
-            var (file, unit, account) = await ServiceFiles.PoolerAsync(pooler, node, stop).ConfigureAwait(false);
-            var users = file["auth_file"] is ['/', ..] path
-                ? await NodeFiles.ReadTextAsync(node, path, stop, unit.User).ConfigureAwait(false) ?? ""
-                : null;
-            if (Obstacle(file, users, zabbix["DBName"], zabbix["DBUser"], zabbix["DBPassword"]) is { } obstacle)
+            var (user, password) = (zabbix.DatabaseUser, zabbix["DBPassword"]);
+            var files = await PoolerFiles.ReadAsync(pooler, node, stop).ConfigureAwait(false);
+            if (files.Obstacle(database, user, password) is { } obstacle)
             {
                 return trial with { Result = new(LoginOutcome.Refused, obstacle) };
             }
 
-            if (Login(file, account, zabbix) is not { } login)
+            var digests = await SharedReads.ReadAsync(
+                (node, nameof(PoolerCredentials)),
+                token => ServiceFiles.AskPostgresAsync(deployment, node, [PoolerCredentials.DigestQuery], token),
+                stop).ConfigureAwait(false);
+            foreach (var credentials in PoolerCredentials.For(files, database, user, password, digests.ToDictionary()))
             {
-                return trial with { Obstacle = "Zabbix's configuration has no DBName" };
+                trial = trial with { Result = null, Down = credentials.Password is null ? null : rejection };
+                trial = await LogInAsync(trial, node, files, credentials, stop).ConfigureAwait(false);
+                if (!trial.IsAccepted)
+                {
+                    break;
+                }
             }
 
-            // The server may ask for no password. If it does, the pooler has one that is not known here.
-            trial = await trial.RunAsync(() => login.TryAsync(node, "SELECT 1", stop)).ConfigureAwait(false);
-            return trial.Result!.Text.Contains("no password supplied", StringComparison.Ordinal)
-                ? trial with { Obstacle = "its password is neither DBPassword nor in [databases]" }
-                : trial;
+            return trial;
         }
         catch (DrException failure)
         {
@@ -57,64 +71,56 @@ internal static class PoolerLogins
         }
     }
 
-    /// <summary>Why a pooler with these files would refuse a client; null if nothing is known against it.</summary>
-    internal static string? Obstacle(
-        PgBouncerFile file, string? users, string? database, string? user, string? password)
+    /// <summary>The login as PgBouncer makes it; null if [databases] has no entry for it.</summary>
+    internal static PsqlLogin? Login(PoolerFiles files, PoolerCredentials credentials)
     {
-        var entry = database is null ? null : file.Database(database);
-        if (database is not null && entry is null)
-        {
-            return $"[databases] has no entry for {database}";
-        }
-
-        if (users is null || user is null || password is null || !ChecksPasswords(file))
+        var file = files.Settings;
+        if (file.Database(credentials.Database) is not { } entry)
         {
             return null;
         }
 
-        if (file["auth_type"] == "scram-sha-256" && PgBouncerUsers.HasMd5Hash(users, user))
-        {
-            return $"{file["auth_file"]} has an MD5 hash for {user}, which auth_type scram-sha-256 cannot use";
-        }
-
-        var asksServer = file["auth_user"] is not null || entry?.ContainsKey("auth_user") is true;
-        return PgBouncerUsers.HasPassword(users, user, password) switch
-        {
-            false => $"{file["auth_file"]} has another password for {user} than DBPassword",
-            null when !asksServer => $"{file["auth_file"]} has no password for {user}",
-            _ => null,
-        };
-    }
-
-    private static bool ChecksPasswords(PgBouncerFile file) =>
-        file["auth_type"] is null or "md5" or "scram-sha-256" or "plain";
-
-    private static PsqlLogin? Login(PgBouncerFile file, string account, ZabbixStartup zabbix)
-    {
-        if (zabbix["DBName"] is not { } name || file.Database(name) is not { } entry)
-        {
-            return null;
-        }
-
-        var passesOn = !entry.ContainsKey("user") && ChecksPasswords(file);
         var variables = new Dictionary<string, string?>
         {
-            ["PGPASSWORD"] = entry.GetValueOrDefault("password") ?? (passesOn ? zabbix["DBPassword"] : null),
+            ["PGPASSWORD"] = credentials.Password?.Reveal(),
 
             // Unlike libpq, PgBouncer does not read ~/.pgpass.
             ["PGPASSFILE"] = "/nonexistent",
-            ["PGDATABASE"] = entry.GetValueOrDefault("dbname", name),
-            ["PGSSLMODE"] = file["server_tls_sslmode"],
+            ["PGDATABASE"] = entry.GetValueOrDefault("dbname", credentials.Database),
+            ["PGSSLMODE"] = file["server_tls_sslmode"]?.ToLowerInvariant(),
             ["PGSSLROOTCERT"] = file["server_tls_ca_file"],
             ["PGSSLCERT"] = file["server_tls_cert_file"],
             ["PGSSLKEY"] = file["server_tls_key_file"],
         };
+
+        // Without a host, PgBouncer looks for the server's socket beside its own (src/objects.c).
+        var host = entry.GetValueOrDefault("host") ?? file["unix_socket_dir"] ?? "/tmp";
         var port = ushort.TryParse(entry.GetValueOrDefault("port"), out var set) ? set : 5432;
-        var user = entry.GetValueOrDefault("user") ?? zabbix["DBUser"];
-        return new PsqlLogin(account, entry.GetValueOrDefault("host"), port, user, "")
+        return new PsqlLogin(files.Account, host, port, credentials.User, "")
         {
             Variables = variables.Where(one => one.Value is not null)
                 .ToDictionary(one => one.Key, one => new Secret(one.Value!)),
         };
+    }
+
+    private static async Task<LoginTrial> LogInAsync(
+        LoginTrial trial, INode node, PoolerFiles files, PoolerCredentials credentials, CancellationToken stop)
+    {
+        if (Login(files, credentials) is not { } login)
+        {
+            return Refused($"[databases] has no entry for {credentials.Database}");
+        }
+
+        trial = await trial.RunAsync(() => login.TryAsync(node, "SELECT 1", stop)).ConfigureAwait(false);
+        if (trial.Result is not { LacksPassword: true })
+        {
+            return trial;
+        }
+
+        return credentials.Fault is { } fault
+            ? Refused(fault)
+            : trial with { Obstacle = $"neither DBPassword nor its files have the password of {credentials.User}" };
+
+        LoginTrial Refused(string why) => trial with { Result = new(LoginOutcome.Refused, why) };
     }
 }

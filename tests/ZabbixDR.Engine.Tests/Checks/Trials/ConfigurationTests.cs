@@ -29,14 +29,13 @@ public sealed class ConfigurationTests
     [InlineData("; note\n[pgbouncer]\npool_mode = transaction\n%include /users.ini", null)]
     [InlineData("[pgbouncer]\npassword topsecret", "line 2 of /p.ini is not a setting in a section")]
     [InlineData("[pgbouncer]\n%include /gone.ini", "line 2 of /p.ini includes /gone.ini, which cannot be loaded")]
-    [InlineData("[pgbouncer]\nmax_client_conn = many", "max_client_conn in /p.ini is not a number")]
     [InlineData("[pgbouncer]\nlisten_port = 6433", "listen_port in /p.ini is 6433, and pooler.port is 6432")]
     public async Task A_line_that_PgBouncer_refuses_is_named_without_its_text(string text, string? fault)
     {
         var files = new Dictionary<string, string> { ["/p.ini"] = text, ["/users.ini"] = "[users]" };
         var file = await PgBouncerFile.ReadAsync("/p.ini", path => Task.FromResult(files.GetValueOrDefault(path)));
 
-        Assert.Equal(fault, ConfigurationRules.OfPooler(new() { ConfigFile = "/p.ini" }, file!).SingleOrDefault());
+        Assert.Equal(fault, PoolerRules.Faults(new() { ConfigFile = "/p.ini" }, file!).SingleOrDefault());
     }
 
     [Fact]

@@ -20,6 +20,8 @@ public sealed class LoginTests
     [InlineData(Psql + "FATAL:  sorry, too many clients already\n", "Full")]
     [InlineData(Psql + "FATAL:  the database system is starting up\n", "Unreachable")]
     [InlineData(Psql + "Permission denied\n", "Unreachable")]
+    [InlineData(Psql + "session is read-only\n", "ReadOnly")]
+    [InlineData(Psql + "server is in hot standby mode\n", "ReadOnly")]
     [InlineData(Psql + "timeout expired\n", "Unreachable")]
     [InlineData(Psql + "Connection refused\n\tIs the server running on that host?\n", "Unreachable")]
     public void Only_an_error_that_waiting_cannot_heal_is_a_refusal(string error, string outcome)
@@ -54,15 +56,25 @@ public sealed class LoginTests
     [InlineData("Accepted", "Accepted", "Refused", "Pass Pass Fail")]
     [InlineData("Accepted", "Accepted", "Unreachable", "Pass Pass Fail")]
     [InlineData("Accepted", "Refused", "Refused", "Pass Error Error")]
+    [InlineData("ReadOnly", "Accepted", "Accepted", "Fail Pass Pass")]
+    [InlineData("StalePool", "StalePool", "Accepted", "Fail Fail Pass")]
     [InlineData("Refused", "Refused", "Refused", "Fail Fail Fail")]
     [InlineData("Refused", "Unreachable", "Unreachable", "Fail Error Error")]
     public void Each_server_must_accept_Zabbix_unless_all_admit_only_the_load_balancer(
         string own, string primary, string standby, string expected)
     {
-        var logins = new ZabbixLogins([Trial(own)], [new(false, Trial(primary)), new(false, Trial(standby))], []);
+        var logins = new ZabbixLogins(
+            [new(false, Trial(own))], [new(false, Trial(primary)), new(false, Trial(standby))], []);
 
         Assert.Equal(expected, Statuses(logins.Evaluate("zbx")));
     }
+
+    [Theory]
+    [InlineData("Accepted", "Pass Pass")]
+    [InlineData("ReadOnly", "Fail Fail")]
+    public void A_list_may_name_a_standby_but_not_only_standbys(string other, string expected) => Assert.Equal(
+        expected,
+        Statuses(new ZabbixLogins([new(false, Trial("ReadOnly")), new(false, Trial(other))], [], []).Evaluate("zbx")));
 
     [Fact]
     public void A_password_in_a_vault_is_no_pass()
@@ -98,14 +110,14 @@ public sealed class LoginTests
     {
         const string Text = "[databases]\nzabbix = port=5432\n[pgbouncer]\nauth_file = /users";
         var file = (await PgBouncerFile.ReadAsync("/p.ini", _ => Task.FromResult<string?>(Text)))!;
-        var users = $"\"zabbix\" \"{secret}\"\n";
+        var files = new PoolerFiles(file, $"\"zabbix\" \"{secret}\"\n", null);
 
-        Assert.Null(PoolerLogins.Obstacle(file, users, "zabbix", "zabbix", "pw"));
+        Assert.Null(files.Obstacle("zabbix", "zabbix", "pw"));
         Assert.Equal(
             "/users has another password for zabbix than DBPassword",
-            PoolerLogins.Obstacle(file, users, "zabbix", "zabbix", "other"));
-        Assert.Equal("/users has no password for web", PoolerLogins.Obstacle(file, users, "zabbix", "web", "pw"));
-        Assert.Equal("[databases] has no entry for db", PoolerLogins.Obstacle(file, users, "db", "zabbix", "pw"));
+            files.Obstacle("zabbix", "zabbix", "other"));
+        Assert.Equal("/users has no password for web", files.Obstacle("zabbix", "web", "pw"));
+        Assert.Equal("[databases] has no entry for db", files.Obstacle("db", "zabbix", "pw"));
     }
 
     [Fact]
@@ -115,10 +127,10 @@ public sealed class LoginTests
         const string Hashed = "\"zabbix\" \"md5810fbf2fc44bf43f46539bbd74d04c15\"";
         var file = (await PgBouncerFile.ReadAsync("/p.ini", _ => Task.FromResult<string?>(Text)))!;
 
-        Assert.Null(PoolerLogins.Obstacle(file, "\"zabbix\" \"pw\"", "zabbix", "zabbix", "pw"));
+        Assert.Null(new PoolerFiles(file, "\"zabbix\" \"pw\"", null).Obstacle("zabbix", "zabbix", "pw"));
         Assert.Equal(
             "/users has an MD5 hash for zabbix, which auth_type scram-sha-256 cannot use",
-            PoolerLogins.Obstacle(file, Hashed, "zabbix", "zabbix", "pw"));
+            new PoolerFiles(file, Hashed, null).Obstacle("zabbix", "zabbix", "pw"));
     }
 
     [Fact]

@@ -1,0 +1,181 @@
+using System.Net;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Secrets;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Checks.Trials;
+
+/// <summary>
+/// Tries the logins of one Zabbix server. PgBouncer gives every client the parameters of a pool's first server
+/// connection (src/proto.c). A pool that was opened on a standby reports in_hot_standby=on after the promotion too, and
+/// libpq then refuses it. So no login is completed at the pooler of a standby.
+/// </summary>
+internal sealed class ZabbixLoginTrials(
+    DeploymentSession deployment, DeploymentState state, INode node, ZabbixStartup zabbix, CancellationToken stop)
+{
+    // A pooler logs in to its server only for a query.
+    private const string Query = "SHOW transaction_read_only";
+
+    private readonly List<ZabbixLogin> _own = [];
+
+    private PoolerSettings Pooler => state.Topology.Pooler ?? new();
+
+    // LDAP, PAM and extensions lock a role after some failed logins. So a rejected password is not sent again.
+    private string? Rejection => _own.Find(one => one.Trial.Result is { IsRejectedByServer: true }) is { } first
+        ? $"authentication failed for {first.Trial.Subject}, and further attempts could lock the role"
+        : null;
+
+    /// <exception cref="DrException">Those of <see cref="INode"/> on the Zabbix server's node.</exception>
+    public async Task<ZabbixLogins> RunAsync()
+    {
+        var addresses = zabbix.Databases;
+        foreach (var address in addresses.DefaultIfEmpty())
+        {
+            _own.Add(await TryOwnAsync(address).ConfigureAwait(false));
+        }
+
+        var direct = Task.WhenAll(
+            from server in state.Servers
+            where addresses.Count > 0
+            from address in AddressesOf(server)
+            where !addresses.Any(used => used.Port == address.Port && ServerAt(used) == server)
+            select TryDirectAsync(server, address));
+        var behind = Task.WhenAll(NodeTrials.Poolers(deployment)
+            .Select(host => PoolerLogins.TryAsync(deployment, state, host, zabbix, Rejection, stop)));
+        await Task.WhenAll(direct, behind).ConfigureAwait(false);
+        return new ZabbixLogins(_own, await direct.ConfigureAwait(false), await behind.ConfigureAwait(false));
+    }
+
+    // A list may name a standby's pooler by an alias, or by a port that the topology lacks. Zabbix itself goes no
+    // further than the first entry that accepts writes, so the logins end there too.
+    private Task<ZabbixLogin> TryOwnAsync(DatabaseAddress? address)
+    {
+        var (server, login) = (ServerAt(address), zabbix.Login(address));
+        var mayBePooler = address is not null && address.Port != state.Topology.Postgres!.Port
+            && (address.Port == Pooler.Port || state.Topology.Pooler is null);
+        var isSpare = server is not null && address!.Port == Pooler.Port
+            ? server != state.Primary
+            : _own.Exists(one => one.Trial.IsAccepted && !one.IsPartial);
+        return mayBePooler && isSpare ? ConnectAsync(address!, server, login) : LogInAsync(address, server, login);
+    }
+
+    private async Task<ZabbixLogin> TryDirectAsync(ServerReading server, DatabaseAddress address)
+    {
+        var isPooler = address.Port == state.Topology.Pooler?.Port;
+        var usesOther = zabbix.Databases.All(used => used.Port != address.Port)
+            && AddressesOf(server).Any(other => zabbix.Databases.Any(used => used.Port == other.Port));
+        var trying = isPooler && (server != state.Primary || usesOther)
+            ? ConnectAsync(address, server, PastBalancer(address))
+            : LogInAsync(address, server, PastBalancer(address));
+        var login = await trying.ConfigureAwait(false);
+        var result = login.IsReadOnly && server != state.Primary ? new(LoginOutcome.Accepted, "") : login.Trial.Result;
+        return login with { IsPooler = isPooler, Trial = login.Trial with { Result = result, IsOptional = usesOther } };
+    }
+
+    private async Task<ZabbixLogin> LogInAsync(DatabaseAddress? address, ServerReading? server, PsqlLogin login)
+    {
+        var trial = Trial("Zabbix's database login at", address, server);
+        trial = await (trial with { Down = trial.Down ?? Rejection }).RunAsync(QueryAsync).ConfigureAwait(false);
+        var remedy = trial.Result?.Outcome switch
+        {
+            LoginOutcome.StalePool =>
+                $"On {state.Primary?.Name ?? "the primary"}, run: systemctl restart {Pooler.Unit}",
+            LoginOutcome.ReadOnly => $"Make DBHost in {zabbix.Path} lead to the primary: a load balancer must check "
+                + "Patroni's /primary. If it does lead there, turn default_transaction_read_only off.",
+            _ => trial.Remedy,
+        };
+        return new ZabbixLogin(false, trial with { Remedy = remedy });
+
+        // libpq believes what it is told at the login. Only a query shows whether the server accepts writes.
+        async Task<LoginResult> QueryAsync()
+        {
+            var isStandby = server is not null && server != state.Primary
+                && address!.Port == NodeTrials.AddressOf(state, server).Port;
+            var first = await (isStandby ? login.ToAnyServer() : login).TryAsync(node, Query, stop)
+                .ConfigureAwait(false);
+            var isDeclined = first.Outcome == LoginOutcome.ReadOnly;
+            var last = isDeclined ? await login.ToAnyServer().TryAsync(node, Query, stop).ConfigureAwait(false) : first;
+            return last switch
+            {
+                (LoginOutcome.Accepted, "on") => new(LoginOutcome.ReadOnly, "transaction_read_only is on"),
+                (LoginOutcome.Accepted, _) when isDeclined => first with { Outcome = LoginOutcome.StalePool },
+                _ => last,
+            };
+        }
+    }
+
+    // A client without a password passes TLS and the access rules, and leaves when it is asked for one. A pooler that
+    // may admit it without, or that asks its server for the secret, gets only the first packet of the protocol.
+    private async Task<ZabbixLogin> ConnectAsync(DatabaseAddress address, ServerReading? server, PsqlLogin login)
+    {
+        var trial = await Trial("Zabbix's connection, without a login, to", address, server).RunAsync(AskAsync)
+            .ConfigureAwait(false);
+        return new ZabbixLogin(true, trial) { IsPartial = true };
+
+        async Task<LoginResult> AskAsync()
+        {
+            var (files, _) = server is null || state.Topology.Pooler is null ? default : await DrException
+                .TryAsync(() => PoolerFiles.ReadAsync(Pooler, deployment.Nodes.Get(server.Name), stop))
+                .ConfigureAwait(false);
+            if (zabbix["DBName"] is { } name && files?.AuthenticatesAlone(name, zabbix.DatabaseUser) is true)
+            {
+                var result = await login.WithoutPassword().TryAsync(node, Query, stop).ConfigureAwait(false);
+                return result.LacksPassword ? new(LoginOutcome.Accepted, "") : result;
+            }
+
+            var silence = await DatabaseProbe.WhySilentAsync(node, address, stop).ConfigureAwait(false);
+            return new(silence is null ? LoginOutcome.Accepted : LoginOutcome.Unreachable, silence ?? "");
+        }
+    }
+
+    private LoginTrial Trial(string subject, DatabaseAddress? address, ServerReading? server)
+    {
+        var service = address?.Port switch
+        {
+            _ when server is null => null,
+            var port when port == state.Topology.Pooler?.Port => "PgBouncer",
+            var port when port == NodeTrials.AddressOf(state, server).Port => "PostgreSQL",
+            _ => null,
+        };
+        var place = service is null ? address?.ToString() ?? "its socket" : $"{service} on {server} ({address})";
+        var remedy = $"Make DBUser, DBPassword and DBName in {zabbix.Path} agree with the role, or correct that "
+            + "server's access rules or certificate.";
+        return new LoginTrial(
+            $"{subject} {place}", state.Topology.Pooler is null ? remedy : $"{remedy} {PoolerLogins.CopySecret}")
+        {
+            Down = server is null ? null : NodeTrials.WhyDown(state, server),
+            Verifies = new(CapabilityKind.ZabbixLogin, service is null ? null : server!.Name),
+        };
+    }
+
+    private ServerReading? ServerAt(DatabaseAddress? address) =>
+        address is null ? null : DatabaseHosts.ServerAt(state, address);
+
+    private IEnumerable<DatabaseAddress> AddressesOf(ServerReading server)
+    {
+        var address = NodeTrials.AddressOf(state, server);
+        return state.Topology.Pooler is { } pooler ? [address, address with { Port = pooler.Port }] : [address];
+    }
+
+    // The certificate and ~/.pgpass are for the name in DBHost, whichever server answers there.
+    private PsqlLogin PastBalancer(DatabaseAddress address)
+    {
+        var login = zabbix.Login(address);
+        var variables = new Dictionary<string, Secret>(login.Variables);
+        if (zabbix.Databases is [var only] && ServerAt(only) is null && IPAddress.TryParse(address.Address, out _))
+        {
+            variables["PGHOSTADDR"] = new Secret(address.Address);
+            return login with { Host = only.Address, Variables = variables };
+        }
+
+        if (zabbix["DBTLSConnect"] == "verify_full")
+        {
+            variables["PGSSLMODE"] = new Secret("verify-ca");
+        }
+
+        return login with { Variables = variables };
+    }
+}

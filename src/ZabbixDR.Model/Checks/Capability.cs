@@ -1,0 +1,22 @@
+namespace ZabbixDR;
+
+/// <summary>Something that a node may have to do after a loss.</summary>
+/// <param name="Kind">What it does.</param>
+/// <param name="Peer">The node at the other end; null if that can be any node.</param>
+internal sealed record Capability(CapabilityKind Kind, string? Peer = null);
+
+internal enum CapabilityKind
+{
+    ZabbixLogin,
+
+    /// <summary>Zabbix passes over the standbys in a list of hosts.</summary>
+    SkipStandbys,
+
+    /// <summary>Zabbix reaches another server than the present primary.</summary>
+    FollowPrimary,
+    EtcdLogin,
+    EtcdPeer,
+    PatroniRequest,
+    Replication,
+    Promotion,
+}
