@@ -29,7 +29,7 @@ internal sealed class CheckContext
 
         // Shorter than a check's limit: then the answers that came are not lost with those that did not.
         StateTimeLimit = thresholds.TimeLimit / 2;
-        _state = new(() => ReadStateAsync(cancellation));
+        _state = new(() => KnownState is { } known ? Task.FromResult(known) : ReadStateAsync(cancellation));
         _views = new(() => ReadRepositoryViews.RunAsync(deployment, Servers, TimeLeft / 2, cancellation));
         _windows = new(() => ReadRecoveryWindows.RunAsync(deployment, null, thresholds.TimeLimit, cancellation));
         _schedules = new(() => HostSchedule.ReadAllAsync(deployment, cancellation));
@@ -42,6 +42,9 @@ internal sealed class CheckContext
 
     /// <summary>The parts of the state that the run reads, once.</summary>
     public StateParts Parts { get; init; }
+
+    /// <summary>A state that the caller has read, in place of a new reading.</summary>
+    public DeploymentState? KnownState { get; set; }
 
     public TimeSpan StateTimeLimit { get; init; }
 

@@ -63,7 +63,7 @@ public static class CheckRun
         }
     }
 
-    private static async IAsyncEnumerable<DrCheck> ResultsAsync(
+    internal static async IAsyncEnumerable<DrCheck> ResultsAsync(
         CheckScope scope, IReadOnlyCollection<string> ids, [EnumeratorCancellation] CancellationToken cancellation)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);

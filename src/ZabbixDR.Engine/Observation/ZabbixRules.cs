@@ -50,6 +50,10 @@ internal sealed class ZabbixRules(DeploymentState state)
     public static bool IsDown(ZabbixHaNode server) =>
         server.Status is ZabbixHaStatus.Stopped or ZabbixHaStatus.Unavailable || server.Age > s_silence;
 
+    /// <summary>The database server on the host of an address; null if it is not known to be one.</summary>
+    public static ServerReading? ServerAt(DeploymentState state, DatabaseAddress at) => state.Servers.FirstOrDefault(
+        one => state.Node(one.Name).IsCalled(at.Address) || state.MemberOf(one)?.Host == at.Address);
+
     /// <summary>The report of the server on a node; null if none is known to be its own.</summary>
     public ZabbixHaNode? ReportOf(string node) =>
         Reports.Where(report => NodeOf(report) == node).MinBy(report => report.Age);
@@ -78,13 +82,22 @@ internal sealed class ZabbixRules(DeploymentState state)
     /// <param name="server">The Zabbix server.</param>
     /// <param name="primary">The primary after the loss.</param>
     /// <param name="isLeft">Whether a node is left.</param>
+    /// <param name="takesFirst">Whether it takes the first host of a list that answers, also a standby.</param>
     /// <returns>Whether it does, or null if that is not known; and why not, as a clause.</returns>
-    public (bool? Leads, string Why) PathOf(ZabbixReading server, ServerReading primary, Func<string, bool> isLeft)
+    public (bool? Leads, string Why) PathOf(
+        ZabbixReading server, ServerReading primary, Func<string, bool> isLeft, bool takesFirst)
     {
         if (AddressesOf(server) is not { } addresses)
         {
             var unread = server.Settings.Unknown?.Finding ?? $"the topology has no sites.{server.Node.Site}.database";
             return (null, $"DBHost of {server.Name} cannot be read ({unread})");
+        }
+
+        var first = addresses.FirstOrDefault(
+            at => ServerAt(at) is not { } host || (isLeft(host.Name) && state.Answers(host.Name)));
+        if (takesFirst && first is not null && ServerAt(first) != primary)
+        {
+            return (false, $"{server.Name} takes the first host in DBHost that answers, which is {first.Address}");
         }
 
         var ways = addresses.Select(at => Follow(at, primary, isLeft)).DefaultIfEmpty((true, ""));
@@ -98,11 +111,13 @@ internal sealed class ZabbixRules(DeploymentState state)
         _ => null,
     };
 
+    private ServerReading? ServerAt(DatabaseAddress at) => ServerAt(state, at);
+
     private DrSite SiteOf(ZabbixReading server) => state.Topology.Sites.First(site => site.Name == server.Node.Site);
 
     private (bool?, string) Follow(DatabaseAddress at, ServerReading primary, Func<string, bool> isLeft)
     {
-        var host = state.Servers.FirstOrDefault(server => state.Node(server.Name).IsCalled(at.Address));
+        var host = ServerAt(at);
         var isOfServer = at.Port == state.Topology.Postgres!.Port || at.Port == state.Topology.Pooler?.Port;
         if (host is not null && (!isLeft(host.Name) || (isOfServer && host != primary)))
         {

@@ -6,8 +6,9 @@ namespace ZabbixDR.Engine.Status;
 
 /// <summary>The nodes that are left after a loss and reach each other, and what they do by themselves.</summary>
 /// <param name="state">The state before the loss. It has a primary that has answered, and a quorum.</param>
+/// <param name="evidence">What the readiness checks have found.</param>
 /// <param name="isLeft">Whether a node is left.</param>
-internal sealed class Partition(DeploymentState state, Func<string, bool> isLeft)
+internal sealed class Partition(DeploymentState state, ReadinessEvidence evidence, Func<string, bool> isLeft)
 {
     // A standby server of Zabbix looks every 5 s.
     private static readonly TimeSpan s_report = TimeSpan.FromSeconds(5);
@@ -59,7 +60,13 @@ internal sealed class Partition(DeploymentState state, Func<string, bool> isLeft
     public bool Has(string node) => isLeft(node);
 
     /// <summary>What becomes of the database.</summary>
-    public Outcome Database() => isLeft(Primary.Name) ? PrimaryLeft() : PrimaryLost();
+    public Outcome Database()
+    {
+        var outcome = isLeft(Primary.Name) ? PrimaryLeft() : PrimaryLost();
+        return outcome is { Outage: not null, Primary: { } primary }
+            ? outcome.OtherCandidates.Prepend(primary).Select(FailedCheck).OfType<Outcome>().FirstOrDefault(outcome)
+            : outcome;
+    }
 
     /// <summary>What becomes of the Zabbix servers.</summary>
     /// <param name="database">What becomes of the database.</param>
@@ -76,7 +83,7 @@ internal sealed class Partition(DeploymentState state, Func<string, bool> isLeft
 
         var active = zabbix.Active is { } report ? zabbix.NodeOf(report) : null;
         var ways = left.Where(one => zabbix.ReportOf(one.Name) is { } own && !ZabbixRules.IsDown(own))
-            .Select(one => (one.Name, Path: PathOf(one, database)))
+            .Select(one => (one.Name, Path: PathOf(one, database, one.Name == active)))
             .OrderBy(one => one.Path.Leads switch { true => 0, null => 1, false => 2 })
             .ThenByDescending(one => one.Name == active).ToList();
         var isUnmatched = zabbix.Reports.Any(one => !ZabbixRules.IsDown(one) && zabbix.NodeOf(one) is null);
@@ -106,12 +113,55 @@ internal sealed class Partition(DeploymentState state, Func<string, bool> isLeft
         return new Outcome(CheckStatus.Pass, $"Zabbix continues at {node} after about {Ages.Text(total)}.", total);
     }
 
-    // A server that reports has a way to this primary.
-    private (bool? Leads, string Why) PathOf(ZabbixReading server, Outcome database) =>
-        database.Primary is not { } primary || (primary == Primary && LostSite is null)
+    // The active server keeps its connections to a primary that stays. In each other case, Zabbix logs in again.
+    private (bool? Leads, string Why) PathOf(ZabbixReading server, Outcome database, bool isActive)
+    {
+        return database.Primary is not { } primary
             ? (true, "")
-            : database.OtherCandidates.Prepend(primary).Select(one => state.Zabbix.PathOf(server, one, isLeft))
+            : database.OtherCandidates.Prepend(primary).Select(To)
                 .MaxBy(path => path.Leads switch { true => 0, null => 1, false => 2 });
+
+        (bool? Leads, string Why) To(ServerReading next)
+        {
+            var logsIn = !isActive || next != Primary;
+            var failure = evidence.Against(server.Name, CapabilityKind.ZabbixLogin, next.Name)
+                ?? (next == Primary ? null : evidence.Against(server.Name, CapabilityKind.FollowPrimary));
+            if (logsIn && failure is not null)
+            {
+                return (false, ReadinessEvidence.Quote(failure));
+            }
+
+            // A server that reports has a way to this primary.
+            var takesFirst = logsIn && evidence.Against(server.Name, CapabilityKind.SkipStandbys) is not null;
+            return next == Primary && LostSite is null && !takesFirst
+                ? (true, "")
+                : state.Zabbix.PathOf(server, next, isLeft, takesFirst);
+        }
+    }
+
+    private Outcome? FailedCheck(ServerReading next)
+    {
+        var noEtcd = evidence.AgainstEtcdLogin(next.Name, isLeft)
+            ?? evidence.AgainstElection([.. state.Etcd.Healthy.Where(isLeft)], state.Etcd.Voters!.Value);
+        if (next != Primary)
+        {
+            var links = Standbys.Where(one => one != next)
+                .Select(one => evidence.Against(one.Name, CapabilityKind.Replication, next.Name)).ToList();
+            var noStandby = Patroni.SynchronousModeStrict is true && !links.Contains(null) ? links : [];
+            var failure = noEtcd ?? evidence.Against(next.Name, CapabilityKind.Promotion) ?? noStandby.FirstOrDefault();
+            return failure is null ? null : ReadinessEvidence.Down($"{next} cannot take over", failure);
+        }
+
+        // While no member of etcd is lost, Patroni keeps its connection.
+        if (Patroni.Paused || state.Etcd.Healthy.All(isLeft) || (HasQuorum && noEtcd is null))
+        {
+            return null;
+        }
+
+        var refusals = Standbys.Select(one => evidence.Against(next.Name, CapabilityKind.PatroniRequest, one.Name));
+        var cause = IsFailsafe() ? refusals.OfType<DrCheck>().FirstOrDefault() : noEtcd;
+        return cause is null ? null : ReadinessEvidence.Down($"Patroni stops {next}", cause);
+    }
 
     private Advice StartOrRebuild(List<ZabbixReading> left) => left is [var stopped, ..]
         ? NextCommand.Systemctl(state, stopped.Name, "start", NodeRole.ZabbixServer)
@@ -119,13 +169,18 @@ internal sealed class Partition(DeploymentState state, Func<string, bool> isLeft
             NextCommand.Rebuild(state, [.. state.Nodes.Where(node => !isLeft(node.Name))]),
             AdvisedRecovery.HostRebuild);
 
-    private Outcome PrimaryLeft()
+    private bool IsFailsafe()
     {
         // _handle_dcs_error, check_failsafe_topology: the primary must reach each member of the key /failsafe.
         var known = state.Keys?.Failsafe ?? [];
         var reached = Standbys.Append(Primary).Select(state.MemberOf).Where(member => member is { IsAnswering: true });
-        var isFailsafe = Patroni.FailsafeMode is true && known.Contains(state.MemberName(Primary))
+        return Patroni.FailsafeMode is true && known.Contains(state.MemberName(Primary))
             && !known.Except(reached.Select(member => member!.Name)).Any();
+    }
+
+    private Outcome PrimaryLeft()
+    {
+        var isFailsafe = IsFailsafe();
         var waits = CommitsWait();
         if (!HasQuorum && !isFailsafe && (!Patroni.Paused || waits))
         {

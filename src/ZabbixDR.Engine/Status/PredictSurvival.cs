@@ -32,7 +32,8 @@ public static class PredictSurvival
         state = await LastingLag.ConfirmAsync(state, ReadAgainAsync, cancellation).ConfigureAwait(false);
         state = await ReadDeployment.WithLateBackupsAsync(deployment, state, cancellation).ConfigureAwait(false);
         state = await ReadRepositoryViews.AddToAsync(deployment, state, cancellation).ConfigureAwait(false);
-        return await Task.WhenAll(Predict(state).Select(TryAsync)).ConfigureAwait(false);
+        var evidence = await EvidenceAsync(deployment, state, cancellation).ConfigureAwait(false);
+        return await Task.WhenAll(Predict(state, evidence).Select(TryAsync)).ConfigureAwait(false);
 
         Task<DeploymentState> ReadAgainAsync() =>
             ReadDeployment.RunAsync(deployment, ReadDeployment.DefaultTimeLimit, cancellation);
@@ -73,8 +74,15 @@ public static class PredictSurvival
     }
 
     /// <summary>Predicts each loss from what was read.</summary>
-    public static IReadOnlyList<DrSurvival> Of(DeploymentState state) =>
-        [.. Predict(state).Select(one => one.Survival)];
+    internal static IReadOnlyList<DrSurvival> Of(DeploymentState state, ReadinessEvidence? evidence = null) =>
+        [.. Predict(state, evidence ?? ReadinessEvidence.None).Select(one => one.Survival)];
+
+    /// <summary>Runs the checks that a prediction needs, if one can be made.</summary>
+    internal static Task<ReadinessEvidence> EvidenceAsync(
+        DeploymentSession deployment, DeploymentState state, CancellationToken cancellation) =>
+        WhyUnpredictable(state) is null
+            ? ReadinessEvidence.ReadAsync(deployment, state, cancellation)
+            : Task.FromResult(ReadinessEvidence.None);
 
     /// <summary>The error for a name that is no site, link or node.</summary>
     /// <error>The topology has no such site, link or node.</error>
@@ -93,43 +101,46 @@ public static class PredictSurvival
         return plan;
     }
 
-    private static IEnumerable<Prediction> Predict(DeploymentState state)
+    private static IEnumerable<Prediction> Predict(DeploymentState state, ReadinessEvidence evidence)
     {
         var nodes = state.Topology.Nodes;
         var sites = nodes.Select(node => node.Site).Distinct(StringComparer.Ordinal).ToList();
         var links = from site in sites from other in sites.Skip(sites.IndexOf(site) + 1) select (site, other);
         IEnumerable<(string Id, string Lost, Partition Left)> losses =
         [
-            .. sites.Select(site => ($"site.{site}", $"site {site}", WithoutSite(state, site))),
+            .. sites.Select(site => ($"site.{site}", $"site {site}", WithoutSite(state, evidence, site))),
             .. links.Select(link => (
                 $"link.{link.site}-{link.other}",
                 $"link {link.site}-{link.other}",
-                WithoutLink(state, link.site, link.other))),
-            .. nodes.Select(node => ($"node.{node}", node.Name, new Partition(state, name => name != node.Name))),
+                WithoutLink(state, evidence, link.site, link.other))),
+            .. nodes.Select(
+                node => ($"node.{node}", node.Name, new Partition(state, evidence, name => name != node.Name))),
         ];
-        return losses.Select(loss => Judge(state, loss.Id, loss.Lost, loss.Left));
+        return losses.Select(loss => Judge(state, evidence, loss.Id, loss.Lost, loss.Left));
     }
 
-    private static Partition WithoutSite(DeploymentState state, string site, bool reachesEtcd = false) =>
-        new(state, name => state.Node(name).Site != site) { LostSite = site, LostReachEtcd = reachesEtcd };
+    private static Partition WithoutSite(
+        DeploymentState state, ReadinessEvidence evidence, string site, bool reachesEtcd = false) =>
+        new(state, evidence, name => state.Node(name).Site != site) { LostSite = site, LostReachEtcd = reachesEtcd };
 
     // The primary's side goes on if it keeps the quorum. A third site still reaches both.
-    private static Partition WithoutLink(DeploymentState state, string site, string other)
+    private static Partition WithoutLink(DeploymentState state, ReadinessEvidence evidence, string site, string other)
     {
         var home = state.Primary?.Node.Site;
         if (home != site && home != other)
         {
-            return new Partition(state, _ => true);
+            return new Partition(state, evidence, _ => true);
         }
 
         // A standby that still reaches etcd over a third site stays a synchronous one, until PostgreSQL gives it up.
         var reachesEtcd = state.Etcd.Healthy.Select(state.Node).Any(node => node.Site != site && node.Site != other);
-        var near = WithoutSite(state, home == site ? other : site, reachesEtcd);
-        var far = WithoutSite(state, home);
+        var near = WithoutSite(state, evidence, home == site ? other : site, reachesEtcd);
+        var far = WithoutSite(state, evidence, home);
         return near.HasQuorum || !far.HasQuorum ? near : far;
     }
 
-    private static Prediction Judge(DeploymentState state, string id, string lost, Partition left)
+    private static Prediction Judge(
+        DeploymentState state, ReadinessEvidence evidence, string id, string lost, Partition left)
     {
         var (database, zabbix) = (Outcome.Untouched, Outcome.Untouched);
         if (WhyUnpredictable(state) is { } why)
@@ -140,6 +151,10 @@ public static class PredictSurvival
         {
             database = left.Database();
             zabbix = left.Zabbix(database);
+            if (database.Outage is not null && zabbix.Outage is not null)
+            {
+                zabbix = evidence.Doubt(state.Topology, left.Has) ?? zabbix;
+            }
         }
 
         var quorum = left.HasQuorum || database.Status == CheckStatus.Error

@@ -57,7 +57,8 @@ public sealed class RehearseSiteLoss
     {
         var state = await ReadDeployment.RunAsync(deployment, s_answers, cancellation).ConfigureAwait(false);
         var lost = SiteOf(deployment.Topology, site, state.Primary?.Name);
-        var survival = PredictSurvival.Of(state).First(one => one.Id == $"site.{lost}");
+        var evidence = await PredictSurvival.EvidenceAsync(deployment, state, cancellation).ConfigureAwait(false);
+        var survival = PredictSurvival.Of(state, evidence).First(one => one.Id == $"site.{lost}");
         var checks = new List<DrCheck> { Judge(survival) };
         DrPlan? plan = null;
         if (survival is { Outage: null, Status: not CheckStatus.Error })

@@ -79,6 +79,7 @@ internal sealed class ClusterLogins : LoginCheck
             var trial = await new LoginTrial(subject, Remedy("replication", own, source.Name))
             {
                 Down = NodeTrials.WhyDown(state, source),
+                Verifies = new(CapabilityKind.Replication, source.Name),
             }.RunAsync(() => PatroniLogins.TryReplicationAsync(own, node, address, cancellation)).ConfigureAwait(false);
 
             // The standbys may use all WAL senders. One that reconnects frees its own.
@@ -107,6 +108,7 @@ internal sealed class ClusterLogins : LoginCheck
         return await new LoginTrial(subject, Remedy("superuser", own, node.Name))
         {
             Down = NodeTrials.WhyDown(state, server),
+            Verifies = new(CapabilityKind.Promotion),
         }.RunAsync(() => login.TryAsync(node, "SELECT 1", stop)).ConfigureAwait(false);
     }
 

@@ -45,6 +45,7 @@ internal sealed class EtcdPeers : LoginCheck
                 new LoginTrial($"the peer connection to etcd on {member.Node ?? member.Name} ({url.Authority})", Remedy)
                 {
                     Down = member.Node is null ? null : NodeTrials.WhyDown(state, member.Node, NodeRole.Etcd),
+                    Verifies = new(CapabilityKind.EtcdPeer, member.Node ?? member.Name),
                 },
                 Client(own, url));
         try

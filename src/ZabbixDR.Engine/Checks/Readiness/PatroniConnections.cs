@@ -64,6 +64,7 @@ internal sealed class PatroniConnections : LoginCheck
             + "restapi.verify_client, Patroni needs ctl.certfile and ctl.keyfile. Then reload Patroni.")
         {
             Down = NodeTrials.WhyDown(state, other.Node!, NodeRole.Postgres) ?? other.Fact.Unknown?.Finding,
+            Verifies = new(CapabilityKind.PatroniRequest, other.Node),
         };
         var version = state.MemberOf(state.Server(node))?.PatroniVersion
             ?? state.Members.Select(member => member.PatroniVersion).OfType<string>().FirstOrDefault();
@@ -87,6 +88,7 @@ internal sealed class PatroniConnections : LoginCheck
                 + "Then reload Patroni.")
             {
                 IsOptional = !target.IsMember,
+                Verifies = new(CapabilityKind.EtcdLogin, target.Node),
                 Down = (target.Node is null ? null : NodeTrials.WhyDown(state, target.Node, NodeRole.Etcd))
                     ?? (state.Etcd.HasQuorum is false ? "etcd has no quorum" : null),
             },

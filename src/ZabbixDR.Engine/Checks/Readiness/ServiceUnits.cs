@@ -6,7 +6,11 @@ using ZabbixDR.Engine.Topology;
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>A unit with systemd's LoadState and UnitFileState.</summary>
-internal sealed record UnitEnablement(string Unit, string LoadState, string FileState);
+internal sealed record UnitEnablement(string Unit, string LoadState, string FileState)
+{
+    /// <summary>The restart policy of a Zabbix server in an HA cluster; null for other units.</summary>
+    public string? HaRestart { get; init; }
+}
 
 /// <summary>Each service comes back after a reboot.</summary>
 internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
@@ -18,7 +22,7 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
     public override string Title => "Each service starts after a reboot";
 
     public override string Tries => "Asks systemd on each node whether the units of Patroni, etcd, PgBouncer and the "
-        + "Zabbix server can be loaded, and are enabled.";
+        + "Zabbix server can be loaded, and are enabled. With several Zabbix servers, reads their restart policy.";
 
     public override StateParts Parts => StateParts.Nodes;
 
@@ -32,15 +36,19 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
     {
         var topology = state.Topology;
         var paths = new NodePaths(topology, PlatformLayout.Debian);
+        var haUnit = topology.NodesWith(NodeRole.ZabbixServer).Skip(1).Any() ? paths.ZabbixServerUnit : null;
         var nodes = context.Deployment.Nodes.All.Where(node => UnitsOf(node).Length > 0);
         return NodeTrials.OnEachAsync<UnitEnablement[]>(state, nodes, "the units", async node =>
         {
             var units = UnitsOf(node);
             var command = new ObservingCommand(
-                "systemctl", ["show", "--property=LoadState,UnitFileState", "--", .. units]);
+                "systemctl", ["show", "--property=LoadState,UnitFileState,Restart", "--", .. units]);
             var answer = await node.RunAsync(command, cancellation).ConfigureAwait(false);
             return [.. units.Zip(answer.Output.Split("\n\n"), (unit, text) =>
-                new UnitEnablement(unit, Property(text, "LoadState"), Property(text, "UnitFileState")))];
+                new UnitEnablement(unit, Property(text, "LoadState"), Property(text, "UnitFileState"))
+                {
+                    HaRestart = unit == haUnit ? Property(text, "Restart") : null,
+                })];
         });
 
         // The units have the same names on each platform.
@@ -69,6 +77,15 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
             unit.FileState,
             $"{unit.Unit} is {unit.FileState}, so it does not start after a reboot",
             $"On {node}, run: systemctl enable {unit.Unit}"),
+
+        // Within the failover delay after a crash, Zabbix takes its own row in ha_node for a duplicate node. It then
+        // ends with exit code 0, after which the packaged units do not restart it.
+        { HaRestart: not (null or "always" or "on-success") } => Verdict.Warn(
+            node,
+            "Restart=always",
+            $"Restart={unit.HaRestart}",
+            $"{unit.Unit} stays down if its host crashes and is back within Zabbix's failover delay",
+            $"On {node}, run systemctl edit {unit.Unit}, and add under [Service]: Restart=always and RestartSec=10."),
         _ => Verdict.Pass(node, Expected, $"{unit.Unit} is {unit.FileState}"),
     };
 }

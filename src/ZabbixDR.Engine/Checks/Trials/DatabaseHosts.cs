@@ -34,9 +34,6 @@ internal sealed record DatabaseHosts(ZabbixStartup Zabbix)
 
     private bool NeedsVersion => HasPorts || (IsList && !(AsksForPrimary && HasTimeout));
 
-    public static ServerReading? ServerAt(DeploymentState state, DatabaseAddress at) => state.Servers.FirstOrDefault(
-        one => state.Node(one.Name).IsCalled(at.Address) || state.MemberOf(one)?.Host == at.Address);
-
     public static async Task<DatabaseHosts> ReadAsync(
         DeploymentSession deployment, DeploymentState state, ZabbixStartup zabbix, CancellationToken stop)
     {
@@ -63,7 +60,8 @@ internal sealed record DatabaseHosts(ZabbixStartup Zabbix)
     public IEnumerable<DrCheck> Evaluate(DeploymentState state, string node, bool hasMetStandby)
     {
         var actual = string.Join(',', Zabbix.Databases);
-        var named = Zabbix.Databases.Select(at => IsPortOfServer(state, at) ? ServerAt(state, at) : null).ToList();
+        var named = Zabbix.Databases
+            .Select(at => IsPortOfServer(state, at) ? ZabbixRules.ServerAt(state, at) : null).ToList();
         if (named.Count > 0 && !named.Contains(null) && state.Servers.Any(one => !named.Contains(one)))
         {
             var finding = $"DBHost names only {string.Join(", ", named)}: this Zabbix server cannot write while "
@@ -124,7 +122,8 @@ internal sealed record DatabaseHosts(ZabbixStartup Zabbix)
     // Before 14, PostgreSQL does not report its role at the login, so libpq asks with a query.
     private bool TrustsPoolers(DeploymentState state) => IsList && AsksForPrimary
         && !state.Members.Any(member => member.ServerVersion < 140_000)
-        && Zabbix.Databases.Any(at => at.Port == state.Topology.Pooler?.Port && ServerAt(state, at) is not null);
+        && Zabbix.Databases.Any(
+            at => at.Port == state.Topology.Pooler?.Port && ZabbixRules.ServerAt(state, at) is not null);
 
     private string? Variable(string name) => Zabbix.Unit.Variables.GetValueOrDefault(name);
 }

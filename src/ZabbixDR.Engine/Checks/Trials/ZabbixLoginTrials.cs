@@ -152,7 +152,7 @@ internal sealed class ZabbixLoginTrials(
     }
 
     private ServerReading? ServerAt(DatabaseAddress? address) =>
-        address is null ? null : DatabaseHosts.ServerAt(state, address);
+        address is null ? null : ZabbixRules.ServerAt(state, address);
 
     private IEnumerable<DatabaseAddress> AddressesOf(ServerReading server)
     {

@@ -10,7 +10,8 @@ namespace ZabbixDR.Commands.Status;
 /// <remarks>
 /// <para>It computes the result from the place of each node, etcd's own list of members, Patroni's rules for a
 /// promotion, synchronous_commit as Zabbix's connections have it, the standby's extensions, and Zabbix's route to the
-/// database. Nothing is switched off. Each loss returns an object:</para>
+/// database. It also runs the readiness checks of logins, connections and programs: a loss fails if the nodes that are
+/// left need something that fails there. Nothing is switched off. Each loss returns an object:</para>
 /// <list type="bullet">
 /// <item>Pass: the service continues or comes back by itself, and no data is lost.</item>
 /// <item>Warn: it comes back by itself, but the last commits can be lost.</item>

@@ -113,9 +113,11 @@ public sealed class ConfigurationTests
     [InlineData("loaded", "disabled", CheckStatus.Warn)]
     [InlineData("loaded", "linked", CheckStatus.Warn)]
     [InlineData("masked", "masked", CheckStatus.Fail)]
-    public void A_unit_must_start_after_a_reboot(string load, string file, CheckStatus status)
+    [InlineData("loaded", "enabled", CheckStatus.Pass, "always")]
+    [InlineData("loaded", "enabled", CheckStatus.Warn, "on-failure")]
+    public void A_unit_must_start_after_a_reboot(string load, string file, CheckStatus status, string? restart = null)
     {
-        UnitEnablement[] units = [new("patroni.service", load, file)];
+        UnitEnablement[] units = [new("zabbix-server.service", load, file) { HaRestart = restart }];
 
         var checks = new ServiceUnits().Evaluate(new SampleDeployment(), [new("a", "x", new(units))], new());
 

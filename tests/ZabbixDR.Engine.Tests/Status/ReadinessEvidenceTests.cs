@@ -1,0 +1,77 @@
+using ZabbixDR.Engine.Checks;
+using ZabbixDR.Engine.Checks.Trials;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Status;
+using ZabbixDR.Engine.Tests.Observation;
+using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
+
+namespace ZabbixDR.Engine.Tests.Status;
+
+public sealed class ReadinessEvidenceTests
+{
+    private static readonly SampleDeployment s_healthy = new() { Third = "C" };
+
+    // "a>b" is a connection that fails, and "a=b" one that works.
+    [Theory]
+    [InlineData("ZabbixLogin", "zbx-siteA>pg-siteB zbx-siteB>pg-siteB", "pg-siteA, site A")]
+    [InlineData("ZabbixLogin", "zbx-siteA>pg-siteB", "")]
+    [InlineData("ZabbixLogin", "zbx-siteB>", "site A, zbx-siteA")]
+    [InlineData("FollowPrimary", "zbx-siteA> zbx-siteB>", "pg-siteA, site A")]
+    [InlineData("Promotion", "pg-siteB>", "pg-siteA, site A")]
+    [InlineData("Promotion", "pg-siteA>", "")]
+    [InlineData("EtcdLogin", "pg-siteB=etcd-1 pg-siteB>etcd-2 pg-siteB>etcd-3", "site A")]
+    [InlineData("EtcdLogin", "pg-siteA=etcd-1 pg-siteA>etcd-2 pg-siteA>etcd-3", "etcd-1")]
+    [InlineData("EtcdLogin", "pg-siteB=etcd-1 pg-siteB>etcd-2 pg-siteB=etcd-3", "")]
+    [InlineData("EtcdPeer", "etcd-2>etcd-3 etcd-3>etcd-2", "etcd-1, site A")]
+    [InlineData("Replication", "pg-siteA>pg-siteB", "")]
+    public void A_failed_check_fails_exactly_the_losses_that_depend_on_it(string kind, string trials, string losses) =>
+        Assert.Equal(losses, Failing(s_healthy, kind, trials));
+
+    [Fact]
+    public void Failsafe_mode_needs_the_request_to_the_other_Patroni()
+    {
+        var fragile = s_healthy.Without("etcd-3") with { Config = """ "failsafe_mode": true """ };
+
+        Assert.Contains("etcd-2", Failing(fragile, "PatroniRequest", $"{A}>{B}"), StringComparison.Ordinal);
+        Assert.DoesNotContain("etcd-2", Failing(fragile, "PatroniRequest", $"{B}>{A}"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(A, B, "")]
+    [InlineData(B, A, "zbx-siteA")]
+    public void Without_a_search_for_the_primary_Zabbix_takes_the_first_living_host(
+        string first, string second, string losses)
+    {
+        DatabaseAddress[] hosts = [new(first, 5432), new(second, 5432)];
+        var state = s_healthy.Where(all => all with { Zabbix = [.. all.Zabbix.Select(WithList)] });
+
+        Assert.Equal(losses, Failing(state, "SkipStandbys", "zbx-siteA> zbx-siteB>"));
+
+        ZabbixReading WithList(ZabbixReading one) =>
+            one with { Settings = new(one.Settings.Value! with { Databases = hosts }) };
+    }
+
+    [Fact]
+    public void No_loss_passes_if_a_check_gave_no_answer() => Assert.All(
+        PredictSurvival.Of(s_healthy, new([Verdict.Unknown(null, "no answer within 1 m", "Wait.")])),
+        one => Assert.Equal(CheckStatus.Error, one.Status));
+
+    private static string Failing(DeploymentState state, string kind, string trials)
+    {
+        var losses = PredictSurvival.Of(state, new([.. trials.Split(' ').Select(Result)]));
+        var names = losses.Where(one => one.Status == CheckStatus.Fail).Select(one => one.Lost);
+        return string.Join(", ", names.Order(StringComparer.Ordinal));
+
+        DrCheck Result(string text)
+        {
+            var ends = text.Split('>', '=');
+            var trial = new LoginTrial("the login", "Correct it.")
+            {
+                Result = new(text.Contains('=') ? LoginOutcome.Accepted : LoginOutcome.Refused, "the cause"),
+                Verifies = new(Enum.Parse<CapabilityKind>(kind), ends[1].Length > 0 ? ends[1] : null),
+            };
+            return trial.Evaluate(ends[0]);
+        }
+    }
+}
