@@ -22,6 +22,7 @@ public sealed class ColocatedChainTests(LabFixture fixture) : RecoveryChain(fixt
 
     private async Task RestoreEtcdAsync()
     {
+        RunReadiness();
         var snapshot = Run("(Save-EtcdSnapshot).Path").Output[0];
         await Task.WhenAll(Lab.Plan.WithRole(LabPlan.EtcdRole).Select(member => Lab.DestroyEtcdAsync(member.Name)));
         Run($"Restore-EtcdSnapshot '{snapshot}'");

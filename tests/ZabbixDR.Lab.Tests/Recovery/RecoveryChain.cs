@@ -87,6 +87,7 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
     /// <param name="replicated">The last row that site A is known to have; null if it has every confirmed one.</param>
     protected async Task LoseSiteBAsync(int? replicated = null)
     {
+        RunReadiness();
         var before = Rows.Count;
         await Lab.KillAsync("B");
         var failover = Assert.Single(Run("Invoke-DrFailover -To A -Fenced B").As<DrRun>());
@@ -107,6 +108,7 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
 
     protected async Task LoseEverythingAsync()
     {
+        RunReadiness();
         var archived = Rows.Count;
         await ArchiveAsync(await Lab.LeaderAsync());
         await Task.WhenAll(Lab.Plan.Sites.Select(site => Lab.KillAsync(site)));
@@ -121,6 +123,9 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         Assert.Equal(first, await Lab.LeaderAsync());
         await Lab.WaitHealthyAsync();
     }
+
+    // A user's hourly job has run before any disaster, so each recovery must work with what the checks leave behind.
+    protected void RunReadiness() => RequireNoFailure("Test-DrReadiness | Where-Object Id -eq zabbix.database-path");
 
     protected void RequireNoFailure(string command)
     {

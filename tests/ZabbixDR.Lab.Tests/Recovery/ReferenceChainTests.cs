@@ -7,11 +7,14 @@ public sealed class ReferenceChainTests(LabFixture fixture) : RecoveryChain(fixt
     [Fact]
     public async Task Each_recovery_runs_unaided_after_discovery_and_every_confirmed_row_is_accounted_for()
     {
+        // With no pool open on the standby, a login of the checks would open the first one.
+        await Lab.ExecCheckedAsync("pg-siteB", "systemctl", "restart", "pgbouncer");
         await AdoptAsync();
         await RecoverToPointInTimeAsync();
 
         // Site B has two of etcd's three members. It gets the service too.
         Run("Invoke-DrSwitchback B");
+        await PoolerTests.LogInAsync(Lab, "pg-siteB", "read-write");
         await LoseSiteBAsync();
         await LoseEverythingAsync();
     }
