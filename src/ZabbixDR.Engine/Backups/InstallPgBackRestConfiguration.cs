@@ -67,11 +67,11 @@ public sealed class InstallPgBackRestConfiguration
     /// <summary>Reads the node's file and makes the new one. Changes nothing.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="node">The node.</param>
-    /// <param name="merge">Whether to keep the options that the topology does not know.</param>
+    /// <param name="merge">Whether to keep comments, and the options that the topology could set and does not.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
-    /// <c>ConfigurationElsewhere</c>, <c>SectionMissing</c>, <c>PlatformUnknown</c>, those of <see cref="NodeFiles"/>
-    /// and of reading secrets.
+    /// <c>RepositoryTypeDiffers</c>, <c>StorageOptionsMissing</c>, <c>ConfigurationElsewhere</c>,
+    /// <c>SectionMissing</c>, <c>PlatformUnknown</c>, those of <see cref="NodeFiles"/> and of reading secrets.
     /// </exception>
     public static async Task<InstallPgBackRestConfiguration> PrepareAsync(
         DeploymentSession deployment, INode node, bool merge, CancellationToken cancellation)
@@ -84,13 +84,15 @@ public sealed class InstallPgBackRestConfiguration
         var sources = await PgBackRestSources.ReadAsync(node, files, user, cancellation).ConfigureAwait(false);
         var wanted = await PgBackRestEntries.OfAsync(deployment, node, cancellation).ConfigureAwait(false);
         var settings = deployment.Topology.PgBackRest!;
+        var own = new HostOptions(ConfigurationText.Parse(sources.Whole ?? ""), settings.Stanza);
+        RequireStorage(deployment.Topology, node, sources.Path, own);
         var entries = WithoutIncluded(node, sources, settings.Stanza, wanted);
         var file = sources.Main is null
             ? null
             : await NodeFiles.StatAsync(node, sources.Path, cancellation).ConfigureAwait(false);
         var content = merge && sources.Main is { } main
             ? ConfigurationMerge.Of(main, sources.Elsewhere, settings.Stanza, wanted)
-            : ConfigurationContent.Whole(entries);
+            : own.CarryOver(ConfigurationContent.Whole(entries), sources.Main ?? "", wanted);
         var (variables, _) = await DrException
             .TryAsync(() => PgBackRestEnvironment.FindConflictsAsync(deployment.Topology, node, wanted, cancellation))
             .ConfigureAwait(false);
@@ -163,6 +165,22 @@ public sealed class InstallPgBackRestConfiguration
         }
 
         return unmounted;
+    }
+
+    private static void RequireStorage(DrTopology topology, INode node, string path, HostOptions own)
+    {
+        foreach (var repository in RepositoryHost.ReachedBy(topology, node.Definition))
+        {
+            if (own.ContradictedType(repository) is { } type)
+            {
+                throw RepositoryTypeDiffers(node, repository, SafeText.Of(type));
+            }
+
+            if (own.MissingFor(repository) is { } option)
+            {
+                throw StorageOptionsMissing(node, path, repository, option);
+            }
+        }
     }
 
     // pgBackRest refuses an option that is set in two files, so the new file leaves out the options of included files.
@@ -273,6 +291,26 @@ public sealed class InstallPgBackRestConfiguration
         var attributes = new FileAttributesOnNode(Owner, Owner, Mode);
         return NodeFiles.WriteAsync(node, path, Encoding.UTF8.GetBytes(_new.ToString()), attributes, cancellation);
     }
+
+    /// <error>The node has a repository on Azure, GCS, SFTP or CIFS, and the topology gives it another type.</error>
+    private static DrException RepositoryTypeDiffers(INode node, RepositorySettings repository, string type) =>
+        DrException.Of(
+            DrErrorKind.Precondition,
+            node.Name,
+            "Preparing pgBackRest's configuration",
+            $"repository {repository.Number} has the type {type} on the node, and {repository.Type.OptionValue()} by "
+            + "the topology. Archiving would stop, and its backups would be out of reach",
+            $"{HostOptions.TypeRemedy($"repo{repository.Number}-type", type)} Nothing was changed.");
+
+    /// <error>The node's own configuration does not say how to reach a repository on Azure, GCS or SFTP.</error>
+    private static DrException StorageOptionsMissing(
+        INode node, string path, RepositorySettings repository, string option) => DrException.Of(
+        DrErrorKind.Precondition,
+        node.Name,
+        "Preparing pgBackRest's configuration",
+        $"{option} is not set on the node, and the topology has no key for it",
+        $"Add the repo{repository.Number}-{repository.Type.OptionValue()}-* options to [global] in {path}, or bring "
+        + "the file back with Restore-DrConfiguration. Nothing was changed.");
 
     /// <error>Another pgBackRest configuration file sets an option to a different value.</error>
     private static DrException ConfigurationElsewhere(INode node, string path, ConfigurationEntry entry) =>

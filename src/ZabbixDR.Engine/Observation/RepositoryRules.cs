@@ -48,6 +48,8 @@ internal static class RepositoryRules
         {
             RepositoryType.Posix => repository.Site is null && node.Name == repository.Host,
             RepositoryType.Nfs => repository.Server == node.Name || repository.Server == node.Address,
-            _ => S3Address.Of(repository).Host is var host && (host == node.Name || host == node.Address),
+            RepositoryType.S3 =>
+                S3Address.Of(repository).Host is var host && (host == node.Name || host == node.Address),
+            _ => false,
         });
 }

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation;
 
@@ -10,7 +11,7 @@ internal static class RepositorySharing
 {
     /// <summary>Whether each server opens the repository as a path of its own.</summary>
     public static bool IsDirectory(RepositorySettings repository) =>
-        repository is { Host: null, Type: not RepositoryType.S3 };
+        repository.Host is null && repository.Type.IsFileSystem();
 
     /// <summary>Whether the first readings differ. A backup or archiving that runs can cause that too.</summary>
     public static bool MayDiffer(IEnumerable<RepositoryView> views, int repository) =>

@@ -93,30 +93,28 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
                 ? found.Secret(cipherKey, "The repository's passphrase", DraftDefaults.CipherPassVariable + suffix)
                 : null,
         };
-        if (file.RepositoryType is not ("posix" or "s3"))
+        var type = Enum.GetValues<RepositoryType>().Cast<RepositoryType?>()
+            .FirstOrDefault(one => one?.OptionValue() == file.RepositoryType);
+        switch (type)
         {
-            found.Warn(key, $"Repository {number} has the type {file.RepositoryType}, which the topology file cannot "
-                + "describe. Do not run Install-PgBackRestConfiguration: it would turn it into a local directory.");
-            return repository;
+            case null:
+                found.Warn(key, $"Repository {number} has the type {file.RepositoryType}, which is not supported.");
+                break;
+            case RepositoryType.S3:
+                return InBucket(repository, file, key, suffix);
+            case RepositoryType.Posix:
+                found.Notes[key] = "If this directory is an NFS mount, use type: nfs with server, export and mount.";
+                break;
+            case not RepositoryType.Cifs:
+                found.Notes[key] = "The address and the keys of this storage stay in pgbackrest.conf on each node.";
+                break;
         }
 
-        if (file.RepositoryType == "posix")
-        {
-            found.Notes[key] = "If this directory is an NFS mount, use type: nfs with server, export and mount.";
-            return repository;
-        }
-
-        return InBucket(repository, file, key, suffix);
+        return repository with { Type = type ?? RepositoryType.Posix };
     }
 
     private RepositorySettings InBucket(RepositorySettings repository, PgBackRestFile file, string key, string suffix)
     {
-        if (file.StorageHost is { } host)
-        {
-            found.Warn(key, $"pgBackRest connects to {host} instead of the endpoint, which the topology file cannot "
-                + "describe. Run Install-PgBackRestConfiguration only with -Merge.");
-        }
-
         var hasKeys = file.KeyType is null or RepositorySettings.SharedKeys;
         return repository with
         {

@@ -149,7 +149,7 @@ internal static class TopologyRules
             var key = settings!.OtherRepositories.Count == 0
                 ? "pgbackrest.repository"
                 : $"pgbackrest.repositories.{repository.Number}";
-            root.Error("pgbackrest", $"{key}.key and .keySecret are missing. Only keyType auto and web-id need none.");
+            root.Error("pgbackrest", $"{key}.key and .keySecret are missing. The default keyType, shared, needs both.");
         }
 
         // Otherwise pgBackRest runs no command at all (src/config/load.c).

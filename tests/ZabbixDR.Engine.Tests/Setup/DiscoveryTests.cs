@@ -120,4 +120,22 @@ public sealed class DiscoveryTests
         Assert.Equal(
             [(null, 30), (4, null)], settings.Repositories.Select(one => (one.RetentionFull, one.RetentionDays)));
     }
+
+    [Theory]
+    [InlineData("posix", RepositoryType.Posix)]
+    [InlineData("cifs", RepositoryType.Cifs)]
+    [InlineData("azure", RepositoryType.Azure)]
+    [InlineData("gcs", RepositoryType.Gcs)]
+    [InlineData("sftp", RepositoryType.Sftp)]
+    public async Task A_repository_keeps_its_type(string type, RepositoryType expected)
+    {
+        var request = new DiscoveryRequest("/t.yaml", "local", new AccessSettings());
+        await using var ssh = new DiscoveredHosts(request, new SessionAccess());
+        var found = new DiscoveredDeployment(request, ssh, PlatformLayout.Debian, new Progress<OperationMessage>());
+
+        var settings = await new DiscoverPgBackRest(found, new() { Version = 17 })
+            .OfAsync($"[global]\nrepo1-type={type}\nrepo1-path=/one\n", CancellationToken.None);
+
+        Assert.Equal((expected, "/one"), (settings.Repository.Type, settings.Repository.Path));
+    }
 }

@@ -243,7 +243,10 @@ public sealed class TopologyReaderTests
         "{ ",
         "error: Set both etcd.user and etcd.password, or neither.")]
     [InlineData("server: 10.9.0.1, ", "", "error: pgbackrest.repository.server is missing.")]
-    [InlineData("type: nfs,", "type: tape,", "error: pgbackrest.repository.type must be one of posix, nfs, s3.")]
+    [InlineData(
+        "type: nfs,",
+        "type: tape,",
+        "error: pgbackrest.repository.type must be one of posix, nfs, s3, cifs, azure, gcs, sftp.")]
     [InlineData("patroni:   {", "hooks:   {", "error: This is not valid YAML: Duplicate key")]
     [InlineData("patroni: ", "# patroni: ", "error: patroni is missing, but pg-siteA has the role postgres.")]
     [InlineData("becomeMethod: sudo", "becomeMethod: sud", "must be one of sudo, none. Did you mean sudo?")]
@@ -353,7 +356,7 @@ public sealed class TopologyReaderTests
         "pgbackrest.repositories contains the number 1 twice.")]
     [InlineData(
         "repositories: { 2: { type: s3, endpoint: e, bucket: b, region: r } }",
-        "pgbackrest.repository.key and .keySecret are missing. Only keyType auto and web-id need none.")]
+        "pgbackrest.repository.key and .keySecret are missing. The default keyType, shared, needs both.")]
     [InlineData(
         "repository: { type: posix, path: /b, mount: /c }",
         "pgbackrest.repository.mount must be the repository's path or a parent of it.")]
@@ -435,8 +438,8 @@ public sealed class TopologyReaderTests
                 "pgbackrest.repository.key and .keySecret are missing", StringComparison.Ordinal));
         Assert.Contains(
             Read(text.Replace("keyType: auto, ", "keyType: auot, ", StringComparison.Ordinal)).Diagnostics,
-            finding => finding.Message == "pgbackrest.repository.keyType must be one of shared, auto, web-id. "
-                + "Did you mean auto?");
+            finding => finding.Message == "pgbackrest.repository.keyType must be one of shared, auto, web-id, "
+                + "pod-id, process. Did you mean auto?");
     }
 
     [Fact]

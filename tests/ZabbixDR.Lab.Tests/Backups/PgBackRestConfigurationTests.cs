@@ -144,7 +144,8 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
         await fixture.Lab.ExecCheckedAsync(
             "pg-siteB", "sed", "-i", "-e", "s/^repo1-retention-full=.*/repo1-retention-full=7/", "-e",
             "s/^\\(repo1-cipher-pass=\\).*/\\1changed-by-hand/", "-e",
-            "s/^start-fast=y/start-fast=y\\nno-such-option=1\\nexclude=x\\nexclude=y/", Configuration);
+            "s/^start-fast=y/start-fast=y\\nno-such-option=1\\nno-such-option=2\\nexclude=x\\nexclude=y/",
+            Configuration);
         await fixture.Lab.ExecCheckedAsync("pg-siteB", "chmod", "644", Configuration);
         await fixture.Lab.ExecCheckedAsync(
             "pg-siteB", "sh", "-c", "install -d /etc/pgbackrest/conf.d; : >/etc/pgbackrest/conf.d/more.conf");
@@ -159,7 +160,7 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
         Assert.Equal(
             ("repo1-retention-full=2", "repo1-retention-full=7"), (Single("option").Expected, Single("option").Actual));
         Assert.Equal("different", Single("secret").Actual);
-        Assert.Equal("[global] exclude", Single("duplicate").Actual);
+        Assert.Equal("[global] no-such-option", Single("duplicate").Actual);
         Assert.Contains(
             "no-such-option", Single("accepted").Actual + Single("accepted").Finding, StringComparison.Ordinal);
         Assert.Contains(

@@ -38,7 +38,7 @@ internal sealed class S3Diagnosis : ICheck
 
     public string? NotApplicable(DrTopology topology) => topology.PgBackRest is null
         ? "the topology file has no pgbackrest"
-        : topology.PgBackRest.Repositories.Any(IsS3) ? null : "no repository is in an object store";
+        : topology.PgBackRest.Repositories.Any(IsS3) ? null : "no repository has the type s3";
 
     public Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation) =>
         CheckContext.OnEachAsync(

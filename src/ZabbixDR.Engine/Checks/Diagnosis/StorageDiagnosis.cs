@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 
@@ -44,13 +45,13 @@ internal sealed class StorageDiagnosis : ICheck
 
     public string? NotApplicable(DrTopology topology) => topology.PgBackRest is null
         ? "the topology file has no pgbackrest"
-        : topology.PgBackRest.Repositories.Any(IsDirectory) ? null : "all repositories are in object stores";
+        : topology.PgBackRest.Repositories.Any(IsDirectory) ? null : "no repository is a directory of the nodes";
 
     public Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation) =>
         CheckContext.OnEachAsync(
             context.NodesWith(IsDirectory), (node, stop) => OnNodeAsync(context, node, stop), cancellation);
 
-    private static bool IsDirectory(RepositorySettings repository) => repository.Type != RepositoryType.S3;
+    private static bool IsDirectory(RepositorySettings repository) => repository.Type.IsFileSystem();
 
     private async Task<IReadOnlyList<DrCheck>> OnNodeAsync(
         CheckContext context, INode node, CancellationToken cancellation)

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
@@ -60,7 +61,7 @@ internal sealed class NodeDiskSpace : NodeCheck<IReadOnlyList<DiskSpace>>
             ? await ZabbixReading.ReadAsync(topology, node, deadline).ConfigureAwait(false)
             : null;
         var repositories = RepositoryHost.ReachedBy(topology, node.Definition)
-            .Where(one => one.Type != RepositoryType.S3).Select(one => one.Path);
+            .Where(one => one.Type.IsFileSystem()).Select(one => one.Path);
         var others = repositories.Concat(zabbix?.Settings.Value?.Folders ?? []);
         return await NodeDisks.ReadAsync(topology, node, others, cancellation).ConfigureAwait(false);
     }

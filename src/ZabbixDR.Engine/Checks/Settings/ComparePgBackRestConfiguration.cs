@@ -148,9 +148,13 @@ public static class ComparePgBackRestConfiguration
 
         var actual = value is null ? "absent" : $"{entry.Name}={value}";
         var finding = $"{entry.Name} is {value ?? "absent"}, but the topology file requires {entry.Value}";
+        var isProtected = entry.Name.Split('-') is [['r', 'e', 'p', 'o', ..], "type"]
+            && HostOptions.IsProtectedType(value);
         return Comparison.Fail(Id, node, expected, actual, finding) with
         {
-            Remediation = "Run Install-PgBackRestConfiguration, or correct the topology file.",
+            Remediation = isProtected
+                ? HostOptions.TypeRemedy(entry.Name, value!)
+                : "Run Install-PgBackRestConfiguration, or correct the topology file.",
         };
     }
 
@@ -203,9 +207,8 @@ public static class ComparePgBackRestConfiguration
     private static DrCheck Duplicates(string node, ConfigurationText text)
     {
         const string Expected = "each option once";
-
-        // Only list options may be repeated. The module writes none.
-        var duplicates = text.Options.GroupBy(option => (option.Section, option.Name)).Where(same => same.Count() > 1)
+        var duplicates = text.Options.GroupBy(option => (option.Section, option.Name))
+            .Where(same => same.Count() > 1 && !OptionNames.IsList(same.Key.Name))
             .Select(same => $"[{same.Key.Section}] {same.Key.Name}").ToList();
         return duplicates.Count == 0
             ? Comparison.Pass(DuplicateId, node, Expected, Expected)
@@ -249,8 +252,8 @@ public static class ComparePgBackRestConfiguration
                 var finding = $"[{option.Section}] {option.Name} differs between the nodes";
                 return Comparison.Fail(NodesId, null, Expected, actual, finding) with
                 {
-                    Remediation = "Run Install-PgBackRestConfiguration. "
-                        + "After a failover, the file of the other node is used.",
+                    Remediation = "Run Install-PgBackRestConfiguration. If the topology has no key for this option, "
+                        + "correct it on the node. After a failover, the file of the other node is used.",
                 };
             });
     }

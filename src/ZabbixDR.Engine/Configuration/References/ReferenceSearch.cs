@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Configuration.References;
 
@@ -26,7 +27,7 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
     private readonly PathPatterns _covered = new(source.Paths.Select(path => path.Path));
     private readonly PathPatterns _excluded = new([
         .. source.Excluded,
-        .. (topology.PgBackRest?.Repositories ?? []).Where(one => one.Bucket is null)
+        .. (topology.PgBackRest?.Repositories ?? []).Where(one => one.Type.IsFileSystem())
             .Select(one => one.Mount ?? one.Path),
     ]);
 

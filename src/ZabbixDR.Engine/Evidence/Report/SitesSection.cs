@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Evidence.Report;
 
@@ -88,6 +89,7 @@ internal static class SitesSection
         var place = repository switch
         {
             { Type: RepositoryType.S3 } => $"S3 bucket {repository.Bucket}",
+            _ when !repository.Type.IsFileSystem() => $"{repository.Type.OptionValue()} {repository.Path}",
             { Host: { } host } => $"{host}:{repository.Path}",
             { Server: { } server } => $"NFS {server}:{repository.Export}",
             _ => repository.Path,

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Evidence.Runbook;
 
@@ -39,6 +40,8 @@ internal sealed record RunbookFacts(DrTopology Topology, IReadOnlyList<RunbookHo
         {
             RepositoryType.S3 => $"bucket {repository.Bucket} at {repository.Endpoint}, {repository.Path}",
             RepositoryType.Nfs => $"{repository.Server}:{repository.Export}, mounted at {repository.Mount}",
+            var type when !type.IsFileSystem() =>
+                $"{repository.Path} in the {type.OptionValue()} storage that pgbackrest.conf names",
             _ => repository.Path,
         };
         return repository.Host is { } host ? $"{place} on {host}" : place;

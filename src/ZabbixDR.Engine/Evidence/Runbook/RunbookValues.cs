@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Evidence.Runbook;
 
@@ -73,7 +74,7 @@ internal sealed record RunbookValues(RunbookFacts Facts)
         "Patroni's etcd prefix" => Known(Topology.Patroni is { } patroni ? $"{DcsKeys.Folder(patroni)}/" : null),
         "repositories" => [.. Repositories.Select(RunbookFacts.Describe)],
         "repository paths" =>
-            [.. Repositories.Where(one => one.Host is null && one.Type != RepositoryType.S3).Select(one => one.Path)],
+            [.. Repositories.Where(one => one.Host is null && one.Type.IsFileSystem()).Select(one => one.Path)],
         "place of the archives" => [Facts.Archives],
         "the archives are encrypted" => When(Topology.Configuration?.Key is not null),
         _ => OfHost(name, Host ?? throw new ArgumentException($"There is no value '{name}'.", nameof(name))),

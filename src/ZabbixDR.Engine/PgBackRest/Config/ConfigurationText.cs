@@ -49,7 +49,12 @@ internal sealed class ConfigurationText
     /// <summary>
     /// Sets an option in place, or adds it at the end of its section. A new section is added at the end.
     /// </summary>
-    public void Set(string section, string name, string value)
+    public void Set(string section, string name, string value) => Write(section, name, value, replaces: true);
+
+    /// <summary>Adds a line even if the option is set already, as the values of a list need it.</summary>
+    public void Add(string section, string name, string value) => Write(section, name, value, replaces: false);
+
+    private void Write(string section, string name, string value, bool replaces)
     {
         _options = null;
         var (current, end) = ("", -1);
@@ -61,7 +66,7 @@ internal sealed class ConfigurationText
                 continue;
             }
 
-            if (OptionOf(_lines[index]) is { } option && option.Name == name)
+            if (replaces && OptionOf(_lines[index]) is { } option && option.Name == name)
             {
                 _lines[index] = $"{name}={value}";
                 return;

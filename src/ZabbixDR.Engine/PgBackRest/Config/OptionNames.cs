@@ -31,7 +31,7 @@ internal static partial class OptionNames
             ("db", "path" or "port" or "socket-path" or "host") => $"pg{number}-{rest}",
             ("db", "user" or "cmd" or "config") => $"pg{number}-host-{rest}",
             ("db", "ssh-port") => $"pg{number}-host-port",
-            ("db", _) => name,
+            ("db", _) or ("pg", "version-force") => name,
             ("repo", "s3-verify-ssl") => $"repo{number}-storage-verify-tls",
             (var group, _) => $"{group}{number}-{OfStorage().Replace(rest, "storage-$1")}",
         };
@@ -58,6 +58,12 @@ internal static partial class OptionNames
         string[] scopes = OfStanzaOnly().IsMatch(name) ? [stanza] : [stanza, ConfigurationText.Global];
         return command is null ? scopes : scopes.SelectMany(scope => new[] { $"{scope}:{command}", scope });
     }
+
+    /// <summary>Whether an option takes several values, one on each line.</summary>
+    public static bool IsList(string name) =>
+        name is "exclude" or "db-include" or "db-exclude" or "annotation" or "recovery-option" or "tls-server-auth"
+        || name.EndsWith("-map", StringComparison.Ordinal)
+        || name.Split('-', 2) is [_, "sftp-known-host" or "storage-tag" or "s3-process-cmd"];
 
     [GeneratedRegex("^(?<group>repo|pg|db)(?<number>[0-9]*)-(?<rest>.+)$")]
     private static partial Regex Numbered();

@@ -153,6 +153,7 @@ public sealed record PgBackRestFile
         name.Contains("pass", StringComparison.Ordinal)
         || name.Contains("secret", StringComparison.Ordinal)
         || name.Contains("token", StringComparison.Ordinal)
+        || name.EndsWith("-azure-account", StringComparison.Ordinal)
         || name.EndsWith("-key", StringComparison.Ordinal);
 
     // "4GiB", "1024MB", "1t": only the first letter of the unit counts, and all units are powers of 1024 (pgBackRest's

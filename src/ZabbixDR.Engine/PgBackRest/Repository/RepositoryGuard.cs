@@ -69,7 +69,7 @@ public static class RepositoryGuard
         INode node, RepositorySettings repository, CancellationToken cancellation)
     {
         var isOnNode = repository.Host is null || repository.Host == node.Name;
-        if (!isOnNode || repository is not { Type: RepositoryType.Posix, Mount: null })
+        if (!isOnNode || repository is not { Type: RepositoryType.Posix or RepositoryType.Cifs, Mount: null })
         {
             return null;
         }

@@ -180,7 +180,7 @@ internal sealed class BypassWatch : IAsyncDisposable
     /// <returns>The mount point; null if the repository is on no mount of its own on this node.</returns>
     private async Task<string?> DetachAsync(INode node, RepositorySettings repository, CancellationToken end)
     {
-        if (repository.Host is not null || repository.Type == RepositoryType.S3)
+        if (repository.Host is not null || !repository.Type.IsFileSystem())
         {
             return null;
         }

@@ -18,6 +18,8 @@ namespace ZabbixDR.Commands.Backups;
 /// <para>-WhatIf shows the lines that would change on each node, without secrets. Before a new file replaces the old
 /// one, pgBackRest on that node must read every repository with it. If the new passphrase or keys do not open a
 /// repository, nothing is written (RepositoryNotOpened).</para>
+/// <para>Options for which the topology has no key stay, such as the address and the keys of a repository on Azure, GCS
+/// or SFTP. The type of such a repository is never changed (RepositoryTypeDiffers).</para>
 /// <para>A warning names each setting that the node would lose, a retention that changes between days and backups, and
 /// a PGBACKREST_ variable that overrides the file.</para>
 /// <para>A copy of the old file stays beside the new one. The new file belongs to the database user and has mode 0640.
@@ -47,9 +49,8 @@ namespace ZabbixDR.Commands.Backups;
 public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
 {
     /// <summary>
-    /// Keeps options that the topology does not know, comments, and the order of lines. Without -Merge, the file
-    /// contains only the options of the topology. With it, each option is set in the section that pgBackRest takes it
-    /// from.
+    /// Also keeps the options that the topology could set and does not, comments, and the order of lines. Each option
+    /// is set in the section that pgBackRest takes it from.
     /// </summary>
     [Parameter]
     public SwitchParameter Merge { get; set; }

@@ -1,0 +1,68 @@
+using ZabbixDR.Engine.PgBackRest.Config;
+
+namespace ZabbixDR.Engine.Tests.PgBackRest.Config;
+
+public sealed class HostOptionsTests
+{
+    [Theory]
+    [InlineData(RepositoryType.Azure, "repo1-type=azure\nrepo1-azure-key=k\nrepo1-storage-port=10000")]
+    [InlineData(RepositoryType.Gcs, "repo1-type=gcs\nrepo1-gcs-bucket=b\nrepo1-gcs-key=/etc/key.json")]
+    [InlineData(RepositoryType.Sftp, "repo1-type=sftp\nrepo1-sftp-known-host=/a\nrepo1-sftp-known-host=/b")]
+    [InlineData(RepositoryType.Cifs, "repo1-type=cifs")]
+    [InlineData(RepositoryType.S3, "repo1-s3-endpoint=store\nrepo1-storage-host=proxy\nrepo1-s3-kms-key-id=k")]
+    [InlineData(RepositoryType.Posix, "archive-push-queue-max=1GiB\nrepo1-retention-archive=2\npg-version-force=17")]
+    [InlineData(RepositoryType.Posix, "backup-standby=y\n[main]\npg1-user=backup\npg2-host=b\npg2-path=/data")]
+    [InlineData(RepositoryType.Posix, "[global:restore]\nprocess-max=16\n[other]\npg1-path=/other")]
+    public void A_new_file_keeps_what_the_topology_has_no_key_for(RepositoryType type, string options)
+    {
+        var file = Install($"[global]\n{options}\n", type);
+
+        Assert.Empty(options.Split('\n').Except($"{file}".Split('\n')));
+        Assert.Empty(ConfigurationText.Parse($"[global]\n{options}\n").Options.Except(file.Options));
+        Assert.Equal($"{file}", $"{Install($"{file}", type)}");
+    }
+
+    [Theory]
+    [InlineData(RepositoryType.Posix, "repo2-type=azure\nrepo2-azure-key=k\nrepo2-retention-archive=2")]
+    [InlineData(RepositoryType.Posix, "repo1-host=backup\nrepo1-host-type=tls")]
+    [InlineData(RepositoryType.Posix, "process-max=many\n[main:backup]\nrepo1-path=/old\nstart-fast=n")]
+    [InlineData(RepositoryType.S3, "repo1-s3-endpoint=old\nrepo1-storage-host=old\nrepo1-storage-port=9000")]
+    [InlineData(RepositoryType.Azure, "repo1-type=s3\nrepo1-s3-token=t\nrepo1-storage-port=9000")]
+    public void What_the_topology_has_replaced_or_removed_is_not_kept(RepositoryType type, string options) =>
+        Assert.Equal($"{Install("", type)}", $"{Install($"[global]\n{options}\n", type)}");
+
+    [Theory]
+    [InlineData("[global]\nrepo1-type=azure", RepositoryType.Posix, "azure")]
+    [InlineData("[main]\nrepo-type=gcs", RepositoryType.S3, "gcs")]
+    [InlineData("[global:archive-push]\nrepo1-type=sftp", RepositoryType.Nfs, "sftp")]
+    [InlineData("[global]\nrepo1-type=cifs", RepositoryType.Posix, "cifs")]
+    [InlineData("[global]\nrepo1-type=azure", RepositoryType.Azure, null)]
+    [InlineData("[global]\nrepo1-type=s3", RepositoryType.Posix, null)]
+    [InlineData("[other]\nrepo1-type=azure", RepositoryType.Posix, null)]
+    public void Only_posix_and_s3_may_become_another_type(string host, RepositoryType stated, string? contradicted) =>
+        Assert.Equal(contradicted, On(host).ContradictedType(Repository(stated)));
+
+    [Fact]
+    public void Storage_that_the_host_does_not_name_is_missing()
+    {
+        var host = On("[global]\nrepo1-gcs-bucket=b");
+
+        Assert.Null(host.MissingFor(Repository(RepositoryType.Gcs)));
+        Assert.Equal("repo1-azure-container", host.MissingFor(Repository(RepositoryType.Azure)));
+    }
+
+    private static HostOptions On(string host) => new(ConfigurationText.Parse(host), "main");
+
+    private static RepositorySettings Repository(RepositoryType type) =>
+        new() { Type = type, Path = "/backup", Endpoint = type == RepositoryType.S3 ? "store" : null };
+
+    private static ConfigurationText Install(string host, RepositoryType type)
+    {
+        var entries = ConfigurationContent.Of(
+            new PgBackRestSettings { Stanza = "main", Repository = Repository(type) },
+            new PostgresSettings { Version = 17 },
+            new ConfigurationPlace([Repository(type)], [], [new(null, null, "/data")]),
+            (_, _) => "");
+        return On(host).CarryOver(ConfigurationContent.Whole(entries), host, entries);
+    }
+}
