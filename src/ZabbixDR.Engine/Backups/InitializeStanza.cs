@@ -73,7 +73,8 @@ public sealed class InitializeStanza
 
     /// <summary>Finds the primary and checks the preconditions. Changes nothing.</summary>
     /// <param name="deployment">The deployment.</param>
-    /// <param name="upgrade">Whether to upgrade a stanza of another PostgreSQL version to the server's.</param>
+    /// <param name="upgrade">Whether to upgrade a stanza of another database to the server's.</param>
+    /// <param name="force">Whether to do so even if that database has the same version, and backups.</param>
     /// <param name="timeLimit">The longest time for creating the stanza, and for one query to pgBackRest.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="DrException">
@@ -82,7 +83,7 @@ public sealed class InitializeStanza
     /// <c>StanzaOfOtherVersion</c>.
     /// </exception>
     public static async Task<InitializeStanza> PrepareAsync(
-        DeploymentSession deployment, bool upgrade, TimeSpan timeLimit, CancellationToken cancellation)
+        DeploymentSession deployment, bool upgrade, bool force, TimeSpan timeLimit, CancellationToken cancellation)
     {
         var client = deployment.PgBackRest.AtMost(timeLimit);
         var leader = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
@@ -109,7 +110,7 @@ public sealed class InitializeStanza
         }
 
         var work = new InitializeStanza(deployment, leader, place, configured, found, upgrade, timeLimit);
-        work.RequireFit();
+        work.RequireFit(force);
         return work;
     }
 
@@ -155,24 +156,34 @@ public sealed class InitializeStanza
         Found.FirstOrDefault(before => before.Repository == made.Repository) switch
         {
             null => PgBackRestStanzaChange.Created,
-            var before when before.PostgresVersion != made.PostgresVersion => PgBackRestStanzaChange.Upgraded,
+            var before when !IsOfThisDatabase(before) => PgBackRestStanzaChange.Upgraded,
             _ => PgBackRestStanzaChange.None,
         };
 
-    private void RequireFit()
-    {
-        foreach (var other in Found.Where(stanza => !IsOfThisDatabase(stanza)))
-        {
-            // A dump and restore into a new cluster changes both. pg_upgrade also makes a new system identifier.
-            if (other.PostgresVersion == $"{_place.Version}")
-            {
-                throw StanzaOfOtherDatabase(other);
-            }
+    /// <summary>
+    /// Each attempt of pg_upgrade makes a new system identifier, and so does an empty cluster that was created by
+    /// mistake. The backups of that one would make the real ones expire. So within one version, a database that has
+    /// backups is left only by force.
+    /// </summary>
+    internal static bool NeedsForce(PgBackRestStanza other, int version) =>
+        other.PostgresVersion == $"{version}" && other.Backups > other.EarlierBackups;
 
-            if (!_upgrade)
-            {
-                throw StanzaOfOtherVersion(other);
-            }
+    /// <summary>The advice for a stanza of another database with the server's version.</summary>
+    internal static string RemedyForOtherDatabase(PgBackRestStanza other, int version) =>
+        "If the server replaces that database, as after a second attempt at pg_upgrade, run Initialize-PgBackRestStanza"
+        + $" -Upgrade{(NeedsForce(other, version) ? " -Force" : "")} (pgbackrest stanza-upgrade), and take a full "
+        + "backup. The older backups then expire by the retention. If the stanza belongs to another cluster, use "
+        + "another stanza or another repository path.";
+
+    private void RequireFit(bool force)
+    {
+        var refused = Found.Where(stanza => !IsOfThisDatabase(stanza))
+            .FirstOrDefault(other => !_upgrade || (NeedsForce(other, _place.Version) && !force));
+        if (refused is not null)
+        {
+            throw refused.PostgresVersion == $"{_place.Version}"
+                ? StanzaOfOtherDatabase(refused)
+                : StanzaOfOtherVersion(refused);
         }
     }
 
@@ -201,9 +212,10 @@ public sealed class InitializeStanza
         Leader.Name,
         $"Comparing the stanza {stanza.Name} in repository {stanza.Repository} with the running server",
         $"the stanza belongs to the database with the system identifier {stanza.SystemIdentifier} and holds "
-        + $"{stanza.Backups} backups; the server's system identifier is {_place.SystemIdentifier}",
-        "The repository holds the backups of another cluster. Use another stanza or another repository path. "
-        + "Only if that cluster and its backups are no longer needed, run pgbackrest stop and stanza-delete by hand.");
+        + $"{stanza.Backups - stanza.EarlierBackups} backups of it; "
+        + $"the server's system identifier is {_place.SystemIdentifier}",
+        RemedyForOtherDatabase(stanza, _place.Version))
+        .Advising(RepairCmdlets.InitializeStanza);
 
     /// <error>The stanza belongs to another major version of PostgreSQL.</error>
     private DrException StanzaOfOtherVersion(PgBackRestStanza stanza) => DrException.Of(

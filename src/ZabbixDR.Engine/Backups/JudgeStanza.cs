@@ -23,8 +23,8 @@ public static class JudgeStanza
     public static async Task<(IReadOnlyList<PgBackRestStanza> Stanzas, IReadOnlyList<DrException> Failures)> RunAsync(
         DeploymentSession deployment, TimeSpan timeLimit, CancellationToken cancellation)
     {
-        var stanza = await InitializeStanza.PrepareAsync(deployment, upgrade: false, timeLimit, cancellation)
-            .ConfigureAwait(false);
+        var stanza = await InitializeStanza
+            .PrepareAsync(deployment, upgrade: false, force: false, timeLimit, cancellation).ConfigureAwait(false);
         RequirePort(stanza, deployment);
         var archiver = await deployment.Postgres.GetArchiverAsync(stanza.Leader, cancellation).ConfigureAwait(false);
         if (archiver.ArchiveMode == PgArchiveMode.Off || archiver.IsFailing)

@@ -11,6 +11,7 @@ namespace ZabbixDR.Engine.Status;
 internal static class LostBackups
 {
     private const string Diagnose = "Debug-DrDeployment";
+    private const string Loss = "with every server, all that the repository does not have";
     private const int MostAtOnce = 256;
     private static readonly TimeSpan s_reading = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan s_overdue = TimeSpan.FromMinutes(10);
@@ -24,6 +25,30 @@ internal static class LostBackups
                 Next = Diagnose,
             }
             : null;
+
+    /// <summary>
+    /// The stanza has not followed a major upgrade, or the return from one. This comes before the standbys: Patroni
+    /// would build them from a backup of the other database.
+    /// </summary>
+    public static DrScenario? OfOtherDatabase(Situation now)
+    {
+        var state = now.State;
+        if (state.Topology.PgBackRest is null || state.Primary is not { Facts.Value.Status: { } status } primary)
+        {
+            return null;
+        }
+
+        var newest = (state.Backups.Value?.Databases ?? []).GroupBy(one => one.Repository)
+            .Select(history => history.MaxBy(one => one.Id)!);
+        return newest.All(one => one.SystemIdentifier == status.SystemIdentifier)
+            ? null
+            : now.Scenario("The repository belongs to another database", "nothing", Loss) with
+            {
+                Cause = NameCause(state, primary, DescribeStatus.BackupFailure(state)),
+                Decision = "Make sure that PostgreSQL was upgraded, and that this is its repository.",
+                Next = "Initialize-PgBackRestStanza -Upgrade",
+            };
+    }
 
     public static DrScenario? Judge(Situation now)
     {
@@ -40,15 +65,9 @@ internal static class LostBackups
 
         var failure = DescribeStatus.BackupFailure(state);
         var content = state.Backups.Value;
-        var isUpgraded = content?.Databases.Count > 0
-            && content.Databases.All(one => one.SystemIdentifier != facts.Status.SystemIdentifier);
         return facts.Archiver switch
         {
             _ when state.Topology.PgBackRest is null => null,
-            _ when isUpgraded => Of(
-                "The repository belongs to another database",
-                "Make sure that PostgreSQL was upgraded, and that this is its repository.",
-                "Initialize-PgBackRestStanza -Upgrade"),
             { ArchiveMode: PgArchiveMode.Off } => Of(
                 "WAL is not archived: archive_mode is off",
                 "Choose a time for a restart of PostgreSQL.",
@@ -86,14 +105,14 @@ internal static class LostBackups
                 Of("There is no usable backup: each has damaged pages", null, NextCommand.FullBackup),
             _ when content.BackupsOf(facts.Status.SystemIdentifier).MaxBy(set => set.StoppedAt) is
             { HasPageErrors: true } => Of("The newest backup has damaged pages", null, NextCommand.FullBackup),
-            _ when content.Repositories.Except(content.Backups.Select(set => set.Repository)).ToList()
+            _ when content.Repositories.Except(content.BackupsOf(null).Select(set => set.Repository)).ToList()
                 is [var empty, ..] =>
                 Of($"Repository {empty} has no backup", null, $"Invoke-PgBackRestBackup Full -Repository {empty}"),
             _ => null,
         };
 
         DrScenario Of(string title, string? decision, string next) =>
-            now.Scenario(title, "nothing", "with every server, all that the repository does not have") with
+            now.Scenario(title, "nothing", Loss) with
             {
                 Cause = NameCause(state, primary, DescribeStatus.BackupFailure(state)),
                 Decision = decision,

@@ -104,6 +104,10 @@ public sealed record PgBackRestBackup
     /// <summary>The system identifier of the database, as in <c>pg_controldata</c>.</summary>
     public required string SystemIdentifier { get; init; }
 
+    /// <summary>True if the stanza was upgraded after this set, as for a new major version of PostgreSQL.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsOfEarlierDatabase { get; init; }
+
     /// <summary>The node whose pgBackRest reported this.</summary>
     public required string Source { get; init; }
 

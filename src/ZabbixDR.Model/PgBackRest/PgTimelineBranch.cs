@@ -20,4 +20,10 @@ public enum PgTimelineBranch
 
     /// <summary>The cluster did not answer, and it can be on more than one timeline of the archive.</summary>
     Unknown,
+
+    /// <summary>
+    /// The timeline belongs to an earlier database, as from before a major upgrade. Its numbers and positions have
+    /// nothing to do with the cluster's.
+    /// </summary>
+    EarlierDatabase,
 }

@@ -293,6 +293,9 @@ public sealed class JudgeScenarioTests
         Assert.Equal("Debug-DrDeployment", Next(WithBackups(new(null, SampleAnswers.Silence))));
         Assert.Equal("Invoke-PgBackRestBackup -Type Full", Next(WithBackups(new(new([], [])))));
         Assert.Equal("Initialize-PgBackRestStanza -Upgrade", Next(WithBackups(new(upgraded))));
+        var own = failing.Primary!.Facts.Value!.Status.SystemIdentifier;
+        var rolledBack = upgraded with { Databases = [new(1, 1, own, null), new(1, 2, "8", null)] };
+        Assert.Equal("Initialize-PgBackRestStanza -Upgrade", Next(WithBackups(new(rolledBack))));
 
         static DeploymentState WithBackups(Fact<StanzaContent> read) =>
             s_healthy.Where(all => all with { Backups = read });

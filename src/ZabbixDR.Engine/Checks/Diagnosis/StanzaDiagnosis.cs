@@ -235,7 +235,7 @@ internal sealed class StanzaDiagnosis : ICheck
                     "other-database",
                     $"the stanza in repository {repository} belongs to the database {stanza.SystemIdentifier}, "
                     + $"the system identifier of the server is {place.SystemIdentifier}",
-                    "It has the backups of another cluster. Use another stanza or another path for this one.");
+                    InitializeStanza.RemedyForOtherDatabase(stanza, place.Version));
             }
         }
 

@@ -20,7 +20,7 @@ internal sealed class BucketProtection : Check<(RepositorySettings Repository, F
         "Asks each bucket for its versioning and Object Lock, and for the retention of the newest usable full set.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology)
-        ?? (InS3(topology).Any() ? null : "no repository is in an object store");
+        ?? (InS3(topology).Any() ? null : "no repository has the type s3");
 
     public override StateParts Parts => StateParts.Backups | StateParts.ServerRoles;
 

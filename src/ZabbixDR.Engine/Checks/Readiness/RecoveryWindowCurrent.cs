@@ -38,8 +38,20 @@ internal sealed class RecoveryWindowCurrent : Check<RecoveryWindows>
         CheckContext context, DeploymentState state, CancellationToken cancellation) =>
         context.WindowsAsync(cancellation);
 
-    internal static DrCheck Evaluate(int repository, IReadOnlyList<PgRecoveryWindow> windows)
+    internal static DrCheck Evaluate(int repository, IReadOnlyList<PgRecoveryWindow> all)
     {
+        var windows = all.Where(window => window.Branch != PgTimelineBranch.EarlierDatabase).ToList();
+        if (windows.Count == 0 && all.Count > 0)
+        {
+            return Verdict.Fail(
+                null,
+                Expected,
+                $"repository {repository}: none",
+                $"repository {repository}: all backups are of an earlier database",
+                $"Run Invoke-PgBackRestBackup -Type Full -Repository {repository}. "
+                    + "After a major upgrade, Initialize-PgBackRestStanza -Upgrade first.");
+        }
+
         if (windows.FirstOrDefault(window => window.IsCurrent) is { } current)
         {
             // An older gap is no finding: nothing can close it, and retention-archive makes such gaps on purpose.

@@ -19,7 +19,9 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
         [16] = new(2, 46, 0),
         [17] = new(2, 53, 1),
         [18] = new(2, 55, 0),
-        [19] = new(2, 59, 0),
+
+        // 2.59.0 and 2.59.1 know only betas of it, with another version of pg_control.
+        [19] = new(2, 59, 2),
     };
 
     public override string Id => "service.programs";

@@ -66,7 +66,7 @@ internal static class BackupsSection
     private static Html[] Row(PgBackRestBackup set) =>
     [
         $"<code>{set.Label}</code> {Html.If(set.HasPageErrors is true, Tone.Bad.Tag("Page errors"))}",
-        $"{set.Type.ToString()}",
+        $"{set.Type.ToString()}{Html.If(set.IsOfEarlierDatabase, $" {Tone.Plain.Tag("Earlier database")}")}",
         $"{set.Repository}",
         $"{set.StoppedAt}",
         Html.Whole(Ages.Text(set.Duration)),

@@ -22,7 +22,7 @@ internal static class WindowsSection
         return $"""
             <p>The database can be recovered to any time within a solid bar.</p>{unread}
             <p class="legend"><span class="key current"></span>current timeline
-            <span class="key other"></span>other timeline <span class="key gap"></span>gap
+            <span class="key other"></span>other timeline or database <span class="key gap"></span>gap
             <span class="key set"></span>backup</p>
             {repositories.Select(windows => Repository(facts, axis, windows.Key, [.. windows]))}
             """;
@@ -35,7 +35,8 @@ internal static class WindowsSection
     public static IEnumerable<PgTimeRange> Gaps(IEnumerable<PgRecoveryWindow> windows, DateTimeOffset now)
     {
         DateTimeOffset? covered = null;
-        foreach (var window in windows.Where(one => one.Branch != PgTimelineBranch.Stray).OrderBy(one => one.From))
+        var own = windows.Where(one => one.Branch is not (PgTimelineBranch.Stray or PgTimelineBranch.EarlierDatabase));
+        foreach (var window in own.OrderBy(one => one.From))
         {
             if (covered is { } before && before < window.From)
             {
@@ -93,6 +94,8 @@ internal static class WindowsSection
         {
             PgTimelineBranch.Current => (Tone.Good, "The current timeline."),
             PgTimelineBranch.Left => (Tone.Plain, "The cluster has left this timeline."),
+            PgTimelineBranch.EarlierDatabase =>
+                (Tone.Plain, "An earlier database: only its own version of PostgreSQL can recover it."),
             PgTimelineBranch.Stray => (Tone.Warning, "Not in the history of the cluster."),
             _ => (Tone.Unknown, "It is not known whether the cluster is on this timeline."),
         };

@@ -47,9 +47,6 @@ public sealed record PgBackRestFile
     /// <summary>The retention that backup applies afterwards. A section of either command can set another.</summary>
     internal Retention RetentionOfBackup { get; init; } = new(null, null, null);
 
-    /// <summary>The host that is connected to instead of the S3 endpoint; null for the endpoint.</summary>
-    public string? StorageHost { get; init; }
-
     /// <summary>Whether the repository is encrypted.</summary>
     public bool IsEncrypted { get; init; }
 
@@ -116,7 +113,6 @@ public sealed record PgBackRestFile
             RepositoryHostUser = OfRepository("host-user"),
             Repositories = [.. numbers.Order()],
             StoragePort = Number(OfRepository("storage-port")),
-            StorageHost = OfRepository("storage-host"),
             StorageCaFile = OfRepository("storage-ca-file"),
             VerifiesTls = OfRepository("storage-verify-tls") != "n",
             BacksUpFromStandby = OfCommand("backup", "backup-standby") == "y",

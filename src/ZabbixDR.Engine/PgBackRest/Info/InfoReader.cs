@@ -64,6 +64,10 @@ internal static class InfoReader
                database.RepositoryKey, database.Id, database.SystemIdentifier, archives.Max(one => one.Max)),
     ];
 
+    /// <summary>Whether a stanza-upgrade has added a database to a repository after this one.</summary>
+    public static bool IsEarlier(InfoDocument stanza, int repository, int database) =>
+        stanza.Db.Any(one => one.RepositoryKey == repository && one.Id > database);
+
     private static PgBackRestBackup Describe(InfoDocument stanza, InfoDocument.BackupPart backup, string node)
     {
         var (label, repository) = (backup.Label, backup.Database.RepositoryKey);
@@ -106,6 +110,7 @@ internal static class InfoReader
             DatabaseId = database.Id,
             DatabaseVersion = database.Version,
             SystemIdentifier = database.SystemIdentifier,
+            IsOfEarlierDatabase = IsEarlier(stanza, repository, database.Id),
             Source = node,
         };
     }

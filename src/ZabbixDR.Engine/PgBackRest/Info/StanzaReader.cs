@@ -53,7 +53,8 @@ internal sealed class StanzaReader(PgBackRestCommands commands, INode node)
     {
         var document = await InfoAsync(commands.Info(null), cancellation).ConfigureAwait(false);
         string? LastIn(int repository) =>
-            document.Archive.Where(part => part.Database.RepositoryKey == repository).Max(part => part.Max);
+            document.Archive.Where(part => part.Database.RepositoryKey == repository)
+                .Where(part => !InfoReader.IsEarlier(document, repository, part.Database.Id)).Max(part => part.Max);
         return document.Repo.ToDictionary(repository => repository.Key, repository => LastIn(repository.Key));
     }
 
@@ -80,6 +81,8 @@ internal sealed class StanzaReader(PgBackRestCommands commands, INode node)
                        SystemIdentifier = $"{current.SystemId}",
                        PostgresVersion = current.Version,
                        Backups = document.Backup.Count(backup => backup.Database.RepositoryKey == known.Key),
+                       EarlierBackups = document.Backup.Count(
+                           backup => backup.Database.RepositoryKey == known.Key && backup.Database.Id != current.Id),
                        Source = node.Name,
                    }];
     }

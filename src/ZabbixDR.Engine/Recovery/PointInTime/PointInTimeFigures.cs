@@ -61,7 +61,7 @@ internal sealed class PointInTimeFigures(PointInTimeRequest request, RunHistory 
         var windows = await ReadRecoveryWindows
             .RunAsync(deployment, repository, ReadRepositories.DefaultTimeLimit, cancellation).ConfigureAwait(false);
         var left = windows.Spans.Select(span => span.Window).Where(window => window.Timeline == OldTimeline)
-            .MaxBy(window => window.ToLsn);
+            .Where(window => window.Branch != PgTimelineBranch.EarlierDatabase).MaxBy(window => window.ToLsn);
 
         // If archiving has failed, the archive ends earlier than the old primary did.
         return left?.UpperEdgeLsn is not null && _times.Fact(VerifyPrimaryUnchanged.Position) is { } position

@@ -17,16 +17,20 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
 {
     private const string OtherTimeline = "To recover to another timeline anyway, specify it with -TargetTimeline.";
     private const string BeforeUpgrade = "they are of another database, as from before a major upgrade of PostgreSQL";
-    private const string AfterUpgrade = "Only that version of PostgreSQL can recover them, with pgbackrest restore on "
-        + "another host. After an upgrade, run Initialize-PgBackRestStanza -Upgrade, and take a full backup.";
     private readonly IReadOnlyList<PgRecoveryWindow> _followed = Follow(windows, search);
 
     /// <summary>The windows that may be used, the best first.</summary>
     public IReadOnlyList<PgRecoveryWindow> Followed => _followed;
 
     /// <summary>The windows of other timelines.</summary>
-    public IEnumerable<PgRecoveryWindow> Others =>
-        windows.Windows.Where(window => _followed.All(followed => followed.Timeline != window.Timeline));
+    public IEnumerable<PgRecoveryWindow> Others => windows.Windows.Where(
+        window => !IsOfEarlierDatabase(window) && _followed.All(followed => followed.Timeline != window.Timeline));
+
+    private string RemedyAfterUpgrade =>
+        "Only that version of PostgreSQL can recover them, with pgbackrest restore on another host."
+        + (windows.Windows.All(IsOfEarlierDatabase)
+            ? " After an upgrade, run Initialize-PgBackRestStanza -Upgrade, and take a full backup."
+            : "");
 
     /// <summary>
     /// Chooses the path to any target except a transaction or a restore point, which only the WAL can locate.
@@ -47,7 +51,8 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
 
     /// <summary>The verdict for a transaction or a restore point that the WAL does not contain.</summary>
     public RecoveryVerdict NotInWal() => Refused(
-        $"it is not in the archived WAL that follows the backup sets, since {Text(_followed.Min(one => one.From))}",
+        $"it is not in the archived WAL that follows the backup sets, since {Text(_followed.Min(one => one.From))}"
+            + (windows.Windows.Any(IsOfEarlierDatabase) ? $"; older sets were not searched: {BeforeUpgrade}" : ""),
         "If it was committed in the last minutes, the primary may not have archived it yet: wait, or run "
             + "Find-PgRecoveryTarget -After 5m -ArchiveWal. Get-PgRecoveryWindow shows what the archive has.");
 
@@ -71,6 +76,11 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
                 .Select(window => From(window, windows.SetsOf(window).First(set => set.Label == label)));
         }
 
+        // An earlier database has timelines with the same numbers, and only its own major version can recover it. So
+        // it is followed only if nothing else can be meant, and the topology has that version.
+        var byDatabase = followed.ToLookup(IsOfEarlierDatabase);
+        followed = byDatabase.Contains(false) ? byDatabase[false] : byDatabase[true].Where(
+            window => windows.SetsOf(window).All(set => set.DatabaseVersion == $"{windows.PostgresVersion}"));
         return
         [
             .. followed.OrderByDescending(window => window.IsCurrent)
@@ -89,35 +99,39 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         // The end of a backup set is the same state on every timeline. So a set of a timeline that the cluster has left
         // needs only its label.
         var isEndOfSet = search is { Set: not null, Target.Kind: RecoveryTargetKind.Immediate };
-        return window.Branch == PgTimelineBranch.Current || (window.Branch == PgTimelineBranch.Left && isEndOfSet);
+        return window.Branch == PgTimelineBranch.Current
+            || (window.Branch is PgTimelineBranch.Left or PgTimelineBranch.EarlierDatabase && isEndOfSet);
     }
 
-    private bool IsOfEarlierDatabase(PgRecoveryWindow window) => windows.Read.Cluster.SystemIdentifier is { } own
-        && windows.SetsOf(window).Any(set => set.SystemIdentifier != own);
+    private static bool IsOfEarlierDatabase(PgRecoveryWindow window) =>
+        window.Branch == PgTimelineBranch.EarlierDatabase;
 
     private static PgRecoveryWindow From(PgRecoveryWindow window, PgBackRestBackup set) =>
         window with { Sets = [set.Label], From = RecoverySpan.SurelyStopped(set), FromLsn = StopOf(set) };
 
     private RecoveryVerdict NoWindow()
     {
+        var others = windows.Windows.Where(window => search.Set is null || window.Sets.Contains(search.Set)).ToList();
+        var meant = others.FindAll(window => window.Timelines.Contains(search.Timeline ?? window.Timeline)
+            && window.Repository == (search.Repository ?? window.Repository));
+        if (meant.Count > 0 && meant.TrueForAll(IsOfEarlierDatabase))
+        {
+            return Refused($"no backup set fits the cluster: {BeforeUpgrade}", RemedyAfterUpgrade);
+        }
+
+        others.RemoveAll(IsOfEarlierDatabase);
         if (search.Timeline is { } timeline)
         {
-            var child = windows.Windows.FirstOrDefault(window =>
-                window.Timeline != timeline && window.Timelines.Contains(timeline));
+            var child = windows.Windows.FirstOrDefault(window => !IsOfEarlierDatabase(window)
+                && window.Timeline != timeline && window.Timelines.Contains(timeline));
             return child is null ? NoSet() : Refused(
                 $"a failover has left timeline {timeline}, and no later WAL of that timeline is archived; "
                 + $"its state until the failover is reachable along timeline {child.Timeline}");
         }
 
-        var others = windows.Windows.Where(window => search.Set is null || window.Sets.Contains(search.Set)).ToList();
         if (others.Count == 0)
         {
             return NoSet();
-        }
-
-        if (others.TrueForAll(IsOfEarlierDatabase))
-        {
-            return Refused($"no backup set fits the cluster: {BeforeUpgrade}", AfterUpgrade);
         }
 
         if (others.Exists(window => window.Branch == PgTimelineBranch.Unknown))
@@ -129,7 +143,8 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
         }
 
         if (windows.Read.Cluster.Primary?.Timeline is { } own && windows.Spans.LastOrDefault(
-            span => span.Window.Timeline < own && !span.Archive.Histories.Contains(own)) is { } earlier)
+            span => !IsOfEarlierDatabase(span.Window) && span.Window.Timeline < own
+                && !span.Archive.Histories.Contains(own)) is { } earlier)
         {
             return HistoryMissing(own, earlier.Window, others);
         }
@@ -175,9 +190,9 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
             return RecoveryVerdict.Reached(path with { Why = why, NeedsMoreWal = true });
         }
 
-        if (windows.Windows.Where(IsOfEarlierDatabase).Any(Covers))
+        if (windows.Windows.Where(IsOfEarlierDatabase).Any(MayCover))
         {
-            return Refused($"{WhyNot()}; older backup sets reach it, but {BeforeUpgrade}", AfterUpgrade);
+            return Refused($"{WhyNot()}; older backup sets reach it, but {BeforeUpgrade}", RemedyAfterUpgrade);
         }
 
         var elsewhere = search.Timeline is null ? Others.Where(Covers).ToList() : [];
@@ -205,6 +220,11 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
 
         return search.Target.AsLsn is { } lsn && window.FromLsn <= lsn && lsn <= window.UpperEdgeLsn;
     }
+
+    // The last commit of an earlier database is not known, only the end of its archive.
+    private bool MayCover(PgRecoveryWindow window) => search.Target.AsTime is { } time
+        ? window.From <= time && time <= window.UpperEdge
+        : window.FromLsn <= search.Target.AsLsn && search.Target.AsLsn < window.ToLsn;
 
     private RecoveryPath? Within(IReadOnlyList<PgRecoveryWindow> candidates)
     {

@@ -90,6 +90,7 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
     private WindowSpan SpanOf(PgRecoveryWindow window) => windows.Spans.First(span =>
         span.Window.Repository == window.Repository
         && span.Window.Timeline == window.Timeline
+        && span.Window.Sets.Contains(window.Sets[0])
         && span.Window.LastSegment == window.LastSegment);
 
     private async Task<RecoveryPath?> FindAsync(PgRecoveryWindow window, PgLsn from, CancellationToken cancellation)

@@ -17,10 +17,8 @@ internal sealed class FindLastCommit(RecoveryWindows windows, ReadCommits commit
     public async Task<PgLsn?> RunAsync(RecoveryPath path)
     {
         var repository = path.Set.Repository;
-        var span = windows.Spans
-            .Where(span => span.Window.Timeline == path.Timeline && span.Window.Repository == repository)
-            .MaxBy(span => span.Window.ToLsn);
-        if (span?.Window.Branch is not (PgTimelineBranch.Left or PgTimelineBranch.Stray))
+        var span = windows.LastSpanOf(path);
+        if (span is null || span.Window.Branch is PgTimelineBranch.Current or PgTimelineBranch.Unknown)
         {
             return null;
         }

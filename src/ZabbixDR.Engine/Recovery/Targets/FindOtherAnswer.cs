@@ -21,9 +21,7 @@ internal sealed class FindOtherAnswer(
     /// <returns>The refusal that names both timelines; null if the target is unambiguous.</returns>
     public async Task<RecoveryVerdict?> RunAsync(RecoveryTarget target, RecoveryPath chosen)
     {
-        var own = windows.Spans
-            .Where(span => span.Window.Timeline == chosen.Timeline && span.Window.Repository == chosen.Set.Repository)
-            .MaxBy(span => span.Window.ToLsn);
+        var own = windows.LastSpanOf(chosen);
         if (own is not null && target.AsTime is { } time)
         {
             return await AtAsync(time, own).ConfigureAwait(false);

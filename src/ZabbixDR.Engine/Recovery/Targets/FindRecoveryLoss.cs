@@ -30,7 +30,7 @@ internal sealed class FindRecoveryLoss(
     {
         var primary = windows.Read.Cluster.Primary;
         var repository = path.Set.Repository;
-        var followed = Newest(repository, span => span.Window.Timeline == path.Timeline)
+        var followed = windows.LastSpanOf(path)
             ?? Newest(repository, span => span.Window.Sets.Contains(path.Set.Label));
         var own = Newest(repository, span => span.Window.Branch == PgTimelineBranch.Current) ?? followed;
         if (followed is null || own is null)

@@ -82,7 +82,7 @@ internal sealed class FindRecoveryWindows(RepositoriesRead read, Func<int, Reten
     {
         if (!IsNewest(content, archive))
         {
-            return PgTimelineBranch.Left;
+            return PgTimelineBranch.EarlierDatabase;
         }
 
         if (current is not { } timeline)

@@ -63,7 +63,7 @@ public static class ReadRecoveryWindows
         return await ComputeAsync(deployment, read, configured, null, cancellation).ConfigureAwait(false);
     }
 
-    private static Task<RecoveryWindows> ComputeAsync(
+    private static async Task<RecoveryWindows> ComputeAsync(
         DeploymentSession deployment,
         RepositoriesRead read,
         Dictionary<int, Retention> configured,
@@ -73,8 +73,10 @@ public static class ReadRecoveryWindows
         var stated = deployment.Topology.PgBackRest!.Repositories.ToDictionary(one => one.Number, Retention.Of);
         Retention RetentionOf(int number) =>
             configured.GetValueOrDefault(number) ?? stated.GetValueOrDefault(number) ?? new(null, null, null);
-        return new FindRecoveryWindows(read, RetentionOf, set)
-            .RunAsync((content, archive, span) => EdgeAsync(deployment, read, content, archive, span, cancellation));
+        var windows = await new FindRecoveryWindows(read, RetentionOf, set)
+            .RunAsync((content, archive, span) => EdgeAsync(deployment, read, content, archive, span, cancellation))
+            .ConfigureAwait(false);
+        return windows with { PostgresVersion = deployment.Topology.Postgres?.Version };
     }
 
     /// <summary>Searches an archived segment.</summary>
@@ -94,6 +96,13 @@ public static class ReadRecoveryWindows
         var first = archive.NeededBy(set)!.Value.Last.Number;
         var least = Math.Max(first, span.Last.Number - MostSegmentsRead + 1);
         var stopped = RecoverySpan.SurelyStopped(set);
+
+        // archive-get serves only the database that is in the node's data directory.
+        if (read.Cluster.SystemIdentifier is { } own && set.SystemIdentifier != own)
+        {
+            return new WindowEdge(TimeOf(span.Last), null, "the WAL of an earlier database is not read");
+        }
+
         var quiet = new WindowEdge(stopped, null, $"the WAL has no commit since {set.Label} stopped");
         for (var number = span.Last.Number; number >= least; number--)
         {

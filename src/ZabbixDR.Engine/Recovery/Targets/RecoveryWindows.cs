@@ -22,6 +22,20 @@ public sealed record RecoveryWindows(
     /// <summary>Why the cluster's current timeline is unknown; null if it is known.</summary>
     internal string? WhyUnknown { get; init; }
 
+    /// <summary>The major version of the programs that a recovery uses; null if it is not known.</summary>
+    internal int? PostgresVersion { get; init; }
+
+    /// <summary>
+    /// The windows in the archive of a set. Each database counts its timelines from 1, so their numbers mean nothing in
+    /// another archive.
+    /// </summary>
+    internal IEnumerable<WindowSpan> SpansOf(PgBackRestBackup set) =>
+        Spans.Where(span => span.Window.Repository == set.Repository && span.Archive.DatabaseId == set.DatabaseId);
+
+    /// <summary>The window that reaches furthest along a path; null if none ends on its timeline.</summary>
+    internal WindowSpan? LastSpanOf(RecoveryPath path) =>
+        SpansOf(path.Set).Where(span => span.Window.Timeline == path.Timeline).MaxBy(span => span.Window.ToLsn);
+
     /// <summary>The backup sets of a window.</summary>
     internal IEnumerable<PgBackRestBackup> SetsOf(PgRecoveryWindow window) =>
         Backups.Where(backup => backup.Repository == window.Repository && window.Sets.Contains(backup.Label));

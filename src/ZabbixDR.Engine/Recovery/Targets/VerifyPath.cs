@@ -22,9 +22,7 @@ internal sealed class VerifyPath(
             return verdict;
         }
 
-        var own = windows.Spans
-            .Where(span => span.Window.Timeline == chosen.Timeline && span.Window.Repository == chosen.Set.Repository)
-            .MaxBy(span => span.Window.ToLsn);
+        var own = windows.LastSpanOf(chosen);
         if (own is null)
         {
             return verdict;

@@ -36,9 +36,19 @@ public sealed class InitializePgBackRestStanzaCommand : DeploymentCmdlet
 {
     private static readonly TimeSpan DefaultArchiveTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>Upgrades a stanza of another major version of PostgreSQL to the version of the server.</summary>
+    /// <summary>
+    /// Lets the stanza continue with the server's database after pg_upgrade. The earlier backups stay until they
+    /// expire.
+    /// </summary>
     [Parameter]
     public SwitchParameter Upgrade { get; set; }
+
+    /// <summary>
+    /// With -Upgrade: also if the stanza's database has the server's major version, and backups. A second attempt at
+    /// pg_upgrade needs it if the first one was backed up.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter Force { get; set; }
 
     /// <summary>Does not run pgbackrest check, so that no WAL segment is switched.</summary>
     [Parameter]
@@ -63,7 +73,7 @@ public sealed class InitializePgBackRestStanzaCommand : DeploymentCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var stanza = await InitializeStanza.PrepareAsync(Deployment, Upgrade, Timeout, cancellation);
+        var stanza = await InitializeStanza.PrepareAsync(Deployment, Upgrade, Force, Timeout, cancellation);
         if (AskToChange($"{stanza.Leader.Name}, stanza {Deployment.PgBackRest.Stanza}", stanza.Action) is { } permit)
         {
             var made = await stanza.RunAsync(permit, SkipCheck ? null : ArchiveTimeout, cancellation);

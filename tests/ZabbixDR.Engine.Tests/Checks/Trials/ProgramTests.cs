@@ -39,6 +39,21 @@ public sealed class ProgramTests
     }
 
     [Theory]
+    [InlineData("2.59.1", CheckStatus.Fail)]
+    [InlineData("2.59.2", CheckStatus.Pass)]
+    public void A_pgBackRest_that_knows_only_betas_of_PostgreSQL_19_fails(string version, CheckStatus expected)
+    {
+        var state = new SampleDeployment().Where(all => all with
+        {
+            Topology = all.Topology with { Postgres = all.Topology.Postgres! with { Version = 19 } },
+        });
+
+        var checks = Evaluate(state, On(A, InstalledService.PgBackRest, $"pgBackRest {version}"));
+
+        Assert.Equal(expected, Assert.Single(checks).Status);
+    }
+
+    [Theory]
     [InlineData(InstalledService.Postgres, "postgres (PostgreSQL) 17.6 (Debian 17.6-0+deb13u1)", "17", "Pass")]
     [InlineData(InstalledService.Postgres, "postgres (PostgreSQL) 18.1", "17", "Fail")]
     [InlineData(InstalledService.Zabbix, "zabbix_server (Zabbix) 7.0.22", "7.0", "Pass")]

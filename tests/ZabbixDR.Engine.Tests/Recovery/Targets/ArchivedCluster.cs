@@ -34,6 +34,9 @@ internal sealed class ArchivedCluster
     /// <summary>A second repository lacks these segments too.</summary>
     public IReadOnlyList<WalSegment>? LostInSecond { get; set; }
 
+    /// <summary>The database of PostgreSQL 16 from which this one was upgraded.</summary>
+    public ArchivedCluster? Earlier { get; set; }
+
     public static DateTimeOffset At(double minute) => s_start.AddMinutes(minute);
 
     public static PgLsn Lsn(long segment, long offset = 0) => new((segment * Size) + offset);
@@ -139,9 +142,9 @@ internal sealed class ArchivedCluster
             new RepositoriesRead(null, repositories, [], Waiting) { Cluster = Cluster }, _ => new(2, null, null), set)
             .RunAsync((_, archive, span) =>
             {
-                var last = _wal[span.Last].MaxBy(commit => commit.Time);
+                var last = (archive.DatabaseId == 0 ? Earlier! : this)._wal[span.Last].MaxBy(commit => commit.Time);
                 return Task.FromResult(
-                    last is null
+                    last is null || archive.DatabaseId == 0
                         ? new WindowEdge(archive.Segments[span.Last].Time, null, "no commit")
                         : new WindowEdge(last.Time, last.Lsn, null));
             });
@@ -190,11 +193,14 @@ internal sealed class ArchivedCluster
                 history => history.Key,
                 history => TimelinePath.Parse(_historiesLost.Contains(history.Key) ? "" : history.Value, history.Key)!),
         };
+        var earlier = Earlier?.Content(repository, []);
+        var earlierSets = (earlier?.Backups ?? [])
+            .Select(set => set with { DatabaseId = 0, DatabaseVersion = "16", SystemIdentifier = "6" });
         return new RepositoryContent(
             repository,
             "pg-a",
-            [.. _sets.Select(set => set with { Repository = repository })],
-            [archive],
+            [.. earlierSets, .. _sets.Select(set => set with { Repository = repository })],
+            [.. (earlier?.Archives ?? []).Select(one => one with { Id = "16-0", DatabaseId = 0 }), archive],
             new Dictionary<string, RepositoryFile>());
     }
 }

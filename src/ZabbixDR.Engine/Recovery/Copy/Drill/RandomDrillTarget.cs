@@ -39,7 +39,7 @@ internal static class RandomDrillTarget
     private static bool Matches(PgRecoveryWindow window, DrillRequest request)
     {
         var isFollowed = request.Timeline is { } timeline
-            ? window.Timeline == timeline
+            ? window.Timeline == timeline && window.Branch != PgTimelineBranch.EarlierDatabase
             : window.Branch == PgTimelineBranch.Current;
         return isFollowed && (request.Repository is null || request.Repository == window.Repository);
     }

@@ -36,8 +36,8 @@ internal sealed record WalToRead(
     public static WalToRead? Find(
         RepositoryContent content, int? timeline, ClusterTimeline cluster, DateTimeOffset after)
     {
-        var archive = content.Archives.Where(one => one.Segments.Count > 0).MaxBy(one => one.DatabaseId);
-        if (archive is null)
+        var archive = content.ArchiveOf(null);
+        if (archive is not { Segments.Count: > 0 })
         {
             return null;
         }
