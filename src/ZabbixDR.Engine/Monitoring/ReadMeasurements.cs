@@ -73,9 +73,15 @@ internal static class ReadMeasurements
     private static async Task<Measured<DateTimeOffset>> VerifiedRestoreAsync(
         DeploymentSession deployment, Deadline deadline)
     {
-        var (startedAt, failure) = await ProvenRestore.NewestAsync(deployment, _ => true, deadline)
-            .ConfigureAwait(false);
-        return new(startedAt, failure?.Finding ?? "no restore has been verified");
+        var reading = DrillRecords.ReadAsync(deployment, _ => true, deadline);
+        var state = await deadline.AskAsync(
+            null,
+            "Reading the running database",
+            stop => ReadDeployment.ForChangeAsync(deployment, StateParts.ServerRoles, stop)).ConfigureAwait(false);
+        var records = await reading.ConfigureAwait(false);
+        return new(
+            records.PassedAt(state.Value is { } read ? DrillRecords.DatabaseOf(read) : null),
+            records.Failures is [var failure, ..] ? failure.Finding : "no restore has been verified");
     }
 
     private static async Task<IReadOnlyList<JobMeasurement>> JobsAsync(DeploymentSession deployment, Deadline deadline)

@@ -25,24 +25,28 @@ public static class ReadStatus
         await Task.WhenAll(reading, drill, frontends, jobs).ConfigureAwait(false);
         var status = DescribeStatus.Of(await reading.ConfigureAwait(false));
         var (failed, unread) = await jobs.ConfigureAwait(false);
+        var (passedAt, failedAt) = await drill.ConfigureAwait(false);
         return status with
         {
             FailedJobs = failed,
             Unread = status.Unread.Concat(unread).ToArray(),
             Elapsed = clock.Elapsed,
-            RestoreProvenAt = await drill.ConfigureAwait(false),
+            RestoreProvenAt = passedAt,
+            RestoreFailedAt = failedAt,
             Frontends = await frontends.ConfigureAwait(false),
         };
     }
 
-    private static async Task<DateTimeOffset?> ReadDrillAsync(
+    private static async Task<(DateTimeOffset? PassedAt, DateTimeOffset? FailedAt)> ReadDrillAsync(
         DeploymentSession deployment, Task<DeploymentState> reading, CancellationToken cancellation)
     {
         var state = await reading.ConfigureAwait(false);
         using var deadline = new Deadline(ReadDeployment.DefaultTimeLimit, cancellation);
-        var (startedAt, _) = await ProvenRestore
-            .NewestAsync(deployment, node => state.Node(node.Name).State == NodeState.Reachable, deadline)
+        var records = await DrillRecords
+            .ReadAsync(deployment, node => state.Node(node.Name).State == NodeState.Reachable, deadline)
             .ConfigureAwait(false);
-        return startedAt;
+        var database = DrillRecords.DatabaseOf(state);
+        var newest = records.Newest(database).Drill;
+        return (records.PassedAt(database), newest?.FailedChecks is null ? null : newest.StartedAt);
     }
 }

@@ -75,8 +75,11 @@ public sealed record DrStatus
     /// <summary>True if no backup was found, and a repository could not be read.</summary>
     public bool IsBackupUnknown { get; init; }
 
-    /// <summary>The time of the last restore drill that passed.</summary>
+    /// <summary>The time of the last restore drill of the running database that passed.</summary>
     public DateTimeOffset? RestoreProvenAt { get; init; }
+
+    /// <summary>The time of the newest restore drill, if it failed.</summary>
+    public DateTimeOffset? RestoreFailedAt { get; init; }
 
     /// <summary>The scheduled jobs whose last run failed or was missed, on this machine and on the nodes.</summary>
     public IReadOnlyList<DrSchedule> FailedJobs { get => field.Listed(); init; } = [];

@@ -13,46 +13,56 @@ internal sealed class RestoreProven : Check<DrillRecords>
     public override string Title => "A restore drill has passed lately";
 
     public override string Tries =>
-        "Reads the result of the last passed drill on each node that can run one. The drill did the restore.";
+        "Reads the recorded drills on each node that can run one. The newest drill of the running database counts, "
+        + "also a failed one. The drill did the restore.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 
-    public override StateParts Parts => StateParts.None;
+    public override StateParts Parts => StateParts.ServerRoles;
 
     public override IEnumerable<DrCheck> Evaluate(DeploymentState state, DrillRecords facts, CheckThresholds limits)
     {
         var unread = facts.Failures.Select(failure => Verdict.Unknown(failure, Ages.Limit(limits.DrillAge)));
         return facts is { Found.Count: 0, Failures.Count: > 0 }
             ? unread
-            : unread.Prepend(Evaluate(facts.Found, state.At, limits.DrillAge));
+            : unread.Prepend(Evaluate(facts.Found, state.At, limits.DrillAge, DrillRecords.DatabaseOf(state)));
     }
 
-    protected override async Task<DrillRecords> ReadAsync(
-        CheckContext context, DeploymentState state, CancellationToken cancellation)
-    {
-        var (found, failures) = await ProvenRestore.ReadAllAsync(context.Deployment, cancellation)
-            .ConfigureAwait(false);
-        return new DrillRecords(found, failures);
-    }
+    protected override Task<DrillRecords> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation) =>
+        DrillRecords.ReadAsync(context.Deployment, cancellation);
 
     /// <summary>The result.</summary>
     internal static DrCheck Evaluate(
-        IReadOnlyList<(string Node, ProvenRestore Drill)> proven, DateTimeOffset now, TimeSpan limit)
+        IReadOnlyList<(string Node, ProvenRestore Drill)> drills,
+        DateTimeOffset now,
+        TimeSpan limit,
+        string? database = null)
     {
         var expected = Ages.Limit(limit);
-        if (proven.Count == 0)
+        var (node, last) = new DrillRecords(drills, []).Newest(database);
+        if (last is null)
         {
-            return Verdict.Warn(null, expected, "none", "no restore of a backup has been verified yet", Remedy);
+            var finding = drills.Count == 0
+                ? "no restore of a backup has been verified yet"
+                : "all drills restored an earlier database, as from before a major upgrade";
+            return Verdict.Warn(null, expected, "none", finding, Remedy);
         }
 
-        var (node, last) = proven.MaxBy(one => one.Drill.StartedAt);
         var age = now - last.StartedAt;
         var actual = $"{Ages.Text(age)} ago: {last.Set} to {last.Target}, in {Ages.Text(last.Elapsed)}";
+        if (last.FailedChecks is { } failed)
+        {
+            return Verdict.Warn(
+                node,
+                expected,
+                $"failed {actual}",
+                $"the newest drill failed in {string.Join(", ", failed)}, {actual}",
+                $"{last.Remedy} Then run Invoke-PgRestoreDrill again.");
+        }
+
         return age <= limit
             ? Verdict.Pass(node, expected, actual)
             : Verdict.Warn(node, expected, actual, $"the last verified restore was {actual}", Remedy);
     }
 }
-
-internal sealed record DrillRecords(
-    IReadOnlyList<(string Node, ProvenRestore Drill)> Found, IReadOnlyList<DrException> Failures);

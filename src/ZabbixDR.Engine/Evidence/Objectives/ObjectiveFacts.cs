@@ -15,7 +15,7 @@ internal sealed record ObjectiveFacts
 
     public required Fact<IReadOnlyList<PgStandby>> Standbys { get; init; }
 
-    /// <summary>The last restore drill that passed; null if none did.</summary>
+    /// <summary>The newest restore drill of the running database; null if there is none.</summary>
     public ProvenRestore? Drill { get; init; }
 
     /// <summary>The runs, the newest first.</summary>
@@ -26,7 +26,7 @@ internal sealed record ObjectiveFacts
         OfAsync(
             deployment,
             ReadDeployment.RunAsync(deployment, ReadDeployment.LongerTimeLimit, cancellation),
-            ProvenRestore.ReadAllAsync(deployment, cancellation),
+            DrillRecords.ReadAsync(deployment, cancellation),
             KnownRuns.ReadAsync(deployment, cancellation),
             cancellation);
 
@@ -34,17 +34,18 @@ internal sealed record ObjectiveFacts
     public static async Task<ObjectiveFacts> OfAsync(
         DeploymentSession deployment,
         Task<DeploymentState> state,
-        Task<(List<(string Node, ProvenRestore Drill)> Found, List<DrException> Failures)> drill,
+        Task<DrillRecords> drill,
         Task<(IReadOnlyList<RunHistory> Histories, IReadOnlyList<DrException> Failures)> journals,
         CancellationToken cancellation)
     {
         var standbys = DrException.TryAsync(() => ReadReplication.RunAsync(deployment, cancellation));
         var (runs, _) = await journals.ConfigureAwait(false);
+        var database = DrillRecords.DatabaseOf(await state.ConfigureAwait(false));
         return new ObjectiveFacts
         {
             State = await state.ConfigureAwait(false),
             Standbys = await standbys.ConfigureAwait(false),
-            Drill = (await drill.ConfigureAwait(false)).Found.Select(one => one.Drill).MaxBy(one => one.StartedAt),
+            Drill = (await drill.ConfigureAwait(false)).Newest(database).Drill,
             Runs = [.. runs.OrderByDescending(run => run.Describe().StartedAt)],
         };
     }

@@ -213,6 +213,8 @@ public static class ReadObjectives
     private static Estimate Drill(ObjectiveFacts facts) => facts.Drill switch
     {
         null => Estimate.Unknown("No restore was measured yet. Run Invoke-PgRestoreDrill."),
+        { FailedChecks: not null } =>
+            Estimate.Unknown("The newest restore drill failed. See Test-DrReadiness recovery.drill."),
         { Estimated: { } estimated } => Estimate.AtLeast(
             estimated,
             $"The newest backup takes {Ages.Text(estimated)} at the pace of the last restore drill. {NoRun}"),

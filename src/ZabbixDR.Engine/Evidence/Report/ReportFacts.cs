@@ -29,6 +29,9 @@ internal sealed record ReportFacts(DrTopology Topology, DateTimeOffset At, IRead
 
     public IReadOnlyList<(string Node, ProvenRestore Drill)> Drills { get; init; } = [];
 
+    /// <summary>The system identifier of the running database; null if it is not known.</summary>
+    public string? Database { get; init; }
+
     public IReadOnlyList<string> DrillsUnread { get; init; } = [];
 
     /// <summary>The runs, the newest first.</summary>
@@ -42,7 +45,7 @@ internal sealed record ReportFacts(DrTopology Topology, DateTimeOffset At, IRead
     {
         var deployment = context.Deployment;
         var state = context.StateAsync(StateParts.All, cancellation);
-        var drills = ProvenRestore.ReadAllAsync(deployment, cancellation);
+        var drills = DrillRecords.ReadAsync(deployment, cancellation);
         var runs = KnownRuns.ReadAsync(deployment, cancellation);
         var status = DrException.TryAsync(
             () => ReadStatus.OfAsync(deployment, state, ReadDeployment.LongerTimeLimit, cancellation));
@@ -53,6 +56,7 @@ internal sealed record ReportFacts(DrTopology Topology, DateTimeOffset At, IRead
         var (windows, unlisted) = await listing.ConfigureAwait(false);
         var (found, drillsUnread) = await drills.ConfigureAwait(false);
         var (histories, runsUnread) = await runs.ConfigureAwait(false);
+        var (read, _) = await DrException.TryAsync(() => state).ConfigureAwait(false);
         return new ReportFacts(deployment.Topology, Clock.Now, checks)
         {
             Status = await status.ConfigureAwait(false),
@@ -61,6 +65,7 @@ internal sealed record ReportFacts(DrTopology Topology, DateTimeOffset At, IRead
             Backups = windows?.Backups ?? [],
             RepositoriesUnread = Reasons(windows?.Failures ?? [unlisted!]),
             Drills = found,
+            Database = read is null ? null : DrillRecords.DatabaseOf(read),
             DrillsUnread = Reasons(drillsUnread),
             Runs = [.. histories.Select(run => run.Describe()).OrderByDescending(run => run.StartedAt)],
             RunsUnread = Reasons(runsUnread),

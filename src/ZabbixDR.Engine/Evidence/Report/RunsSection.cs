@@ -9,12 +9,16 @@ internal static class RunsSection
 
     public static Html Drills(ReportFacts facts)
     {
-        var drills = facts.Drills.OrderByDescending(one => one.Drill.StartedAt).Select(one => Row(one.Node, one.Drill));
+        var drills = facts.Drills.OrderByDescending(one => one.Drill.StartedAt)
+            .Select(one => Row(one.Node, one.Drill, facts.Database));
         var table = Html.Table(["Result", "Started", "Node", "Backup", "Target", "Took"], drills);
         var failed = facts.Status.Value?.FailedJobs.Where(job => job.Job == DrScheduledJob.RestoreDrill) ?? [];
-        var isNone = facts.Drills.Count == 0 && facts.DrillsUnread.Count == 0;
+        var records = new DrillRecords(facts.Drills, []);
+        var isNone = records.PassedAt(facts.Database) is null && facts.DrillsUnread.Count == 0;
+        var remedy = records.Newest(facts.Database).Drill?.Remedy;
         return $"""
-            {Html.If(facts.Drills.Count > 0, $"<p>The last restore drill that passed on each node.</p>{table}")}
+            {Html.If(facts.Drills.Count > 0, $"<p>The last passed and the last failed drill of each node.</p>{table}")}
+            {Html.If(remedy is not null, $"<p class=\"note bad\"><b>The newest drill failed.</b> {remedy}</p>")}
             {Html.If(isNone, $"<p class=\"note warn\">No restore drill has passed yet. Run Invoke-PgRestoreDrill.</p>")}
             {failed.Select(Failure)}{Tone.Unread(facts.DrillsUnread)}
             """;
@@ -37,12 +41,12 @@ internal static class RunsSection
     private static Html Failure(DrSchedule job) =>
         $"<p class=\"note bad\"><b>The last scheduled drill did not pass.</b> {job.Message}</p>";
 
-    private static Html[] Row(string node, ProvenRestore drill) =>
+    private static Html[] Row(string node, ProvenRestore drill, string? database) =>
     [
-        Tone.Good.Tag("Passed"),
+        drill.FailedChecks is null ? Tone.Good.Tag("Passed") : Tone.Bad.Tag("Failed"),
         $"{drill.StartedAt}",
         $"<span class=\"id\">{node}</span>",
-        $"<code>{drill.Set}</code>",
+        $"<code>{drill.Set}</code> {Html.If(!drill.IsOf(database), Tone.Plain.Tag("Earlier database"))}",
         $"{drill.Target}",
         Html.Whole(Ages.Text(drill.Elapsed)),
     ];

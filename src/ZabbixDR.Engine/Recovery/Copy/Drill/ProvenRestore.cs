@@ -1,13 +1,14 @@
+using System.Globalization;
 using System.Text.Json;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 
 /// <summary>
-/// The last drill that passed on a node. The node keeps it, so that every machine can read it. It holds no secret.
+/// The last drill that passed on a node, or the last one that failed. The node keeps both, so that every machine can
+/// read them. They hold no secret.
 /// </summary>
 /// <param name="Set">The backup set that was restored.</param>
 /// <param name="Target">The target that was reached.</param>
@@ -20,29 +21,67 @@ internal sealed record ProvenRestore(string Set, string Target, DateTimeOffset S
     /// </summary>
     public TimeSpan? Estimated { get; init; }
 
+    /// <summary>The version of the format. Version 1 has none of the properties below.</summary>
+    public int Version { get; init; } = 1;
+
+    /// <summary>The database of the backup set.</summary>
+    public string? SystemIdentifier { get; init; }
+
+    /// <summary>
+    /// The ids of the checks that failed; null if the drill passed. Every account can read the record, so it leaves out
+    /// their findings, which may quote data.
+    /// </summary>
+    public IReadOnlyList<string>? FailedChecks { get; init; }
+
+    /// <summary>The advice after a failure.</summary>
+    public string? Remedy { get; init; }
+
     private const UnixFileMode Mode =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+
+    /// <summary>Whether the drill restored this database. Null stands for one that is not known.</summary>
+    public bool IsOf(string? database)
+    {
+        if (!ulong.TryParse(database, CultureInfo.InvariantCulture, out var identifier))
+        {
+            return true;
+        }
+
+        // The upper half of a system identifier is the time of initdb (BootStrapXLOG in xlog.c).
+        return SystemIdentifier is null
+            ? StartedAt >= DateTimeOffset.FromUnixTimeSeconds((long)(identifier >> 32))
+            : SystemIdentifier == database;
+    }
 
     /// <summary>Keeps the result of a drill on its node.</summary>
     /// <exception cref="DrException">Those of <see cref="NodeFiles"/>.</exception>
     public static Task WriteAsync(
-        DeploymentSession deployment, IChangingNode node, PgRestoreDrill drill, CancellationToken cancellation)
+        DeploymentSession deployment,
+        IChangingNode node,
+        PgRestoreDrill drill,
+        string database,
+        CancellationToken cancellation)
     {
-        var proven = new ProvenRestore(drill.Set, $"{drill.Target}", drill.StartedAt, drill.Elapsed)
+        var failed = drill.Checks.Where(check => check.Status == CheckStatus.Fail).Select(check => check.Id);
+        var record = new ProvenRestore(drill.Set, $"{drill.Target}", drill.StartedAt, drill.Elapsed)
         {
             Estimated = drill.EstimatedRecovery,
+            Version = 2,
+            SystemIdentifier = database,
+            FailedChecks = drill.Passed ? null : [.. failed],
+            Remedy = drill.Passed ? null : RunDrill.RemedyFor(drill.Checks),
         };
-        var content = JsonSerializer.SerializeToUtf8Bytes(proven);
+        var content = JsonSerializer.SerializeToUtf8Bytes(record);
         var attributes = new FileAttributesOnNode("root", "root", Mode);
-        return NodeFiles.WriteAsync(node, PathOf(deployment), content, attributes, cancellation);
+        return NodeFiles.WriteAsync(node, PathOf(deployment, drill.Passed), content, attributes, cancellation);
     }
 
-    /// <summary>Reads the last one that passed on a node; null if there was none.</summary>
+    /// <summary>Reads the last one that passed on a node, or that failed; null if there was none.</summary>
     /// <exception cref="DrException"><c>ProvenRestoreUnreadable</c>, and those of <see cref="NodeFiles"/>.</exception>
     public static async Task<ProvenRestore?> ReadAsync(
-        DeploymentSession deployment, INode node, CancellationToken cancellation)
+        DeploymentSession deployment, INode node, CancellationToken cancellation, bool passed = true)
     {
-        var path = PathOf(deployment);
+        var path = PathOf(deployment, passed);
         var text = await NodeFiles.ReadTextAsync(node, path, cancellation, user: null).ConfigureAwait(false);
         try
         {
@@ -54,47 +93,10 @@ internal sealed record ProvenRestore(string Set, string Target, DateTimeOffset S
         }
     }
 
-    /// <summary>Reads the last one that passed on each node that can run a drill.</summary>
-    public static async Task<(List<(string Node, ProvenRestore Drill)> Found, List<DrException> Failures)> ReadAllAsync(
-        DeploymentSession deployment, CancellationToken cancellation)
-    {
-        var (found, failures) = (new List<(string, ProvenRestore)>(), new List<DrException>());
-        var drills = NodesOf(deployment).ForEachAsync(
-            (node, stop) => ReadAsync(deployment, node, stop), NodeFanOut.DefaultThrottleLimit, cancellation);
-        await foreach (var outcome in drills.ConfigureAwait(false))
-        {
-            if (outcome.Failure is { } failure)
-            {
-                failures.Add(failure);
-            }
-            else if (outcome.Value is { } drill)
-            {
-                found.Add((outcome.Node.Name, drill));
-            }
-        }
-
-        return (found, failures);
-    }
-
-    /// <summary>The start of the newest one on some nodes, and the first failure. A late node hides no other.</summary>
-    public static async Task<(DateTimeOffset? StartedAt, DrException? Failure)> NewestAsync(
-        DeploymentSession deployment, Func<INode, bool> isAsked, Deadline deadline)
-    {
-        var drills = await Task.WhenAll(NodesOf(deployment).Where(isAsked).Select(AskAsync)).ConfigureAwait(false);
-        var failures = drills.Select(drill => drill.Unknown).OfType<DrException>();
-        return (drills.Max(drill => drill.Value?.StartedAt), failures.FirstOrDefault());
-
-        Task<Fact<ProvenRestore>> AskAsync(INode node) => deadline.AskAsync<ProvenRestore>(
-            node.Name, "Reading the last restore drill", stop => ReadAsync(deployment, node, stop)!);
-    }
-
-    private static IEnumerable<INode> NodesOf(DeploymentSession deployment) => deployment.Topology.PgBackRest is null
-        ? []
-        : deployment.Nodes.With(NodeRole.Postgres).Union(deployment.Nodes.With(NodeRole.Scratch));
-
-    // A node for drills may serve several deployments.
-    private static string PathOf(DeploymentSession deployment) =>
-        $"/var/lib/zabbixdr/drill-{deployment.PgBackRest.Stanza}.json";
+    // A node for drills may serve several deployments. An earlier release takes whatever is in drill-STANZA.json for a
+    // drill that passed, so a failure has a file of its own.
+    private static string PathOf(DeploymentSession deployment, bool passed) =>
+        $"/var/lib/zabbixdr/{(passed ? "" : "failed-")}drill-{deployment.PgBackRest.Stanza}.json";
 
     /// <error>The record of the last restore drill cannot be read.</error>
     private static DrException ProvenRestoreUnreadable(INode node, string path, Exception cause) => DrException.Of(
@@ -102,6 +104,6 @@ internal sealed record ProvenRestore(string Set, string Target, DateTimeOffset S
         node.Name,
         $"Reading {path}",
         $"the module did not write this content ({cause.Message})",
-        "Run Invoke-PgRestoreDrill: it replaces the file.",
+        "Remove the file, and run Invoke-PgRestoreDrill.",
         cause);
 }

@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Streams;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
@@ -151,9 +152,26 @@ public sealed class RunDrill
             drill.Node,
             $"Recovering {drill.Set} to {drill.Target} in a drill",
             findings,
-            s_tablespace.Any(words => findings.Contains(words, StringComparison.Ordinal))
-                ? "The backup is older than this tablespace, and a drill must not write into it. Take a new backup."
-                : "Rely only on the other backup sets until the cause is found: see Test-PgBackRestRepository -Full.");
+            RemedyFor(drill.Checks));
+    }
+
+    /// <summary>The advice for the checks of a drill that did not pass.</summary>
+    internal static string RemedyFor(IEnumerable<DrCheck> checks)
+    {
+        var failed = checks.Where(check => check.Status == CheckStatus.Fail).ToList();
+        bool Says(string words) => failed.Exists(check => check.Finding.Contains(words, StringComparison.Ordinal));
+        return failed switch
+        {
+            _ when s_tablespace.Any(Says) =>
+                "The backup is older than this tablespace, and a drill must not write into it. Take a new backup.",
+
+            // pgBackRest has verified each file of the restore, so the damage is older than the backup.
+            [{ Id: "drill.amcheck" }] =>
+                "The backup was restored, so the database in use may have the same damage: run pg_amcheck on the "
+                + "primary, and Test-DrReadiness cluster.collation. REINDEX the damaged indexes, and take a full "
+                + "backup. If the primary is undamaged, compare glibc and ICU there and on the drill's node.",
+            _ => "Rely only on the other backup sets until the cause is found: see Test-PgBackRestRepository -Full.",
+        };
     }
 
     /// <summary>Stops the drill, or its kept instance, and removes its files.</summary>
@@ -192,19 +210,28 @@ public sealed class RunDrill
         }
     }
 
-    // The drill has passed even if this cannot be written.
+    // The drill has its result even if this cannot be written.
     private async Task KeepProofAsync(
         IChangingNode node,
         PgRestoreDrill result,
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
+        // The copy for a table or a host skips pg_amcheck. It must not clear the warning about a damaged index.
+        var database = _script.Path.Set.SystemIdentifier;
+        if (result.Passed && _script.Request.Skipped.Count > 0)
+        {
+            using var deadline = new Deadline(ReadDeployment.DefaultTimeLimit, cancellation);
+            var before = await DrillRecords.ReadAsync(_deployment, _ => true, deadline).ConfigureAwait(false);
+            if (before.HasFailureSkippedBy(result.Checks, database))
+            {
+                return;
+            }
+        }
+
         try
         {
-            if (result.Passed)
-            {
-                await ProvenRestore.WriteAsync(_deployment, node, result, cancellation).ConfigureAwait(false);
-            }
+            await ProvenRestore.WriteAsync(_deployment, node, result, database, cancellation).ConfigureAwait(false);
         }
         catch (DrException failure)
         {

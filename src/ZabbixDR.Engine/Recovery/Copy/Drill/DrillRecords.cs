@@ -1,0 +1,61 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
+
+namespace ZabbixDR.Engine.Recovery.Copy.Drill;
+
+/// <summary>The drills that the nodes have recorded, and which of them counts.</summary>
+/// <param name="Found">The records, each with its node.</param>
+/// <param name="Failures">One for each node that could not be read.</param>
+internal sealed record DrillRecords(
+    IReadOnlyList<(string Node, ProvenRestore Drill)> Found, IReadOnlyList<DrException> Failures)
+{
+    /// <summary>The system identifier of the running database; null if no server tells it.</summary>
+    public static string? DatabaseOf(DeploymentState state) => state.Servers.OrderBy(one => one != state.Primary)
+        .Select(one => one.Postgres.Status?.SystemIdentifier).FirstOrDefault(known => known is not null);
+
+    /// <summary>The drill that counts for a database: its newest one, passed or failed.</summary>
+    public (string? Node, ProvenRestore? Drill) Newest(string? database) =>
+        Found.OrderByDescending(one => one.Drill.StartedAt).FirstOrDefault(one => one.Drill.IsOf(database));
+
+    /// <summary>The start of a database's last drill that passed.</summary>
+    public DateTimeOffset? PassedAt(string? database) => Found.Select(one => one.Drill)
+        .Where(drill => drill.FailedChecks is null && drill.IsOf(database))
+        .Max(drill => (DateTimeOffset?)drill.StartedAt);
+
+    /// <summary>Whether the newest drill has failed in a check that a later drill skipped.</summary>
+    public bool HasFailureSkippedBy(IEnumerable<DrCheck> later, string database) => later.Any(check =>
+        check.Status == CheckStatus.Skipped && Newest(database).Drill?.FailedChecks?.Contains(check.Id) is true);
+
+    /// <summary>Reads each node that can run a drill.</summary>
+    public static Task<DrillRecords> ReadAsync(DeploymentSession deployment, CancellationToken cancellation) =>
+        JoinAsync(NodesOf(deployment).Select(
+            node => DrException.TryAsync(() => OfNodeAsync(deployment, node, cancellation))));
+
+    /// <summary>Reads some of these nodes. A late node hides no other.</summary>
+    public static Task<DrillRecords> ReadAsync(
+        DeploymentSession deployment, Func<INode, bool> isAsked, Deadline deadline) =>
+        JoinAsync(NodesOf(deployment).Where(isAsked).Select(node => deadline.AskAsync(
+            node.Name, "Reading the last restore drill", stop => OfNodeAsync(deployment, node, stop))));
+
+    private static async Task<DrillRecords> JoinAsync(IEnumerable<Task<Fact<DrillRecords>>> readings)
+    {
+        var nodes = await Task.WhenAll(readings).ConfigureAwait(false);
+        return new(
+            [.. nodes.SelectMany(node => node.Value?.Found ?? [])],
+            [.. nodes.Select(node => node.Unknown).OfType<DrException>()]);
+    }
+
+    private static async Task<DrillRecords> OfNodeAsync(
+        DeploymentSession deployment, INode node, CancellationToken cancellation)
+    {
+        var both = await Task.WhenAll(
+            ProvenRestore.ReadAsync(deployment, node, cancellation),
+            ProvenRestore.ReadAsync(deployment, node, cancellation, passed: false)).ConfigureAwait(false);
+        return new([.. both.OfType<ProvenRestore>().Select(drill => (node.Name, drill))], []);
+    }
+
+    private static IEnumerable<INode> NodesOf(DeploymentSession deployment) => deployment.Topology.PgBackRest is null
+        ? []
+        : deployment.Nodes.With(NodeRole.Postgres).Union(deployment.Nodes.With(NodeRole.Scratch));
+}

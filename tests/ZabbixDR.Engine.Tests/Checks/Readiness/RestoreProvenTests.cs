@@ -1,0 +1,57 @@
+using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Recovery.Copy.Drill;
+
+namespace ZabbixDR.Engine.Tests.Checks.Readiness;
+
+public sealed class RestoreProvenTests
+{
+    private static readonly DateTimeOffset s_now = new(2026, 3, 14, 12, 0, 0, TimeSpan.Zero);
+
+    // A database that pg_upgrade made three days ago.
+    private static readonly string s_database = $"{(s_now.AddDays(-3).ToUnixTimeSeconds() << 32) + 4711}";
+    private static readonly ProvenRestore s_failed = Drill(1, s_database) with { FailedChecks = ["drill.amcheck"] };
+
+    [Fact]
+    public void A_failed_drill_is_a_warning_until_a_later_one_passes_on_any_node()
+    {
+        var failed = Evaluate(("a", Drill(2, s_database)), ("b", s_failed));
+
+        Assert.Equal((CheckStatus.Warn, "b"), (failed.Status, failed.Node));
+        Assert.Contains("failed in drill.amcheck", failed.Finding, StringComparison.Ordinal);
+        Assert.Equal(CheckStatus.Pass, Evaluate(("a", Drill(0, s_database)), ("b", s_failed)).Status);
+        Assert.Null(new DrillRecords([("b", s_failed)], []).PassedAt(s_database));
+    }
+
+    [Theory]
+    [InlineData(1, "6", false)]
+    [InlineData(4, null, false)]
+    [InlineData(2, null, true)]
+    public void Only_a_drill_of_the_running_database_counts(int days, string? recorded, bool counts)
+    {
+        var drill = ("a", Drill(days, recorded));
+
+        Assert.Equal(counts ? CheckStatus.Pass : CheckStatus.Warn, Evaluate(drill).Status);
+        Assert.Equal(counts, new DrillRecords([drill], []).PassedAt(s_database) is not null);
+    }
+
+    [Theory]
+    [InlineData("drill.amcheck", true)]
+    [InlineData("drill.checksums", false)]
+    public void A_drill_that_skips_the_failed_check_clears_no_failure(string skipped, bool stays) => Assert.Equal(
+        stays,
+        new DrillRecords([("a", s_failed)], []).HasFailureSkippedBy([Check(skipped, CheckStatus.Skipped)], s_database));
+
+    [Theory]
+    [InlineData("drill.amcheck", "REINDEX")]
+    [InlineData("drill.restore", "Test-PgBackRestRepository")]
+    public void A_damaged_index_is_not_blamed_on_the_repository(string failed, string advice) =>
+        Assert.Contains(advice, RunDrill.RemedyFor([Check(failed, CheckStatus.Fail)]), StringComparison.Ordinal);
+
+    private static DrCheck Check(string id, CheckStatus status) => new() { Id = id, Status = status, Finding = "" };
+
+    private static ProvenRestore Drill(int daysAgo, string? database) =>
+        new("set", "latest", s_now.AddDays(-daysAgo), TimeSpan.FromMinutes(7)) { SystemIdentifier = database };
+
+    private static DrCheck Evaluate(params (string, ProvenRestore)[] drills) =>
+        RestoreProven.Evaluate(drills, s_now, TimeSpan.FromDays(8), s_database);
+}
