@@ -47,6 +47,7 @@ public static class ReadinessChecks
         new WalSenderTimeout(),
         new ApplyDelay(),
         new Wraparound(),
+        new CollationVersions(),
         new ZabbixServers(),
         new ZabbixDatabasePath(),
         new EtcdEndpoints(),

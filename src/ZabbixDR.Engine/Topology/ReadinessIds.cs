@@ -10,7 +10,7 @@ internal static class ReadinessIds
         "lock.free", "node.room", "etcd.endpoints", "etcd.majority", "cluster.primary", "recovery.timeline",
 
         // What loses data.
-        "repository.shared", "cluster.checksum-failures", "backup.page-errors",
+        "repository.shared", "cluster.checksum-failures", "backup.page-errors", "cluster.collation",
         "stanza.status", "archiver.status", "stanza.wal", "archiver.room", "backup.exists", "backup.full-age",
         "backup.age", "recovery.window", "schedule.verify",
 

@@ -30,6 +30,20 @@ internal static class TasksAfterRun
                 + $"Get-PgKeptData | Where-Object Run -eq {plan.Id} | Restore-ZabbixHistory";
         }
 
+        // A backup has the indexes of its day, and the hosts may have a newer operating system by now.
+        if (plan.Request is ClusterRestoreRequest or PointInTimeRequest)
+        {
+            var limits = CheckThresholds.Of(deployment.Topology);
+            var checks = CheckRun.ReadinessAsync(deployment, ["cluster.collation"], limits, cancellation);
+            await foreach (var check in checks)
+            {
+                if (check is { Status: CheckStatus.Fail, IsAccepted: false })
+                {
+                    yield return $"{check.Finding}. {check.Remediation}";
+                }
+            }
+        }
+
         switch (plan.Request)
         {
             case PointInTimeRequest { Fenced.Count: > 0 } request:

@@ -55,6 +55,7 @@ internal static partial class HostSoftware
         var missing = await MissingAsync(host.Node, host.Paths.PostgresBinDirectory, needed.Union(useful), cancellation)
             .ConfigureAwait(false);
         var now = await NodeFacts.ReadAsync(host.Node, cancellation).ConfigureAwait(false);
+        var ofServer = host.Node.Definition.Roles.Contains(NodeRole.Postgres) ? old?.Facts?.Packages : null;
         return host with
         {
             Missing = [.. missing.Intersect(needed).Select(name => $"the {name}"), .. host.Missing],
@@ -68,6 +69,7 @@ internal static partial class HostSoftware
             [
                 .. missing.Except(needed),
                 .. PackagesOf(old?.Facts).Except(PackagesOf(now)),
+                .. CollationLibraries.Lost(ofServer ?? [], now.Packages),
                 .. units.Others.Except(now.EnabledUnits).Select(unit => $"{unit} enabled"),
             ],
         };
