@@ -77,7 +77,8 @@ internal static class ReadMeasurements
         var state = await deadline.AskAsync(
             null,
             "Reading the running database",
-            stop => ReadDeployment.ForChangeAsync(deployment, StateParts.ServerRoles, stop)).ConfigureAwait(false);
+            stop => ReadDeployment.PartsAsync(deployment, StateParts.ServerRoles, ReadDeployment.LongerTimeLimit, stop))
+            .ConfigureAwait(false);
         var records = await reading.ConfigureAwait(false);
         return new(
             records.PassedAt(state.Value is { } read ? DrillRecords.DatabaseOf(read) : null),

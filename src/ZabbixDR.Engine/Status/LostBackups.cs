@@ -16,7 +16,10 @@ internal static class LostBackups
     private static readonly TimeSpan s_reading = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan s_overdue = TimeSpan.FromMinutes(10);
 
-    /// <summary>A standby does not stream since it waits for the archive. A rebuild would wait too.</summary>
+    /// <summary>
+    /// The faults of a repository that would also hold up the rebuild of a standby, such as an archive for which the
+    /// standby waits already.
+    /// </summary>
     public static DrScenario? HoldUpStandby(Situation now) =>
         now.State is { Primary: not null, Readings.WaitForArchive: [var standby, ..] }
             ? now.Scenario($"The standby {standby} waits for {Unread(now.State)}", "nothing", now.LossNow()) with
@@ -24,13 +27,13 @@ internal static class LostBackups
                 Decision = Replace(now.State),
                 Next = Diagnose,
             }
-            : null;
+            : OfOtherDatabase(now);
 
     /// <summary>
     /// The stanza has not followed a major upgrade, or the return from one. This comes before the standbys: Patroni
     /// would build them from a backup of the other database.
     /// </summary>
-    public static DrScenario? OfOtherDatabase(Situation now)
+    private static DrScenario? OfOtherDatabase(Situation now)
     {
         var state = now.State;
         if (state.Topology.PgBackRest is null || state.Primary is not { Facts.Value.Status: { } status } primary)

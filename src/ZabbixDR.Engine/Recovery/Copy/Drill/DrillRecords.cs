@@ -29,8 +29,8 @@ internal sealed record DrillRecords(
 
     /// <summary>Reads each node that can run a drill.</summary>
     public static Task<DrillRecords> ReadAsync(DeploymentSession deployment, CancellationToken cancellation) =>
-        JoinAsync(NodesOf(deployment).Select(
-            node => DrException.TryAsync(() => OfNodeAsync(deployment, node, cancellation))));
+        JoinAsync(NodesOf(deployment).Select(async Task<Fact<DrillRecords>> (node) =>
+            await DrException.TryAsync(() => OfNodeAsync(deployment, node, cancellation)).ConfigureAwait(false)));
 
     /// <summary>Reads some of these nodes. A late node hides no other.</summary>
     public static Task<DrillRecords> ReadAsync(
