@@ -27,6 +27,7 @@ internal sealed record ZabbixReading(DrTopologyNode Node, Fact<ZabbixServerSetti
             return new ZabbixServerSettings(file?.HaName, file?.Setting("DBUser"), file?.Databases ?? [])
             {
                 Folders = [.. FoldersOf(file)],
+                HistoryStores = file is null ? [] : [.. HistoryStore.In(file)],
             };
         }
     }
@@ -46,4 +47,6 @@ internal sealed record ZabbixServerSettings(string? HaName, string? User, IReadO
 {
     /// <summary>The folders in which it writes.</summary>
     public IReadOnlyList<string> Folders { get; init; } = [];
+
+    public IReadOnlyList<HistoryStore> HistoryStores { get; init; } = [];
 }

@@ -14,7 +14,7 @@ internal sealed class ZabbixServerFile
 {
     private const int DeepestInclude = 10;
     private const int DefaultDatabasePort = 5432;
-    private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
+    private readonly List<(string Name, string Value)> _values = [];
 
     private ZabbixServerFile()
     {
@@ -34,7 +34,11 @@ internal sealed class ZabbixServerFile
     ];
 
     /// <summary>The value of a parameter; null if it is not set.</summary>
-    public string? Setting(string name) => _values.GetValueOrDefault(name);
+    public string? Setting(string name) => AllSettings(name).LastOrDefault();
+
+    /// <summary>The values of a parameter that may be given several times.</summary>
+    public IEnumerable<string> AllSettings(string name) =>
+        _values.Where(one => one.Name == name).Select(one => one.Value);
 
     /// <summary>Reads the files on a node, as root; null if the main file does not exist.</summary>
     /// <exception cref="DrException">Those of <see cref="NodeFiles"/>.</exception>
@@ -83,7 +87,7 @@ internal sealed class ZabbixServerFile
 
                         break;
                     case [[not '#', ..] name, var value]:
-                        result._values[name] = SafeText.Of(value);
+                        result._values.Add((name, SafeText.Of(value)));
                         break;
                 }
             }
