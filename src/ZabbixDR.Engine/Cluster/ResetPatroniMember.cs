@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Runs.Waits.Logs;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Cluster;
@@ -89,7 +90,7 @@ public sealed class ResetPatroniMember
             var log = await LogAsync(clock.Elapsed, cancellation).ConfigureAwait(false);
             return back is null ? throw ReplicaNotRebuilt(limit, log) : reset with
             {
-                Method = MethodIn(log),
+                Method = MethodIn(LogRecords.Read(log).Select(line => line.Text)),
                 State = PatroniState.Streaming,
                 StartedAt = back.StartedAt,
                 Elapsed = clock.Elapsed,

@@ -337,17 +337,6 @@ public class PostgresClient(PostgresSettings settings)
 
     private static string Quoted(IEnumerable<string> names) => string.Join(", ", names.Select(name => $"'{name}'"));
 
-    /// <summary>
-    /// The absolute path of the current log file of the server on the node; null if it logs to standard error.
-    /// </summary>
-    internal Task<string?> GetLogFileAsync(INode node, CancellationToken cancellation) => ReadOneAsync(
-        node,
-        "Reading the path of PostgreSQL's log",
-        "SELECT CASE WHEN left(pg_current_logfile(), 1) = '/' THEN '' "
-            + "ELSE current_setting('data_directory') || '/' END || pg_current_logfile()",
-        row => Text(row, 0),
-        cancellation);
-
     internal async Task<T> ReadOneAsync<T>(
         INode node, string tried, string query, Func<DbDataReader, T> read, CancellationToken cancellation) =>
         (await ReadAllAsync(node, tried, query, read, cancellation).ConfigureAwait(false))[0];

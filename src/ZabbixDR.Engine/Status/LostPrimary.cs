@@ -209,10 +209,15 @@ internal static class LostPrimary
 
         if (!services.TrueForAll(one => one?.Error.Value is { NeedsNewData: true }))
         {
+            var isUnread = services.Exists(one => one?.Error.Value is { IsUnread: true });
             return scenario with
             {
-                Alone = "after a crash, PostgreSQL replays its WAL first, and then Patroni chooses a primary",
-                Decision = $"If it does not get further, correct the cause. PostgreSQL's log on {next} has it.",
+                Alone = isUnread
+                    ? "not known"
+                    : "after a crash, PostgreSQL replays its WAL first, and then Patroni chooses a primary",
+                Decision = isUnread
+                    ? "Read the lines in Cause. Wait only if they say that PostgreSQL is still starting."
+                    : $"If it does not get further, correct the cause. PostgreSQL's log on {next} has it.",
                 Next = NextCommand.Watch,
                 Note = "Only if the data of every server is damaged, run "
                     + $"{NextCommand.RecoverLatest(next.Name, now.Fenced)}.",

@@ -82,7 +82,7 @@ internal static class LostZabbix
 
         if (state.Zabbix.Active is { } active)
         {
-            return NotCollecting(now, active) ?? PortClosed(now);
+            return (StoresNumbersElsewhere(state) ? null : NotCollecting(now, active)) ?? PortClosed(now);
         }
 
         return Of(now, "No Zabbix server is active") with
@@ -91,6 +91,18 @@ internal static class LostZabbix
             Alone = "a standby takes over after the failover delay",
             Next = NextCommand.Watch,
         };
+    }
+
+    public static string? NoteOnHistory(DeploymentState state) => StoresNumbersElsewhere(state)
+        ? "Zabbix's history is outside PostgreSQL, so it was not checked whether values arrive. "
+        : null;
+
+    // The history tables keep the rows from before such a store was set up. Their age would look like an outage.
+    private static bool StoresNumbersElsewhere(DeploymentState state)
+    {
+        var active = state.Zabbix.Active is { } report ? state.Zabbix.NodeOf(report) : null;
+        return state.Readings.Zabbix.Where(server => active is null || server.Name == active)
+            .SelectMany(server => server.Settings.Value?.HistoryStores ?? []).Any(store => store.HasNumbers);
     }
 
     private static bool IsOutage(DeploymentState state) =>
@@ -129,7 +141,38 @@ internal static class LostZabbix
         var rest = kind == FaultKind.Connection && patroni?.ClosedPort is { } shut
             ? $"no load balancer can ask Patroni on {primary} whether it leads: {shut}"
             : null;
-        return scenario with { Cause = Causes.Join(scenario.Cause, rest ?? behind) };
+        return OfReadOnly(state, server, scenario with { Cause = Causes.Join(scenario.Cause, rest ?? behind) });
+    }
+
+    // PgBouncer greets each client with the state of a pool's first connection. If that was made before the promotion,
+    // libpq takes the primary for a standby until PgBouncer is restarted.
+    private static DrScenario OfReadOnly(DeploymentState state, ZabbixReading server, DrScenario scenario)
+    {
+        if (state.Node(server.Name).Service(NodeRole.ZabbixServer) is not { IsStopped: false, Error.Value: { } error })
+        {
+            return scenario;
+        }
+
+        var primary = state.Primary!.Name;
+        if (state.Topology.Pooler is { } pooler && ZabbixServerLog.ReadOnlyAddresses(error).Any(MayBePrimarysPooler))
+        {
+            return scenario with
+            {
+                Alone = "nothing",
+                Decision = $"{primary} accepts writes. Unless a load balancer leads to a standby, PgBouncer on "
+                    + $"{primary} still reports the state before the promotion. Its restart ends its connections.",
+                Next = NextCommand.Systemctl(state, primary, pooler.Unit, "restart"),
+            };
+        }
+
+        return error.Kind == FaultKind.ReadOnly
+            ? scenario with { Decision = ZabbixServerLog.ReadOnlyRemedy }
+            : scenario;
+
+        bool MayBePrimarysPooler(DatabaseAddress at) =>
+            state.Servers.FirstOrDefault(one => state.Node(one.Name).IsCalled(at.Address)) is not { } host
+            || (at.Port != state.Topology.Postgres!.Port
+                && (host.Name == primary || at.Port != state.Topology.Pooler?.Port));
     }
 
     // A server whose cache is too small reports at each start, and crashes as soon as it is active.

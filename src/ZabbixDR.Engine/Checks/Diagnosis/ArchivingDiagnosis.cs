@@ -1,12 +1,11 @@
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Backups.Archiving;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Topology;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 
@@ -35,7 +34,6 @@ internal sealed class ArchivingDiagnosis : ICheck
     private const int ManyWaiting = 10;
 
     // There is an attempt each second, with some lines each. This is more than the last minute.
-    private const int LogLines = 1000;
 
     private static readonly string[] s_settings =
         ["archive_mode", "archive_command", "archive_library", "archive_timeout"];
@@ -180,23 +178,19 @@ internal sealed class ArchivingDiagnosis : ICheck
     private static async Task<ConsoleLine?> LastErrorAsync(
         Look look, CheckContext context, CancellationToken cancellation)
     {
-        var topology = context.Deployment.Topology;
-        var platform = await NodePlatform.ReadAsync(look.Node, cancellation).ConfigureAwait(false);
-        var unit = new NodePaths(topology, platform).PatroniUnit;
-        var file = await context.Deployment.Postgres.GetLogFileAsync(look.Node, cancellation).ConfigureAwait(false);
-        var lines = $"--lines={LogLines}";
-        var command = file is null
-            ? new ObservingCommand("journalctl", "--unit", unit, "--output=cat", "--no-pager", "--quiet", lines)
-            {
-                User = "root",
-            }
-            : new ObservingCommand("tail", lines, "--", file) { User = topology.Postgres!.User };
-        var (result, failure) = await DrException.TryAsync(() => look.Node.RunAsync(command, cancellation))
-            .ConfigureAwait(false);
-        var last = ConsoleLine.LastError(result?.Lines ?? []);
+        var (lines, failure) = await DrException.TryAsync(ReadAsync).ConfigureAwait(false);
+        var last = ConsoleLine.LastError(lines ?? []);
         var found = last is null ? "no error of pgBackRest" : $"[{last.Code:000}] {last.Text}";
-        look.Saw(command.ToString(), failure?.Message ?? found);
+        look.Saw("the logs of PostgreSQL and Patroni", failure?.Message ?? found);
         return last;
+
+        async Task<IEnumerable<string>> ReadAsync()
+        {
+            var log = await ServiceLog
+                .FindAsync(context.Deployment.Topology, look.Node, NodeRole.Postgres, cancellation)
+                .ConfigureAwait(false);
+            return await log.ReadLinesAsync(look.Node, TimeSpan.FromDays(1), cancellation).ConfigureAwait(false);
+        }
     }
 
     private static async Task<DrCheck?> CheckFlowAsync(

@@ -29,7 +29,12 @@ internal sealed record EtcdConfigFile(string Node, string Path, string? Text)
         {
             foreach (var (key, value) in section as Dictionary<object, object?> ?? [])
             {
-                settings[$"{prefix}{key}"] = value as string ?? (value is Dictionary<object, object?> ? "{}" : "");
+                settings[$"{prefix}{key}"] = value switch
+                {
+                    List<object?> outputs when key is "log-outputs" => string.Join(',', outputs),
+                    Dictionary<object, object?> => "{}",
+                    _ => value as string ?? "",
+                };
             }
         }
     }

@@ -29,6 +29,9 @@ internal enum FaultKind
     /// <summary>Connections, open files or a cache are used up.</summary>
     LimitReached,
 
+    /// <summary>Zabbix reaches only servers or poolers that accept no writes.</summary>
+    ReadOnly,
+
     /// <summary>The primary has removed WAL that a standby still needs.</summary>
     WalRemoved,
 

@@ -22,6 +22,9 @@ internal static partial class FaultPatterns
         _ when Diverged().IsMatch(line) => FaultKind.Diverged,
         _ when DataDamaged().IsMatch(line) => FaultKind.DataDamaged,
         _ when Connection().IsMatch(line) => FaultKind.Connection,
+
+        // Each standby in a list of hosts is read-only. If another host has failed, that failure is the cause.
+        _ when ReadOnly().IsMatch(line) => FaultKind.ReadOnly,
         _ => FaultKind.Unknown,
     };
 
@@ -82,6 +85,9 @@ internal static partial class FaultPatterns
         + @"|no more connections allowed|please increase \w+ configuration parameter"
         + "|(FATAL|PANIC|panic): .*(: [Tt]oo many open files|could not map anonymous shared memory)")]
     private static partial Regex LimitReached();
+
+    [GeneratedRegex(@"database is read-only|\[Z300\d\].*(session is read-only|hot standby mode|read-only transaction)")]
+    private static partial Regex ReadOnly();
 
     [GeneratedRegex("requested WAL segment .* has already been removed")]
     private static partial Regex WalRemoved();

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Runs.Waits.Logs;
 
 namespace ZabbixDR.Engine.Runs.Waits;
 
@@ -9,11 +10,15 @@ namespace ZabbixDR.Engine.Runs.Waits;
 internal sealed partial record ServiceError(string Line, bool IsPermanent)
 {
     private const int Longest = 600;
+    private const int MostUnread = 3;
 
     // A service that keeps failing repeats its errors within this time. Earlier ones may be of another fault.
     private static readonly TimeSpan s_episode = TimeSpan.FromSeconds(30);
 
-    public FaultKind Kind => FaultPatterns.KindOf(Line);
+    /// <summary>Whether it only shows lines in a language or format that is not understood, and says so.</summary>
+    public bool IsUnread { get; private init; }
+
+    public FaultKind Kind => IsUnread ? FaultKind.Unknown : FaultPatterns.KindOf(Line);
 
     /// <summary>Whether it names a cause, and not only an effect.</summary>
     public bool IsSpecific => IsPermanent || Kind < FaultKind.Connection;
@@ -24,6 +29,8 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     /// <summary>Whether archive_command has failed, or could not be run.</summary>
     public bool IsOfArchiver =>
         Kind == FaultKind.Program || Line.Contains("archive command failed", StringComparison.Ordinal);
+
+    public bool IsOfPgBackRest => OfPgBackRest().IsMatch(Line);
 
     /// <summary>Whether a query of the Zabbix server on a history table has failed.</summary>
     public bool IsOfHistory => OfHistory().IsMatch(Line);
@@ -38,9 +45,32 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     /// </summary>
     /// <param name="log">The lines of one log, oldest first.</param>
     /// <param name="within">How far to look back from its last line; null for all lines.</param>
-    public static ServiceError? In(IReadOnlyList<string> log, TimeSpan? within = null)
+    public static ServiceError? In(IReadOnlyList<string> log, TimeSpan? within = null) =>
+        InRecords([.. LogRecords.Read(log)], within);
+
+    /// <summary>The same for what <see cref="LogRecords"/> has read.</summary>
+    public static ServiceError? InRecords(List<LogLine> log, TimeSpan? within)
     {
-        var lines = WithInfoFiles(WithoutHarmless(WithoutOptionalLogins(log).Select(AsText))).ToList();
+        var error = Find([.. log.Where(line => line.WhyUnread is null).Select(line => line.ToString())], within);
+        return error is { IsSpecific: true } or { IsOfPgBackRest: true } ? error : ShowUnread(log, within) ?? error;
+    }
+
+    // Nobody knows which of these lines is the cause. Each refused client logs one, so repetitions are left out.
+    private static ServiceError? ShowUnread(List<LogLine> log, TimeSpan? within)
+    {
+        var last = log.Max(line => TimeOf($"{line}"));
+        var over = log.FindLastIndex(line => Recovered().IsMatch(line.Text) || last - TimeOf($"{line}") > within);
+        var lines = log.Skip(over + 1).Where(line => line.WhyUnread is not null).Reverse()
+            .DistinctBy(line => line.Text.Split(":  ")[^1]).Take(MostUnread).Reverse().ToList();
+        var shown = string.Join(" | ", lines.Select(line => Of($"{line}", isPermanent: false).Line));
+        return lines is [.., var newest]
+            ? new($"{shown} (ZabbixDR cannot tell the cause: {newest.WhyUnread})", false) { IsUnread = true }
+            : null;
+    }
+
+    private static ServiceError? Find(IReadOnlyList<string> log, TimeSpan? within)
+    {
+        var lines = WithInfoFiles(WithoutOptionalLogins(log).Where(line => !Harmless().IsMatch(line))).ToList();
         lines = [.. lines.Select((line, index) => index > 0 ? WithSilentLogin(lines[index - 1], line) : line)];
         var last = lines.Max(TimeOf);
         var over = lines.FindLastIndex(line => Recovered().IsMatch(line) || last - TimeOf(line) > within);
@@ -96,20 +126,6 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         }
     }
 
-    // PostgreSQL begins each further line of a statement with a tab.
-    private static IEnumerable<string> WithoutHarmless(IEnumerable<string> log)
-    {
-        var isHarmless = false;
-        foreach (var line in log)
-        {
-            isHarmless = Harmless().IsMatch(line) || (isHarmless && Continuation().IsMatch(line));
-            if (!isHarmless)
-            {
-                yield return line;
-            }
-        }
-    }
-
     // Patroni asks the leader whether it could rewind a standby (rewind.py), and the standby itself for its timeline.
     // It goes on if these logins fail, so their tracebacks are no cause.
     private static IEnumerable<string> WithoutOptionalLogins(IReadOnlyList<string> log)
@@ -138,39 +154,6 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         && DateTime.TryParse(match.Value, CultureInfo.InvariantCulture, out var time)
             ? time
             : null;
-
-    // Of a structured log, only time, severity and message: other fields have the query, or a stack trace.
-    private static string AsText(string line)
-    {
-        if (OfPostgres().Match(line) is { Success: true } record)
-        {
-            return record.Result("${time} ${level}:  ${text}");
-        }
-
-        if (OfEtcd().Match(line) is not { Success: true } entry)
-        {
-            return line;
-        }
-
-        var text = entry.Result($"${{prefix}}{entry.Groups["level"].Value.ToUpperInvariant()}: ${{text}}");
-        return entry.Groups["error"].Success ? $"{text}: error: {entry.Groups["error"].Value}" : text;
-    }
-
-    [GeneratedRegex(
-        """
-        ^(?<time>\d{4}-[^,]+),.*?,(?<level>[A-Z]+),[0-9A-Z]{5},"(?<text>(?:[^"]|"")*)
-        | ^\{"timestamp":"(?<time>[^"]+)".*?"error_severity":"(?<level>\w+)".*?"message":"(?<text>(?:[^"\\]|\\.)*)
-        """,
-        RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex OfPostgres();
-
-    [GeneratedRegex(
-        """
-        ^(?<prefix>[^{]*)\{"level":"(?<level>\w+)","ts":.*?"msg":"(?<text>(?:[^"\\]|\\.)*)"
-        (?:.*?"error":"(?<error>(?:[^"\\]|\\.)*))?
-        """,
-        RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex OfEtcd();
 
     [GeneratedRegex(@"(?<=^|\s)[A-Z]\w+Error: .*")]
     private static partial Regex Reason();
@@ -204,15 +187,13 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     private static partial Regex Timestamp();
 
     // Every start and stop logs the first ones. A replication login from the host itself is Patroni's optional question
-    // for the timeline. The others may quote the data of users, unless the server itself passes them on as the cause of
-    // its own failure.
+    // for the timeline.
     [GeneratedRegex(
         "the database system is (starting|shutting|not yet|in recovery)|due to administrator command"
         + "|connection to client lost"
         + "|^(?!.*(to the primary server|pg_basebackup)).*"
         + @"replication connection (from|for) host ""+(127\.0\.0\.1|::1|\[local\])"""
-        + "|invalid authentication was requested|cannot find a user for permission check|failed to write status"
-        + "|(?<!(FATAL|PANIC):  .*)(ERROR|STATEMENT|DETAIL|CONTEXT):  |statement: |execute [^ ]+: ")]
+        + "|invalid authentication was requested|cannot find a user for permission check|failed to write status")]
     private static partial Regex Harmless();
 
     [GeneratedRegex("LOG:  (\\w{5}: )?(started streaming WAL|database system is ready)|ready to serve client requests")]
@@ -233,9 +214,6 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     [GeneratedRegex(
         @"ERROR:? |command failed|Failed with result|Assertion failed|WARN: .*: error: |pooler error|WARNING .*failed")]
     private static partial Regex Symptom();
-
-    [GeneratedRegex(@"^(\S+ \S+\[\d+\]: )?(\t| {8})")]
-    private static partial Regex Continuation();
 
     // pgBackRest quotes a line of its configuration that it cannot parse (common/ini.c).
     [GeneratedRegex(@"( at line \d+: ).*")]

@@ -1,10 +1,12 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Sudo;
 using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.Runs.Waits.Logs;
 using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
@@ -18,6 +20,7 @@ namespace ZabbixDR.Engine.Runs.Waits;
 internal sealed partial record ServiceLog(string Unit)
 {
     private const string RecentLines = "400";
+    private const string DiagnosedLines = "1000";
     private const string SearchedLines = "20000";
     private static readonly string s_script = NodeScript.Read("read-logs.sh");
 
@@ -32,7 +35,8 @@ internal sealed partial record ServiceLog(string Unit)
     // With logging_collector, PostgreSQL names its current log file there.
     private string DataDirectory { get; init; } = "";
 
-    private bool IsOfZabbix { get; init; }
+    /// <summary>The LogType of a Zabbix server; null for another service.</summary>
+    internal string? ZabbixLogType { get; init; }
 
     public static async Task<ServiceLog> FindAsync(
         DrTopology topology, INode node, NodeRole role, CancellationToken cancellation)
@@ -43,8 +47,18 @@ internal sealed partial record ServiceLog(string Unit)
         {
             var own = await ZabbixServerFile.ReadAsync(node, paths.ZabbixServerConfigFile, cancellation)
                 .ConfigureAwait(false);
-            var file = own?.Setting("LogType") is null or "file" ? own?.Setting("LogFile") : null;
-            return await (log with { IsOfZabbix = true }).WithFileAsync(node, file, cancellation).ConfigureAwait(false);
+            log = log with { ZabbixLogType = own?.Setting("LogType") ?? "file" };
+            var file = log.ZabbixLogType == "file" ? own?.Setting("LogFile") : null;
+            return await log.WithFileAsync(node, file, cancellation).ConfigureAwait(false);
+        }
+
+        if (role == NodeRole.Etcd)
+        {
+            var (etcd, _) = await DrException.TryAsync(() => EtcdStartup.ReadAsync(node, log.Unit, cancellation))
+                .ConfigureAwait(false);
+            var file = etcd?["log-outputs"]?.Split(',').FirstOrDefault(
+                output => output.StartsWith('/') && !output.StartsWith("/dev/", StringComparison.Ordinal));
+            return await log.WithFileAsync(node, file, cancellation).ConfigureAwait(false);
         }
 
         if (role != NodeRole.Postgres || topology.Postgres is not { } postgres)
@@ -79,10 +93,31 @@ internal sealed partial record ServiceLog(string Unit)
         INode node, TimeSpan within, bool isRestarting, CancellationToken cancellation)
     {
         var (journal, files) = await ReadAsync(node, within, RecentLines, cancellation).ConfigureAwait(false);
-        var start = isRestarting ? -1 : journal.FindLastIndex(StartOrStop().IsMatch);
-        var ofFiles = files.Select(text =>
-            IsOfZabbix ? ZabbixServerLog.ErrorIn(text, isRestarting) : ErrorIn(text.Split('\n'), within));
-        return Choose(ErrorIn(journal.Skip(start + 1), null), [.. ofFiles.OfType<ServiceError>()]);
+        return ErrorIn(journal, files, within, isRestarting);
+    }
+
+    /// <summary>The same for what journalctl and read-logs.sh have printed.</summary>
+    internal ServiceError? ErrorIn(List<string> journal, string files, TimeSpan within, bool isRestarting)
+    {
+        var ofUnit = journal.Skip(isRestarting ? 0 : journal.FindLastIndex(StartOrStop().IsMatch) + 1);
+        var own = FilesIn(files).Select(file => ZabbixLogType is null
+            ? ErrorIn(file.Text.Split('\n'), within, file.IsCsv)
+            : ZabbixServerLog.ErrorIn(file.Text, isRestarting));
+        if (ZabbixLogType is "system" or "console")
+        {
+            (var log, ofUnit) = ZabbixJournal.Split(ofUnit, isSyslog: ZabbixLogType == "system");
+            own = [ZabbixServerLog.ErrorIn(log, isRestarting)];
+        }
+
+        return Choose(ErrorIn(ofUnit, null), [.. own.OfType<ServiceError>()]);
+    }
+
+    /// <summary>The service's own recent lines: those of the journal, then those of each file.</summary>
+    public async Task<IEnumerable<string>> ReadLinesAsync(INode node, TimeSpan within, CancellationToken cancellation)
+    {
+        var (journal, files) = await ReadAsync(node, within, DiagnosedLines, cancellation).ConfigureAwait(false);
+        var ofFiles = FilesIn(files).SelectMany(file => LogRecords.Read(file.Text.Split('\n'), file.IsCsv));
+        return LogRecords.Read(journal).Concat(ofFiles).Select(line => line.Text);
     }
 
     /// <summary>The lines near the end of the logs that have a text. They are not fit to be shown.</summary>
@@ -90,11 +125,10 @@ internal sealed partial record ServiceLog(string Unit)
         INode node, string text, TimeSpan within, CancellationToken cancellation)
     {
         var (journal, files) = await ReadAsync(node, within, SearchedLines, cancellation).ConfigureAwait(false);
-        return journal.Concat(files.SelectMany(file => file.Split('\n')))
-            .Where(line => line.Contains(text, StringComparison.Ordinal));
+        return journal.Concat(files.Split('\n')).Where(line => line.Contains(text, StringComparison.Ordinal));
     }
 
-    private async Task<(List<string> Journal, IEnumerable<string> Files)> ReadAsync(
+    private async Task<(List<string> Journal, string Files)> ReadAsync(
         INode node, TimeSpan within, string lines, CancellationToken cancellation)
     {
         var minutes = Math.Ceiling(within.TotalMinutes).ToString(CultureInfo.InvariantCulture);
@@ -111,17 +145,28 @@ internal sealed partial record ServiceLog(string Unit)
         };
         ObservingCommand[] commands = Owner is null ? [journal] : [journal, files];
         var read = await Task.WhenAll(commands.Select(one => node.RunAsync(one, cancellation))).ConfigureAwait(false);
-        return ([.. read[0].Lines], read.Skip(1).SelectMany(one => one.Output.Split('\f')));
+        return ([.. read[0].Lines], read.ElementAtOrDefault(1)?.Output ?? "");
     }
 
-    internal ServiceError? ErrorIn(IEnumerable<string> lines, TimeSpan? within) => ServiceError.In(
-        [.. lines.Where(line => !(IgnoresStream && new ServiceError(line, IsPermanent: false).IsOfStream))], within);
+    private static IEnumerable<(bool IsCsv, string Text)> FilesIn(string printed) =>
+        from file in printed.Split("\n\n")
+        let parts = file.Split('\n', 2)
+        where parts.Length == 2
+        select (parts[0].EndsWith(".csv", StringComparison.Ordinal), parts[1]);
+
+    internal ServiceError? ErrorIn(IEnumerable<string> lines, TimeSpan? within, bool isCsv = false)
+    {
+        var records = LogRecords.Read(lines, isCsv)
+            .Where(line => !(IgnoresStream && new ServiceError(line.Text, IsPermanent: false).IsOfStream));
+        return ServiceError.InRecords([.. records], within);
+    }
 
     // What fails before a service opens its log file is in the journal, and the file is then of an earlier start.
     // Otherwise the file has the service's own words, and the journal only their effect.
     private static ServiceError? Choose(ServiceError? journal, List<ServiceError> files) =>
         files.Find(error => error is { IsOfStream: true })
         ?? files.Prepend(journal).FirstOrDefault(error => error is { IsSpecific: true })
+        ?? files.Find(error => error.IsOfPgBackRest && files[0].IsOfArchiver)
         ?? files.FirstOrDefault()
         ?? journal;
 
@@ -133,6 +178,6 @@ internal sealed partial record ServiceLog(string Unit)
     [GeneratedRegex(@"^\s*logfile\s*=\s*(.*\S)", RegexOptions.Multiline)]
     private static partial Regex PoolerLogFile();
 
-    [GeneratedRegex(@" systemd\[1\]: (Starting|Started|Stopping) ")]
+    [GeneratedRegex(@"^\S+ systemd\[1\]: (Starting|Started|Stopping) ")]
     private static partial Regex StartOrStop();
 }

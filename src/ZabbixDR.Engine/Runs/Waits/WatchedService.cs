@@ -76,7 +76,8 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
             .ReadErrorAsync(node, s_recent, isRestarting: true, cancellation).ConfigureAwait(false);
         if (role == NodeRole.ZabbixServer && error is not null)
         {
-            error = error with { Line = $"{error.Line}. {ZabbixServerLog.RemedyFor(error)}" };
+            var remedy = ZabbixServerLog.RemedyFor(error, deployment.Topology.Pooler);
+            error = error with { Line = $"{error.Line}. {remedy}" };
         }
 
         if (!isAwaited)

@@ -3,9 +3,16 @@ using System.Text.RegularExpressions;
 
 namespace ZabbixDR.Engine.Runs.Waits;
 
-/// <summary>Finds in a Zabbix server's log file why the server does not work.</summary>
+/// <summary>Finds in a Zabbix server's log why the server does not work.</summary>
 internal static partial class ZabbixServerLog
 {
+    public const string ReadOnlyRemedy = "If it lasts, make DBHost lead to the primary. Before Zabbix 8.0, a list of "
+        + "hosts needs PGTARGETSESSIONATTRS=read-write in the server's unit. A load balancer must ask Patroni's "
+        + "/primary, and default_transaction_read_only must be off.";
+
+    private const string OtherPassword = "The recovered database may have another password for this role: correct "
+        + "DBPassword, or set it with ALTER ROLE … PASSWORD ….";
+
     /// <summary>For so long after an automatic restart, a server may be in a crash loop.</summary>
     public static readonly TimeSpan CrashLoop = TimeSpan.FromMinutes(2);
 
@@ -14,10 +21,10 @@ internal static partial class ZabbixServerLog
     /// <param name="isRestarting">Whether systemd has restarted it, so that the last crash counts too.</param>
     public static ServiceError? ErrorIn(string log, bool isRestarting = false)
     {
-        // libpq reports each host of DBHost on a line of its own.
-        var lines = NextHost().Replace(log, "; ").Split('\n').ToList();
-        var errors = lines[(lines.FindLastIndex(Recovered().IsMatch) + 1)..]
-            .Where(line => Error().IsMatch(line) && !OfMonitoredHost().IsMatch(line)).ToList();
+        // libpq reports each host of DBHost on a line of its own. Other further lines have statements and values.
+        var lines = NextHost().Replace(log, "; ").Split('\n').Select(line => Statement().Replace(line, ""))
+            .Where(line => Time().IsMatch(line) && !OfMonitoredHost().IsMatch(line)).ToList();
+        var errors = lines[(lines.FindLastIndex(Recovered().IsMatch) + 1)..].FindAll(Error().IsMatch);
 
         // While a server exits, its other processes log the effects.
         var found = errors.FindLast(Exit().IsMatch) ?? (isRestarting ? RecentCrash(lines) : null)
@@ -28,12 +35,22 @@ internal static partial class ZabbixServerLog
     /// <summary>Whether a server that had already reported to the database has ended with this error.</summary>
     public static bool IsCrash(ServiceError? error) => error is not null && Crash().IsMatch(error.Line);
 
+    /// <summary>The addresses that libpq has rejected, because it looks for a server that accepts writes.</summary>
+    public static IEnumerable<DatabaseAddress> ReadOnlyAddresses(ServiceError error) =>
+        ReadOnlySession().Matches(error.Line).Select(found => new DatabaseAddress(
+            found.Groups["host"].Value, int.Parse(found.Groups["port"].Value, CultureInfo.InvariantCulture)));
+
     /// <summary>What to do about an error after a recovery.</summary>
-    public static string RemedyFor(ServiceError error) => error switch
+    public static string RemedyFor(ServiceError error, PoolerSettings? pooler) => error switch
     {
+        { Kind: FaultKind.LoginRefused } when pooler is null => OtherPassword,
         { Kind: FaultKind.LoginRefused } =>
-            "The recovered database has another password for this role: set it with ALTER ROLE … PASSWORD …, "
-            + "or correct DBPassword.",
+            $"{OtherPassword} If PgBouncer's auth_file has a hash, then copy rolpassword from pg_authid into that file "
+            + "on each server, and reload PgBouncer: ALTER ROLE makes a new secret even for the same password.",
+        _ when pooler is not null && ReadOnlyAddresses(error).Any() =>
+            "If the primary's address is called read-only, PgBouncer there still reports the state of a standby: "
+            + $"run systemctl restart {pooler.Unit} on the primary.",
+        { Kind: FaultKind.ReadOnly } => ReadOnlyRemedy,
         _ when error.Line.Contains("database version", StringComparison.Ordinal)
             || error.Line.Contains("upgrade", StringComparison.Ordinal) =>
             "The recovery target is older than an upgrade of Zabbix: install the old version again, or start a single "
@@ -55,7 +72,15 @@ internal static partial class ZabbixServerLog
     [GeneratedRegex(@"^\s*\d+:\d{8}:\d{6}\.\d{3} (\[file:\S+ \S+ please increase |Got signal .*Crashing)")]
     private static partial Regex Crash();
 
-    [GeneratedRegex(@"\n(\t.*\n)*(?=connection to server )")]
+    [GeneratedRegex(
+        """server at "(?<host>[^"]+)"[^;,]*, port (?<port>[0-9]{1,5}) failed: """
+        + "(session is read-only|server is in hot standby mode)")]
+    private static partial Regex ReadOnlySession();
+
+    [GeneratedRegex(@"(?<=\[Z300\d\] .*) \[(select|insert|update|delete|begin)\b.*")]
+    private static partial Regex Statement();
+
+    [GeneratedRegex(@"\n((\t| {8}).*\n)*?\t?(?=connection to server )")]
     private static partial Regex NextHost();
 
     [GeneratedRegex(@"Starting Zabbix Server|database connection re-established|Got signal \[signal:15")]
@@ -63,7 +88,8 @@ internal static partial class ZabbixServerLog
 
     // These are about one monitored object, and quote its values.
     [GeneratedRegex(
-        @" on host ""| item ""|active checks|agent data|proxy ""|slow query: |error reason for |discovery rule """)]
+        @" on host ""| item ""|active checks|agent data|proxy ""|slow query: |error reason for |discovery rule """
+        + "|became not supported|[Ff]ailed to execute command|cannot evaluate ")]
     private static partial Regex OfMonitoredHost();
 
     [GeneratedRegex(
@@ -77,6 +103,6 @@ internal static partial class ZabbixServerLog
     // Matches after the process id, date and time: an error number of the database layer (Z3001), or a reason to exit.
     [GeneratedRegex(
         @"^\s*\d+:\d{8}:\d{6}\.\d{3} (\[Z\d{4}\] |.*(?:cannot |does not match|database upgrade|failed"
-        + "|Unable to start Zabbix|please increase|HA manager error))")]
+        + "|Unable to start Zabbix|please increase|HA manager error|database is read-only))")]
     private static partial Regex Error();
 }
