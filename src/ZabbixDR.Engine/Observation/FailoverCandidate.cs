@@ -44,6 +44,11 @@ internal sealed record FailoverCandidate(
         var obstacles = state.MemberOf(server) is { } member
             ? new PromotionRules(state.Patroni!, state.Keys, members).Against(member)
             : [new(ObstacleKind.NotRunning, "its Patroni does not answer", $"Start Patroni on {server}.")];
+        if (UnsupportedLayout.OfServer(server) is { } layout)
+        {
+            obstacles = [new(ObstacleKind.Faulty, layout.Reason, layout.Remedy)];
+        }
+
         var primary = state.Primary?.Software;
         return new FailoverCandidate(server, obstacles, CommitLoss.Of(state, server, left))
         {

@@ -23,6 +23,9 @@ internal sealed record MemberSettings
     /// <summary>Why etcd refuses that login now. Only <see cref="Diagnosis.ReadDiagnosis"/> tries it.</summary>
     public string? EtcdRefusal { get; init; }
 
+    /// <inheritdoc cref="UnsupportedSettings.Find"/>
+    public string? Unsupported { get; init; }
+
     /// <exception cref="DrException">Those of <see cref="PatroniOnNode"/>.</exception>
     public static async Task<MemberSettings> ReadAsync(DrTopology topology, INode node, CancellationToken cancellation)
     {
@@ -38,6 +41,7 @@ internal sealed record MemberSettings
             HasPrePromote = patroni.Has("postgresql", "pre_promote"),
             EtcdHosts = [.. hosts.Select(host => PatroniFile.HostAndPort(host).Host).OfType<string>()],
             Allowlist = patroni.List("restapi", "allowlist"),
+            Unsupported = UnsupportedSettings.Find(section => patroni.Has(section)),
             EtcdLogin = PatroniEtcdLogin.Of(topology, patroni),
         };
     }

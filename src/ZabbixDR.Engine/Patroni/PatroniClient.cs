@@ -14,6 +14,8 @@ namespace ZabbixDR.Engine.Patroni;
 /// </summary>
 public sealed class PatroniClient : IDisposable
 {
+    internal const string OtherScopeId = nameof(PatroniScopeDiffers);
+
     /// <summary>
     /// How long the other members have for their own status, once one has reported the whole cluster. A dead host is
     /// not waited for any longer.
@@ -241,7 +243,9 @@ public sealed class PatroniClient : IDisposable
         node.Name,
         $"Looking for the Patroni cluster {Settings.Scope}",
         $"the Patroni on this node belongs to {scope}",
-        "Correct the node's address or patroni.scope in the topology file.");
+        "Correct the node's address or patroni.scope in the topology file. A site that is a Patroni cluster of its "
+            + "own, such as a standby cluster, is not supported: make its servers members of this cluster, or take "
+            + "them out of the file.");
 
     /// <error>No Patroni answered.</error>
     internal static DrException PatroniSilent(string scope, IEnumerable<PatroniView> views)

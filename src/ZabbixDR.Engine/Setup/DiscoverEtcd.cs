@@ -30,6 +30,8 @@ internal sealed class DiscoverEtcd(DiscoveredDeployment found, PatroniOnNode pat
     {
         if (Endpoints.Count == 0)
         {
+            found.Warn("patroni", "Patroni's configuration names no host of etcd. If it finds etcd through DNS or a "
+                + "proxy, add the members and the section etcd to the file: the recoveries need them.");
             return null;
         }
 

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Topology;
@@ -27,7 +28,9 @@ internal sealed partial class DiscoverPatroni(DiscoveredDeployment found, Patron
         SecretReader secrets, CancellationToken cancellation)
     {
         var (settings, tls) = (Settings(), await ReadTlsAsync(cancellation).ConfigureAwait(false));
-        var members = (await AskAsync(settings, tls, secrets, cancellation).ConfigureAwait(false)).Members;
+        var cluster = await AskAsync(settings, tls, secrets, cancellation).ConfigureAwait(false);
+        WarnIfUnsupported(cluster);
+        var members = cluster.Members;
         var hosts = members.Select(
             member => new DiscoveredHost(member.Name, member.Host ?? Node.Definition.Address, NodeRole.Postgres));
         var servers = await found.AddAsync(hosts, cancellation).ConfigureAwait(false);
@@ -41,6 +44,16 @@ internal sealed partial class DiscoverPatroni(DiscoveredDeployment found, Patron
 
         var postgres = await ReadPostgresAsync(version, cancellation).ConfigureAwait(false);
         return (WithTls(settings, tls, found.Beside("patroni")), postgres, servers);
+    }
+
+    private void WarnIfUnsupported(PatroniCluster cluster)
+    {
+        var reason = UnsupportedSettings.Find(section => patroni.Has(section));
+        if (reason is not null || cluster.IsStandbyCluster is true)
+        {
+            var layout = reason is null ? UnsupportedLayout.StandbyCluster : UnsupportedLayout.OfSettings(reason);
+            found.Warn("patroni", $"{Node.Name}: {layout.Reason}. {layout.Remedy}");
+        }
     }
 
     private static PatroniSettings WithTls(PatroniSettings settings, Dictionary<string, string> tls, string folder)

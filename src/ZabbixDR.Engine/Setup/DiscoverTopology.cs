@@ -61,7 +61,13 @@ public static class DiscoverTopology
             "The pooler could not be read; add it to the file.",
             () => DiscoverPooler.RunAsync(servers.Prepend(node).Distinct(), cancellation)).ConfigureAwait(false);
         var (zabbix, database) = await new DiscoverZabbix(found, postgres).RunAsync(cancellation).ConfigureAwait(false);
-        var backups = await new DiscoverPgBackRest(found, postgres).RunAsync(cancellation).ConfigureAwait(false);
+        var backups = await new DiscoverPgBackRest(found, postgres).RunAsync(cancellation)
+            .ConfigureAwait(false);
+        if (!found.Hosts.Exists(host => host.Role == NodeRole.ZabbixServer))
+        {
+            found.Warn("nodes", "No Zabbix server was found. Add each one, so that a recovery stops and starts it.");
+        }
+
         var (sites, nodes) = DiscoveredLayout.Of(found.Hosts);
         return DraftDefaults.Complete(new DrTopology
         {
@@ -85,5 +91,6 @@ public static class DiscoverTopology
         node.Name,
         "Looking for Patroni",
         $"{file} does not exist",
-        "Name a node that runs PostgreSQL under Patroni.");
+        "Name a node that runs PostgreSQL under Patroni. PostgreSQL without Patroni, and a Zabbix on MySQL, MariaDB "
+            + "or Oracle, are not supported.");
 }

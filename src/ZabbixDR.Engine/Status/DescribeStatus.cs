@@ -50,13 +50,15 @@ internal static class DescribeStatus
     public static string? ServicesOf(DeploymentState state, string node)
     {
         var server = state.Servers.FirstOrDefault(one => one.Name == node);
-        var member = server is null ? null : state.MemberOf(server);
+        var isForeign = UnsupportedLayout.OfServer(server) is not null;
+        var member = server is null || isForeign ? null : state.MemberOf(server);
         var isSafe = Losses(state).Exists(one => one.Name == node && one.Loss.IsPossible is false);
         var etcd = state.Readings.Etcd.FirstOrDefault(one => one.Name == node);
         string?[] services =
         [
             etcd is null ? null : Named("etcd", ServiceText.Of(state, etcd)),
             member is null ? null : ServiceText.Of(member, isSafe, state.IsFollowing(server!)),
+            isForeign ? "member of another Patroni cluster" : null,
             state.Zabbix.ReportOf(node) is { } report ? Named("Zabbix", ServiceText.Of(report)) : null,
             DescribeBare(state, node),
         ];

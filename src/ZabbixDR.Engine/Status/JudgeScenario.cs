@@ -21,6 +21,7 @@ public static class JudgeScenario
         SplitBrain.Judge,
         UnfinishedRun,
         LostService.Suspended,
+        OutsideTopology.WithoutPrimary,
         LostQuorum.Late,
         NotKnown,
         OutOfSight,
@@ -48,6 +49,7 @@ public static class JudgeScenario
         LostZabbix.Evaluate,
         DamagedPages.Evaluate,
         LostBackups.Judge,
+        OutsideTopology.Evaluate,
         NotProven,
     ];
 
@@ -249,7 +251,8 @@ public static class JudgeScenario
         now.Scenario("Everything runs", "nothing has to happen", now.LossNow()) with
         {
             IsHealthy = true,
-            Note = AdviceOnSites(now.State)
+            Note = OutsideTopology.DescribeAccepted(now.State) + LostZabbix.NoteOnHistory(now.State)
+                + AdviceOnSites(now.State)
                 + "If data is missing or wrong, Find-PgRecoveryTarget finds the point in time to recover to.",
         };
 

@@ -87,6 +87,7 @@ internal static class LostPart
         {
             { IsAnswering: true, Host: null } when server == state.Primary => Silent(server, "does not reach etcd"),
             { IsAnswering: true } => null,
+            _ when UnsupportedLayout.OfServer(server) is not null => Silent(server, "belongs to another cluster"),
             _ => Silent(server, "does not answer"),
         });
         return state.Topology.Patroni is null

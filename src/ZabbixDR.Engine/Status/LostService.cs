@@ -50,6 +50,11 @@ internal static class LostService
     public static DrScenario Of(Situation now, string node, NodeRole role, DrScenario scenario)
     {
         var state = now.State;
+        if (role == NodeRole.Postgres && UnsupportedLayout.OfServer(state.Server(node)) is { } layout)
+        {
+            return scenario with { Cause = layout.Reason, Decision = layout.Remedy, Next = "Test-DrTopology" };
+        }
+
         scenario = scenario with { Cause = Causes.Of(state, node, role) ?? scenario.Cause };
         if (state.Node(node).Service(role) is { } service)
         {

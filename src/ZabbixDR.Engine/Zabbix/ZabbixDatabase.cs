@@ -192,7 +192,8 @@ public static class ZabbixDatabase
         $"Reading Zabbix's HA nodes from database {database}",
         cause?.GetBaseException().Message ?? "no schema has Zabbix's tables, such as ha_node",
         "This is not a Zabbix database of version 6.0 or later. "
-            + "Correct postgres.database in the topology file, or restore the database.",
+            + "Correct postgres.database in the topology file, or restore the database. "
+            + "A Zabbix on MySQL, MariaDB or Oracle is not supported.",
         cause);
 
     /// <error>Zabbix's HA nodes cannot be read from the database.</error>

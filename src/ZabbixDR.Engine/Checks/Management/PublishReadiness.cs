@@ -72,6 +72,7 @@ public static class PublishReadiness
         async Task<T?> ReadAsync<T>(string id, Func<Task<T>> read)
             where T : class =>
             results.Exists(result => result.Id == id && result.Status is CheckStatus.Skipped or CheckStatus.Error)
+            || MissingParts.FindingOf(id, topology) is not null
                 ? null
                 : (await DrException.TryAsync(read).ConfigureAwait(false)).Value;
     }

@@ -64,7 +64,9 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         // That this login lacks privileges does not make the check inapplicable.
         if (check.NotApplicable(topology with { Postgres = topology.Postgres! with { MonitorUser = null } }) is { } why)
         {
-            return [Verdict.Skipped(null, why)];
+            // A monitor's topology need not name the folders of the management host.
+            var missing = s_ofHost.Contains(Id) ? null : MissingParts.FindingOf(Id, topology);
+            return [missing ?? Verdict.Skipped(null, why)];
         }
 
         var unknown = failure is null ? Verdict.Unknown(null, obstacle, Remedy) : Verdict.Unknown(failure);
