@@ -39,6 +39,9 @@ internal sealed partial record LoginResult(LoginOutcome Outcome, string Text)
     /// <summary>Whether PostgreSQL itself has rejected the credentials. PgBouncer's own message has no user.</summary>
     public bool IsRejectedByServer => Text.Contains("authentication failed for user", StringComparison.Ordinal);
 
+    /// <summary>Whether the error is an answer of the server or its pooler.</summary>
+    public bool IsAnswer { get; init; }
+
     /// <summary>Classifies an error of libpq, PostgreSQL or PgBouncer.</summary>
     public static LoginResult OfError(string error)
     {
@@ -55,9 +58,19 @@ internal sealed partial record LoginResult(LoginOutcome Outcome, string Text)
             return new(LoginOutcome.Full, text);
         }
 
-        var isRefused = Refusal().IsMatch(text) && !Temporary().IsMatch(text);
-        return new(isRefused ? LoginOutcome.Refused : LoginOutcome.Unreachable, text);
+        // The server answers in the language of its lc_messages. Whatever its words are, the network has worked.
+        var isAnswer = Severity().IsMatch(error);
+        var isRefused = (Refusal().IsMatch(text) || (isAnswer && !ServerLost().IsMatch(text)))
+            && !Temporary().IsMatch(text);
+        return new(isRefused ? LoginOutcome.Refused : LoginOutcome.Unreachable, text) { IsAnswer = isAnswer };
     }
+
+    [GeneratedRegex(@"(^|psql: |error: |failed: )[^\s:]+:  \S")]
+    private static partial Regex Severity();
+
+    // PgBouncer's answers while it has no server, and PostgreSQL's while it stops.
+    [GeneratedRegex("_timeout|connect failed|cannot connect|conn crashed|been failing|shutting down|terminating conn")]
+    private static partial Regex ServerLost();
 
     [GeneratedRegex("^(psql: (error: )?)?(connection to server .*? failed: )?(FATAL: +)?")]
     private static partial Regex Preamble();

@@ -42,6 +42,7 @@ internal sealed record LoginTrial(string Subject, string Remedy)
             { Outcome: LoginOutcome.StalePool } =>
                 Fault("read-only", "fails, because PgBouncer still reports the primary as a standby", Remedy),
             { Outcome: LoginOutcome.Full } => Fault("refused", "finds no free connection", Limit),
+            { IsAnswer: true } => Fault("no connection", "gets no new connection", "See Get-DrScenario."),
             _ => Fault("no connection", "gets no new connection", Network),
         };
         check = check with { Verifies = Verifies };

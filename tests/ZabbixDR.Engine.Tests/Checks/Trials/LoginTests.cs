@@ -15,6 +15,8 @@ public sealed class LoginTests
     [Theory]
     [InlineData(Psql + "FATAL:  password authentication failed for user \"replicator\"\n", "Refused")]
     [InlineData(Psql + "FATAL:  no pg_hba.conf entry for replication connection from host\n", "Refused")]
+    [InlineData(Psql + "FATAL:  Passwort-Authentifizierung für Benutzer »postgres« fehlgeschlagen\n", "Refused")]
+    [InlineData(Psql + "ВАЖНО:  пользователь \"postgres\" не прошёл проверку подлинности (по паролю)\n", "Refused")]
     [InlineData(Psql + "fe_sendauth: no password supplied\n", "Refused")]
     [InlineData(Psql + "SSL error: certificate verify failed\n", "Refused")]
     [InlineData(Psql + "FATAL:  sorry, too many clients already\n", "Full")]
