@@ -8,11 +8,27 @@ namespace ZabbixDR.Engine.Setup;
 /// <summary>Discovers the stanza of the cluster, its repositories and their hosts.</summary>
 internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSettings postgres)
 {
-    /// <summary>The settings; null if the first node has no configuration of pgBackRest.</summary>
-    public async Task<PgBackRestSettings?> RunAsync(CancellationToken cancellation)
+    /// <summary>The settings of the first server that has a stanza. Without one, they are a proposal.</summary>
+    public async Task<PgBackRestSettings> RunAsync(IEnumerable<INode> servers, CancellationToken cancellation)
     {
-        var text = await ReadAsync(found.Ssh.First, postgres.User, cancellation).ConfigureAwait(false);
-        return text is null ? null : await OfAsync(text, cancellation).ConfigureAwait(false);
+        // The packages install a file that has a repository and no stanza.
+        string? withoutStanza = null;
+        foreach (var server in servers.Prepend(found.Ssh.First).Distinct())
+        {
+            var text = await ReadAsync(server, postgres.User, cancellation).ConfigureAwait(false);
+            if (text is not null && PgBackRestFile.Parse(text).Stanzas.Count > 0)
+            {
+                return await OfAsync(text, cancellation).ConfigureAwait(false);
+            }
+
+            withoutStanza ??= text;
+        }
+
+        found.Warn("pgbackrest", "No server has a stanza of pgBackRest, so no backup is known. The section pgbackrest "
+            + "is a proposal: set its repository to storage that all PostgreSQL nodes share, and add a retention. Then "
+            + "run Install-PgBackRestConfiguration, Initialize-PgBackRestStanza, Enable-PgWalArchiving -Restart "
+            + "-Switchover and Invoke-PgBackRestBackup Full. If another tool takes your backups, remove the section.");
+        return await OfAsync(withoutStanza ?? "", cancellation).ConfigureAwait(false);
     }
 
     /// <summary>The settings for a configuration.</summary>

@@ -61,7 +61,7 @@ public static class DiscoverTopology
             "The pooler could not be read; add it to the file.",
             () => DiscoverPooler.RunAsync(servers.Prepend(node).Distinct(), cancellation)).ConfigureAwait(false);
         var (zabbix, database) = await new DiscoverZabbix(found, postgres).RunAsync(cancellation).ConfigureAwait(false);
-        var backups = await new DiscoverPgBackRest(found, postgres).RunAsync(cancellation)
+        var backups = await new DiscoverPgBackRest(found, postgres).RunAsync(servers, cancellation)
             .ConfigureAwait(false);
         if (!found.Hosts.Exists(host => host.Role == NodeRole.ZabbixServer))
         {
