@@ -116,6 +116,11 @@ public static class CheckRun
     private static async Task<IReadOnlyList<DrCheck>> TryAsync(
         ICheck check, CheckContext context, CancellationToken cancellation)
     {
+        if (check is not RecordedCheck && MissingParts.FindingOf(check.Id, context.Deployment.Topology) is { } missing)
+        {
+            return [missing];
+        }
+
         if (check.NotApplicable(context.Deployment.Topology) is { } reason)
         {
             return [Verdict.Skipped(null, reason)];
@@ -124,7 +129,10 @@ public static class CheckRun
         using var limit = Clock.Limit(context.Thresholds.TimeLimit, cancellation);
         try
         {
-            return await check.RunAsync(context, limit.Token).ConfigureAwait(false);
+            var results = await check.RunAsync(context, limit.Token).ConfigureAwait(false);
+            return results.Count == 0 && check is IReadinessCheck
+                ? [Verdict.Unknown(null, "the check found nothing to examine", "See Test-DrTopology.")]
+                : results;
         }
         catch (DrException failure)
         {

@@ -70,7 +70,8 @@ internal static class LostBackups
         var content = state.Backups.Value;
         return facts.Archiver switch
         {
-            _ when state.Topology.PgBackRest is null => null,
+            // The archive_command of another tool fills the disk too, if it fails.
+            { IsFailing: false } when state.Topology.PgBackRest is null => null,
             { ArchiveMode: PgArchiveMode.Off } => Of(
                 "WAL is not archived: archive_mode is off",
                 "Choose a time for a restart of PostgreSQL.",

@@ -143,7 +143,11 @@ public static class PredictSurvival
         DeploymentState state, ReadinessEvidence evidence, string id, string lost, Partition left)
     {
         var (database, zabbix) = (Outcome.Untouched, Outcome.Untouched);
-        if (WhyUnpredictable(state) is { } why)
+        if (UnsupportedLayout.OfCluster(state) is { } layout)
+        {
+            database = Outcome.Unknown($"Nothing can be predicted: {layout.Reason}.", layout.Remedy);
+        }
+        else if (WhyUnpredictable(state) is { } why)
         {
             database = Outcome.Unknown($"{why}, so nothing can be predicted", AskScenario);
         }

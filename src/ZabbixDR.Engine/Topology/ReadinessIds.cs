@@ -7,6 +7,7 @@ internal static class ReadinessIds
     public static IReadOnlyList<string> InFixOrder { get; } =
     [
         // The service, and what blocks every repair.
+        "cluster.layout",
         "lock.free", "node.room", "etcd.endpoints", "etcd.majority", "cluster.primary", "recovery.timeline",
 
         // What loses data.
@@ -36,7 +37,7 @@ internal static class ReadinessIds
         // Settings.
         "repository.site", "repository.protection", "repository.archive-async", "backup.checksums",
         "configuration.protection", "patroni.restart", "patroni.failsafe", "patroni.replica-method",
-        "cluster.apply-delay",
+        "cluster.apply-delay", "cluster.log-language", "zabbix.history",
         "cluster.restore-command", "cluster.rewind", "cluster.wal-sender-timeout", "etcd.snapshot-copies",
         "etcd.certificate", "etcd.authority", "etcd.versions", "etcd.upgrade",
     ];

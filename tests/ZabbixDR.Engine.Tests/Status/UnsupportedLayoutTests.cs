@@ -57,6 +57,7 @@ public sealed class UnsupportedLayoutTests
 
         Assert.Contains(word, new ClusterLayout().First(state).Finding, StringComparison.Ordinal);
         Assert.Contains(word, JudgeScenario.Of(state).Cause, StringComparison.Ordinal);
+        Assert.Contains(word, PredictSurvival.Of(state)[0].Finding, StringComparison.Ordinal);
     }
 
     [Fact]

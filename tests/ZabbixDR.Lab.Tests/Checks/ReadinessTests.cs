@@ -457,13 +457,13 @@ public sealed class ReadinessTests(LabFixture fixture) : IDisposable
     }
 
     [Fact]
-    public void A_check_of_what_the_topology_lacks_is_skipped_with_the_reason()
+    public void A_check_of_what_the_topology_lacks_fails_with_the_reason()
     {
         var check = One(
             "configuration.age",
             fixture.TopologyWith("configuration:\n  directory: zabbix-config\n  keepDays: 30", ""));
 
-        Assert.Equal(CheckStatus.Skipped, check.Status);
+        Assert.Equal(CheckStatus.Fail, check.Status);
         Assert.Contains("configuration", check.Finding, StringComparison.Ordinal);
     }
 

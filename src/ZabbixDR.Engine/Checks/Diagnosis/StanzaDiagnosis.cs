@@ -10,7 +10,7 @@ namespace ZabbixDR.Engine.Checks.Diagnosis;
 /// compared with the running database.
 /// </summary>
 /// <checks commands="Debug-DrDeployment">
-/// <check id="stanza">The stanza was not checked: the status is Skipped or Error.</check>
+/// <check id="stanza">The stanza was not checked (Skipped, Error), or the topology has none (Fail).</check>
 /// <check id="stanza.ok">The configuration and the stanza fit the running server.</check>
 /// <check id="stanza.configuration-doubtful">pgBackRest warns about an option of its configuration.</check>
 /// <check id="stanza.configuration-missing">The node has no pgBackRest configuration.</check>

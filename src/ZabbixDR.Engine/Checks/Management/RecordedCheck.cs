@@ -26,7 +26,7 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
     // These need the privileges or the credentials of the profile Operate.
     private static readonly string[] s_privileged =
     [
-        "schedule.cron", "recovery.point-in-time",
+        "schedule.cron", "recovery.point-in-time", "cluster.layout", "zabbix.history",
         "recovery.data-directory", "recovery.etcd-quorum", "recovery.failover", "repository.protection",
         "cluster.rewind", "patroni.login", "patroni.replica-method", "etcd.certificate", "cluster.logins",
         "patroni.connections", "etcd.peers", "service.certificates", "service.programs", "service.configuration",
