@@ -53,6 +53,21 @@ public sealed class ReadinessEvidenceTests
     }
 
     [Fact]
+    public void A_password_that_the_primary_rejects_counts_for_the_standby_that_was_not_tried()
+    {
+        var trial = new LoginTrial("the login", "Correct it.")
+        {
+            Result = LoginResult.OfError("FATAL:  password authentication failed for user \"zabbix\""),
+            Verifies = new(CapabilityKind.ZabbixLogin, A),
+        };
+        var results = new ZabbixLogins([new(false, trial)], [], []).Evaluate("zbx-siteB");
+
+        var survival = PredictSurvival.Of(s_healthy, new([.. results])).Single(one => one.Lost == "site A");
+
+        Assert.Equal(CheckStatus.Fail, survival.Status);
+    }
+
+    [Fact]
     public void No_loss_passes_if_a_check_gave_no_answer() => Assert.All(
         PredictSurvival.Of(s_healthy, new([Verdict.Unknown(null, "no answer within 1 m", "Wait.")])),
         one => Assert.Equal(CheckStatus.Error, one.Status));

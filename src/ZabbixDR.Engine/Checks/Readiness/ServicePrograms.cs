@@ -53,7 +53,11 @@ internal sealed class ServicePrograms : Check<NodeFact<InstalledService>[]>
         if (service.Programs.FirstOrDefault(program => program.ExitCode != 0) is { } broken)
         {
             var finding = $"{name} cannot start again: its program {broken.Path} is missing or broken ({broken.Text})";
-            return Verdict.Fail(node, "the program starts", "it does not", finding, $"Install {name} on {node} again.");
+            var remedy = $"Install {name} on {node} again.";
+
+            // Patroni promotes with PostgreSQL's programs. The other services only have to keep running.
+            Capability? needed = name == InstalledService.Postgres ? new(CapabilityKind.Promotion) : null;
+            return Verdict.Fail(node, "the program starts", "it does not", finding, remedy) with { Verifies = needed };
         }
 
         if (service.Programs is not [var main, ..])

@@ -24,8 +24,8 @@ internal sealed class ZabbixLoginTrials(
     private PoolerSettings Pooler => state.Topology.Pooler ?? new();
 
     // LDAP, PAM and extensions lock a role after some failed logins. So a rejected password is not sent again.
-    private string? Rejection => _own.Find(one => one.Trial.Result is { IsRejectedByServer: true }) is { } first
-        ? $"authentication failed for {first.Trial.Subject}, and further attempts could lock the role"
+    private string? Rejection => _own.Exists(one => one.Trial.Result is { IsRejectedByServer: true })
+        ? "authentication failed at DBHost, and further attempts could lock the role"
         : null;
 
     /// <exception cref="DrException">Those of <see cref="INode"/> on the Zabbix server's node.</exception>

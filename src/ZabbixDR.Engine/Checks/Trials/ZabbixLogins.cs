@@ -16,11 +16,18 @@ internal sealed record ZabbixLogins(
         .. BehindPoolers.Select(trial => trial.Evaluate(node)),
     ];
 
-    // A list may name standbys, as long as another entry is left for the primary.
-    private DrCheck EvaluateOwn(string node, ZabbixLogin login) =>
-        login.IsReadOnly && Own.Any(other => other is { IsReadOnly: false, IsPartial: false })
-            ? (login.Trial with { Result = new(LoginOutcome.Accepted, "") }).Evaluate(node)
-            : login.Trial.Evaluate(node);
+    private DrCheck EvaluateOwn(string node, ZabbixLogin login)
+    {
+        // After a rejected password the other servers are not tried. They have the same role, so it counts for all.
+        if (login.Trial.Result is { IsRejectedByServer: true })
+        {
+            return login.Trial.Evaluate(node) with { Verifies = new(CapabilityKind.ZabbixLogin) };
+        }
+
+        // A list may name standbys, as long as another entry is left for the primary.
+        var isSkipped = login.IsReadOnly && Own.Any(other => other is { IsReadOnly: false, IsPartial: false });
+        return (isSkipped ? login.Trial with { Result = new(LoginOutcome.Accepted, "") } : login.Trial).Evaluate(node);
+    }
 
     // A firewall or pg_hba.conf may admit only the load balancer. If no server accepts the direct way while Zabbix's
     // own way works, that is by design. If the servers differ, one of them is wrong.
