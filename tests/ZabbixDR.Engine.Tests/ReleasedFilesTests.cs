@@ -62,6 +62,18 @@ public sealed class ReleasedFilesTests
         Lines(file).Zip(JournalLine.ReadAll(Text(file))),
         line => AssertKept(JsonNode.Parse(line.First), JsonNode.Parse(line.Second.ToJson())));
 
+    // A journal has this status as a fact of a step that is done.
+    [Theory]
+    [InlineData("7db38639/journals/ClusterRestore.jsonl")]
+    [InlineData("7db38639/finished/ConfigurationRestore.jsonl")]
+    public void An_incomplete_step_is_still_shown_as_incomplete(string file)
+    {
+        var run = RunHistory.Merge([(RunHistory.Here, JournalLine.ReadAll(Text(file)))])!.Describe();
+
+        var step = Assert.Single(run.Steps, one => one.Status == DrStepStatus.Incomplete);
+        Assert.Contains("no_such_key", step.Detail, StringComparison.Ordinal);
+    }
+
     [Theory]
     [MemberData(nameof(Files), "stored-names.txt")]
     public void Stored_types_keep_their_names_and_require_no_new_property(string file)

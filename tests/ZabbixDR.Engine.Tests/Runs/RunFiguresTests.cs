@@ -58,6 +58,20 @@ public sealed class RunFiguresTests
     }
 
     [Fact]
+    public void A_frozen_Patroni_is_an_outage_behind_a_load_balancer_until_the_primary_has_a_new_one()
+    {
+        var lines = Journal("EtcdFresh", "7db38639");
+        var frozen = lines.Find(line => line.Step == "freeze-pg-siteA")!;
+        var back = lines.FindLastIndex(line => line.Step == "patroni-pg-siteA");
+        lines[back] = lines[back] with { At = frozen.At.AddSeconds(284) };
+
+        var run = Describe(lines);
+
+        Assert.StartsWith("outage about 4 min 44 s behind a load balancer", run.Impact, StringComparison.Ordinal);
+        Assert.Equal(TimeSpan.Zero, run.Outage);
+    }
+
+    [Fact]
     public void The_advice_after_a_recovery_names_the_timeline_that_it_has_left()
     {
         var history = RunHistory.Merge([(RunHistory.Here, Journal("PointInTime"))])!;
@@ -67,10 +81,10 @@ public sealed class RunFiguresTests
         Assert.EndsWith("Restore-PgPointInTime -Latest -TargetTimeline 2", advice, StringComparison.Ordinal);
     }
 
-    private static List<JournalLine> Journal(string name) =>
+    private static List<JournalLine> Journal(string name, string release = "fe3f6fba") =>
     [
         .. JournalLine.ReadAll(
-            File.ReadAllText(Path.Combine(AppContext.BaseDirectory, $"Released/fe3f6fba/finished/{name}.jsonl"))),
+            File.ReadAllText(Path.Combine(AppContext.BaseDirectory, $"Released/{release}/finished/{name}.jsonl"))),
     ];
 
     private static List<JournalLine> Measured(List<JournalLine> lines, params (string Name, string Time)[] facts) =>
