@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using ZabbixDR.Engine.Checks.Trials;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Tests.Nodes;
 

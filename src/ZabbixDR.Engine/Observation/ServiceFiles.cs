@@ -8,7 +8,7 @@ using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
-namespace ZabbixDR.Engine.Checks.Trials;
+namespace ZabbixDR.Engine.Observation;
 
 /// <summary>What the services of a node read at their next start. The checks of one run read each file once.</summary>
 internal static class ServiceFiles
