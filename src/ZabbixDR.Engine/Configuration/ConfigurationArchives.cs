@@ -40,6 +40,19 @@ public sealed class ConfigurationArchives
     public string Directory(string? chosen = null) =>
         chosen ?? Topology.Configuration?.Directory ?? throw ConfigurationDirectoryUnknown();
 
+    /// <summary>Whether this machine may have an archive that a change on the nodes would outdate.</summary>
+    public bool HasAny()
+    {
+        try
+        {
+            return Topology.Configuration?.Directory is { } directory && Files(directory).Count > 0;
+        }
+        catch (DrException)
+        {
+            return true;
+        }
+    }
+
     /// <summary>Finds the newest archive of this deployment and reads its manifest; null where there is none.</summary>
     /// <exception cref="DrException">Those of <see cref="ArchiveReader"/>.</exception>
     public async Task<DrConfigurationBackup?> FindNewestAsync(string directory, CancellationToken cancellation)

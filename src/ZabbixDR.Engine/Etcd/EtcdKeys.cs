@@ -20,15 +20,15 @@ internal static class EtcdKeys
         return answer.Kvs.Count == 0 ? null : answer.Kvs[0].Value.ToStringUtf8();
     }
 
-    /// <summary>The values in a folder as the member has them, by the key's path within the folder.</summary>
+    /// <summary>The values in a folder, by the key's path within it. By default, as the member has them.</summary>
     public static async Task<IReadOnlyDictionary<string, string>> ReadFolderAsync(
-        EtcdConnection connection, string folder, CancellationToken cancellation)
+        EtcdConnection connection, string folder, CancellationToken cancellation, bool linearizable = false)
     {
         var request = new RangeRequest
         {
             Key = ByteString.CopyFromUtf8($"{folder}/"),
             RangeEnd = ByteString.CopyFromUtf8($"{folder}0"),
-            Serializable = true,
+            Serializable = !linearizable,
         };
         var answer = await connection.KeysAsync(
             $"Reading {folder}/", (client, options) => client.RangeAsync(request, options), cancellation)

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Patroni.Promotion;
@@ -52,6 +53,11 @@ public sealed class DeploymentState
 
     internal ZabbixRules Zabbix => field ??= new ZabbixRules(Part(StateParts.Zabbix, this));
 
+    internal Descriptions Descriptions => Readings.Descriptions;
+
+    /// <summary>Where the topology, the running cluster and the backups differ, as far as they were read.</summary>
+    internal DeploymentDrift Drift => field ??= new DeploymentDrift(this);
+
     /// <summary>The servers that accept writes.</summary>
     internal IReadOnlyList<ServerReading> Writers => Part(StateParts.ServerRoles, field);
 
@@ -61,6 +67,8 @@ public sealed class DeploymentState
     /// <summary>The servers whose hosts are on, and of which nobody knows whether they accept writes.</summary>
     internal IEnumerable<ServerReading> UnknownServers =>
         Servers.Where(server => server.IsWriter is null && Answers(server.Name));
+
+    internal DeploymentState With(Descriptions descriptions) => new(Readings with { Descriptions = descriptions });
 
     internal bool WasRead(StateParts parts) => Readings.Parts.HasFlag(parts);
 

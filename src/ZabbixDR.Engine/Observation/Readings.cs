@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Zabbix;
@@ -20,6 +21,8 @@ internal sealed record Readings(DrTopology Topology, DateTimeOffset At)
     public IReadOnlyList<ZabbixReading> Zabbix { get; init; } = [];
 
     public Fact<StanzaContent> Backups { get; init; }
+
+    public Descriptions Descriptions { get; init; } = new();
 
     /// <summary>The repositories as each server sees them. Only <see cref="ReadRepositoryViews"/> adds them.</summary>
     public IReadOnlyList<RepositoryView> RepositoryViews { get; init; } = [];

@@ -11,6 +11,12 @@ internal sealed record DcsKeys
     /// <summary>The member with the leader lock. Without a quorum, the lock does not expire.</summary>
     public string? Leader { get; init; }
 
+    /// <summary>The members whose Patroni runs. Without a quorum, their keys do not expire either.</summary>
+    public IReadOnlyList<DcsMember> Members { get; init; } = [];
+
+    /// <summary>The member that began the last timeline of the history.</summary>
+    public string? LastPromoted { get; init; }
+
     /// <summary>The record of the synchronous standbys; null if it names no member.</summary>
     public PatroniSync? Sync { get; init; }
 
@@ -40,12 +46,18 @@ internal sealed record DcsKeys
     public static DcsKeys Parse(IReadOnlyDictionary<string, string> values) => new()
     {
         Leader = values.GetValueOrDefault("leader"),
+        Members =
+        [
+            .. values.Keys.Where(key => key.StartsWith("members/", StringComparison.Ordinal))
+                .Order(StringComparer.Ordinal).Select(key => MemberOf(UnixPath.Name(key), Json(values, key))),
+        ],
+        LastPromoted = LastLine(Json(values, "history")).ElementAtOrDefault(4),
         Sync = Json(values, "sync") is { ValueKind: JsonValueKind.Object } ? PatroniSync.Parse(values["sync"]) : null,
         Failsafe = Json(values, "failsafe") is { ValueKind: JsonValueKind.Object } members
             ? [.. members.EnumerateObject().Select(member => member.Name)]
             : [],
         LeaderPosition = PatroniWords.Number(Part(Json(values, "status"), "optime")),
-        Timeline = TimelineAfter(Json(values, "history")),
+        Timeline = (int?)PatroniWords.Number(LastLine(Json(values, "history")).FirstOrDefault()) + 1,
         SystemIdentifier = values.GetValueOrDefault("initialize") is { Length: > 0 } database ? database : null,
         Candidate = Part(Json(values, "failover"), "member"),
     };
@@ -63,6 +75,11 @@ internal sealed record DcsKeys
         return new DcsKeys
         {
             Leader = cluster.Leader,
+            Members =
+            [
+                .. cluster.Members.Where(member => member.Host is not null)
+                    .Select(member => new DcsMember(member.Name, member.Host, member.NoFailover)),
+            ],
             Sync = cluster.SynchronousMode == PatroniSynchronousMode.Off
                 ? null
                 : new PatroniSync(cluster.Leader, cluster.SyncStandbys, Math.Max(0, quorum)),
@@ -71,11 +88,30 @@ internal sealed record DcsKeys
         };
     }
 
-    private static int? TimelineAfter(JsonElement history) =>
+    // The timeline that ended, its end, the reason, the time, and the new leader.
+    private static IEnumerable<string> LastLine(JsonElement history) =>
         history.ValueKind == JsonValueKind.Array
         && history.EnumerateArray().LastOrDefault() is { ValueKind: JsonValueKind.Array } line
-            ? (int?)PatroniWords.Number(line.EnumerateArray().FirstOrDefault().ToString()) + 1
+            ? line.EnumerateArray().Select(value => value.ToString())
+            : [];
+
+    private static DcsMember MemberOf(string name, JsonElement record)
+    {
+        var host = Uri.TryCreate(Part(record, "conn_url"), UriKind.Absolute, out var url) ? url.IdnHost : null;
+        var tags = Part(record, "tags") is not null
+            && record.GetProperty("tags") is { ValueKind: JsonValueKind.Object } all
+            ? all.EnumerateObject().DistinctBy(tag => tag.Name).ToDictionary(tag => tag.Name, tag => tag.Value)
             : null;
+        var member = new PatroniMember
+        {
+            Name = name,
+            Role = default,
+            State = default,
+            IsAnswering = false,
+            PatroniVersion = Part(record, "version"),
+        };
+        return new DcsMember(SafeText.Of(name), host, PatroniTags.Apply(member, tags).NoFailover);
+    }
 
     private static string? Part(JsonElement value, string name) =>
         value.ValueKind == JsonValueKind.Object && value.TryGetProperty(name, out var part) ? part.ToString() : null;

@@ -14,10 +14,13 @@ internal static partial class PgBouncerUsers
     public static bool IsScram(string secret) => Scram().IsMatch(secret);
 
     /// <summary>The password of a user, plain or hashed; null without the user.</summary>
-    public static string? SecretOf(string text, string user)
+    public static string? SecretOf(string text, string user) =>
+        Entries(text).FirstOrDefault(entry => entry.User == user).Secret;
+
+    /// <summary>Each user with the password of its last line, which is the one that counts.</summary>
+    public static IEnumerable<(string User, string Secret)> Entries(string text)
     {
-        var entry = Entry().Matches(text).LastOrDefault(found => Field(found, 1) == user);
-        return entry is null ? null : Field(entry, 2);
+        return Entry().Matches(text).GroupBy(found => Field(found, 1), (user, lines) => (user, Field(lines.Last(), 2)));
 
         static string Field(Match found, int number) =>
             found.Groups[number].Value.Replace("\"\"", "\"", StringComparison.Ordinal);

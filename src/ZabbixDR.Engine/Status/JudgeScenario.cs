@@ -19,7 +19,9 @@ public static class JudgeScenario
     [
         NothingAnswers,
         SplitBrain.Judge,
+        UnlistedMember.Leads,
         UnfinishedRun,
+        UnlistedMember.MayTakeOver,
         LostService.Suspended,
         OutsideTopology.WithoutPrimary,
         LostQuorum.Late,
@@ -50,6 +52,7 @@ public static class JudgeScenario
         DamagedPages.Evaluate,
         LostBackups.Judge,
         OutsideTopology.Evaluate,
+        UnlistedMember.Follows,
         NotProven,
     ];
 

@@ -15,10 +15,25 @@ internal static class LostPart
 
     private static DrScenario? NewHosts(Situation now) => now.Bare is not [_, ..] bare
         ? null
-        : Paused(now) ?? Of(now, $"No data or no configuration on {now.BareNames}") with
+        : Paused(now) ?? WithoutData(now, bare) ?? Of(now, $"No data or no configuration on {now.BareNames}") with
         {
             Next = NextCommand.Rebuild(now.State, bare),
         };
+
+    // A standby may lack only its data, as after a major upgrade. Its files are then newer than any archive, and
+    // Patroni needs no help. A unit that has failed was tried already.
+    private static DrScenario? WithoutData(Situation now, IReadOnlyList<NodeReading> bare)
+    {
+        var lacksOnlyData = bare.All(node =>
+            !node.IsBareFor(NodeRole.Etcd) && !now.State.Zabbix.IsUnconfigured(node.Name)
+            && node.Service(NodeRole.Postgres) is { IsConfigured: true, ActiveState: "inactive" });
+        return !lacksOnlyData ? null : Of(now, $"No data on {bare[0]}, and its Patroni is stopped") with
+        {
+            Next = NextCommand.Systemctl(now.State, bare[0].Name, "start", NodeRole.Postgres),
+            Note = "Patroni builds the standby by itself. If the data is on a disk of its own, mount that first. "
+                + $"If the host is new, or Patroni does not start, run {NextCommand.Rebuild(now.State, bare)}.",
+        };
+    }
 
     private static DrScenario? Hosts(Situation now)
     {

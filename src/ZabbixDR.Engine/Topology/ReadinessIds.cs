@@ -11,6 +11,7 @@ internal static class ReadinessIds
         "lock.free", "node.room", "etcd.endpoints", "etcd.majority", "cluster.primary", "recovery.timeline",
 
         // What loses data.
+        "topology.current",
         "repository.shared", "cluster.checksum-failures", "backup.page-errors", "cluster.collation",
         "stanza.status", "archiver.status", "stanza.wal", "archiver.room", "backup.exists", "backup.full-age",
         "backup.age", "recovery.window", "schedule.verify",
@@ -25,6 +26,7 @@ internal static class ReadinessIds
         // What the next failure needs.
         "patroni.paused", "cluster.standby", "cluster.sync-standby", "zabbix.servers", "zabbix.database-path",
         "patroni.login", "node.clock", "etcd.certificates", "etcd.snapshot-age", "configuration.age",
+        "configuration.current",
 
         // The plans of the recoveries, which depend on all of the above.
         "recovery.point-in-time", "recovery.failover", "recovery.etcd-quorum", "recovery.etcd-snapshot",

@@ -22,6 +22,9 @@ public sealed record EtcdSnapshotPatroni
     /// </summary>
     public IReadOnlyList<string> SyncStandbys { get => field.Listed(); init; } = [];
 
+    /// <summary>The members that Patroni could promote: all but those with the tag nofailover.</summary>
+    public IReadOnlyList<string> Candidates { get => field.Listed(); init; } = [];
+
     /// <summary>The dynamic configuration, as JSON; null if there is none.</summary>
     public string? Configuration { get; init; }
 

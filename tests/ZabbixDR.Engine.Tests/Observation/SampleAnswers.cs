@@ -87,6 +87,11 @@ internal sealed class SampleAnswers(SampleDeployment sample)
         {
             Leader = sample.Runs(leader) ? leader : null,
             Sync = IsSynchronous ? new(sample.Leader, IsStandbyNamed ? [sample.Standby] : [], 0) : null,
+            Members =
+            [
+                .. sample.With(NodeRole.Postgres).Where(one => sample.Runs(one.Name))
+                    .Select(one => new DcsMember(one.Name, one.Address)),
+            ],
             Failsafe = [A, B],
             LeaderPosition = Position,
             Timeline = 2,

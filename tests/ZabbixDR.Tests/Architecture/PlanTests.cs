@@ -50,6 +50,11 @@ public sealed class PlanTests
             .Select(draft => Owner(draft).Name).Order(StringComparer.Ordinal));
 
     [Fact]
+    public void A_draft_that_takes_the_state_says_which_agreements_it_needs() => Assert.All(
+        Drafts.Where(draft => draft.Parameters.Any(one => one.ParameterType.Name == "DeploymentState")),
+        draft => Assert.Contains("DeploymentDrift.Require", Calls(draft, _ => true).Select(Name)));
+
+    [Fact]
     public void A_draft_reaches_no_node_no_service_no_file_and_no_clock()
     {
         Assert.NotEmpty(Drafts);

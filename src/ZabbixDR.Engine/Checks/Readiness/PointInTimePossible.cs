@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.PointInTime;
 
@@ -37,6 +38,12 @@ internal sealed class PointInTimePossible : Check<Fact<string>>
 
         // Whether there is disk space for a copy beside the data in use is ServersReplaceable's question.
         var request = new PointInTimeRequest(latest, null, null, null, null) { InPlace = true };
+        if (Sections.OnlyObserves(deployment.Topology) is null)
+        {
+            var hosts = await ReadNodeSettings.OnServersAsync(deployment, cancellation).ConfigureAwait(false);
+            state = state.With(new() { Hosts = hosts });
+        }
+
         var plan = await PointInTimePlan.MakeAsync(deployment, state, request, cancellation).ConfigureAwait(false);
         if (Sections.OnlyObserves(deployment.Topology) is null)
         {

@@ -13,7 +13,8 @@ internal sealed class RebuildPossible : Check<Fact<string>>
     public override string Title => "The configuration of every node can be rebuilt on a new host";
 
     public override string Tries =>
-        "Opens the archives on the management host, and checks each node's files as a rebuild does.";
+        "Opens the archives on the management host, and checks each node's files as a rebuild does. Compares their "
+        + "repositories, keys, versions, paths, passwords and certificates with the topology file and the hosts.";
 
     public override string? NotApplicable(DrTopology topology) =>
         topology.Configuration is null ? Sections.Missing("configuration") : Sections.OnlyObserves(topology);

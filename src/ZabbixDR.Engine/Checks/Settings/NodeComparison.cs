@@ -1,10 +1,6 @@
-using System.Globalization;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Patroni.Config;
-using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Settings;
@@ -36,12 +32,10 @@ namespace ZabbixDR.Engine.Checks.Settings;
 /// </checks>
 internal sealed class NodeComparison(DrTopology topology)
 {
-    internal const string PgBackRestFileId = "pgbackrest.configFile";
+    internal const string PgBackRestFileId = PgBackRestSettingsOfNode.FileId;
     private const string PoolerId = "pooler.unit";
     private const string MachineId = "node.machineId";
     private const string RolesId = "node.roles";
-    private const string PatroniFileId = "patroni.configFile";
-    private const string VersionId = "postgres.version";
 
     /// <summary>Compares the node with the file.</summary>
     /// <exception cref="DrException">The node cannot be asked at all.</exception>
@@ -56,23 +50,9 @@ internal sealed class NodeComparison(DrTopology topology)
         }
 
         comparisons.Add((RolesId, () => RolesAsync(node, paths, cancellation)));
-        if (node.Definition.Roles.Contains(NodeRole.Postgres)
-            && topology is { Postgres: { } postgres, Patroni: { } patroni })
-        {
-            comparisons.Add((PatroniFileId, () => PatroniAsync(node, paths, patroni, postgres, cancellation)));
-            comparisons.Add((VersionId, () => VersionAsync(node, paths, postgres, cancellation)));
-        }
-
         if (node.Definition.Roles.Contains(NodeRole.Postgres) && topology.Pooler is { } pooler)
         {
             comparisons.Add((PoolerId, () => PoolerAsync(node, pooler.Unit, cancellation)));
-        }
-
-        if (topology is { PgBackRest: { } settings, Postgres: { } server }
-            && RepositoryHost.Works(topology, node.Definition))
-        {
-            var user = node.Definition.Roles.Contains(NodeRole.Postgres) ? server.User : settings.HostUser;
-            comparisons.Add((PgBackRestFileId, () => PgBackRestAsync(node, paths, settings, user, cancellation)));
         }
 
         var checks = new List<DrCheck>
@@ -84,7 +64,8 @@ internal sealed class NodeComparison(DrTopology topology)
             checks.AddRange(await Comparison.OrUnknownAsync(id, node.Name, compare).ConfigureAwait(false));
         }
 
-        return checks;
+        var settings = await ReadNodeSettings.RunAsync(topology, node, null, null, cancellation).ConfigureAwait(false);
+        return [.. checks, .. Compare(settings)];
     }
 
     private static async Task<IReadOnlyList<DrCheck>> MachineAsync(
@@ -142,110 +123,22 @@ internal sealed class NodeComparison(DrTopology topology)
         };
     }
 
-    private static async Task<IReadOnlyList<DrCheck>> PatroniAsync(
-        INode node, NodePaths paths, PatroniSettings patroni, PostgresSettings postgres, CancellationToken cancellation)
+    private IEnumerable<DrCheck> Compare(NodeSettings node)
     {
-        var unit = await PatroniUnit.ReadAsync(node, paths.PatroniUnit, cancellation).ConfigureAwait(false);
-        var path = unit.ConfigFile ?? paths.PatroniConfigFile;
-        var found = await PatroniOnNode.ReadAsync(node, unit, paths.PatroniConfigFile, cancellation)
-            .ConfigureAwait(false);
-        if (found is not { File: var file })
-        {
-            return [Same(PatroniFileId, path, null)];
-        }
-
-        var port = file.PostgresPort ?? new PostgresSettings { Version = 0 }.Port;
         return
         [
-            Same(PatroniFileId, paths.PatroniConfigFile, path),
-            Same("patroni.name", node.Name, file.Name),
-            Same("patroni.scope", patroni.Scope, file.Scope),
-            Same("patroni.namespace", patroni.Namespace.TrimEnd('/'), file.Namespace ?? "/service"),
-            Same("patroni.rest.port", Text(patroni.RestPort), Text(file.RestPort)),
-            Same("postgres.dataDirectory", paths.PostgresDataDirectory, file.DataDirectory),
-            Same("postgres.port", Text(postgres.Port), Text(port)),
+            .. from setting in node.Settings
+               where setting.CheckId is not null
+               select Of(
+                   setting.Repository, Comparison.Same(setting.CheckId!, node.Name, setting.Stated, setting.Value)),
+            .. from repository in node.Repositories
+               from check in RetentionComparison.Of(node.Name, repository.Stated, repository.File)
+               select Of(repository.Stated.Number, check),
+            .. node.Unread.Select(part => Comparison.Unknown(part.Id, node.Name, part.Failure)),
         ];
 
-        DrCheck Same(string key, string? expected, string? actual) =>
-            Comparison.Same(key, node.Name, expected, actual);
+        DrCheck Of(int? repository, DrCheck check) => repository is null || topology.PgBackRest!.OtherRepositories is []
+            ? check
+            : check with { Finding = $"repository {repository}: {check.Finding}" };
     }
-
-    private static async Task<IReadOnlyList<DrCheck>> VersionAsync(
-        INode node, NodePaths paths, PostgresSettings postgres, CancellationToken cancellation)
-    {
-        var path = $"{paths.PostgresDataDirectory}/PG_VERSION";
-        var actual = await NodeFiles.ReadTextAsync(node, path, cancellation, postgres.User).ConfigureAwait(false);
-        return [Comparison.Same(VersionId, node.Name, Text(postgres.Version), actual?.Trim())];
-    }
-
-    private async Task<IReadOnlyList<DrCheck>> PgBackRestAsync(
-        INode node, NodePaths paths, PgBackRestSettings settings, string user, CancellationToken cancellation)
-    {
-        var sources = await PgBackRestSources.ReadAsync(node, paths.PgBackRestConfigFiles, user, cancellation)
-            .ConfigureAwait(false);
-        if (sources.Whole is not { } text)
-        {
-            var expected = string.Join(" or ", paths.PgBackRestConfigFiles);
-            return [Comparison.Same(PgBackRestFileId, node.Name, expected, null)];
-        }
-
-        PgBackRestFile Of(RepositorySettings one) => PgBackRestFile.Parse(text, settings.Stanza, one.Number);
-        return
-        [
-            Comparison.Pass(PgBackRestFileId, node.Name, sources.Path, sources.Path),
-            .. CompareStanza(node, settings, paths, Of(settings.Repository)),
-            .. settings.Repositories.SelectMany(one => CompareRepository(node, one, Of(one))
-                .Select(check => settings.OtherRepositories.Count == 0
-                    ? check
-                    : check with { Finding = $"repository {one.Number}: {check.Finding}" })),
-        ];
-    }
-
-    private static IEnumerable<DrCheck> CompareStanza(
-        INode node, PgBackRestSettings settings, NodePaths paths, PgBackRestFile file)
-    {
-        var stanzas = file.Stanzas.Count == 0 ? null : string.Join(", ", file.Stanzas);
-        var actual = file.Stanzas.Contains(settings.Stanza) ? settings.Stanza : stanzas;
-        yield return Comparison.Same("pgbackrest.stanza", node.Name, settings.Stanza, actual);
-        if (node.Definition.Roles.Contains(NodeRole.Postgres)
-            && file.DataDirectories.TryGetValue(settings.Stanza, out var directory))
-        {
-            yield return Comparison.Same(
-                "pgbackrest.dataDirectory", node.Name, paths.PostgresDataDirectory, directory);
-        }
-    }
-
-    private IEnumerable<DrCheck> CompareRepository(INode node, RepositorySettings repository, PgBackRestFile file)
-    {
-        if (repository.Host is { } host && host != node.Name)
-        {
-            // Only the repository host knows the path and the retention. Another repository host knows nothing of it.
-            var address = topology.Nodes.First(one => one.Name == host).Address;
-            return node.Definition.Roles.Contains(NodeRole.Postgres)
-                ? [Same("repository.host", address, file.RepositoryHost)]
-                : [];
-        }
-
-        var type = repository.Type == RepositoryType.S3 ? "s3" : "posix";
-        DrCheck[] bucket = repository.Bucket is null
-            ? []
-            : [Same("repository.bucket", repository.Bucket, file.Bucket)];
-
-        // With a repository host, pgBackRest takes the type and the path from there.
-        var actual = file.RepositoryHost is { } other ? $"on {other}" : $"{file.RepositoryType} {file.RepositoryPath}";
-        return
-        [
-            Same("repository", $"{type} {repository.Path}", actual),
-            .. bucket,
-            .. RetentionComparison.Of(node.Name, repository, file),
-            Same("cipherPass", Encrypted(repository.CipherPass is not null), Encrypted(file.IsEncrypted)),
-        ];
-
-        DrCheck Same(string key, string? expected, string? actual) =>
-            Comparison.Same($"pgbackrest.{key}", node.Name, expected, actual);
-    }
-
-    private static string Encrypted(bool isEncrypted) => isEncrypted ? "encrypted" : "not encrypted";
-
-    private static string? Text(int? number) => number?.ToString(CultureInfo.InvariantCulture);
 }

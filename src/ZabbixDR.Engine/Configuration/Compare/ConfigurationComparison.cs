@@ -156,5 +156,6 @@ public sealed class ConfigurationComparison
         $"Looking for its configuration in {archive}",
         "the archive has no file of this node",
         "It may have been off when the backup was made. Without -ArchivePath, the newest archive that has its files "
-            + "is used. If there is none, run Backup-DrConfiguration while the node is on.");
+            + "is used. If there is none, run Backup-DrConfiguration while the node is on. If the node is lost, "
+            + "remove it from the topology file, recover the others, and then add it as a new node.");
 }

@@ -21,7 +21,8 @@ internal sealed class PatroniKeys
     /// <param name="isDeleted">Whether the change deletes the key.</param>
     public void Take(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool isDeleted)
     {
-        if (key.Length > LongestKey || !IsPatronis(key[(key.LastIndexOf((byte)'/') + 1)..]))
+        var start = key.LastIndexOf((byte)'/') + 1;
+        if (key.Length > LongestKey || !(IsPatronis(key[start..]) || key[..start].EndsWith("/members/"u8)))
         {
             return;
         }
@@ -65,6 +66,12 @@ internal sealed class PatroniKeys
             Leader = Value("leader"),
             SyncLeader = JsonText.Find(sync, "leader"),
             SyncStandbys = JsonText.Find(sync, "sync_standby")?.Split(',', Clean) ?? [],
+            Candidates =
+            [
+                .. _values.Where(pair => Folder(pair.Key) == $"{folder}/members")
+                    .Where(pair => !pair.Value.Contains("\"nofailover\":true", StringComparison.Ordinal))
+                    .Select(pair => Name(pair.Key)).Order(StringComparer.Ordinal),
+            ],
             Configuration = Value("config"),
         };
 

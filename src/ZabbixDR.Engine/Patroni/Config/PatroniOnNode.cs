@@ -25,6 +25,9 @@ internal sealed class PatroniOnNode
     /// <summary>The settings in it, with the environment of the unit.</summary>
     public PatroniFile File { get; }
 
+    /// <summary>The files that were read.</summary>
+    public required IReadOnlyList<string> Files { get; init; }
+
     /// <summary>The account that Patroni runs as.</summary>
     public required string User { get; init; }
 
@@ -77,38 +80,66 @@ internal sealed class PatroniOnNode
         INode node, PatroniUnit unit, string usual, CancellationToken cancellation)
     {
         var path = (unit.ConfigFile ?? usual).TrimEnd('/');
-        var texts = new List<(string Path, string Text)>();
-        foreach (var file in await FilesAsync(node, path, unit.User, cancellation).ConfigureAwait(false))
-        {
-            if (await NodeFiles.ReadTextAsync(node, file, cancellation, unit.User).ConfigureAwait(false) is { } text)
-            {
-                texts.Add((file, text));
-            }
-        }
-
+        var names = await NamesAsync(node, path, unit.User, cancellation).ConfigureAwait(false);
+        var texts = await TextsAsync(path, names, file => NodeFiles.ReadTextAsync(node, file, cancellation, unit.User))
+            .ConfigureAwait(false);
         if (texts.Count == 0)
         {
             return null;
         }
 
         var variables = await VariablesAsync(node, unit, cancellation).ConfigureAwait(false);
-        var layers = PatroniLayers.Of(node.Name, texts, variables);
-        return new PatroniOnNode(path, layers) { User = unit.User, Variables = variables };
+        return Of(node.Name, path, texts, unit.User, variables);
     }
+
+    /// <summary>Reads it from any source, such as an archive; null where there is none.</summary>
+    /// <param name="node">The node's name.</param>
+    /// <param name="unit">Patroni's unit.</param>
+    /// <param name="path">The file, or the directory of files.</param>
+    /// <param name="names">The names in that directory; null for a file.</param>
+    /// <param name="read">Reads a file; null if it does not exist.</param>
+    public static async Task<PatroniOnNode?> ReadAsync(
+        string node, UnitDefinition unit, string path, IReadOnlyList<string>? names, Func<string, Task<string?>> read)
+    {
+        var texts = await TextsAsync(path, names, read).ConfigureAwait(false);
+        return texts.Count == 0 ? null : Of(node, path, texts, unit.User, unit.Variables);
+    }
+
+    private static PatroniOnNode Of(
+        string node,
+        string path,
+        List<(string Path, string Text)> texts,
+        string user,
+        IReadOnlyDictionary<string, string> variables) => new(path, PatroniLayers.Of(node, texts, variables))
+        {
+            Files = texts.ConvertAll(file => file.Path),
+            User = user,
+            Variables = variables,
+        };
 
     // In a directory, Patroni reads the YAML files by name.
-    private static async Task<IReadOnlyList<string>> FilesAsync(
-        INode node, string path, string user, CancellationToken cancellation)
+    private static async Task<List<(string Path, string Text)>> TextsAsync(
+        string path, IReadOnlyList<string>? names, Func<string, Task<string?>> read)
     {
-        if (IsYaml(path) || await NodeFiles.StatAsync(node, path, cancellation, user).ConfigureAwait(false)
-            is not { Kind: NodeFileKind.Directory })
+        var texts = new List<(string, string)>();
+        var files = names?.Where(IsYaml).Order(StringComparer.Ordinal).Select(name => $"{path}/{name}") ?? [path];
+        foreach (var file in files)
         {
-            return [path];
+            if (await read(file).ConfigureAwait(false) is { } text)
+            {
+                texts.Add((file, text));
+            }
         }
 
-        var names = await NodeFiles.NamesAsync(node, path, cancellation, user).ConfigureAwait(false);
-        return [.. names.Where(IsYaml).Order(StringComparer.Ordinal).Select(name => $"{path}/{name}")];
+        return texts;
     }
+
+    private static async Task<IReadOnlyList<string>?> NamesAsync(
+        INode node, string path, string user, CancellationToken cancellation) =>
+        IsYaml(path) || await NodeFiles.StatAsync(node, path, cancellation, user).ConfigureAwait(false)
+            is not { Kind: NodeFileKind.Directory }
+            ? null
+            : await NodeFiles.NamesAsync(node, path, cancellation, user).ConfigureAwait(false);
 
     private static bool IsYaml(string path) =>
         path.EndsWith(".yml", StringComparison.Ordinal) || path.EndsWith(".yaml", StringComparison.Ordinal);

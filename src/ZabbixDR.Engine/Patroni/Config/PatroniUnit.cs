@@ -28,6 +28,11 @@ public sealed record PatroniUnit(string User, string? ConfigFile)
         return Parse((await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines);
     }
 
+    /// <summary>The configuration that a command names. The script may itself be an argument of Python.</summary>
+    internal static string? ConfigFileIn(IEnumerable<string> command) =>
+        command.SkipWhile(argument => !argument.EndsWith("/patroni", StringComparison.Ordinal)).Skip(1)
+            .LastOrDefault(argument => argument.StartsWith('/'));
+
     /// <summary>
     /// Parses systemctl's answer:
     /// <c>ExecStart={ path=… ; argv[]=/usr/bin/patroni /etc/patroni/config.yml ; … }</c>.
@@ -38,11 +43,7 @@ public sealed record PatroniUnit(string User, string? ConfigFile)
             .ToLookup(parts => parts[0], parts => parts[1]);
         var command = values["ExecStart"].FirstOrDefault()?.Split(" ; ")
             .FirstOrDefault(part => part.StartsWith("argv[]=", StringComparison.Ordinal));
-
-        // The patroni script may itself be an argument of Python.
-        var file = (command?.Split(' ') ?? [])
-            .SkipWhile(argument => !argument.EndsWith("/patroni", StringComparison.Ordinal)).Skip(1)
-            .LastOrDefault(argument => argument.StartsWith('/'));
+        var file = ConfigFileIn(command?.Split(' ') ?? []);
         var files = values["EnvironmentFiles"].Select(value => value.Split(" (", 2)[0]);
         return new PatroniUnit(values["User"].FirstOrDefault() is { Length: > 0 } user ? user : UsualUser, file)
         {

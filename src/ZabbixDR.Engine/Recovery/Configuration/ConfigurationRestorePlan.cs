@@ -1,8 +1,10 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
 
@@ -44,6 +46,13 @@ public static class ConfigurationRestorePlan
         var nodes = (await Task.WhenAll(looking).ConfigureAwait(false)).OfType<NodeToRestore>().ToList();
         var state = await ReadDeployment.ForChangeAsync(deployment, PartsFor(nodes, request), cancellation)
             .ConfigureAwait(false);
+        var changed = nodes.ConvertAll(node => archives.Nodes[node.Node.Name] with
+        {
+            Kept = [.. archives.Nodes[node.Node.Name].Files.Entries.Where(one => one.Sha256 is not null)
+                .Select(one => one.Path).Except(node.Paths)],
+        });
+        state = await ArchivedSettings
+            .AddAsync(deployment, state, changed, nodes.Select(node => node.Node), cancellation).ConfigureAwait(false);
         return Draft(deployment, state, (archives.Observed, nodes), request, run).ToPlan(deployment, run, request);
     }
 
@@ -61,6 +70,7 @@ public static class ConfigurationRestorePlan
             state.RequireOneUsedEtcdCluster("Planning the restart of etcd or Patroni");
         }
 
+        RequireAgreements(state);
         var replicas = parts.HasFlag(StateParts.PatroniCluster) ? Replicas(deployment, state) : [];
         var nodes = request.RestartService ? facts.Nodes.ConvertAll(node => WithRestarts(node, replicas)) : facts.Nodes;
         return new PlanDraft("Restore configuration files", Steps(run, nodes, request.RestartService))
@@ -68,6 +78,7 @@ public static class ConfigurationRestorePlan
             Observed =
             [
                 .. facts.Archives,
+                .. RebuildNotices.For(state.Drift.Differences.Where(one => IsRestored(one, nodes))),
                 .. nodes.Where(node => node.LeftToRestart.Any())
                     .Select(node => new DrObservation(
                         $"{node.Node.Name} {LeftToRestart}", string.Join(", ", node.LeftToRestart))),
@@ -99,7 +110,25 @@ public static class ConfigurationRestorePlan
            select RestartService.Plan(node.Node, service, run),
     ];
 
-    // Files alone are restored in any state, so nothing is read for them.
+    // To undo a change is the purpose of this plan, and a lost file is better old than missing. But where a host agrees
+    // with the topology, an old file would send its service to a retired repository or data directory.
+    private static void RequireAgreements(DeploymentState state)
+    {
+        var all = state.Descriptions;
+        var inUse = all.Archived.Join(all.Hosts, node => node.Name, host => host.Name, (node, host) => node with
+        {
+            Settings = [.. node.Settings.Where(one => host.Find(one.Name) is { Stated: not null, IsAsStated: true })],
+            Unread = [],
+        });
+        const Agreement Places = Agreement.Scope | Agreement.Version | Agreement.Paths | Agreement.Repositories;
+        state.With(all with { Archived = [.. inUse] }).Drift.Require(new(Agreement.None, TopologyAndArchive: Places));
+    }
+
+    private static bool IsRestored(Difference difference, List<NodeToRestore> nodes) =>
+        difference.Sides == Sides.TopologyAndArchive
+        && nodes.Exists(node => node.Node.Name == difference.Node && node.Paths.Intersect(difference.Files).Any());
+
+    // Files alone are restored in any state, so no service is asked for them.
     private static StateParts PartsFor(List<NodeToRestore> nodes, ConfigurationRestoreRequest request)
     {
         var services = request.RestartService ? nodes.SelectMany(node => node.Services) : [];

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
@@ -74,6 +75,8 @@ public static class EtcdRepairPlan
         EtcdRepairRequest request,
         string run)
     {
+        // The repair keeps Patroni's keys, and demands a fence for each member that etcd itself lists.
+        state.Drift.Require(NeededAgreements.None);
         var repair = QuorumToRepair.Of(state, facts.Quorum, new QuorumRequest(request.Survivor, request.Fenced));
         var returning = request.SurvivorOnly ? [] : repair.Returning;
         var title = $"Make {repair.Name} etcd's only member";

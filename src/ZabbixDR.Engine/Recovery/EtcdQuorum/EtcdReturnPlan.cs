@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -29,6 +30,8 @@ internal static class EtcdReturnPlan
         EtcdRepairRequest request,
         string run)
     {
+        // A member joins only while all others are healthy, and one outside the topology cannot be asked.
+        state.Drift.Require(new(Agreement.EtcdMembers));
         var missing = Missing(state, facts.Hosts);
         List<MemberToRejoin> returning = [.. missing.Select(one => one.Member).OfType<MemberToRejoin>()];
         RequireNoSecondClusterLeft(state, returning);

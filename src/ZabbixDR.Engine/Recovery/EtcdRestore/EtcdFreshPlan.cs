@@ -164,6 +164,7 @@ public static class EtcdFreshPlan
     {
         state.RequireEtcdCredentials();
         state.RequireOneUsedEtcdCluster("Planning a fresh etcd cluster");
+        EtcdRestorePlan.RequireAgreements(state, content, force);
         if (content is null && state.HealthyEtcdMember() is { } healthy)
         {
             throw EtcdFreshErrors.FreshNeedsSnapshot(healthy);

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
@@ -91,6 +92,7 @@ public static class EtcdRestorePlan
         var (file, content, members, units) = facts;
         state.RequireEtcdCredentials();
         state.RequireOneUsedEtcdCluster("Planning the restore of etcd");
+        RequireAgreements(state, content, request.Force);
         var patronis = Array.ConvertAll(units, unit => unit.In(state));
         SnapshotFit.Require(deployment, content, patronis, request.Force);
         facts.Access.Require(file, "Restore-EtcdSnapshot");
@@ -160,6 +162,18 @@ public static class EtcdRestorePlan
             .. members.Select(DeleteWorkFiles.Plan),
         ];
         return steps.OfType<DrPlanStep>();
+    }
+
+    /// <summary>
+    /// A Patroni that the run does not freeze could take the leader lock in the new etcd, and a member of etcd that it
+    /// does not stop would keep the old data. Without a quorum, neither can be removed, and their records may be old.
+    /// </summary>
+    /// <exception cref="DrException"><c>TopologyDiffers</c>.</exception>
+    internal static void RequireAgreements(DeploymentState state, EtcdSnapshotCheck? snapshot, bool force)
+    {
+        var recorded = force ? Agreement.None : Agreement.PatroniMembers;
+        var running = state.Etcd.HasQuorum is true ? Agreement.PatroniMembers | Agreement.EtcdMembers : recorded;
+        state.With(new() { Snapshot = snapshot }).Drift.Require(new(running, Backup: recorded));
     }
 
     /// <summary>Chooses the server that will be the primary; null if there is no Patroni.</summary>

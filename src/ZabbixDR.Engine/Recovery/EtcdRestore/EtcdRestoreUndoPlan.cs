@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Files;
@@ -40,6 +41,8 @@ internal static class EtcdRestoreUndoPlan
         RunHistory undone,
         string run)
     {
+        // The service is down until the undo has run, and the journal says what to put back.
+        state.Drift.Require(NeededAgreements.None);
         var members = facts.Members;
         RequireOldData(undone.Plan, members);
         HeldPatroni[] patronis =

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Targets;
@@ -47,6 +48,7 @@ internal static class AssumedRebuild
             EtcdUsersToCreate.RequireRoot(etcd);
         }
 
+        await RequireAgreementsAsync(deployment, archives, cancellation).ConfigureAwait(false);
         return [.. chosen.Select(archive => archive.Path)];
 
         async Task ReadMemberAsync(INode node)
@@ -56,6 +58,21 @@ internal static class AssumedRebuild
             await HostToRebuild.FindMemberAsync(
                 files, new NewHost(node, new NodePaths(deployment.Topology, layout), []), run: "", cancellation)
                 .ConfigureAwait(false);
+        }
+    }
+
+    // Each host still runs, so its own files show what has changed since the archive.
+    private static async Task RequireAgreementsAsync(
+        DeploymentSession deployment, ArchivesToRestore archives, CancellationToken cancellation)
+    {
+        var state = new DeploymentState(new Readings(deployment.Topology, Clock.Now) { Parts = StateParts.None });
+        var hosts = archives.Nodes.Keys.Select(deployment.Nodes.Get).ToList();
+        state = await ArchivedSettings.AddAsync(deployment, state, archives.Nodes.Values, hosts, cancellation)
+            .ConfigureAwait(false);
+        state.Drift.Require(RebuildAgreements.Joining);
+        if (hosts.Count == deployment.Nodes.All.Count)
+        {
+            state.Drift.Require(RebuildAgreements.AllFiles);
         }
     }
 }

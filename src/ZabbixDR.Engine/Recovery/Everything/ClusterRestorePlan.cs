@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Files;
@@ -71,10 +72,15 @@ public static class ClusterRestorePlan
         var archives = request.Archives is { } paths
             ? await ArchivesToRestore.CheckAsync(deployment, paths, cancellation).ConfigureAwait(false)
             : null;
-        var hosts = await RebuildRules.ReadHostsAsync(deployment, archives?.Nodes, cancellation).ConfigureAwait(false);
+        var hosts = await RebuildRules.ReadHostsAsync(deployment, cancellation).ConfigureAwait(false);
+        hosts = await RebuildRules.RequirePreparedAsync(deployment, hosts, archives?.Nodes, cancellation)
+            .ConfigureAwait(false);
         var state = await ReadDeployment.ForChangeAsync(deployment, RebuildRules.Parts, cancellation)
             .ConfigureAwait(false);
         RebuildRules.RequireLost(state);
+        var settings = await ReadNodeSettings.OnServersAsync(deployment, cancellation).ConfigureAwait(false);
+        state = state.With(new() { Hosts = settings });
+        state.Drift.Require(RebuildAgreements.Database);
         var facts = await ClusterToRestore.ReadAsync(deployment, state, hosts, request, run, cancellation)
             .ConfigureAwait(false);
         return Draft(deployment, state, facts, run).ToPlan(deployment, run, request);
@@ -86,6 +92,7 @@ public static class ClusterRestorePlan
     {
         RebuildRules.RequireLost(state);
         var set = facts.Path.Set;
+        state.With(state.Descriptions with { Set = set }).Drift.Require(RebuildAgreements.Database);
         return new PlanDraft("Rebuild the whole deployment from backups", Steps(deployment, run, facts))
         {
             Loses = facts.Loss,
@@ -141,6 +148,7 @@ public static class ClusterRestorePlan
             ]),
 
             // 3. Start Patroni there. It becomes the primary, and Zabbix can start.
+            VerifyNoOtherLeader.Plan(etcd, replicas.Prepend(target).Select(one => one.Node.Name)),
             UnfenceUnit.Plan(target.Node, target.Unit, IsRecovered) with { PointOfNoReturn = true },
             WaitForPrimary.Plan(target.Node, "its new timeline", timeline, NoUndo),
             .. Start(node => node.Name == target.Node.Name),

@@ -41,8 +41,21 @@ public static class HostFilesPlan
     {
         var archives = await ArchivesToRestore.CheckAsync(deployment, request.Archives, cancellation)
             .ConfigureAwait(false);
-        var hosts = await RebuildRules.ReadHostsAsync(deployment, archives.Nodes, cancellation).ConfigureAwait(false);
+        var hosts = await RebuildRules.ReadHostsAsync(deployment, cancellation).ConfigureAwait(false);
         var state = await ReadDeployment.ForChangeAsync(deployment, RebuildRules.Parts, cancellation)
+            .ConfigureAwait(false);
+        state = await ArchivedSettings.AddAsync(deployment, state, archives.Nodes.Values, [], cancellation)
+            .ConfigureAwait(false);
+        (state, archives) = await ArchivedSettings.KeepCorrectionsAsync(deployment, state, archives, cancellation)
+            .ConfigureAwait(false);
+
+        // Before the packages: with an outdated topology, the operator would be told to install the wrong version.
+        if (state.Servers.All(server => server.Postgres.Failure is not null))
+        {
+            state.Drift.Require(RebuildAgreements.AllFiles);
+        }
+
+        hosts = await RebuildRules.RequirePreparedAsync(deployment, hosts, archives.Nodes, cancellation)
             .ConfigureAwait(false);
         RebuildRules.RequireLost(state);
         var files = await Task.WhenAll(hosts.Select(ReadFilesAsync)).ConfigureAwait(false);
@@ -63,13 +76,14 @@ public static class HostFilesPlan
         DeploymentState state, (IReadOnlyList<DrObservation> Archives, HostFiles[] Hosts) facts, string run)
     {
         RebuildRules.RequireLost(state);
+        state.Drift.Require(RebuildAgreements.AllFiles);
         var steps = Array.TrueForAll(facts.Hosts, one => one.Files is null)
             ? []
             : Steps(run, [.. facts.Hosts.Select(one => (one.Host, one.Files, one.Host.OwnUnits))]);
         var notices = facts.Hosts.SelectMany(one => RebuildNotices.For(one.Host.Node.Name, one.Left));
         return new PlanDraft("Put the configuration on the new hosts", steps)
         {
-            Observed = [.. facts.Archives, .. notices],
+            Observed = [.. facts.Archives, .. notices, .. RebuildNotices.OfArchives(state)],
         };
     }
 

@@ -12,23 +12,29 @@ internal static class RebuildRules
 {
     public const StateParts Parts = StateParts.Etcd | StateParts.ServerProcesses;
 
-    /// <summary>Reads all hosts, and refuses those that lack their packages.</summary>
-    /// <param name="deployment">The deployment.</param>
-    /// <param name="archived">The old hosts by name; null if not known.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
+    /// <summary>Reads all hosts.</summary>
     /// <exception cref="DrException">
     /// <c>HostsNotPrepared</c>, <c>LockHeld</c>, and those of a host that does not answer or is another one than the
     /// topology names.
     /// </exception>
     public static async Task<IReadOnlyList<NewHost>> ReadHostsAsync(
-        DeploymentSession deployment,
-        IReadOnlyDictionary<string, ArchivedNode>? archived,
-        CancellationToken cancellation)
+        DeploymentSession deployment, CancellationToken cancellation)
     {
         var hosts = await NewHost.LookAsync(deployment, deployment.Nodes.All, cancellation).ConfigureAwait(false);
 
         // An interrupted rebuild has started parts of the deployment. It must be resumed.
         await NodeLock.RequireFreeAsync(hosts.Select(host => host.Node), cancellation).ConfigureAwait(false);
+        return hosts;
+    }
+
+    /// <summary>Refuses hosts that lack their packages. The old hosts are null if they are not known.</summary>
+    /// <exception cref="DrException"><c>HostsNotPrepared</c>.</exception>
+    public static async Task<IReadOnlyList<NewHost>> RequirePreparedAsync(
+        DeploymentSession deployment,
+        IReadOnlyList<NewHost> hosts,
+        IReadOnlyDictionary<string, ArchivedNode>? archived,
+        CancellationToken cancellation)
+    {
         hosts = await Task.WhenAll(hosts.Select(host => HostSoftware.CompareAsync(
             deployment, host, archived?[host.Node.Name], libraries: null, cancellation))).ConfigureAwait(false);
         SiteErrors.RequirePrepared(hosts, archived);

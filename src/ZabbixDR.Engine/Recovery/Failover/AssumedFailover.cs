@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
@@ -59,6 +60,8 @@ public static class AssumedFailover
         DeploymentState state, string lost)
     {
         state.RequireOneEtcdCluster($"Planning for the loss of {AssumedLoss.Describe(state.Topology, lost)}");
+        var keepsPrimary = state.Primary is { } primary && IsLeft(state, primary.Name, lost);
+        state.Drift.Require(new(keepsPrimary ? Agreement.Leader : Agreement.Successors));
         var others = state.Servers.Where(server => IsLeft(state, server.Name, lost)).ToList();
         var left = others.FindAll(server => state.Answers(server.Name));
         if (FailoverCandidate.Among(state, left) is not { } candidate)

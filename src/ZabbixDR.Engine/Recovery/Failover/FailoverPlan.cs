@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
@@ -141,6 +142,9 @@ public static class FailoverPlan
         // A repair also takes the names of members that are not in the topology.
         FencedNodes.RequireKnown(state.Topology, hasQuorum ? request.Fenced : []);
         state.RequireEtcdCredentials();
+
+        // Patroni may promote a member of which the plan knows neither the site nor whether it is fenced.
+        state.Drift.Require(new(state.Writers.Count == 0 ? Agreement.Successors : Agreement.Leader));
         var left = RequireLeft(site, state, hasQuorum);
         var candidate = RequirePromotable(site, FailoverCandidate.Among(state, left)!, request.Force);
         string[] lost = hasQuorum ? [] : [.. LostSites(site, state, facts.Quorum.Hosts)];

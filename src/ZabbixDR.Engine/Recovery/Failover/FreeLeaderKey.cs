@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Failover;
@@ -34,21 +35,32 @@ internal sealed record FreeLeaderKey : RunStep
         await ReadAsync(cancellation).ConfigureAwait(false) switch
         {
             null => StepState.Done("it does not exist"),
-            var leader when _isDeleted => StepState.Done($"it was deleted, and {leader} has written it since"),
-            var leader => new StepState(Survivors.Contains(leader), $"it names {leader}"),
+            var leader when _isDeleted => StepState.Done($"it was deleted, and {leader.Name} has written it since"),
+            var leader => new StepState(!IsLost(leader), $"it names {leader.Name}"),
         };
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        if (await ReadAsync(cancellation).ConfigureAwait(false) is { } leader && !Survivors.Contains(leader))
+        if (await ReadAsync(cancellation).ConfigureAwait(false) is { } leader && IsLost(leader))
         {
             await Deployment.Etcd
-                .WithAsync(Voter, etcd => EtcdKeys.DeleteIfAsync(etcd, Key, leader, cancellation), cancellation)
+                .WithAsync(Voter, etcd => EtcdKeys.DeleteIfAsync(etcd, Key, leader.Name, cancellation), cancellation)
                 .ConfigureAwait(false);
             _isDeleted = true;
         }
     }
 
-    private Task<string?> ReadAsync(CancellationToken cancellation) => Deployment.Etcd
-        .WithAsync(Voter, etcd => EtcdKeys.ReadAsync(etcd, Key, linearizable: true, cancellation), cancellation);
+    // Only the servers of the topology are known to be fenced. The key of any other member must expire by itself.
+    private bool IsLost(DcsMember leader) => !Survivors.Contains(leader.Name) && leader.IsIn(Deployment.Topology);
+
+    private async Task<DcsMember?> ReadAsync(CancellationToken cancellation)
+    {
+        var folder = DcsKeys.Folder(Deployment.Patroni.Settings);
+        var values = await Deployment.Etcd.WithAsync(
+            Voter, etcd => EtcdKeys.ReadFolderAsync(etcd, folder, cancellation, linearizable: true), cancellation)
+            .ConfigureAwait(false);
+        return DcsKeys.Parse(values) is { Leader: { } name } keys
+            ? keys.Members.FirstOrDefault(member => member.Name == name, new(name, null))
+            : null;
+    }
 }

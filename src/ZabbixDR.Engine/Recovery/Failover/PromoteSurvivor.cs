@@ -212,6 +212,15 @@ internal sealed record PromoteSurvivor : RunStep
                 throw FailoverErrors.OtherServerLeads(node.Name, Members.ElementAtOrDefault(0) ?? Servers[0]);
             }
         }
+
+        // A member that the topology lacks cannot be asked. It runs if a survivor streams from it.
+        var asking = () => Deployment.Patroni.GetStatusAsync(RunNodes.Observe(Servers[0]), cancellation);
+        var (survivor, _) = await DrException.TryAsync(asking).ConfigureAwait(false);
+        if (survivor is { ReplicationState: PatroniState.Streaming }
+            && !new DcsMember(leader, null).IsIn(Deployment.Topology))
+        {
+            throw FailoverErrors.OtherServerLeads(leader, Members.ElementAtOrDefault(0) ?? Servers[0]);
+        }
     }
 
     private async Task<bool> CommitAsync(string name, CancellationToken cancellation)

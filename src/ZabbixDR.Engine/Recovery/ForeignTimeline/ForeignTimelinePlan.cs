@@ -4,6 +4,8 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Topology;
@@ -55,6 +57,9 @@ public static class ForeignTimelinePlan
     {
         // With two etcd clusters, the only primary may be that of the abandoned one.
         state.RequireOneEtcdCluster(Tried);
+
+        // The timeline of a primary that the topology lacks would look foreign.
+        state.Drift.Require(new(Agreement.Leader));
         var (read, servers) = facts;
         if (read.Failures.Count > 0)
         {
@@ -70,7 +75,7 @@ public static class ForeignTimelinePlan
         }
 
         var work = servers.FirstOrDefault(server => server.Node == read.Cluster.Primary?.Node, servers[0]);
-        var steps = Steps(deployment, run, work, foreign, servers);
+        var steps = Steps(deployment, run, work, foreign, servers, NoOtherLeader(state));
         return new PlanDraft(title, [.. steps])
         {
             Loses = $"what was written on that timeline only; its WAL is copied aside{SetsOn(read, numbers)}",
@@ -88,7 +93,8 @@ public static class ForeignTimelinePlan
         string run,
         (INode Node, string Data) work,
         IReadOnlyList<ArchivedTimeline> foreign,
-        IReadOnlyList<(INode Node, string Data)> servers)
+        IReadOnlyList<(INode Node, string Data)> servers,
+        params IEnumerable<DrPlanStep> verify)
     {
         var (node, user) = (work.Node, deployment.Topology.Postgres!.User);
         var aside = $"{work.Data}.foreign-{run}";
@@ -98,6 +104,7 @@ public static class ForeignTimelinePlan
             .. foreign.Select(one => CopyTimeline.Plan(node, Command(one), user, one, aside, run)),
 
             // 2. Remove it from the archive, and from the servers that have fetched its history.
+            .. verify,
             .. foreign.Select(one => RemoveTimeline.Plan(node, Command(one), user, one)),
             .. from number in foreign.Select(one => one.Number).Distinct()
                from server in servers
@@ -106,6 +113,16 @@ public static class ForeignTimelinePlan
 
         IReadOnlyList<string> Command(ArchivedTimeline timeline) =>
             deployment.PgBackRest.RepositoryCommand(node, timeline.Repository);
+    }
+
+    // Without a quorum, nobody can take the leader lock.
+    private static IEnumerable<DrPlanStep> NoOtherLeader(DeploymentState state)
+    {
+        if (state is { Etcd.Healthy: [_, ..] voters, Keys: { } keys })
+        {
+            var step = VerifyNoOtherLeader.Plan(voters, state.Drift.Members.KnownNames);
+            yield return step with { Timeline = keys.Timeline ?? 0, StopsPrimary = false };
+        }
     }
 
     private static List<ArchivedTimeline> FindForeign(

@@ -131,6 +131,7 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
     [
         Replicas.Count == 0 ? null : VerifyServersStopped.Plan(Target, Replicas),
         recovery.Off.Count == 0 ? null : VerifyFenced(deployment, recovery.Off),
+        recovery.NoOtherLeader,
         UnfenceUnit.Plan(Target.Node, Target.Unit, IsRecovered) with { PointOfNoReturn = true },
         WaitForPrimary.Plan(Target.Node, "its new timeline", recovery.Path.Timeline, NoUndo),
         VerifyPatroniConfiguration.Plan(
@@ -170,6 +171,7 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
     // standby would promote itself.
     private IEnumerable<DrPlanStep?> Stop(DrPlanStep? readIds) =>
     [
+        recovery.NoOtherLeader with { Id = "verify-members" },
         .. PlanSteps.InParallel(recovery.Zabbix.Select(one => Fence(one.Node, one.Unit, Run, ZabbixWouldWrite))),
         readIds,
         VerifyPrimary("verify-primary-last", advice: null),

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.PointInTime.History;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -31,8 +32,8 @@ public static class PointInTimePlan
     /// <c>RecoveryTargetUnreachable</c>, <c>RecoveryPathAmbiguous</c>, <c>TargetInFuture</c>, <c>OtherDatabase</c>,
     /// <c>PrimaryUnknown</c>, <c>SeveralServersWrite</c>, <c>ClusterPaused</c>, <c>NotAServer</c>,
     /// <c>ServerNotFenced</c>, <c>DataDirectoryUnfit</c>, <c>DataRoomMissing</c>, <c>EtcdHasNoHealthyMember</c>,
-    /// <c>EtcdSplit</c>, <c>PatroniConfigurationUnknown</c>, <c>SectionMissing</c>, <c>LockHeld</c>, and the errors of
-    /// nodes and servers that do not answer.
+    /// <c>EtcdSplit</c>, <c>PatroniConfigurationUnknown</c>, <c>SectionMissing</c>, <c>LockHeld</c>,
+    /// <c>TopologyDiffers</c>, and the errors of nodes and servers that do not answer.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
         DeploymentSession deployment, PointInTimeRequest request, CancellationToken cancellation) =>
@@ -47,8 +48,11 @@ public static class PointInTimePlan
         // At the same time, since both wait for the nodes that are off.
         var fencing = FencedNodes.RequireOffAsync(deployment, request.Fenced, cancellation);
         var reading = ReadDeployment.ForChangeAsync(deployment, Parts, cancellation);
-        await Task.WhenAll(fencing, reading).ConfigureAwait(false);
+        var settings = ReadNodeSettings.OnServersAsync(deployment, cancellation);
+        await Task.WhenAll(fencing, reading, settings).ConfigureAwait(false);
         var (off, state) = (await fencing.ConfigureAwait(false), await reading.ConfigureAwait(false));
+        var hosts = (await settings.ConfigureAwait(false)).ExceptBy(off.Select(node => node.Name), host => host.Name);
+        state = state.With(new() { Hosts = [.. hosts] });
         if ((request.KeepHistory || request.SuspendRetention || request.HoldAlerts) && state.Primary is { } primary)
         {
             const string Instead = "Or recover without -KeepHistory, -SuspendRetention and -HoldAlerts.";

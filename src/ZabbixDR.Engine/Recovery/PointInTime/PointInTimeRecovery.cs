@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
@@ -40,6 +41,10 @@ internal sealed record PointInTimeRecovery(
     public bool StopsFirst =>
         Request.StopFirst || Request.InPlace || Primary is null || Request.Target.Kind == RecoveryTargetKind.Latest;
 
+    /// <summary>The step that looks for members of Patroni that the recovery does not stop.</summary>
+    public VerifyNoOtherLeader NoOtherLeader { get; init; } =
+        VerifyNoOtherLeader.Plan([EtcdMember], Servers.Select(server => server.Node.Name));
+
     /// <summary>Whether Zabbix can write only once a standby streams.</summary>
     public bool CommitsNeedStandby =>
         PatroniWords.IsTrue(JsonNode.Parse(Configuration.Json)?["synchronous_mode_strict"]?.ToString());
@@ -61,7 +66,14 @@ internal sealed record PointInTimeRecovery(
             throw PointInTimeErrors.ClusterPaused();
         }
 
-        RequireSameDatabase(state, facts);
+        // Without a server, only etcd knows the cluster's database. So its keys must have been read.
+        if (Array.TrueForAll(facts.Servers, server => server.Status is null))
+        {
+            state.RequireDatabaseInEtcd();
+        }
+
+        state.With(state.Descriptions with { Set = facts.Path.Set }).Drift
+            .Require(new(Agreement.None, Backup: Agreement.SystemIdentifier | Agreement.Version));
         var leaves = facts.DiskSpace.Unknown is { } lack ? throw lack : facts.DiskSpace.Value;
         var recovery = new PointInTimeRecovery(
             request with { Target = facts.Path.TargetFor(request.Target) },
@@ -72,9 +84,15 @@ internal sealed record PointInTimeRecovery(
             member,
             configuration,
             facts.Zabbix);
+        var voters = state.EtcdVoters().Select(voter => voter.Name);
         return recovery with
         {
             Off = facts.Off,
+            NoOtherLeader = VerifyNoOtherLeader.Plan(voters, state.Drift.Members.KnownNames) with
+            {
+                Timeline = state.Keys?.Timeline ?? 0,
+                Recovered = target,
+            },
             Leaves = recovery.StopsFirst ? null : leaves,
             IsArchivingBroken = facts.Archiver is { IsFailing: true } or { OldestWaiting.TotalMinutes: > 1 },
         };
@@ -96,6 +114,7 @@ internal sealed record PointInTimeRecovery(
         var primary = silent is null
             ? state.RequireAtMostOnePrimary(fenced)?.Name
             : throw PointInTimeErrors.ServerNotFenced(silent);
+        RequireAgreements(state, request.Node ?? primary, hasPrimary: primary is not null);
         var target = request.Node ?? primary ?? throw PointInTimeErrors.PrimaryUnknown(
             servers.Select(server => $"{server.Name}: {PatroniToReplace.Describe(server.Postgres)}"));
         if (!servers.Exists(server => server.Name == target))
@@ -107,14 +126,19 @@ internal sealed record PointInTimeRecovery(
         return (primary, target, state.RequireEtcdVoters(Tried)[0].Name);
     }
 
-    private static void RequireSameDatabase(DeploymentState state, RecoveryFacts facts)
+    private static void RequireAgreements(DeploymentState state, string? target, bool hasPrimary)
     {
-        var (source, database) = Array.Find(facts.Servers, server => server.Status is not null) is { } running
-            ? (running.Node.Name, running.Status!.SystemIdentifier)
-            : ("Patroni's keys", state.RequireDatabaseInEtcd());
-        if (database is not null && database != facts.Path.Set.SystemIdentifier)
+        // A running primary shows which repositories are in use. Without one, the hosts' files may have come from an
+        // old archive, and name a repository that was retired since.
+        var isRepositoryCertain = hasPrimary && state.Drift.Settings.HostsShareRepositories;
+        var repositories = isRepositoryCertain ? Agreement.None : Agreement.Repositories;
+
+        // The run restores only into the data directory of the target. Another server may have it elsewhere.
+        var hosts = state.Descriptions.Hosts.Select(host => host with
         {
-            throw PointInTimeErrors.OtherDatabase(facts.Path.Set, source, database);
-        }
+            Settings = [.. host.Settings.Where(one => one.Subject != Agreement.Paths || host.Name == target)],
+        });
+        const Agreement Always = Agreement.PatroniMembers | Agreement.Scope | Agreement.Version | Agreement.Paths;
+        state.With(new() { Hosts = [.. hosts] }).Drift.Require(new(Always | repositories));
     }
 }

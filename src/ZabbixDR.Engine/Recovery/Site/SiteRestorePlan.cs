@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Files;
@@ -69,8 +70,18 @@ public static class SiteRestorePlan
         var reading = ReadDeployment.ForChangeAsync(deployment, StateParts.Etcd | servers, cancellation);
         await Task.WhenAll(hosts, archives, reading).ConfigureAwait(false);
         var state = await reading.ConfigureAwait(false);
-        var targets = (await hosts.ConfigureAwait(false), await archives.ConfigureAwait(false));
-        var facts = await SiteFacts.ReadAsync(deployment, state, targets, run, cancellation).ConfigureAwait(false);
+        var (named, archived) = (await hosts.ConfigureAwait(false), await archives.ConfigureAwait(false));
+        var running = SiteToRebuild.Running(state, [.. nodes.Select(node => node.Definition)])
+            .Select(deployment.Nodes.Get);
+        state = await ArchivedSettings.AddAsync(deployment, state, archived.Nodes.Values, running, cancellation)
+            .ConfigureAwait(false);
+        (state, archived) = await ArchivedSettings.KeepCorrectionsAsync(deployment, state, archived, cancellation)
+            .ConfigureAwait(false);
+
+        // Before the packages: with an outdated topology, the operator would be told to install the wrong version.
+        state.Drift.Require(new(Needs(state.Topology, nodes).TopologyAndCluster));
+        var facts = await SiteFacts.ReadAsync(deployment, state, (named, archived), run, cancellation)
+            .ConfigureAwait(false);
         return Draft(deployment, state, facts, run).ToPlan(deployment, run, request);
     }
 
@@ -78,6 +89,10 @@ public static class SiteRestorePlan
     internal static PlanDraft Draft(DeploymentSession deployment, DeploymentState state, SiteFacts facts, string run)
     {
         var site = SiteToRebuild.Of(deployment, state, facts);
+        List<INode> nodes = [.. site.Hosts.Select(host => host.Node)];
+        var restored = state.Descriptions.Archived.IntersectBy(nodes.Select(node => node.Name), node => node.Name);
+        state = state.With(state.Descriptions with { Archived = [.. restored] });
+        state.Drift.Require(Needs(state.Topology, nodes));
         var names = string.Join(", ", site.Hosts.Select(host => host.Node.Name));
         return new PlanDraft($"Rebuild {names} on new hosts", Steps(deployment, run, site))
         {
@@ -86,6 +101,7 @@ public static class SiteRestorePlan
                 .. site.Archives,
                 .. site.Hosts.Select(host => new DrObservation($"{host.Node.Name} lost", host.Describe())),
                 .. site.Hosts.SelectMany(host => RebuildNotices.For(host.Node.Name, host.Left)),
+                .. RebuildNotices.OfArchives(state),
                 .. site.Voters.Select(voter => new DrObservation($"{voter} etcd", "a healthy voter")),
                 .. site.Primary is { } primary
                     ? [new("primary", $"{primary.Name}, {ByteSize.ToText(site.DatabaseSize)}")]
@@ -130,6 +146,20 @@ public static class SiteRestorePlan
             ]),
         ];
         return [.. steps.OfType<DrPlanStep>()];
+    }
+
+    // Only a repository's own host knows its path, so no running host can confirm that of a lost one.
+    private static NeededAgreements Needs(DrTopology topology, List<INode> nodes)
+    {
+        var needs = RebuildAgreements.Joining;
+        if (nodes.Exists(node => node.Definition.Roles.Contains(NodeRole.Postgres)))
+        {
+            needs = needs with { TopologyAndCluster = Agreement.Scope | Agreement.Version };
+        }
+
+        return nodes.Exists(node => RepositoryHost.IsHost(topology, node.Definition))
+            ? needs with { TopologyAndArchive = needs.TopologyAndArchive | Agreement.Repositories }
+            : needs;
     }
 
     private static TakeFullBackup TakeBackup(

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -78,6 +79,7 @@ internal sealed record SiteToRebuild(IReadOnlyList<HostToRebuild> Hosts)
     public static ServerReading? RequireServices(DeploymentState state)
     {
         state.RequireOneEtcdCluster("Planning the rebuild");
+        state.Drift.Require(new(Agreement.Leader));
         var primary = state.Topology is { Patroni: not null, Postgres: not null } ? state.RequireProvenPrimary() : null;
         if (state.Etcd.All.Count > 0)
         {
@@ -85,6 +87,16 @@ internal sealed record SiteToRebuild(IReadOnlyList<HostToRebuild> Hosts)
         }
 
         return primary;
+    }
+
+    /// <summary>The hosts whose settings the new ones must share: the primary, a voter, and Zabbix.</summary>
+    /// <exception cref="DrException">Those of <see cref="RequireServices"/>.</exception>
+    public static IEnumerable<string> Running(DeploymentState state, IReadOnlyList<DrTopologyNode> named)
+    {
+        var zabbix = state.Topology.NodesWith(NodeRole.ZabbixServer).Select(node => node.Name).ToList();
+        var lost = named.Select(node => node.Name).Intersect(zabbix).ToList();
+        string?[] names = [RequireServices(state)?.Name, state.HealthyEtcdMember()];
+        return names.OfType<string>().Union(lost.Count == 0 ? [] : zabbix.Except(lost));
     }
 
     private SiteToRebuild WithEtcd(DeploymentState state, SiteFacts facts)

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
@@ -108,6 +109,7 @@ public static class SwitchbackPlan
     private static PrimaryNode RequirePrimary(DeploymentSession deployment, DeploymentState state, string site)
     {
         state.RequireOneEtcdCluster($"Failing back to site {site}");
+        state.Drift.Require(new(Agreement.Leader));
         return FindPrimary.In(deployment, state);
     }
 

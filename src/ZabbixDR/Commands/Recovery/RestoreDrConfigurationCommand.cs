@@ -162,6 +162,7 @@ public sealed class RestoreDrConfigurationCommand : RunCmdlet
         var files = found.Select(one => new ConfigurationFile(one.Node, one.Path));
         var request = new ConfigurationRestoreRequest(archives, [.. files], RestartService);
         var plan = await ConfigurationRestorePlan.MakeAsync(Deployment, request, cancellation);
+        WarnOfWhatIsLeft(plan);
         await RunPlanAsync(plan, DifferenceText.Of(found), cancellation);
     }
 }

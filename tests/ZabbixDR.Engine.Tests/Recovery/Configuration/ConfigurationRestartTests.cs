@@ -44,7 +44,7 @@ public sealed class ConfigurationRestartTests
         Assert.Equal((!restart, "nftables.service"), (put.LeavesSettings, put.LeftToRestart.Single()));
     }
 
-    private static PlanDraft Draft(DeploymentState state, bool restart)
+    internal static PlanDraft Draft(DeploymentState state, bool restart)
     {
         var request = new ConfigurationRestoreRequest(new Dictionary<string, string>(), [], restart);
         return ConfigurationRestorePlan.Draft(Session, state, ([], [Files(A), Files(B)]), request, Run);

@@ -107,7 +107,7 @@ public sealed class EtcdRepairPlanTests
     private static DeploymentState WithLog(SampleDeployment sample) =>
         SamplePlanning.WhereEtcd(sample, "etcd-2", member => member with { RaftIndex = 9 });
 
-    private static PlanDraft Repair(
+    internal static PlanDraft Repair(
         DeploymentState state, string? fenced = null, Func<QuorumFacts, QuorumFacts>? change = null)
     {
         var facts = new QuorumFacts(EtcdHosts(state)) { Members = state.Etcd.Members, Size = 1 };

@@ -165,7 +165,7 @@ public sealed class EtcdRestorePlanTests
 
     private static string First(PlanDraft draft) => draft.Observed.Single(fact => fact.Name == "first").Value;
 
-    private static EtcdSnapshotCheck Content(string database = Database) => new()
+    internal static EtcdSnapshotCheck Content(string database = Database) => new()
     {
         Path = s_file.Path,
         Status = EtcdSnapshotStatus.Valid,
@@ -178,7 +178,7 @@ public sealed class EtcdRestorePlanTests
         EtcdRestorePlan.Draft(
             Session, state.Only(Parts), new(s_file, Content(database), s_members, s_units), new("", force), Run);
 
-    private static PlanDraft Fresh(
+    internal static PlanDraft Fresh(
         DeploymentState state, bool force = false, Func<EtcdFreshFacts, EtcdFreshFacts>? change = null)
     {
         var seed = new FreshSeed(null, "/service/sample", Database, new("etcd", "{}"), null, null, "/p.yml", [], []);

@@ -53,7 +53,7 @@ public sealed class FailoverPlanTests
             "PausedServerNotFenced", Refusal(() => Draft(Healthy.Without(A) with { Config = """ "pause": true """ })));
     }
 
-    private static PlanDraft Draft(DeploymentState state, params string[] fenced)
+    internal static PlanDraft Draft(DeploymentState state, params string[] fenced)
     {
         var facts = new FailoverFacts(
             [.. Session.Nodes.All.Where(node => fenced.Contains(node.Definition.Site))],

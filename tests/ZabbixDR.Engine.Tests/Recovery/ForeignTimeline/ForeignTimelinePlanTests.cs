@@ -11,6 +11,8 @@ public sealed class ForeignTimelinePlanTests
 {
     private static readonly ClusterTimeline s_known = new() { Primary = new(Node(B), 2, new(Position), Database) };
 
+    internal static RepositoriesRead WithoutForeign => Read(s_known);
+
     [Fact]
     public void A_second_etcd_cluster_is_refused() => Assert.Equal("EtcdSplit", Refuse(TwoEtcdClusters, s_known));
 

@@ -20,8 +20,10 @@ public sealed class PointInTimePlanTests
     private const string Finish = "EndRecovery CarryPasswordsOver PrepareRecoveredData AdvanceIds StopStandaloneServer";
     private const string StopServers = "VerifyPrimaryUnchanged FenceUnit StopLeftoverServer";
     private const string StopFirst =
-        $"{Prepare} SavePasswords FenceUnit SaveDataInUse {StopServers} {Recover} ExamineRecoveredData {Finish}";
-    private const string Start = "VerifyServersStopped UnfenceUnit WaitForPrimary VerifyPatroniConfiguration "
+        $"{Prepare} SavePasswords VerifyNoOtherLeader FenceUnit SaveDataInUse {StopServers} {Recover} "
+        + $"ExamineRecoveredData {Finish}";
+    private const string Start =
+        "VerifyServersStopped VerifyNoOtherLeader UnfenceUnit WaitForPrimary VerifyPatroniConfiguration "
         + "UnfenceUnit WaitForZabbix TakeFullBackup WaitForReplica VerifyRecoveredData CommitTestMessage EndUnits";
 
     private static readonly PointInTimeRequest s_request =
@@ -30,7 +32,7 @@ public sealed class PointInTimePlanTests
     [Fact]
     public void Side_by_side_stops_nothing_before_the_copy_is_confirmed() => Assert.Equal(
         $"{Prepare} {Recover} ConfirmExchange VerifyPrimaryUnchanged SavePasswords {Finish} "
-            + $"FenceUnit AdvanceIds {StopServers} MoveDataAside PutCopyInPlace {Start}",
+            + $"VerifyNoOtherLeader FenceUnit AdvanceIds {StopServers} MoveDataAside PutCopyInPlace {Start}",
         Draft(Healthy).Outline());
 
     [Fact]
@@ -124,7 +126,7 @@ public sealed class PointInTimePlanTests
         var facts = new RecoveryFacts(
             new RecoveryPath(set, 2, "", NeedsMoreWal: false),
             new RecoveryLoss("nothing"),
-            [.. state.Servers.Where(server => server.Name != off).Select(Server)],
+            [.. state.Servers.Where(server => server.Name is A or B && server.Name != off).Select(Server)],
             new ConfigurationToKeep("etcd", "{}"))
         {
             Off = off is null ? [] : [Node(off)],

@@ -132,11 +132,13 @@ internal sealed class SimulatedEtcdCalls(SimulatedEtcd etcd, SimulatedNode node,
     {
         var range = new RangeResponse { Header = header };
         var key = read.Key.ToStringUtf8();
-        if (own.Keys.TryGetValue(key, out var value))
+        var found = own.Keys.Where(one => one.Key == key
+            || (key.EndsWith('/') && !read.RangeEnd.IsEmpty && one.Key.StartsWith(key, StringComparison.Ordinal)));
+        range.Kvs.AddRange(found.Select(one => new Mvccpb.KeyValue
         {
-            range.Kvs.Add(new Mvccpb.KeyValue { Key = read.Key, Value = ByteString.CopyFromUtf8(value) });
-        }
-
+            Key = ByteString.CopyFromUtf8(one.Key),
+            Value = ByteString.CopyFromUtf8(one.Value),
+        }));
         return range;
     }
 

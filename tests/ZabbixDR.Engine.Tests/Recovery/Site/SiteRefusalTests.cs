@@ -48,7 +48,7 @@ public sealed class SiteRefusalTests
     public void Hosts_that_work_are_not_rebuilt() => Assert.Equal(
         "NothingToRebuild", Refusal(() => SiteRestorePlan.Draft(Session, Healthy, new([Node(B)], []), Run)));
 
-    private static PlanDraft Draft(DeploymentState state, string node)
+    internal static PlanDraft Draft(DeploymentState state, string node)
     {
         var host = node is A or B
             ? new HostToRebuild(Node(node)) { Server = Server(state.Server(node)) }

@@ -103,6 +103,6 @@ public sealed class SwitchbackPlanTests
         ObservedAt = Now,
     };
 
-    private static PlanDraft Draft(DeploymentState state, SwitchbackFacts? facts) => SwitchbackPlan.Draft(
+    internal static PlanDraft Draft(DeploymentState state, SwitchbackFacts? facts) => SwitchbackPlan.Draft(
         Session, state.Only(SwitchbackPlan.Parts), facts, new SwitchbackRequest("A", TimeSpan.FromMinutes(1)));
 }

@@ -126,8 +126,9 @@ internal sealed record HostToRebuild(INode Node)
         ArchivedNode archived, NewHost host,
         CancellationToken cancellation)
     {
+        var restored = new RestoredFiles(deployment.Configuration, archived, host.Node);
         var paths = EntryDifference.ByPath(archived.Files.Entries).Keys.Where(Restores(deployment, archived, host))
-            .Select(path => SafeText.Of(path)).ToHashSet(StringComparer.Ordinal);
+            .Where(path => !restored.IsKept(path)).Select(path => SafeText.Of(path)).ToHashSet(StringComparer.Ordinal);
         var files =
             await NodeToRestore.LookAsync(deployment, host.Node, archived, paths, cancellation).ConfigureAwait(false);
         return files is null ? null : files with { IsRebuilt = true };

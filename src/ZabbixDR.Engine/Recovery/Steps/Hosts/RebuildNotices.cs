@@ -1,15 +1,36 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
+
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 
 /// <summary>What the old hosts had and a rebuild does not bring back. The plan has it among its observations.</summary>
 public static class RebuildNotices
 {
     private const string Ending = " not brought back";
+    private const string Differs = "differs";
 
     /// <summary>The notices of a plan, one sentence each.</summary>
     public static IEnumerable<string> Of(DrPlan plan) =>
-        from fact in plan.Observed
-        where fact.Name.EndsWith(Ending, StringComparison.Ordinal)
-        select $"The old {fact.Name[..^Ending.Length]} had what the rebuild does not bring back: {fact.Value}.";
+    [
+        .. from fact in plan.Observed
+           where fact.Name.EndsWith(Ending, StringComparison.Ordinal)
+           select $"The old {fact.Name[..^Ending.Length]} had what the rebuild does not bring back: {fact.Value}.",
+        .. from fact in plan.Observed
+           where fact.Name == Differs
+           select $"The archive or the topology file is out of date: {fact.Value}. Correct that after this run.",
+    ];
+
+    /// <summary>The archive's differences that do not stop a plan, and the hosts' files that it keeps.</summary>
+    internal static IEnumerable<DrObservation> OfArchives(DeploymentState state) =>
+    [
+        .. For(state.Drift.Differences.Where(one => one.IsOfArchive)),
+        .. from node in state.Descriptions.Archived
+           where node.Kept.Count > 0
+           select new DrObservation($"{node.Name} keeps its own", SafeText.Of(string.Join(", ", node.Kept))),
+    ];
+
+    internal static IEnumerable<DrObservation> For(IEnumerable<Difference> differences) =>
+        DriftErrors.Findings(differences) is [_, ..] findings ? [new(Differs, findings)] : [];
 
     /// <summary>The observation for a plan; none if there is nothing to tell.</summary>
     internal static IEnumerable<DrObservation> For(string owner, IReadOnlyList<string> things) =>

@@ -4,16 +4,20 @@ using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 
 /// <summary>The files that a host will have after the restore: those of the archive, and else its own.</summary>
-internal sealed class RestoredFiles(ConfigurationArchives archives, ArchivedNode? archived, INode node)
+internal sealed class RestoredFiles(ConfigurationArchives archives, ArchivedNode? archived, INode node) : IArchivedFiles
 {
     private const int MostLinks = 40;
+    private const int SmallSize = 64 * 1024;
+    private const int MostFiles = 512;
 
     private readonly Dictionary<string, ManifestEntry> _entries = EntryDifference.ByPath(archived?.Files.Entries ?? []);
+    private IReadOnlyDictionary<string, byte[]> _contents = new Dictionary<string, byte[]>();
 
     /// <summary>The paths of the archive's files and links.</summary>
     public IEnumerable<string> Paths =>
@@ -23,18 +27,22 @@ internal sealed class RestoredFiles(ConfigurationArchives archives, ArchivedNode
     /// <exception cref="DrException">Those of <see cref="ArchiveReader"/> and <see cref="NodeFiles"/>.</exception>
     public async Task<string?> ReadAsync(string path, CancellationToken cancellation)
     {
-        for (var links = 0; links < MostLinks && _entries.GetValueOrDefault(path)?.Target is { } target; links++)
-        {
-            path = UnixPath.Resolve(target, AsOwner.FolderOf(path));
-        }
-
-        if (_entries.GetValueOrDefault(path)?.Type != ManifestEntryType.File)
+        path = Resolve(path);
+        if (_entries.GetValueOrDefault(path)?.Type != ManifestEntryType.File || IsKept(path))
         {
             return await NodeFiles.ReadTextAsync(node, path, cancellation).ConfigureAwait(false);
         }
 
-        var source = new ArchivedSource(archives, archived!.Archive.Path, archived.Files);
-        var contents = await source.ReadAsync(new HashSet<string> { path }, cancellation).ConfigureAwait(false);
+        // Each reading unpacks the archive from its start, so one reading takes the small files along.
+        var contents = _contents;
+        if (!contents.ContainsKey(path))
+        {
+            var small = _entries.Values.Where(entry => entry is { Type: ManifestEntryType.File, Size: <= SmallSize });
+            HashSet<string> paths = [path, .. small.Select(entry => entry.Path).Take(MostFiles)];
+            var source = new ArchivedSource(archives, archived!.Archive.Path, archived.Files);
+            _contents = contents = await source.ReadAsync(paths, cancellation).ConfigureAwait(false);
+        }
+
         return Encoding.UTF8.GetString(contents[path]);
     }
 
@@ -47,5 +55,18 @@ internal sealed class RestoredFiles(ConfigurationArchives archives, ArchivedNode
             || await NodeFiles.StatAsync(node, folder, cancellation).ConfigureAwait(false)
                 is { Kind: NodeFileKind.Directory };
         return isFolder ? [.. names] : null;
+    }
+
+    /// <summary>Whether the host's own file stays at a path: one that was kept, or the target of its link.</summary>
+    public bool IsKept(string path) => archived?.Kept.Any(kept => kept == path || Resolve(kept) == path) is true;
+
+    private string Resolve(string path)
+    {
+        for (var links = 0; links < MostLinks && _entries.GetValueOrDefault(path)?.Target is { } target; links++)
+        {
+            path = UnixPath.Resolve(target, AsOwner.FolderOf(path));
+        }
+
+        return path;
     }
 }

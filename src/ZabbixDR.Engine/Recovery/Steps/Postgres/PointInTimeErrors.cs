@@ -100,14 +100,6 @@ internal static class PointInTimeErrors
         "that time is in the future",
         $"Check the time and its offset. {NothingChanged}");
 
-    /// <error>The backup set is of another database than the cluster's.</error>
-    public static DrException OtherDatabase(PgBackRestBackup set, string node, string database) => DrException.Of(
-        DrErrorKind.InvalidData,
-        node,
-        $"Comparing the backup set {set.Label} with the cluster",
-        $"the set is of the database {set.SystemIdentifier}, and the cluster's is {database}",
-        $"Name a set of this cluster with -BackupSet (see SystemIdentifier in Get-PgBackRestBackup). {NothingChanged}");
-
     /// <error>The node does not have the role postgres.</error>
     public static DrException NotAServer(string node) => DrException.Of(
         DrErrorKind.InvalidInput,

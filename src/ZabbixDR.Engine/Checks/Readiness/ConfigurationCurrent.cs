@@ -1,0 +1,84 @@
+using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Compare;
+using ZabbixDR.Engine.Configuration.Paths;
+using ZabbixDR.Engine.Configuration.Store;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
+
+namespace ZabbixDR.Engine.Checks.Readiness;
+
+/// <summary>
+/// The main files of the services have not changed since the newest archive. A rebuild would undo such a change.
+/// Whether the rebuild would work all the same is the question of <see cref="RebuildPossible"/>.
+/// </summary>
+internal sealed class ConfigurationCurrent : Check<Fact<IReadOnlyList<NodeAnswer<IReadOnlyList<string>>>>>
+{
+    private const string Expected = "as in the newest archive";
+
+    public override string Id => "configuration.current";
+
+    public override string Title => "The newest configuration archive has the services' files as they are now";
+
+    public override string Tries =>
+        "Compares the hashes of each service's main files, of etcd's certificates and of the mount units with the "
+        + "archive that a rebuild would use.";
+
+    public override string? NotApplicable(DrTopology topology) =>
+        topology.Configuration is null ? Sections.Missing("configuration") : Sections.OnlyObserves(topology);
+
+    public override StateParts Parts => StateParts.None;
+
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, Fact<IReadOnlyList<NodeAnswer<IReadOnlyList<string>>>> facts, CheckThresholds limits) =>
+        facts.Value?.Select(Of) ?? [PlanRefusals.Evaluate(null, Expected, new(null, facts.Unknown))];
+
+    protected override async Task<Fact<IReadOnlyList<NodeAnswer<IReadOnlyList<string>>>>> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation)
+    {
+        var (deployment, archives) = (context.Deployment, context.Deployment.Configuration);
+        var (chosen, failure) = await DrException
+            .TryAsync(() => archives.FindNewestAsync(deployment.Nodes.All, cancellation)).ConfigureAwait(false);
+        return chosen is null
+            ? new(null, failure)
+            : new(await context.ReadEachAsync(deployment.Nodes.All, ChangedAsync, cancellation).ConfigureAwait(false));
+
+        async Task<IReadOnlyList<string>> ChangedAsync(INode node, CancellationToken stop)
+        {
+            var path = ArchiveOfNodes.ByNode(chosen)[node.Name];
+            var manifest = await SharedReads
+                .ReadAsync((Id, path), end => archives.ReadManifestAsync(path, end), stop).ConfigureAwait(false);
+            var archived = ConfigurationComparison.Find(manifest, path, node);
+            var settings = await ReadNodeSettings.WithCredentialsAsync(deployment, node, stop).ConfigureAwait(false);
+            var source = ConfigurationSource.Of(node, state.Topology, includeHostKeys: false);
+
+            // No new archive would have a file that the backup leaves out, such as a private key.
+            var covered = new PathPatterns(archived.Asked);
+            var wanted = ConfigurationPaths.MainFiles(node.Definition, state.Topology).SelectMany(file => file.Paths)
+                .Concat(ConfigurationPaths.OfTopology(node.Definition, state.Topology).Select(one => one.Path))
+                .Union(settings.Files).Append("/etc/systemd/system/*.mount")
+                .Except(archived.References?.KeysLeftOut ?? []).Where(covered.Include).ToList();
+            source = source with { Paths = wanted.ConvertAll(one => new ConfigurationPath(one, Optional: true, "")) };
+            var live = await new LiveSource(source).ListAsync(stop).ConfigureAwait(false);
+            var old = EntryDifference.ByPath(archived.Entries);
+            return
+            [
+                .. live.Keys.Union(old.Keys.Where(new PathPatterns(wanted).Include))
+                    .Where(one => live.GetValueOrDefault(one)?.Sha256 != old.GetValueOrDefault(one)?.Sha256)
+                    .Select(one => SafeText.Of(one)).Order(StringComparer.Ordinal),
+            ];
+        }
+    }
+
+    private static DrCheck Of(NodeAnswer<IReadOnlyList<string>> answer) => answer.Value switch
+    {
+        null => PlanRefusals.Evaluate(answer.Node, Expected, new(null, answer.Failure)),
+        [] => Verdict.Pass(answer.Node, Expected, Expected),
+        var changed => Verdict.Warn(
+            answer.Node,
+            Expected,
+            "changed",
+            $"a rebuild would undo the changes since the newest archive in {NameList.Of(changed, 5)}",
+            "Compare-DrConfiguration shows them. If they are intended, run Backup-DrConfiguration."),
+    };
+}

@@ -1,0 +1,98 @@
+namespace ZabbixDR.Engine.Observation.Drift;
+
+/// <summary>The refusals of a plan whose agreements are broken. Each shows both values, and the way on.</summary>
+internal static class DriftErrors
+{
+    private const string NothingChanged = "Nothing was changed.";
+
+    public static DrException Of(DeploymentState state, List<Difference> broken)
+    {
+        if (broken.Find(one => one.Breaks(Agreement.SystemIdentifier)) is { } database)
+        {
+            return OtherDatabase(database);
+        }
+
+        // An archive is compared with the topology, so the topology must be right first.
+        return broken.FindAll(one => !one.IsOfArchive) is [_, ..] ofTopology
+            ? TopologyDiffers(ofTopology)
+            : ConfigurationArchiveDiffers(state.Descriptions, broken);
+    }
+
+    /// <summary>The differences in one text. One that several nodes have is said once.</summary>
+    public static string Findings(IEnumerable<Difference> differences) => string.Join(
+        "; ",
+        differences.DistinctBy(one => (one.Node, one.Name)).GroupBy(one => one.Finding, one => one.Node)
+            .Select(same => same.Contains(null) ? same.Key : $"{string.Join(", ", same)}: {same.Key}"));
+
+    /// <error>The backup set belongs to another database than the cluster's.</error>
+    private static DrException OtherDatabase(Difference difference) => DrException.Of(
+        DrErrorKind.InvalidData,
+        difference.Node ?? "Patroni's keys",
+        $"Comparing the backup set {difference.Name} with the cluster",
+        difference.Finding,
+        $"{difference.Remedy} {NothingChanged}");
+
+    /// <error>The topology file and the deployment differ in something that the recovery relies on.</error>
+    private static DrException TopologyDiffers(List<Difference> broken) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        "Comparing the topology file with the deployment",
+        Findings(broken),
+        $"{NothingChanged} {string.Join(' ', broken.Select(one => one.Remedy).Distinct())}");
+
+    /// <error>The configuration archive contradicts the topology file or the running cluster.</error>
+    private static DrException ConfigurationArchiveDiffers(Descriptions all, List<Difference> broken)
+    {
+        var nodes = all.Archived.Where(node => broken.Exists(one => one.Node == node.Name)).ToList();
+        var names = string.Join(", ", nodes.Select(node => Path.GetFileName(node.Archive)).Distinct());
+        var lost = nodes.FindAll(node => all.Hosts.All(host => host.Name != node.Name));
+        var isArchiveOld = broken.Exists(one => one.Sides == Sides.ClusterAndArchive);
+        var condition = isArchiveOld
+            ? "The archive is older than this change, so"
+            : "If the topology file is out of date, correct it and run Connect-DrDeployment again. If the archive is,";
+        var files = string.Join(", ", broken.SelectMany(one => one.Files.Take(1)).Distinct());
+        var cure = lost.Count > 0
+            ? OnNewHosts(lost, broken)
+            : $"do not restore {files} from it. Run Backup-DrConfiguration while the hosts' files are right.";
+        return DrException.Of(
+            DrErrorKind.Precondition,
+            null,
+            $"Comparing {names} with the deployment",
+            Findings(broken),
+            $"{NothingChanged} {condition} {cure}");
+    }
+
+    // The hosts are gone, so no new archive can be made. A rebuild keeps a host's file that corrects the archive.
+    private static string OnNewHosts(List<NodeSettings> nodes, List<Difference> broken)
+    {
+        const Agreement OfPgBackRest = Agreement.Repositories | Agreement.RepositoryKeys;
+        var restores =
+            from node in nodes
+            let files = broken.Where(one => one.Node == node.Name).SelectMany(one => one.Files).Except(node.Kept)
+            where files.Any()
+            group node.Name by $"-Path {Words(files)} -ArchivePath {Words([node.Archive!])}" into same
+            select $"Restore-DrConfiguration -Node {Words(same)} {same.Key}";
+        var servers = broken.Where(one => one.Breaks(OfPgBackRest)).Select(one => one.Node!).Distinct().ToList();
+        string?[] steps =
+        [
+            .. restores,
+            servers.Count > 0 && broken.Exists(one => one.Breaks(OfPgBackRest) && one.Sides == Sides.ClusterAndArchive)
+                ? "Make sure that Test-DrReadiness topology.current passes for the servers that run."
+                : null,
+            servers.Count == 0 ? null : $"Install-PgBackRestConfiguration -Node {Words(servers)} -Merge -Force",
+            broken.TrueForAll(one => one.Breaks(OfPgBackRest))
+                ? "Edit by hand what that leaves different, such as an option that the topology file does not have."
+                : "Edit or replace these files on the hosts, so that they have the present values.",
+            broken.Exists(one => one.Breaks(Agreement.Version))
+                ? "If Patroni has a config_dir, give the new version one, with the files of the old one."
+                : null,
+            "Run this command again. It keeps the files that you have corrected.",
+        ];
+        return "name a newer one with -ArchivePath, or correct its files on the new hosts:"
+            + string.Concat(steps.OfType<string>().Select(step => $"\n  {step}"));
+    }
+
+    // The user pastes these into PowerShell.
+    private static string Words(IEnumerable<string> words) =>
+        string.Join(',', words.Select(word => $"'{word.Replace("'", "''", StringComparison.Ordinal)}'"));
+}

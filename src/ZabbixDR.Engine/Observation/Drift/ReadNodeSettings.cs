@@ -1,0 +1,279 @@
+using System.Security.Cryptography;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Nodes.Secrets;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Observation.Drift;
+
+/// <summary>Reads the settings of one node. A service whose files cannot be read hides no other one.</summary>
+internal sealed class ReadNodeSettings
+{
+    public const string EtcdAddress = "the address in etcd's peer URL";
+
+    private const string VersionId = "postgres.version";
+
+    private readonly List<Setting> _settings = [];
+    private readonly List<CertificateFile> _certificates = [];
+    private readonly List<(string, DrException)> _unread = [];
+    private readonly DrTopology _topology;
+    private readonly INode _node;
+    private readonly NodePaths _paths;
+    private readonly SettingsSource _files;
+    private readonly CancellationToken _cancellation;
+    private PgBackRestSettingsOfNode? _pgBackRest;
+
+    private ReadNodeSettings(
+        DrTopology topology, INode node, NodePaths paths, IArchivedFiles? archive, CancellationToken cancellation)
+    {
+        (_topology, _node, _paths, _cancellation) = (topology, node, paths, cancellation);
+        _files = new SettingsSource(node, paths, archive, cancellation);
+    }
+
+    private SecretReader? Secrets { get; init; }
+
+    /// <summary>Reads the places and versions on the servers, without passwords, keys and certificates.</summary>
+    public static Task<NodeSettings[]> OnServersAsync(DeploymentSession deployment, CancellationToken cancellation) =>
+        Task.WhenAll(deployment.Nodes.With(NodeRole.Postgres)
+            .Select(node => RunAsync(deployment.Topology, node, null, null, cancellation)));
+
+    /// <summary>Reads all settings on a host, once for the checks of one run.</summary>
+    public static Task<NodeSettings> WithCredentialsAsync(
+        DeploymentSession deployment, INode node, CancellationToken cancellation) => SharedReads.ReadAsync(
+        (typeof(NodeSettings), node.Name),
+        stop => RunAsync(deployment.Topology, node, null, deployment.Secrets, stop),
+        cancellation);
+
+    /// <param name="topology">The topology.</param>
+    /// <param name="node">The node.</param>
+    /// <param name="archive">The archived files; null to read those of the host.</param>
+    /// <param name="secrets">The topology's secrets; null to leave out passwords, keys and certificates.</param>
+    /// <param name="cancellation">Ends the reading.</param>
+    public static async Task<NodeSettings> RunAsync(
+        DrTopology topology, INode node, IArchivedFiles? archive, SecretReader? secrets, CancellationToken cancellation)
+    {
+        var (layout, failure) = await DrException.TryAsync(() => NodePlatform.ReadAsync(node, cancellation))
+            .ConfigureAwait(false);
+        if (layout is null)
+        {
+            return new NodeSettings(node.Definition, []) { Unread = [("node.reachable", failure!)] };
+        }
+
+        var paths = new NodePaths(topology, layout);
+        var reader = new ReadNodeSettings(topology, node, paths, archive, cancellation) { Secrets = secrets };
+        return await reader.ReadAsync(hasData: archive is null).ConfigureAwait(false);
+    }
+
+    private async Task<NodeSettings> ReadAsync(bool hasData)
+    {
+        var (roles, hasCredentials) = (_node.Definition.Roles, Secrets is not null);
+        var isServer = roles.Contains(NodeRole.Postgres) && _topology is { Postgres: not null, Patroni: not null };
+        var hasPgBackRest = _topology is { PgBackRest: not null, Postgres: not null }
+            && RepositoryHost.Works(_topology, _node.Definition);
+        (bool Applies, string Id, Func<Task> Read)[] parts =
+        [
+            (isServer, PatroniSettingsOfNode.FileId, PatroniAsync),
+            (isServer && hasData, VersionId, VersionAsync),
+            (hasPgBackRest, PgBackRestSettingsOfNode.FileId, PgBackRestAsync),
+            (isServer, PatroniSettingsOfNode.DataDirectory, FollowLinksAsync),
+            (isServer && hasCredentials && _topology.Pooler is not null, "pooler.configFile", PoolerAsync),
+            (roles.Contains(NodeRole.Etcd) && hasCredentials, "etcd.unit", EtcdAsync),
+            (roles.Contains(NodeRole.ZabbixServer) && hasCredentials, "zabbix.serverConfigFile", ZabbixAsync),
+        ];
+        foreach (var (_, id, read) in parts.Where(part => part.Applies))
+        {
+            try
+            {
+                await read().ConfigureAwait(false);
+            }
+            catch (DrException failure)
+            {
+                _unread.Add((id, failure));
+                if (failure.IsAway)
+                {
+                    break;
+                }
+            }
+        }
+
+        return new NodeSettings(_node.Definition, _settings)
+        {
+            Certificates = _certificates,
+            Repositories = [.. _pgBackRest?.Repositories ?? []],
+            Unread = _unread,
+        };
+    }
+
+    private async Task PatroniAsync()
+    {
+        var (path, patroni) = await _files.PatroniAsync().ConfigureAwait(false);
+        if (patroni is null)
+        {
+            _settings.Add(Setting.OfKey(PatroniSettingsOfNode.FileId, Agreement.None, path, null));
+            return;
+        }
+
+        var settings = PatroniSettingsOfNode.Of(_topology, _node.Definition, _paths, patroni);
+        if (Secrets is null)
+        {
+            Add(settings, patroni.Files);
+            return;
+        }
+
+        var (unit, file) = (await _files.UnitAsync(_paths.PatroniUnit).ConfigureAwait(false), patroni.File);
+        Add(
+            settings.Concat(PatroniSettingsOfNode.Logins(_topology, patroni, StatedSecret)),
+            [.. patroni.Files, .. _files.FilesOf(unit, _paths.PatroniUnit)]);
+        if (file.EtcdUsesTls)
+        {
+            await AddAsync(CertificateUse.EtcdServer, isAuthority: true, patroni.User, file.EtcdCaFile)
+                .ConfigureAwait(false);
+            await AddAsync(
+                CertificateUse.EtcdClient, isAuthority: false, patroni.User, file.EtcdCertFile, file.EtcdKeyFile)
+                .ConfigureAwait(false);
+        }
+    }
+
+    // A server that has lost its data has no version, and a recovery is just what it needs.
+    private async Task VersionAsync()
+    {
+        var postgres = _topology.Postgres!;
+        var text = await _files.ReadAsync($"{_paths.PostgresDataDirectory}/PG_VERSION", postgres.User)
+            .ConfigureAwait(false);
+        var subject = int.TryParse(text, out _) ? Agreement.Version : Agreement.None;
+        _settings.Add(Setting.OfKey(VersionId, subject, $"{postgres.Version}", text?.Trim()));
+    }
+
+    private async Task PgBackRestAsync()
+    {
+        const string Id = PgBackRestSettingsOfNode.FileId;
+        var isServer = _node.Definition.Roles.Contains(NodeRole.Postgres);
+        var sources = await _files.PgBackRestAsync(isServer ? _topology.Postgres!.User : _topology.PgBackRest!.HostUser)
+            .ConfigureAwait(false);
+        if (sources.Whole is not { } text)
+        {
+            _settings.Add(Setting.OfKey(Id, Agreement.None, string.Join(" or ", _paths.PgBackRestConfigFiles), null));
+            return;
+        }
+
+        _pgBackRest = new PgBackRestSettingsOfNode(_topology, _node.Definition, text);
+        _settings.Add(Setting.OfKey(Id, Agreement.None, sources.Path, sources.Path));
+        Add(
+            _pgBackRest.Settings(_paths).Concat(Secrets is null ? [] : _pgBackRest.Keys(StatedSecret)),
+            [sources.Path, .. sources.Included.Select(file => file.Path)]);
+    }
+
+    // One side may name the data directory through a link. That is the same directory, and no difference.
+    private async Task FollowLinksAsync()
+    {
+        foreach (var setting in _settings.FindAll(
+            one => one is { Subject: Agreement.Paths, IsAsStated: false, Value: ['/', ..] }))
+        {
+            var command = new ObservingCommand("readlink", "-m", "--", setting.Stated!, setting.Value!)
+            {
+                User = _topology.Postgres!.User,
+            };
+            var resolved = await _node.RunAsync(command, _cancellation).ConfigureAwait(false);
+            if (resolved.Lines is [var stated, var actual, ..] && stated == actual)
+            {
+                _settings[_settings.IndexOf(setting)] = setting with { Value = setting.Stated };
+            }
+        }
+    }
+
+    private async Task PoolerAsync()
+    {
+        var pooler = _topology.Pooler!;
+        var unit = await _files.UnitAsync(pooler.Unit).ConfigureAwait(false);
+        var user = await ServiceFiles.ReaderOfAsync(_node, unit.User, pooler.ConfigFile, _cancellation)
+            .ConfigureAwait(false);
+        var file = await PgBouncerFile.ReadAsync(pooler.ConfigFile, path => _files.ReadAsync(path, user))
+            .ConfigureAwait(false);
+        if (file?["auth_file"] is ['/', ..] users
+            && await _files.ReadAsync(users, user).ConfigureAwait(false) is { } text)
+        {
+            Add(
+                PgBouncerUsers.Entries(text).SelectMany(entry => Setting.OfSecret(
+                    $"PgBouncer's password for {entry.User}", Agreement.Logins, entry.Secret, role: entry.User)),
+                [users]);
+        }
+    }
+
+    private async Task EtcdAsync()
+    {
+        var etcd = await _files.EtcdAsync().ConfigureAwait(false);
+        var peers = etcd.Urls("initial-advertise-peer-urls").ToList();
+        Add(
+            peers.Take(1).Select(url => PatroniSettingsOfNode.Address(EtcdAddress, _node.Definition, url.IdnHost)),
+            etcd.ConfigFile is { } file ? [file] : [.. _files.FilesOf(etcd.Unit, _paths.EtcdUnit)]);
+        if (etcd.Urls("advertise-client-urls").Any(IsTls))
+        {
+            await AddSideAsync("", CertificateUse.EtcdServer, CertificateUse.EtcdClient).ConfigureAwait(false);
+        }
+
+        if (peers.Exists(IsTls))
+        {
+            await AddSideAsync("peer-", CertificateUse.EtcdPeer, CertificateUse.EtcdPeer).ConfigureAwait(false);
+        }
+
+        static bool IsTls(Uri url) => url.Scheme == Uri.UriSchemeHttps;
+
+        async Task AddSideAsync(string prefix, CertificateUse own, CertificateUse other)
+        {
+            var (user, key) = (etcd.Unit.User, etcd.PathOf($"{prefix}key-file"));
+            await AddAsync(own, isAuthority: false, user, etcd.PathOf($"{prefix}cert-file"), key).ConfigureAwait(false);
+            await AddAsync(other, isAuthority: true, user, etcd.PathOf($"{prefix}trusted-ca-file"))
+                .ConfigureAwait(false);
+        }
+    }
+
+    private async Task ZabbixAsync()
+    {
+        if (await _files.ZabbixAsync().ConfigureAwait(false) is var (zabbix, files))
+        {
+            var role = zabbix["DBUser"] ?? zabbix.Account;
+            Add(Setting.OfSecret("Zabbix's DBPassword", Agreement.Logins, zabbix["DBPassword"], role: role), files);
+        }
+    }
+
+    private void Add(IEnumerable<Setting> settings, IReadOnlyList<string> files) =>
+        _settings.AddRange(settings.Select(setting => setting with { Files = files }));
+
+    private async Task AddAsync(CertificateUse use, bool isAuthority, string user, string? path, string? key = null)
+    {
+        var text = path is ['/', ..] ? await _files.ReadAsync(path, user).ConfigureAwait(false) : null;
+        try
+        {
+            if (PemFiles.AllIn(text ?? "") is { Count: > 0 } content)
+            {
+                var stated = use == CertificateUse.EtcdServer && !isAuthority ? _topology.Etcd?.CaFile : null;
+                _certificates.Add(new CertificateFile(use, isAuthority, key is null ? [path!] : [path!, key], content)
+                {
+                    Stated = stated is null ? null : new(use, true, [stated], PemFiles.Trust(stated).CustomTrustStore),
+                });
+            }
+        }
+        catch (Exception error) when (error is CryptographicException || FileErrors.Knows(error))
+        {
+            // A damaged or missing file has nothing to compare. The checks of the certificates report it.
+        }
+    }
+
+    // A recovery may not need each secret of the topology, and must not fail for one that this machine lacks.
+    private string? StatedSecret(SecretReference? reference)
+    {
+        try
+        {
+            return reference is null
+                ? null
+                : Secrets!.Read(reference, "the comparison with the nodes' files", _cancellation).Reveal();
+        }
+        catch (DrException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,17 @@
+namespace ZabbixDR.Engine.Patroni;
+
+/// <summary>A member as it has registered itself in the DCS. Its key expires when its Patroni ends.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Host">The host in its connect_address; null if that is not known.</param>
+/// <param name="NoFailover">Whether its tags forbid its promotion.</param>
+internal sealed record DcsMember(string Name, string? Host, bool NoFailover = false)
+{
+    /// <summary>Whether a server of the topology has its name or its address.</summary>
+    public bool IsIn(DrTopology topology) => topology.NodesWith(NodeRole.Postgres).Any(IsNamedBy);
+
+    public bool IsNamedBy(DrTopologyNode node) =>
+        string.Equals(node.Name, Name, StringComparison.OrdinalIgnoreCase)
+        || string.Equals(node.Address, Host, StringComparison.OrdinalIgnoreCase);
+
+    public override string ToString() => Host is null ? Name : $"{Name} at {Host}";
+}
