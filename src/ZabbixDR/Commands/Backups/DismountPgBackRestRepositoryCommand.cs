@@ -41,7 +41,9 @@ public sealed class DismountPgBackRestRepositoryCommand : RepositoryMountCmdlet
         }
         else if (AskToChange(work.Target, work.Action) is { } permit)
         {
-            WriteObject(await work.RunAsync(permit, Timeout, cancellation));
+            var result = await work.RunAsync(permit, Timeout, cancellation);
+            SayArchiveIsOutdated();
+            WriteObject(result);
         }
     }
 }

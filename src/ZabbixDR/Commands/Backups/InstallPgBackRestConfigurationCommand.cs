@@ -100,7 +100,9 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
         var difference = string.Concat(install.Difference.Select(line => $"\n  {line}"));
         if (AskToChange($"{node.Name}:{install.Path}", $"Write pgBackRest's configuration{difference}\n") is { } permit)
         {
-            WriteObject(await install.RunAsync(permit, Force, Timeout, cancellation));
+            var result = await install.RunAsync(permit, Force, Timeout, cancellation);
+            SayArchiveIsOutdated();
+            WriteObject(result);
         }
     }
 }

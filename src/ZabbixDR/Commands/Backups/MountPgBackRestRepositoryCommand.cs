@@ -47,7 +47,9 @@ public sealed class MountPgBackRestRepositoryCommand : RepositoryMountCmdlet
         }
         else if (AskToChange(work.Target, work.Action) is { } permit)
         {
-            WriteObject(await work.RunAsync(permit, Timeout, cancellation));
+            var result = await work.RunAsync(permit, Timeout, cancellation);
+            SayArchiveIsOutdated();
+            WriteObject(result);
         }
     }
 }

@@ -97,6 +97,7 @@ public sealed class AddEtcdMemberCommand : DeploymentCmdlet
             }
         }
 
+        SayArchiveIsOutdated();
         WriteObject(member);
     }
 

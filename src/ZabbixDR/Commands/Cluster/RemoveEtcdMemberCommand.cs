@@ -77,5 +77,6 @@ public sealed class RemoveEtcdMemberCommand : DeploymentCmdlet
         }
 
         await removal.RunAsync(permit, cancellation);
+        SayArchiveIsOutdated();
     }
 }

@@ -88,7 +88,9 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
 
         if (AskToChange(wanted.Node.Name, ActionOf("Install scheduled jobs", wanted)) is { } permit)
         {
-            Report(await wanted.RunAsync(permit, cancellation));
+            var jobs = await wanted.RunAsync(permit, cancellation);
+            SayArchiveIsOutdated();
+            Report(jobs);
         }
         else
         {
@@ -146,6 +148,7 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
         else if (AskToChange(name, $"Retire {list}, with a copy in {HostCron.Copies}") is { } permit)
         {
             await cron.RetireAsync(replaced, permit, cancellation);
+            SayArchiveIsOutdated();
             Say($"{name}: retired {list}. The files as they were are in {HostCron.Copies}.");
         }
     }

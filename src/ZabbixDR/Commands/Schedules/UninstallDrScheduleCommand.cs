@@ -37,6 +37,7 @@ public sealed class UninstallDrScheduleCommand : ScheduleCmdlet
             && AskToChange(removed.Node.Name, ActionOf("Remove scheduled jobs", removed)) is { } permit)
         {
             await removed.RunAsync(permit, cancellation);
+            SayArchiveIsOutdated();
         }
     }
 }

@@ -12,6 +12,7 @@ namespace ZabbixDR.Pipeline.Cmdlets;
 public abstract class DeploymentCmdlet : AsyncCmdlet
 {
     private DeploymentSession? _own;
+    private bool _isArchiveOutdated;
 
     /// <summary>
     /// Path of a topology file, or what Connect-DrDeployment or Get-DrTopology returned. Default: the deployment of
@@ -44,6 +45,19 @@ public abstract class DeploymentCmdlet : AsyncCmdlet
         }
 
         base.WriteObject(result, enumerateCollection);
+    }
+
+    /// <summary>
+    /// Says once that a rebuild would undo this command's change. It is no warning, because that would end a script
+    /// that stops at warnings between two nodes.
+    /// </summary>
+    private protected void SayArchiveIsOutdated()
+    {
+        if (!_isArchiveOutdated && Deployment.Configuration.HasAny())
+        {
+            _isArchiveOutdated = true;
+            Say("The configuration archive does not have this change. Run Backup-DrConfiguration when you are done.");
+        }
     }
 
     /// <inheritdoc/>
