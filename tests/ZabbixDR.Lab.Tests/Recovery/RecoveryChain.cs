@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace ZabbixDR.Lab.Tests;
 
 /// <summary>
@@ -17,6 +19,8 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
     protected TwoSiteLab Lab => fixture.Lab;
 
     private protected ConfirmedRows Rows { get; private set; } = null!;
+
+    private string TopologyFile => Path.Combine(_folder, "zabbixdr.yaml");
 
     public async Task InitializeAsync()
     {
@@ -42,7 +46,7 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
     /// <summary>Follows docs/getting-started.md.</summary>
     protected async Task<DrTopology> AdoptAsync()
     {
-        var (file, keys) = (Path.Combine(_folder, "zabbixdr.yaml"), Lab.OperatorFolder);
+        var (file, keys) = (TopologyFile, Lab.OperatorFolder);
         var found = Assert.Single(Run(
             $"New-DrTopology {file} -FromNode {Lab.Plan.ConnectAddress(Lab.Plan.FirstServer)} -User zabbixdr "
                 + $"-IdentityFile {keys}/id_ed25519 -KnownHostsFile {keys}/known_hosts -SecretDirectory {_folder}")
@@ -106,7 +110,60 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         await RequireServiceAsync(site: "B");
     }
 
-    protected async Task LoseEverythingAsync()
+    /// <summary>The topology lacks the standby, as if it had joined later. Then it is added.</summary>
+    protected async Task RefuseWithoutStandbyInTopologyAsync()
+    {
+        var (whole, leader) = (await File.ReadAllTextAsync(TopologyFile), await Lab.LeaderAsync());
+        var standby = Lab.Plan.WithRole(LabPlan.PostgresRole).First(host => host.Name != leader).Name;
+        ChangeTopology(text => Regex.Replace(text, $@"\n  {standby}:.*(\n    .*)*", ""));
+        Refuse("Restore-PgPointInTime -Latest", "TopologyDiffers", $"Patroni has the member {standby}");
+        Assert.Contains(standby, Findings("topology.current"));
+        Assert.Equal(leader, await Lab.LeaderAsync());
+        ChangeTopology(_ => whole);
+    }
+
+    /// <summary>Moves the repository, and takes no new archive. The old repository keeps its backups.</summary>
+    protected async Task MoveRepositoryAsync()
+    {
+        const string Moved = "/mnt/backup/moved";
+        await Lab.ExecCheckedAsync(await Lab.LeaderAsync(), "install", "-d", "-o", "postgres", "-g", "postgres", Moved);
+        ChangeTopology(text => text.Replace("/mnt/backup/pgbackrest", Moved));
+        var said = Run("Install-PgBackRestConfiguration -Merge 6>&1").Output;
+        Run("Initialize-PgBackRestStanza; Invoke-PgBackRestBackup Full");
+        Assert.Single(said, line => $"{line}".Contains("Backup-DrConfiguration"));
+        Assert.Contains(Moved, Findings("recovery.rebuild"));
+    }
+
+    /// <summary>A rebuild must be refused for an outdated archive. Types the commands of its advice.</summary>
+    protected void FollowAdvice(string command, params string[] named)
+    {
+        var lines = Refuse(command, "ConfigurationArchiveDiffers", named).Split("\n  ");
+        foreach (var advised in lines.Where(line => line.Contains(" -Node '")))
+        {
+            Run(advised);
+        }
+    }
+
+    protected string Refuse(string command, string id, params string[] named)
+    {
+        var error = _session.Run($"$ConfirmPreference = 'None'; {command}").SingleError;
+        var message = error.Exception.Message;
+        Assert.True(error.FullyQualifiedErrorId.Split(',')[0] == id && named.All(message.Contains), message);
+        return message;
+    }
+
+    protected string Findings(string id) => string.Join(
+        '\n',
+        Run($"Test-DrReadiness {id}").As<DrCheck>().Where(check => check.Status is CheckStatus.Warn or CheckStatus.Fail)
+            .Select(check => check.Finding));
+
+    protected void ChangeTopology(Func<string, string> change)
+    {
+        File.WriteAllText(TopologyFile, change(File.ReadAllText(TopologyFile)));
+        Run($"Connect-DrDeployment {TopologyFile}");
+    }
+
+    protected async Task LoseEverythingAsync(Action? afterLoss = null)
     {
         RunReadiness();
         var archived = Rows.Count;
@@ -117,6 +174,7 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
             await Lab.ReplaceAsync(site);
         }
 
+        afterLoss?.Invoke();
         var first = Lab.Plan.FirstServer.Name;
         Run($"Restore-DrCluster {first}");
         await RequireServiceAsync(lostAfter: archived);

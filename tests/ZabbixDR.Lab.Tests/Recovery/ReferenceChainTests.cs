@@ -10,12 +10,15 @@ public sealed class ReferenceChainTests(LabFixture fixture) : RecoveryChain(fixt
         // With no pool open on the standby, a login of the checks would open the first one.
         await Lab.ExecCheckedAsync("pg-siteB", "systemctl", "restart", "pgbouncer");
         await AdoptAsync();
+        await RefuseWithoutStandbyInTopologyAsync();
         await RecoverToPointInTimeAsync();
 
         // Site B has two of etcd's three members. It gets the service too.
         Run("Invoke-DrSwitchback B");
         await PoolerTests.LogInAsync(Lab, "pg-siteB", "read-write");
         await LoseSiteBAsync();
-        await LoseEverythingAsync();
+        await MoveRepositoryAsync();
+        await LoseEverythingAsync(
+            () => FollowAdvice("Restore-DrCluster", "/mnt/backup/moved", "/mnt/backup/pgbackrest"));
     }
 }
