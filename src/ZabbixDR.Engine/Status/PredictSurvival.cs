@@ -143,7 +143,10 @@ public static class PredictSurvival
         DeploymentState state, ReadinessEvidence evidence, string id, string lost, Partition left)
     {
         var (database, zabbix) = (Outcome.Untouched, Outcome.Untouched);
-        if (UnsupportedLayout.OfCluster(state) is { } layout)
+
+        // While a primary still runs, standby_cluster is an obstacle to a promotion, and that can be predicted.
+        if (UnsupportedLayout.OfCluster(state) is { } layout
+            && (state.Primary is null || layout != UnsupportedLayout.StandbyCluster))
         {
             database = Outcome.Unknown($"Nothing can be predicted: {layout.Reason}.", layout.Remedy);
         }
