@@ -59,7 +59,8 @@ public static class HostFilesPlan
             .ConfigureAwait(false);
         RebuildRules.RequireLost(state);
         var files = await Task.WhenAll(hosts.Select(ReadFilesAsync)).ConfigureAwait(false);
-        return Draft(state, (archives.Observed, files), run).ToPlan(deployment, run, request);
+        List<DrObservation> observed = [.. archives.Observed, .. RebuildNotices.OfUnlisted(archives.UnlistedServers)];
+        return Draft(state, (observed, files), run).ToPlan(deployment, run, request);
 
         async Task<HostFiles> ReadFilesAsync(NewHost host)
         {

@@ -10,6 +10,9 @@ namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 internal sealed record ArchivesToRestore(
     IReadOnlyDictionary<string, ArchivedNode> Nodes, IReadOnlyList<DrObservation> Observed)
 {
+    /// <summary>The PostgreSQL servers that the archives have and the topology lacks.</summary>
+    public IReadOnlyList<string> UnlistedServers { get; init; } = [];
+
     /// <summary>Reads all archives completely before anything is restored from them.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="paths">The path of the archive for each node.</param>
@@ -22,11 +25,14 @@ internal sealed record ArchivesToRestore(
     {
         var nodes = new Dictionary<string, ArchivedNode>(StringComparer.Ordinal);
         var observed = new List<DrObservation>();
+        var servers = new List<string>();
         foreach (var group in paths.GroupBy(one => one.Value, one => one.Key))
         {
             var (archive, manifest) = await ArchiveToRestore.CheckAsync(deployment, group.Key, cancellation)
                 .ConfigureAwait(false);
             archive.RequireKnownNodes(manifest, group);
+            servers.AddRange(
+                manifest.Nodes.Where(one => one.Roles.Contains(NodeRole.Postgres)).Select(one => one.Name));
             foreach (var name in group)
             {
                 var files = ConfigurationComparison.Find(manifest, archive.Path, deployment.Nodes.Get(name));
@@ -40,6 +46,9 @@ internal sealed record ArchivesToRestore(
             observed.Add(new DrObservation("SHA-256", archive.Sha256));
         }
 
-        return new ArchivesToRestore(nodes, observed);
+        return new ArchivesToRestore(nodes, observed)
+        {
+            UnlistedServers = [.. servers.Except(deployment.Topology.Nodes.Select(node => node.Name))],
+        };
     }
 }

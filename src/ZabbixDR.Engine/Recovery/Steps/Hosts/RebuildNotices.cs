@@ -8,6 +8,7 @@ public static class RebuildNotices
 {
     private const string Ending = " not brought back";
     private const string Differs = "differs";
+    private const string Unlisted = "server outside the topology";
 
     /// <summary>The notices of a plan, one sentence each.</summary>
     public static IEnumerable<string> Of(DrPlan plan) =>
@@ -18,7 +19,15 @@ public static class RebuildNotices
         .. from fact in plan.Observed
            where fact.Name == Differs
            select $"The archive or the topology file is out of date: {fact.Value}. Correct that after this run.",
+        .. from fact in plan.Observed
+           where fact.Name == Unlisted
+           select $"The archive has the server {fact.Value}, and the topology file does not. Unless it was retired, "
+               + "add it first: if it has survived, its data is newer than the backups.",
     ];
+
+    /// <summary>A server that was added since the topology cannot be told from one removed since the archive.</summary>
+    internal static IEnumerable<DrObservation> OfUnlisted(IEnumerable<string> servers) =>
+        servers.Select(server => new DrObservation(Unlisted, SafeText.Of(server)));
 
     /// <summary>The archive's differences that do not stop a plan, and the hosts' files that it keeps.</summary>
     internal static IEnumerable<DrObservation> OfArchives(DeploymentState state) =>
