@@ -125,7 +125,7 @@ internal sealed class PgBackRestSection(
             RetentionDiff = diff,
             CipherPass = secret(section, "cipherPass"),
         };
-        if (settings is { Block: true, Bundle: false } or { Block: true, Bundle: null, Type: not RepositoryType.S3 })
+        if (settings.Block is true && !(settings.Bundle ?? !settings.Type.IsFileSystem()))
         {
             section.Error("block", () => $"{section.Path}.block needs bundle: true.");
         }

@@ -94,7 +94,9 @@ public sealed record RepositorySettings
     /// <summary>True to verify the certificate of the S3 endpoint; null means true.</summary>
     public bool? VerifyTls { get; init; }
 
-    /// <summary>True to combine small files (pgBackRest's <c>repo-bundle</c>); null means true for S3 only.</summary>
+    /// <summary>
+    /// True to combine small files (pgBackRest's <c>repo-bundle</c>); null means true for S3, Azure, GCS and SFTP.
+    /// </summary>
     public bool? Bundle { get; init; }
 
     /// <summary>

@@ -104,9 +104,10 @@ internal static class ConfigurationContent
 
         string? Secret(SecretReference? reference, string what) =>
             reference is null ? null : secret(reference, PurposeOf(repository, what));
-        // Without bundles, each of the database's files costs a request.
-        var isS3 = repository.Type == RepositoryType.S3;
-        var bundled = isS3 ? Option("bundle", "y", "bundle")! with { IsDefault = true } : null;
+        // Without bundles, each of the database's files costs a request. Over SFTP, a restore (2.55.1) also leaves each
+        // one open, until the server's limit of open files ends it.
+        var isRemote = !repository.Type.IsFileSystem();
+        var bundled = isRemote ? Option("bundle", "y", "bundle")! with { IsDefault = true } : null;
         var type = repository.Type.OptionValue();
         return
         [

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 
@@ -46,6 +47,20 @@ public sealed class RestoreProvenTests
     [InlineData("drill.restore", "Test-PgBackRestRepository")]
     public void A_damaged_index_is_not_blamed_on_the_repository(string failed, string advice) =>
         Assert.Contains(advice, RunDrill.RemedyFor([Check(failed, CheckStatus.Fail)]), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_record_of_version_2_is_read_with_every_value()
+    {
+        const string Stored =
+            """
+            {"Set":"20260314-010000F","Target":"latest","StartedAt":"2026-03-14T02:00:00+00:00","Elapsed":"00:00:06",
+            "Estimated":"00:00:07","Version":2,"SystemIdentifier":"7","FailedChecks":["drill.amcheck"],"Remedy":"R"}
+            """;
+
+        var read = JsonSerializer.Deserialize<ProvenRestore>(Stored);
+
+        Assert.Equal(Stored.ReplaceLineEndings(""), JsonSerializer.Serialize(read));
+    }
 
     private static DrCheck Check(string id, CheckStatus status) => new() { Id = id, Status = status, Finding = "" };
 

@@ -51,6 +51,12 @@ public sealed class HostOptionsTests
         Assert.Equal("repo1-azure-container", host.MissingFor(Repository(RepositoryType.Azure)));
     }
 
+    [Theory]
+    [InlineData(RepositoryType.Sftp, "y")]
+    [InlineData(RepositoryType.Cifs, null)]
+    public void Remote_storage_bundles_small_files_by_default(RepositoryType type, string? bundle) =>
+        Assert.Equal(bundle, Install("", type).Find("global", "repo1-bundle"));
+
     private static HostOptions On(string host) => new(ConfigurationText.Parse(host), "main");
 
     private static RepositorySettings Repository(RepositoryType type) =>

@@ -164,6 +164,9 @@ public sealed class RunDrill
         {
             _ when s_tablespace.Any(Says) =>
                 "The backup is older than this tablespace, and a drill must not write into it. Take a new backup.",
+            _ when Says("sftp error [4]") =>
+                "pgBackRest may have reached the SFTP server's limit of open files. Raise it. Or set bundle: true for "
+                + "the repository, run Install-PgBackRestConfiguration, and take a full backup.",
 
             // pgBackRest has verified each file of the restore, so the damage is older than the backup.
             [{ Id: "drill.amcheck" }] =>
