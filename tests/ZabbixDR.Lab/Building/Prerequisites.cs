@@ -64,15 +64,32 @@ internal static class Prerequisites
         using var held = await LabLock.TakeAsync("prerequisites", AptLimit, cancellation);
         await InstallAsync(InstalledForS3, phases, cancellation);
         if (File.Exists(S3Server)) return;
+        await FetchFromCondaAsync(S3Package, Path.Combine(LabHome.Tools, "minio"), [], phases, cancellation);
+    }
+
+    /// <summary>A major version of PostgreSQL that Debian's release does not have.</summary>
+    /// <param name="version">The version.</param>
+    /// <param name="prefix">Where the hosts will see it.</param>
+    /// <returns>Its folder on this machine.</returns>
+    public static async Task<string> EnsurePostgresAsync(int version, string prefix)
+    {
+        using var held = await LabLock.TakeAsync("prerequisites", AptLimit, default);
+        var folder = Path.Combine(LabHome.Tools, $"postgresql-{version}");
+        if (File.Exists(Path.Combine(folder, "bin", "pg_upgrade"))) return folder;
+        await FetchFromCondaAsync(
+            $"postgresql={version}", folder, ["--relocate-prefix", prefix], Phases.Silent(), default);
+        return folder;
+    }
+
+    private static async Task FetchFromCondaAsync(
+        string package, string folder, string[] options, Phases phases, CancellationToken cancellation)
+    {
         var micromamba = FindOnPath("micromamba")
-            ?? throw new LabException("Debian has no MinIO, so the lab takes it from conda-forge: install micromamba");
-        var folder = Path.Combine(LabHome.Tools, "minio");
+            ?? throw new LabException($"the lab takes {package} from conda-forge: install micromamba");
         await Files.RemoveAsync(folder, cancellation);
-        var create = new ExternalCommand(micromamba, "create", "-y", "-q", "-p", folder, "-c", "conda-forge", S3Package)
-        {
-            Limit = AptLimit,
-        };
-        await phases.RunAsync($"fetching {S3Package} from conda-forge", () => create.RunCheckedAsync(cancellation));
+        string[] argv = [micromamba, "create", "-y", "-q", "-p", folder, .. options, "-c", "conda-forge", package];
+        var create = new ExternalCommand(argv) { Limit = AptLimit };
+        await phases.RunAsync($"fetching {package} from conda-forge", () => create.RunCheckedAsync(cancellation));
     }
 
     /// <summary>What only labs with an NFS server need.</summary>

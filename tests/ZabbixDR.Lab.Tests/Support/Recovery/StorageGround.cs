@@ -50,6 +50,16 @@ public abstract class StorageGround(LabFixture fixture, ITestOutputHelper output
         return outcome;
     }
 
+    private protected async Task ExpectAsync(string command, string printed) =>
+        Assert.Contains(printed, await TypeAsync(command), StringComparison.Ordinal);
+
+    private protected async Task ExpectErrorAsync(string command, string printed) =>
+        Assert.Contains(printed, (await TryAsync(command)).Error, StringComparison.Ordinal);
+
+    /// <summary>Requires that no result of a Test- command is Fail or Error.</summary>
+    private protected async Task ExpectNoFailureAsync(string command) => Assert.Empty(
+        await TypeAsync($"{command} 3>$null | Where-Object Status -in Fail, Error | Format-List Id, Node, Finding"));
+
     private protected Task OnServersAsync(string script) =>
         Task.WhenAll(Servers.Select(host => Lab.ExecCheckedAsync(host, "sh", "-ec", script)));
 
