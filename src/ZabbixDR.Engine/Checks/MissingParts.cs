@@ -21,8 +21,8 @@ internal static class MissingParts
             "section pgbackrest",
             "there is no backup from which ZabbixDR could recover the database",
             "Add the section pgbackrest with a stanza and a repository, and connect again. If pgBackRest is not set "
-                + "up yet, run Install-PgBackRestConfiguration, Initialize-PgBackRestStanza, Enable-PgWalArchiving "
-                + "-Restart -Switchover and Invoke-PgBackRestBackup Full."),
+                + "up yet, run Install-PgBackRestConfiguration, Initialize-PgBackRestStanza -SkipCheck, "
+                + "Enable-PgWalArchiving -Restart -Switchover and Invoke-PgBackRestBackup Full."),
         new(
             ["etcd.endpoints", "recovery.point-in-time", "recovery.failover"],
             topology => !Has(topology, NodeRole.Etcd),

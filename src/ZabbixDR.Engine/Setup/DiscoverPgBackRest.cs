@@ -26,8 +26,9 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
 
         found.Warn("pgbackrest", "No server has a stanza of pgBackRest, so no backup is known. The section pgbackrest "
             + "is a proposal: set its repository to storage that all PostgreSQL nodes share, and add a retention. Then "
-            + "run Install-PgBackRestConfiguration, Initialize-PgBackRestStanza, Enable-PgWalArchiving -Restart "
-            + "-Switchover and Invoke-PgBackRestBackup Full. If another tool takes your backups, remove the section.");
+            + "run Install-PgBackRestConfiguration, Initialize-PgBackRestStanza -SkipCheck, Enable-PgWalArchiving "
+            + "-Restart -Switchover and Invoke-PgBackRestBackup Full. If another tool takes your backups, "
+            + "remove the section.");
         return await OfAsync(withoutStanza ?? "", cancellation).ConfigureAwait(false);
     }
 

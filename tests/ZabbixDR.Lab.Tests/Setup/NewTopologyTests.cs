@@ -260,7 +260,7 @@ public sealed class NewTopologyTests : IDisposable
                 param($t)
                 Test-DrReadiness backup.exists -Topology $t
                 $null = Install-PgBackRestConfiguration -Topology $t -Confirm:$false
-                $null = Initialize-PgBackRestStanza -Topology $t -Confirm:$false
+                $null = Initialize-PgBackRestStanza -SkipCheck -Topology $t -Confirm:$false
                 $null = Enable-PgWalArchiving -Restart -Switchover -Topology $t -Confirm:$false
                 $null = Invoke-PgBackRestBackup Full -Topology $t -Confirm:$false
                 Test-DrReadiness backup.exists -Topology $t

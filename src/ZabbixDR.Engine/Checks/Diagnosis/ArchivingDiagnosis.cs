@@ -179,7 +179,11 @@ internal sealed class ArchivingDiagnosis : ICheck
         Look look, CheckContext context, CancellationToken cancellation)
     {
         var (lines, failure) = await DrException.TryAsync(ReadAsync).ConfigureAwait(false);
-        var last = ConsoleLine.LastError(lines ?? []);
+
+        // pgBackRest quotes a line that it cannot parse, which may have a passphrase.
+        var last = ConsoleLine.LastError(lines ?? []) is { } logged
+            ? logged with { Text = ServiceError.Of(logged.Text, isPermanent: false).Line }
+            : null;
         var found = last is null ? "no error of pgBackRest" : $"[{last.Code:000}] {last.Text}";
         look.Saw("the logs of PostgreSQL and Patroni", failure?.Message ?? found);
         return last;
