@@ -11,6 +11,8 @@ namespace ZabbixDR.Engine.PgBackRest.Config;
 /// <param name="stanza">The stanza.</param>
 internal sealed partial class HostOptions(ConfigurationText host, string stanza)
 {
+    private bool HasOtherStanzas => host.Stanzas.Any(other => other.Length > 0 && other != stanza);
+
     /// <summary>
     /// Whether an install must leave a repo-type as it is. A topology may say posix for such a repository, and its path
     /// would then pass for a new, empty directory.
@@ -45,16 +47,58 @@ internal sealed partial class HostOptions(ConfigurationText host, string stanza)
     /// <param name="entries">All options of the topology.</param>
     public ConfigurationText CarryOver(ConfigurationText file, string old, IReadOnlyList<ConfigurationEntry> entries)
     {
-        foreach (var (section, name, value) in ConfigurationText.Parse(old).Options)
+        var main = ConfigurationText.Parse(old);
+        foreach (var (section, name, value) in file.Options.Where(one => IsSharedRetention(one.Section, one.Name)))
         {
-            if (IsOwn(section, name, entries))
+            file.Remove(section, name);
+
+            // pgBackRest refuses an option that an included file has in the same section.
+            if (host.Find(stanza, name) == main.Find(stanza, name))
             {
-                file.Add(section, name, value);
+                file.Set(stanza, name, value);
+            }
+        }
+
+        foreach (var (section, name, value) in main.Options)
+        {
+            if (Renumbered(section, name, entries) is { } current && IsOwn(section, current, entries))
+            {
+                file.Add(section, current, value);
             }
         }
 
         return file;
     }
+
+    // Other stanzas inherit from [global], and another retention type there would turn their numbers into another unit.
+    // So that retention stays, and the topology's goes into this stanza's section.
+    private bool IsSharedRetention(string section, string name) => HasOtherStanzas
+        && section.Split(':')[0] == ConfigurationText.Global && name.Contains("-retention-", StringComparison.Ordinal);
+
+    // A repository host numbers the servers in the topology's order. An option follows its server, and goes with it.
+    // An unknown address at the same number is taken for the same server.
+    private string? Renumbered(string section, string name, IReadOnlyList<ConfigurationEntry> entries)
+    {
+        var (scope, server) = (section.Split(':')[0], name.Split('-')[0]);
+        var (before, after) = (HostsIn(host), HostsIn(ConfigurationContent.Whole(entries)));
+        var isOfStanza = scope == stanza || (scope == ConfigurationText.Global && !HasOtherStanzas);
+        if (!isOfStanza || after.Values.All(one => one is null) || !before.TryGetValue(server, out var address))
+        {
+            return name;
+        }
+
+        if (after.Keys.OrderBy(one => one != server).FirstOrDefault(one => after[one] == address) is { } moved)
+        {
+            return moved + name[server.Length..];
+        }
+
+        return after.TryGetValue(server, out var successor) && before.ContainsValue(successor) ? null : name;
+    }
+
+    private Dictionary<string, string?> HostsIn(ConfigurationText text) => text.Options
+        .Where(option => option.Section == stanza && option.Name.Split('-') is [['p', 'g', ..], "path"])
+        .Select(option => option.Name.Split('-')[0]).Distinct()
+        .ToDictionary(server => server, server => text.Find(stanza, $"{server}-host"));
 
     private IEnumerable<string> ValuesOf(string name) =>
         OptionNames.CommandsOf(name).Select(command => host.InEffect(stanza, command, name)).OfType<string>();
@@ -72,7 +116,8 @@ internal sealed partial class HostOptions(ConfigurationText host, string stanza)
         return name.Split('-', 2) switch
         {
             [['r', 'e', 'p', 'o', ..] repository, var option] =>
-                !OfRepository().IsMatch(option) && StillApplies(repository, option, Stated),
+                (!OfRepository().IsMatch(option) || IsSharedRetention(section, name))
+                && StillApplies(repository, option, Stated),
             [['p', 'g', ..], "version-force"] => true,
             [['p', 'g', ..] server, var option] when Stated($"{server}-path") is not null =>
                 option is not ("path" or "port" or "socket-path" or "host" or "host-user"),

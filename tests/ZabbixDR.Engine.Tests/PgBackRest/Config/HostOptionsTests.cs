@@ -57,6 +57,44 @@ public sealed class HostOptionsTests
     public void Remote_storage_bundles_small_files_by_default(RepositoryType type, string? bundle) =>
         Assert.Equal(bundle, Install("", type).Find("global", "repo1-bundle"));
 
+    [Theory]
+    [InlineData("", null, "time")]
+    [InlineData("repo1-retention-full-type=time", "time", "count")]
+    public void The_retention_of_another_stanza_keeps_its_unit(string shared, string? ofOther, string own)
+    {
+        const string Unit = "repo1-retention-full-type";
+        ConfigurationEntry[] entries = [Entry("global", "repo1-type", "posix"), Entry("global", Unit, own)];
+
+        var file = Install($"[global]\n{shared}\n[other]\nrepo1-retention-full=4", entries);
+
+        Assert.Equal(ofOther, file.InEffect("other", "expire", Unit));
+        Assert.Equal(own, file.InEffect("main", "expire", Unit));
+        Assert.Equal($"{file}", $"{Install($"{file}", entries)}");
+    }
+
+    [Theory]
+    [InlineData("b a", "pg2-host-port=2201 pg1-user=backup")]
+    [InlineData("b", "pg1-user=backup")]
+    [InlineData("c a", "pg2-host-port=2201")]
+    [InlineData("a.example b.example", "pg1-host-port=2201 pg2-user=backup")]
+    public void On_a_repository_host_an_option_follows_its_server(string servers, string kept)
+    {
+        const string Old =
+            "[main]\npg1-host=a\npg1-path=/d\npg1-host-port=2201\npg2-host=b\npg2-path=/d\npg2-user=backup";
+        var entries = servers.Split(' ').SelectMany((host, index) =>
+            new[] { Entry("main", $"pg{index + 1}-host", host), Entry("main", $"pg{index + 1}-path", "/d") }).ToList();
+
+        var options = Install(Old, entries).Options.Skip(entries.Count);
+
+        Assert.Equal(kept, string.Join(' ', options.Select(one => $"{one.Name}={one.Value}")));
+    }
+
+    private static ConfigurationEntry Entry(string section, string name, string value) =>
+        new(section, name, value, "", IsDefault: false);
+
+    private static ConfigurationText Install(string host, IReadOnlyList<ConfigurationEntry> entries) =>
+        On(host).CarryOver(ConfigurationContent.Whole(entries), host, entries);
+
     private static HostOptions On(string host) => new(ConfigurationText.Parse(host), "main");
 
     private static RepositorySettings Repository(RepositoryType type) =>
@@ -69,6 +107,6 @@ public sealed class HostOptionsTests
             new PostgresSettings { Version = 17 },
             new ConfigurationPlace([Repository(type)], [], [new(null, null, "/data")]),
             (_, _) => "");
-        return On(host).CarryOver(ConfigurationContent.Whole(entries), host, entries);
+        return Install(host, entries);
     }
 }
