@@ -36,11 +36,27 @@ public sealed class RestoreProvenTests
     }
 
     [Theory]
-    [InlineData("drill.amcheck", true)]
-    [InlineData("drill.checksums", false)]
-    public void A_drill_that_skips_the_failed_check_clears_no_failure(string skipped, bool stays) => Assert.Equal(
-        stays,
-        new DrillRecords([("a", s_failed)], []).HasFailureSkippedBy([Check(skipped, CheckStatus.Skipped)], s_database));
+    [InlineData("drill.amcheck", "drill.amcheck", false, 17, true)]
+    [InlineData("drill.amcheck", "drill.amcheck", false, 13, false)]
+    [InlineData("drill.amcheck", "drill.checksums", true, 17, false)]
+    [InlineData("drill.checksums", "drill.checksums", true, 17, true)]
+    [InlineData("drill.checksums", "drill.checksums", false, 17, false)]
+    public void A_drill_that_skips_the_failed_check_clears_it_only_if_no_drill_can_run_it(
+        string failed, string skipped, bool isRequested, int version, bool stays)
+    {
+        var omitted = DrillRecords.Omitted([Check(skipped, CheckStatus.Skipped)], isRequested, version);
+
+        Assert.Equal(stays, After(s_failed with { FailedChecks = [failed] }, Drill(0, s_database), omitted) is null);
+    }
+
+    [Fact]
+    public void A_damaged_index_outlasts_a_copy_that_fails_and_its_retry()
+    {
+        var copy = After(s_failed, s_failed with { FailedChecks = ["drill.restore"] }, ["drill.amcheck"])!;
+
+        Assert.Equal("drill.restore drill.amcheck", string.Join(' ', copy.FailedChecks!));
+        Assert.Null(After(copy, Drill(0, s_database), ["drill.amcheck"]));
+    }
 
     [Theory]
     [InlineData("drill.amcheck", "REINDEX")]
@@ -61,6 +77,9 @@ public sealed class RestoreProvenTests
 
         Assert.Equal(Stored.ReplaceLineEndings(""), JsonSerializer.Serialize(read));
     }
+
+    private static ProvenRestore? After(ProvenRestore before, ProvenRestore drill, IReadOnlyList<string> omitted) =>
+        drill.Keeping(new DrillRecords([("a", before)], []).FailedAmong(omitted, s_database));
 
     private static DrCheck Check(string id, CheckStatus status) => new() { Id = id, Status = status, Finding = "" };
 

@@ -37,6 +37,12 @@ public sealed class RestoreDrillTests(LabFixture fixture) : IAsyncLifetime
 
         // What an instance that was kept has said.
         await Lab.ExecCheckedAsync(_standby, "sh", "-c", "rm -rf /var/lib/zabbixdr/units/*-drill");
+
+        // The record of a failed drill would be a warning in the tests that follow.
+        foreach (var server in new[] { _leader, _standby })
+        {
+            await Lab.ExecCheckedAsync(server, "sh", "-c", "rm -f /var/lib/zabbixdr/failed-drill-*.json");
+        }
     }
 
     // The WAL has its absolute path, and PostgreSQL replays into it.

@@ -23,9 +23,23 @@ internal sealed record DrillRecords(
         .Where(drill => drill.FailedChecks is null && drill.IsOf(database))
         .Max(drill => (DateTimeOffset?)drill.StartedAt);
 
-    /// <summary>Whether the newest drill has failed in a check that a later drill skipped.</summary>
-    public bool HasFailureSkippedBy(IEnumerable<DrCheck> later, string database) => later.Any(check =>
-        check.Status == CheckStatus.Skipped && Newest(database).Drill?.FailedChecks?.Contains(check.Id) is true);
+    /// <summary>
+    /// The checks for damage that a drill has skipped, and that another could run. None can run pg_amcheck before
+    /// PostgreSQL 14, or verify the checksums of a cluster that has none.
+    /// </summary>
+    public static IReadOnlyList<string> Omitted(IReadOnlyList<DrCheck> checks, bool skipsChecksums, int version)
+    {
+        var mayHaveChecksums = skipsChecksums || checks.Any(check => check.Status == CheckStatus.Fail);
+        return
+        [
+            .. checks.Where(check => check.Status == CheckStatus.Skipped).Select(check => check.Id)
+                .Where(id => (id == "drill.amcheck" && version >= 14) || (id == "drill.checksums" && mayHaveChecksums)),
+        ];
+    }
+
+    /// <summary>Those of some checks that the newest record has as failed.</summary>
+    public IReadOnlyList<string> FailedAmong(IEnumerable<string> checks, string database) =>
+        [.. checks.Intersect(Newest(database).Drill?.FailedChecks ?? [])];
 
     /// <summary>Reads each node that can run a drill.</summary>
     public static Task<DrillRecords> ReadAsync(DeploymentSession deployment, CancellationToken cancellation) =>

@@ -53,17 +53,10 @@ internal sealed record ProvenRestore(string Set, string Target, DateTimeOffset S
             : SystemIdentifier == database;
     }
 
-    /// <summary>Keeps the result of a drill on its node.</summary>
-    /// <exception cref="DrException">Those of <see cref="NodeFiles"/>.</exception>
-    public static Task WriteAsync(
-        DeploymentSession deployment,
-        IChangingNode node,
-        PgRestoreDrill drill,
-        string database,
-        CancellationToken cancellation)
+    public static ProvenRestore Of(PgRestoreDrill drill, string database)
     {
         var failed = drill.Checks.Where(check => check.Status == CheckStatus.Fail).Select(check => check.Id);
-        var record = new ProvenRestore(drill.Set, $"{drill.Target}", drill.StartedAt, drill.Elapsed)
+        return new ProvenRestore(drill.Set, $"{drill.Target}", drill.StartedAt, drill.Elapsed)
         {
             Estimated = drill.EstimatedRecovery,
             Version = 2,
@@ -71,9 +64,29 @@ internal sealed record ProvenRestore(string Set, string Target, DateTimeOffset S
             FailedChecks = drill.Passed ? null : [.. failed],
             Remedy = drill.Passed ? null : RunDrill.RemedyFor(drill.Checks),
         };
-        var content = JsonSerializer.SerializeToUtf8Bytes(record);
+    }
+
+    /// <summary>
+    /// The record with the earlier failures that its drill did not check again; null if it would hide them as a pass.
+    /// </summary>
+    public ProvenRestore? Keeping(IReadOnlyList<string> earlier) => FailedChecks switch
+    {
+        _ when earlier.Count == 0 => this,
+        null => null,
+        var own => this with
+        {
+            FailedChecks = [.. own, .. earlier],
+            Remedy = $"{Remedy} The failure in {string.Join(", ", earlier)} is from an earlier drill.",
+        },
+    };
+
+    /// <summary>Keeps the record on the drill's node.</summary>
+    /// <exception cref="DrException">Those of <see cref="NodeFiles"/>.</exception>
+    public Task WriteAsync(DeploymentSession deployment, IChangingNode node, CancellationToken cancellation)
+    {
+        var content = JsonSerializer.SerializeToUtf8Bytes(this);
         var attributes = new FileAttributesOnNode("root", "root", Mode);
-        return NodeFiles.WriteAsync(node, PathOf(deployment, drill.Passed), content, attributes, cancellation);
+        return NodeFiles.WriteAsync(node, PathOf(deployment, FailedChecks is null), content, attributes, cancellation);
     }
 
     /// <summary>Reads the last one that passed on a node, or that failed; null if there was none.</summary>

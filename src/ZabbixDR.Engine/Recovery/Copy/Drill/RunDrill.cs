@@ -222,19 +222,21 @@ public sealed class RunDrill
     {
         // The copy for a table or a host skips pg_amcheck. It must not clear the warning about a damaged index.
         var database = _script.Path.Set.SystemIdentifier;
-        if (result.Passed && _script.Request.Skipped.Count > 0)
+        var skipsChecksums = _script.Request.Skipped.Contains(PgDrillSubject.Checksums);
+        var open = DrillRecords.Omitted(result.Checks, skipsChecksums, _deployment.Topology.Postgres!.Version);
+        if (open.Count > 0)
         {
             using var deadline = new Deadline(ReadDeployment.DefaultTimeLimit, cancellation);
             var before = await DrillRecords.ReadAsync(_deployment, _ => true, deadline).ConfigureAwait(false);
-            if (before.HasFailureSkippedBy(result.Checks, database))
-            {
-                return;
-            }
+            open = before.FailedAmong(open, database);
         }
 
         try
         {
-            await ProvenRestore.WriteAsync(_deployment, node, result, database, cancellation).ConfigureAwait(false);
+            if (ProvenRestore.Of(result, database).Keeping(open) is { } record)
+            {
+                await record.WriteAsync(_deployment, node, cancellation).ConfigureAwait(false);
+            }
         }
         catch (DrException failure)
         {
