@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
-using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Observation;
@@ -14,7 +13,7 @@ internal static class PatroniEtcdLogin
     /// <summary>Null if Patroni has no user, or uses the API v2, which has users of its own.</summary>
     public static EtcdLogin? Of(DrTopology topology, PatroniOnNode patroni) =>
         patroni.File.EtcdUser is { } user && patroni.EtcdPassword() is { } password
-            ? new(user, password, DcsKeys.Folder(topology.Patroni!))
+            ? new(user, password, FolderOf(patroni.File, topology.Patroni!))
             : null;
 
     /// <summary>The refusal of the running etcd; null if it accepts the login, or has no healthy member.</summary>
@@ -24,4 +23,11 @@ internal static class PatroniEtcdLogin
         login is not null && state.HealthyEtcdMember() is { } member
             ? deployment.Etcd.WithAsync(member, etcd => login.FindRefusalAsync(etcd, cancellation), cancellation)
             : Task.FromResult<string?>(null);
+
+    // The user may be limited to its prefix. An outdated topology would then get a refusal from a healthy etcd.
+    private static string FolderOf(PatroniFile file, PatroniSettings settings)
+    {
+        var path = $"{file.Namespace ?? "service"}/{file.Scope ?? settings.Scope}";
+        return $"/{string.Join('/', path.Split('/', StringSplitOptions.RemoveEmptyEntries))}";
+    }
 }

@@ -5,6 +5,8 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>etcd works, but lacks Patroni's user or keys. Patroni's own answers may not show that yet.</summary>
 internal static class LostEtcdData
 {
+    private const string Restore = "Restore-EtcdSnapshot -Fresh";
+
     // If etcd accepts one member, the fault is in the file of the other, and no restore cures it.
     public static DrScenario? LoginRefused(Situation now)
     {
@@ -15,6 +17,8 @@ internal static class LostEtcdData
             return null;
         }
 
+        // The file of a server that was not read may have the right login.
+        var isCertain = refusals.Length == now.State.Servers.Count;
         var title = now.State.Primary is null
             ? "The database has no primary: etcd refuses Patroni's login"
             : "etcd refuses Patroni's login";
@@ -22,8 +26,9 @@ internal static class LostEtcdData
         {
             Cause = Causes.Join(refusals),
             Decision = "If the login was changed on purpose, correct etcd3 in Patroni's configuration, and reload "
-                + "Patroni. Otherwise restore etcd's users from a snapshot.",
-            Next = "Restore-EtcdSnapshot -Fresh",
+                + "Patroni. Otherwise restore etcd's users from a snapshot"
+                + (isCertain ? "." : $" ({Restore}). Not every server's login could be tried, so etcd may be intact."),
+            Next = isCertain ? Restore : "Test-DrReadiness patroni.connections",
             Note = "Do not restart Patroni, and take no new snapshot first: it would have the same fault.",
         };
     }

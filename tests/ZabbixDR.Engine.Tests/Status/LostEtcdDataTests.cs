@@ -1,5 +1,7 @@
+using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Status;
 using ZabbixDR.Engine.Tests.Observation;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
@@ -33,6 +35,28 @@ public sealed class LostEtcdDataTests
         });
 
         Assert.Equal("etcd lacks Patroni's key initialize", JudgeScenario.Of(state).Title);
+    }
+
+    [Fact]
+    public void A_refusal_leads_to_no_restore_while_the_file_of_another_server_is_unread()
+    {
+        var state = new SampleDeployment().Where(B, one => one with { Settings = Refusing(B).Server(B).Settings });
+
+        Assert.Equal("Test-DrReadiness patroni.connections", JudgeScenario.Of(state).Next);
+    }
+
+    [Theory]
+    [InlineData("namespace: /db/", "/db/own")]
+    [InlineData("namespace: db", "/db/own")]
+    [InlineData("namespace: /", "/own")]
+    [InlineData("", "/service/own")]
+    public async Task The_login_is_tried_in_the_folder_of_Patronis_own_file(string line, string folder)
+    {
+        var text = $"scope: own\n{line}\netcd3:\n  username: patroni\n  password: pw\n";
+        var unit = new UnitDefinition("postgres", null, [], new Dictionary<string, string>(), []);
+        var patroni = await PatroniOnNode.ReadAsync(A, unit, "/p.yml", null, _ => Task.FromResult<string?>(text));
+
+        Assert.Equal(folder, PatroniEtcdLogin.Of(new SampleDeployment().Topology, patroni!)?.Folder);
     }
 
     private static DeploymentState Refusing(params string[] servers)
