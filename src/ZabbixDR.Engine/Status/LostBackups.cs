@@ -48,7 +48,8 @@ internal static class LostBackups
             : now.Scenario("The repository belongs to another database", "nothing", Loss) with
             {
                 Cause = NameCause(state, primary, DescribeStatus.BackupFailure(state)),
-                Decision = "Make sure that PostgreSQL was upgraded, and that this is its repository.",
+                Decision = "Make sure that PostgreSQL was upgraded, and that this is its repository. Add -Force if "
+                    + "it has backups of an earlier attempt at the same upgrade: they then expire by the retention.",
                 Next = "Initialize-PgBackRestStanza -Upgrade",
             };
     }

@@ -296,6 +296,7 @@ public sealed class JudgeScenarioTests
         var own = failing.Primary!.Facts.Value!.Status.SystemIdentifier;
         var rolledBack = upgraded with { Databases = [new(1, 1, own, null), new(1, 2, "8", null)] };
         Assert.Equal("Initialize-PgBackRestStanza -Upgrade", Next(WithBackups(new(rolledBack))));
+        Assert.Contains("-Force", JudgeScenario.Of(WithBackups(new(upgraded))).Decision, StringComparison.Ordinal);
 
         static DeploymentState WithBackups(Fact<StanzaContent> read) =>
             s_healthy.Where(all => all with { Backups = read });
