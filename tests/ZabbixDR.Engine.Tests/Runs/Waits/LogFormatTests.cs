@@ -72,6 +72,8 @@ public sealed class LogFormatTests
     [InlineData("""{"lvl": "ERROR", "message": "x", "exc_info": "Traceback\nOSError: broken"}""", "OSError: broken")]
     [InlineData("""{"lvl": "ERROR", "text": "broken"}""", "this JSON log has no field named message)")]
     [InlineData("2026-03-14 02:00:00,123 [ERROR] postmaster is not running", "ERROR: postmaster is not running")]
+    [InlineData("[7] ÖLÜMCÜL (FATAL):  yetersiz bellek", "see lc_messages)")]
+    [InlineData("[7] KRİTİK:  yetersiz bellek", "see lc_messages)")]
     [InlineData("INFO:  stderr=pg_rewind: error: no common ancestor", "no common ancestor")]
     [InlineData("2026-03-14T02:00:00.1Z\tfatal\tetcdmain/etcd.go:2\tno WAL\t{\"error\": \"x\"}", "no WAL: error: x")]
     public void The_error_is_found_in_each_format(string line, string end) =>

@@ -11,7 +11,7 @@ internal static partial class PostgresRecord
     private static readonly string[] s_translated =
     [
         "PANIK", "FATALE", "PANICO", "FATALT", "ВАЖНО", "ПАНИКА", "ФАТАЛЬНО", "ПАНІКА", "ფატალური", "პანიკა",
-        "치명적오류", "손상", "致命错误", "比致命错误还过分的错误",
+        "치명적오류", "손상", "致命错误", "比致命错误还过分的错误", "ÖLÜMCÜL (FATAL)", "KRİTİK",
     ];
 
     public static bool BeginsCsv(LogLine line) => line.Header is "" && Csv().IsMatch(line.Text);
@@ -66,7 +66,7 @@ internal static partial class PostgresRecord
     private static partial Regex Csv();
 
     // Two spaces follow a severity in every language. Patroni's INFO has them too, before the output of a program.
-    [GeneratedRegex(@"((?>[A-Z\u0080-\uFFFD]+)) ?:  ")]
+    [GeneratedRegex(@"((?>[A-Z\u0080-\uFFFD]+)(?: \(FATAL\))?) ?:  ")]
     private static partial Regex Severity();
 
     // With log_error_verbosity=verbose, the SQLSTATE comes first.
