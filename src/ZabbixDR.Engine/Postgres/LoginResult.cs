@@ -37,7 +37,7 @@ internal sealed partial record LoginResult(LoginOutcome Outcome, string Text)
     public bool LacksPassword => Text.Contains("no password supplied", StringComparison.Ordinal);
 
     /// <summary>Whether PostgreSQL itself has rejected the credentials. PgBouncer's own message has no user.</summary>
-    public bool IsRejectedByServer => Text.Contains("authentication failed for user", StringComparison.Ordinal);
+    public bool IsRejectedByServer => Rejection().IsMatch(Text);
 
     /// <summary>Whether the error is an answer of the server or its pooler.</summary>
     public bool IsAnswer { get; init; }
@@ -65,8 +65,16 @@ internal sealed partial record LoginResult(LoginOutcome Outcome, string Text)
         return new(isRefused ? LoginOutcome.Refused : LoginOutcome.Unreachable, text) { IsAnswer = isAnswer };
     }
 
-    [GeneratedRegex(@"(^|psql: |error: |failed: )[^\s:]+:  \S")]
+    [GeneratedRegex(@"(^|psql: |error: |failed: )[^\s:]+( \(FATAL\))?:  \S")]
     private static partial Regex Severity();
+
+    // libpq does not show the SQLSTATE of a failed login. These are the words of auth_failed in src/backend/po.
+    [GeneratedRegex(
+        "authentication failed for user|Authentifizierung für Benutzer|autentificación .+ falló"
+        + "|authentification .+ échou|[Aa]utenticazione .+ fallita|autentisering misslyckades"
+        + "|не прошёл проверку подлинности|не пройшов автентифікацію"
+        + "|ავთენტიფიკაცია მომხმარებლისთვის|認証に失敗|인증을 실패|认证失败")]
+    private static partial Regex Rejection();
 
     // PgBouncer's answers while it has no server, and PostgreSQL's while it stops.
     [GeneratedRegex("_timeout|connect failed|cannot connect|conn crashed|been failing|shutting down|terminating conn")]

@@ -160,7 +160,7 @@ public static class PredictSurvival
             zabbix = left.Zabbix(database);
             if (database.Outage is not null && zabbix.Outage is not null)
             {
-                zabbix = evidence.Doubt(state.Topology, left.Has) ?? zabbix;
+                zabbix = evidence.Doubt(state, left.Has) ?? zabbix;
             }
         }
 

@@ -68,13 +68,21 @@ internal sealed class ReadinessEvidence(IReadOnlyList<DrCheck> results)
     /// Why no loss with these survivors can pass; null if one can. A check may have given no answer. The profile
     /// Observe has only the management host's record, which does not say which losses a failure concerns.
     /// </summary>
-    public Outcome? Doubt(DrTopology topology, Func<string, bool> isLeft)
+    public Outcome? Doubt(DeploymentState state, Func<string, bool> isLeft)
     {
-        var result = results.FirstOrDefault(one => topology.Postgres?.MonitorUser is null
-            ? one is { Status: CheckStatus.Error, Node: null }
+        var result = results.FirstOrDefault(one => state.Topology.Postgres?.MonitorUser is null
+            ? one.Status == CheckStatus.Error && (one.Node is null || IsOpen(one, one.Node))
             : one is { Status: CheckStatus.Fail, Verifies: null, Node: { } node } && isLeft(node));
         return result is null ? null : Outcome.Unknown(
             $"It is not known whether Zabbix can continue: {result}.", $"See Test-DrReadiness {result.Id}.");
+
+        bool IsOpen(DrCheck error, string node) => !error.LeavesNoDoubt && Survives(node)
+            && (error.Verifies?.Peer is not { } peer || Survives(peer))
+            && !Acceptances.Apply(error, state.Topology.Readiness, state.At).IsAccepted;
+
+        // The prediction already does without a host that is down, or that has nothing of its services.
+        bool Survives(string name) => state.Nodes.Any(
+            node => node.Name == name && isLeft(name) && node.Node.Roles.Any(role => state.Has(name, role)));
     }
 
     private IEnumerable<DrCheck> Of(string node, CapabilityKind kind) =>

@@ -65,6 +65,9 @@ public partial record DrCheck
     /// <summary>What the node cannot do if this result is a failure. Test-DrSurvival counts it into a loss.</summary>
     internal Capability? Verifies { get; init; }
 
+    /// <summary>Whether Test-DrSurvival ignores an Error: its subject is optional, or known to be down.</summary>
+    internal bool LeavesNoDoubt { get; init; }
+
     /// <inheritdoc/>
     public sealed override string ToString() => $"{Status} {Id}{(Node is null ? "" : $" on {Node}")}: {Finding}";
 }

@@ -72,6 +72,33 @@ public sealed class ReadinessEvidenceTests
         PredictSurvival.Of(s_healthy, new([Verdict.Unknown(null, "no answer within 1 m", "Wait.")])),
         one => Assert.Equal(CheckStatus.Error, one.Status));
 
+    [Fact]
+    public void An_error_on_a_survivor_leaves_the_loss_unknown_until_it_is_accepted()
+    {
+        var error = Unexamined.ByDesign("zbx-siteB", "its password is in a vault") with { Id = "zabbix.database-path" };
+        var settings = new ReadinessSettings { Accepted = [new(error.Id, error.Status, "tried", Now.AddDays(1))] };
+        var accepting = s_healthy.Where(all => all with { Topology = all.Topology with { Readiness = settings } });
+
+        Assert.True(IsUnknown(s_healthy, error, "site A"));
+        Assert.False(IsUnknown(s_healthy, error, "site B"));
+        Assert.False(IsUnknown(accepting, error, "site A"));
+    }
+
+    [Fact]
+    public void An_error_about_what_is_down_or_lost_leaves_no_doubt()
+    {
+        var trial = new LoginTrial("the login", "") { Down = "why", Verifies = new(CapabilityKind.ZabbixLogin, B) };
+        var unread = (trial with { IsUnread = true }).Evaluate("zbx-siteA");
+
+        Assert.False(IsUnknown(s_healthy.Without("etcd-3"), Verdict.Unknown("etcd-3", "no answer", ""), A));
+        Assert.False(IsUnknown(s_healthy, trial.Evaluate("zbx-siteA"), A));
+        Assert.False(IsUnknown(s_healthy, unread, B));
+        Assert.True(IsUnknown(s_healthy, unread, A));
+    }
+
+    private static bool IsUnknown(DeploymentState state, DrCheck error, string lost) =>
+        PredictSurvival.Of(state, new([error])).Single(one => one.Lost == lost).Status == CheckStatus.Error;
+
     private static string Failing(DeploymentState state, string kind, string trials)
     {
         var losses = PredictSurvival.Of(state, new([.. trials.Split(' ').Select(Result)]));

@@ -184,14 +184,15 @@ internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
         {
             var zabbix = await ServiceFiles.ZabbixAsync(state.Topology, node, cancellation)
                 .ConfigureAwait(false);
-            var hosts = await DatabaseHosts.ReadAsync(deployment, state, zabbix, cancellation).ConfigureAwait(false);
+            var hosts = await DatabaseHosts.ReadAsync(deployment, state, node, zabbix, cancellation)
+                .ConfigureAwait(false);
             path = path with { Configured = zabbix.Databases, Hosts = hosts };
             if (zabbix.UsesVault)
             {
                 return path with { LoginObstacle = "its password is in a vault (VaultDBPath)" };
             }
 
-            var logins = await new ZabbixLoginTrials(deployment, state, node, zabbix, cancellation).RunAsync()
+            var logins = await new ZabbixLoginTrials(deployment, state, node, hosts, cancellation).RunAsync()
                 .ConfigureAwait(false);
             return path with { Logins = logins };
         }

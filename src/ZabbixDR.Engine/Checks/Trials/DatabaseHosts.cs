@@ -23,6 +23,9 @@ internal sealed record DatabaseHosts(ZabbixStartup Zabbix)
     /// <summary>Whether each Patroni has the callback on_role_change. It is read only where it decides.</summary>
     public bool HasCallbacks { get; init; }
 
+    /// <inheritdoc cref="ServerAliases.ResolveAsync"/>
+    public IReadOnlyDictionary<string, string> Aliases { get; init; } = new Dictionary<string, string>();
+
     private bool IsList => Zabbix.Databases.Count > 1;
 
     private bool HasPorts => Zabbix["DBHost"]?.Split(',')
@@ -35,9 +38,10 @@ internal sealed record DatabaseHosts(ZabbixStartup Zabbix)
     private bool NeedsVersion => HasPorts || (IsList && !(AsksForPrimary && HasTimeout));
 
     public static async Task<DatabaseHosts> ReadAsync(
-        DeploymentSession deployment, DeploymentState state, ZabbixStartup zabbix, CancellationToken stop)
+        DeploymentSession deployment, DeploymentState state, INode client, ZabbixStartup zabbix, CancellationToken stop)
     {
-        var hosts = new DatabaseHosts(zabbix);
+        var aliases = await ServerAliases.ResolveAsync(state, client, zabbix.Databases, stop).ConfigureAwait(false);
+        var hosts = new DatabaseHosts(zabbix) { Aliases = aliases };
         var servers = state.Servers.Where(one => one.Facts.Value is not null)
             .Select(one => deployment.Nodes.Get(one.Name)).ToList();
         var (version, _) = !hosts.NeedsVersion || servers.Count == 0 ? default : await DrException
@@ -56,12 +60,15 @@ internal sealed record DatabaseHosts(ZabbixStartup Zabbix)
         }
     }
 
+    public ServerReading? ServerAt(DeploymentState state, DatabaseAddress at) =>
+        Aliases.TryGetValue(at.Address, out var name) ? state.Server(name) : ZabbixRules.ServerAt(state, at);
+
     /// <summary>The faults. An entry that led to a standby is a database server, under whichever name.</summary>
     public IEnumerable<DrCheck> Evaluate(DeploymentState state, string node, bool hasMetStandby)
     {
         var actual = string.Join(',', Zabbix.Databases);
         var named = Zabbix.Databases
-            .Select(at => IsPortOfServer(state, at) ? ZabbixRules.ServerAt(state, at) : null).ToList();
+            .Select(at => IsPortOfServer(state, at) ? ServerAt(state, at) : null).ToList();
         if (named.Count > 0 && !named.Contains(null) && state.Servers.Any(one => !named.Contains(one)))
         {
             var finding = $"DBHost names only {string.Join(", ", named)}: this Zabbix server cannot write while "
@@ -75,6 +82,13 @@ internal sealed record DatabaseHosts(ZabbixStartup Zabbix)
                 + "at the first login: after a change of the primary, Zabbix does not find it";
             const string Remedy = $"{UseBalancer} Or restart PgBouncer in Patroni's callback on_role_change.";
             yield return Fail(Finding, Remedy, CapabilityKind.FollowPrimary);
+        }
+        else if (TrustsPoolers(state))
+        {
+            const string Finding = "DBHost lists poolers: Zabbix finds a new primary only if Patroni's callback "
+                + "on_role_change restarts PgBouncer, and the check does not read that script";
+            const string Remedy = "Verify that with a switchover. Then accept this warning in readiness.accepted.";
+            yield return Verdict.Warn(node, Expected, actual, Finding, Remedy);
         }
 
         if (!NeedsVersion || Version > s_lastWithoutSearch)
@@ -123,7 +137,7 @@ internal sealed record DatabaseHosts(ZabbixStartup Zabbix)
     private bool TrustsPoolers(DeploymentState state) => IsList && AsksForPrimary
         && !state.Members.Any(member => member.ServerVersion < 140_000)
         && Zabbix.Databases.Any(
-            at => at.Port == state.Topology.Pooler?.Port && ZabbixRules.ServerAt(state, at) is not null);
+            at => at.Port == state.Topology.Pooler?.Port && ServerAt(state, at) is not null);
 
     private string? Variable(string name) => Zabbix.Unit.Variables.GetValueOrDefault(name);
 }

@@ -15,6 +15,9 @@ internal sealed record LoginTrial(string Subject, string Remedy)
     /// <summary>Why the service is known to be down. The connection is then not tried.</summary>
     public string? Down { get; init; }
 
+    /// <summary>Whether <see cref="Down"/> is only a failed read, so that the service may well run.</summary>
+    public bool IsUnread { get; init; }
+
     /// <summary>Why the connection cannot be made as the service makes it.</summary>
     public string? Obstacle { get; init; }
 
@@ -45,7 +48,7 @@ internal sealed record LoginTrial(string Subject, string Remedy)
             { IsAnswer: true } => Fault("no connection", "gets no new connection", "See Get-DrScenario."),
             _ => Fault("no connection", "gets no new connection", Network),
         };
-        check = check with { Verifies = Verifies };
+        check = check with { Verifies = Verifies, LeavesNoDoubt = IsOptional || (Down is not null && !IsUnread) };
         return IsOptional && check.Status == CheckStatus.Fail ? check with { Status = CheckStatus.Warn } : check;
 
         DrCheck Fault(string actual, string verb, string remedy) =>

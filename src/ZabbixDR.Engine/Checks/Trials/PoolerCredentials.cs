@@ -23,6 +23,9 @@ internal sealed record PoolerCredentials(string Database, string User)
     /// <summary>Why PgBouncer cannot answer a request for a password; null if it may.</summary>
     public string? Fault { get; init; }
 
+    /// <summary>Whether PgBouncer has the server's own MD5 hash. It can log in with that, and psql cannot.</summary>
+    public bool HasValidHash { get; init; }
+
     /// <summary>The logins that PgBouncer makes for a client, in their order.</summary>
     public static IEnumerable<PoolerCredentials> For(
         PoolerFiles files, string database, string user, string? password, IReadOnlyDictionary<string, string> digests)
@@ -65,7 +68,9 @@ internal sealed record PoolerCredentials(string Database, string User)
             }
 
             var fits = password is not null && PgBouncerUsers.Matches(secret, role, password);
-            return login with { Password = fits ? new Secret(password!) : null };
+            return fits
+                ? login with { Password = new Secret(password!) }
+                : login with { HasValidHash = role != user && PgBouncerUsers.IsMd5(secret) };
         }
     }
 }

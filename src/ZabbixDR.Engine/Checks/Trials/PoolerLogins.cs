@@ -67,7 +67,7 @@ internal static class PoolerLogins
         }
         catch (DrException failure)
         {
-            return trial with { Down = failure.Finding };
+            return trial with { Result = null, Down = failure.Finding, IsUnread = true };
         }
     }
 
@@ -103,7 +103,7 @@ internal static class PoolerLogins
         };
     }
 
-    private static async Task<LoginTrial> LogInAsync(
+    internal static async Task<LoginTrial> LogInAsync(
         LoginTrial trial, INode node, PoolerFiles files, PoolerCredentials credentials, CancellationToken stop)
     {
         if (Login(files, credentials) is not { } login)
@@ -115,6 +115,11 @@ internal static class PoolerLogins
         if (trial.Result is not { LacksPassword: true })
         {
             return trial;
+        }
+
+        if (credentials.HasValidHash)
+        {
+            return trial with { Result = new(LoginOutcome.Accepted, "") };
         }
 
         return credentials.Fault is { } fault

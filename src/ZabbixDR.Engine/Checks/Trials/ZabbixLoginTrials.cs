@@ -14,46 +14,82 @@ namespace ZabbixDR.Engine.Checks.Trials;
 /// libpq then refuses it. So no login is completed at the pooler of a standby.
 /// </summary>
 internal sealed class ZabbixLoginTrials(
-    DeploymentSession deployment, DeploymentState state, INode node, ZabbixStartup zabbix, CancellationToken stop)
+    DeploymentSession deployment, DeploymentState state, INode node, DatabaseHosts hosts, CancellationToken stop)
 {
     // A pooler logs in to its server only for a query.
     private const string Query = "SHOW transaction_read_only";
+    private const string Rejected = "PostgreSQL has rejected the password, and further attempts could lock the role";
 
     private readonly List<ZabbixLogin> _own = [];
+
+    private ZabbixStartup Zabbix => hosts.Zabbix;
 
     private PoolerSettings Pooler => state.Topology.Pooler ?? new();
 
     // LDAP, PAM and extensions lock a role after some failed logins. So a rejected password is not sent again.
-    private string? Rejection => _own.Exists(one => one.Trial.Result is { IsRejectedByServer: true })
-        ? "authentication failed at DBHost, and further attempts could lock the role"
-        : null;
+    private string? Rejection => _own.Exists(one => one.Trial.Result is { IsRejectedByServer: true }) ? Rejected : null;
 
     /// <exception cref="DrException">Those of <see cref="INode"/> on the Zabbix server's node.</exception>
     public async Task<ZabbixLogins> RunAsync()
     {
-        var addresses = zabbix.Databases;
+        var addresses = Zabbix.Databases;
         foreach (var address in addresses.DefaultIfEmpty())
         {
             _own.Add(await TryOwnAsync(address).ConfigureAwait(false));
         }
 
-        var direct = Task.WhenAll(
+        var targets = (
             from server in state.Servers
             where addresses.Count > 0
             from address in AddressesOf(server)
             where !addresses.Any(used => used.Port == address.Port && ServerAt(used) == server)
-            select TryDirectAsync(server, address));
-        var behind = Task.WhenAll(NodeTrials.Poolers(deployment)
-            .Select(host => PoolerLogins.TryAsync(deployment, state, host, zabbix, Rejection, stop)));
+            select (Server: server, Address: address)).ToList();
+
+        // An open pool accepts a password that PostgreSQL no longer does. So the standbys wait for the primary.
+        var first = targets.Where(one => one.Server == state.Primary && !IsPooler(one.Address))
+            .Select(one => TryDirectAsync(one.Server, one.Address)).FirstOrDefault();
+        var direct = Task.WhenAll(targets.Select(one => InTurnAsync(one.Server, one.Address)));
+        var behind = TryBehindPoolersAsync(first);
         await Task.WhenAll(direct, behind).ConfigureAwait(false);
         return new ZabbixLogins(_own, await direct.ConfigureAwait(false), await behind.ConfigureAwait(false));
+
+        async Task<ZabbixLogin> InTurnAsync(ServerReading server, DatabaseAddress address)
+        {
+            var ofPrimary = first is null || IsPooler(address) ? null : await first.ConfigureAwait(false);
+            var rejection = ofPrimary?.Trial.Result is { IsRejectedByServer: true } ? Rejected : null;
+            return ofPrimary is not null && server == state.Primary
+                ? ofPrimary
+                : await TryDirectAsync(server, address, rejection).ConfigureAwait(false);
+        }
     }
+
+    // A pooler may have another password than its clients, so a rejected direct login does not spare its trial.
+    private async Task<LoginTrial[]> TryBehindPoolersAsync(Task<ZabbixLogin>? direct)
+    {
+        var (poolers, rejection) = (NodeTrials.Poolers(deployment), Rejection);
+        var primary = poolers.FirstOrDefault(host => host.Name == state.Primary?.Name);
+        var first = primary is null ? null : await TryAsync(primary).ConfigureAwait(false);
+        if (first?.Result is { IsRejectedByServer: true } && direct is not null
+            && !(await direct.ConfigureAwait(false)).Trial.IsAccepted)
+        {
+            // The other servers have the same role, so this result counts for them too.
+            (first, rejection) = (first with { Verifies = new(CapabilityKind.ZabbixLogin) }, Rejected);
+        }
+
+        return await Task.WhenAll(poolers.Select(host => host == primary ? Task.FromResult(first!) : TryAsync(host)))
+            .ConfigureAwait(false);
+
+        Task<LoginTrial> TryAsync(INode host) =>
+            PoolerLogins.TryAsync(deployment, state, host, Zabbix, rejection, stop);
+    }
+
+    private bool IsPooler(DatabaseAddress address) => address.Port == state.Topology.Pooler?.Port;
 
     // A list may name a standby's pooler by an alias, or by a port that the topology lacks. Zabbix itself goes no
     // further than the first entry that accepts writes, so the logins end there too.
     private Task<ZabbixLogin> TryOwnAsync(DatabaseAddress? address)
     {
-        var (server, login) = (ServerAt(address), zabbix.Login(address));
+        var (server, login) = (ServerAt(address), Zabbix.Login(address));
         var mayBePooler = address is not null && address.Port != state.Topology.Postgres!.Port
             && (address.Port == Pooler.Port || state.Topology.Pooler is null);
         var isSpare = server is not null && address!.Port == Pooler.Port
@@ -62,28 +98,31 @@ internal sealed class ZabbixLoginTrials(
         return mayBePooler && isSpare ? ConnectAsync(address!, server, login) : LogInAsync(address, server, login);
     }
 
-    private async Task<ZabbixLogin> TryDirectAsync(ServerReading server, DatabaseAddress address)
+    private async Task<ZabbixLogin> TryDirectAsync(
+        ServerReading server, DatabaseAddress address, string? rejection = null)
     {
-        var isPooler = address.Port == state.Topology.Pooler?.Port;
-        var usesOther = zabbix.Databases.All(used => used.Port != address.Port)
-            && AddressesOf(server).Any(other => zabbix.Databases.Any(used => used.Port == other.Port));
+        var isPooler = IsPooler(address);
+        var usesOther = Zabbix.Databases.All(used => used.Port != address.Port)
+            && AddressesOf(server).Any(other => Zabbix.Databases.Any(used => used.Port == other.Port));
         var trying = isPooler && (server != state.Primary || usesOther)
             ? ConnectAsync(address, server, PastBalancer(address))
-            : LogInAsync(address, server, PastBalancer(address));
+            : LogInAsync(address, server, PastBalancer(address), rejection);
         var login = await trying.ConfigureAwait(false);
         var result = login.IsReadOnly && server != state.Primary ? new(LoginOutcome.Accepted, "") : login.Trial.Result;
         return login with { IsPooler = isPooler, Trial = login.Trial with { Result = result, IsOptional = usesOther } };
     }
 
-    private async Task<ZabbixLogin> LogInAsync(DatabaseAddress? address, ServerReading? server, PsqlLogin login)
+    private async Task<ZabbixLogin> LogInAsync(
+        DatabaseAddress? address, ServerReading? server, PsqlLogin login, string? rejection = null)
     {
         var trial = Trial("Zabbix's database login at", address, server);
-        trial = await (trial with { Down = trial.Down ?? Rejection }).RunAsync(QueryAsync).ConfigureAwait(false);
+        trial = await (trial with { Down = trial.Down ?? rejection ?? Rejection }).RunAsync(QueryAsync)
+            .ConfigureAwait(false);
         var remedy = trial.Result?.Outcome switch
         {
             LoginOutcome.StalePool =>
                 $"On {state.Primary?.Name ?? "the primary"}, run: systemctl restart {Pooler.Unit}",
-            LoginOutcome.ReadOnly => $"Make DBHost in {zabbix.Path} lead to the primary: a load balancer must check "
+            LoginOutcome.ReadOnly => $"Make DBHost in {Zabbix.Path} lead to the primary: a load balancer must check "
                 + "Patroni's /primary. If it does lead there, turn default_transaction_read_only off.",
             _ => trial.Remedy,
         };
@@ -120,7 +159,7 @@ internal sealed class ZabbixLoginTrials(
             var (files, _) = server is null || state.Topology.Pooler is null ? default : await DrException
                 .TryAsync(() => PoolerFiles.ReadAsync(Pooler, deployment.Nodes.Get(server.Name), stop))
                 .ConfigureAwait(false);
-            if (zabbix["DBName"] is { } name && files?.AuthenticatesAlone(name, zabbix.DatabaseUser) is true)
+            if (Zabbix["DBName"] is { } name && files?.AuthenticatesAlone(name, Zabbix.DatabaseUser) is true)
             {
                 var result = await login.WithoutPassword().TryAsync(node, Query, stop).ConfigureAwait(false);
                 return result.LacksPassword ? new(LoginOutcome.Accepted, "") : result;
@@ -141,7 +180,7 @@ internal sealed class ZabbixLoginTrials(
             _ => null,
         };
         var place = service is null ? address?.ToString() ?? "its socket" : $"{service} on {server} ({address})";
-        var remedy = $"Make DBUser, DBPassword and DBName in {zabbix.Path} agree with the role, or correct that "
+        var remedy = $"Make DBUser, DBPassword and DBName in {Zabbix.Path} agree with the role, or correct that "
             + "server's access rules or certificate.";
         return new LoginTrial(
             $"{subject} {place}", state.Topology.Pooler is null ? remedy : $"{remedy} {PoolerLogins.CopySecret}")
@@ -152,7 +191,7 @@ internal sealed class ZabbixLoginTrials(
     }
 
     private ServerReading? ServerAt(DatabaseAddress? address) =>
-        address is null ? null : ZabbixRules.ServerAt(state, address);
+        address is null ? null : hosts.ServerAt(state, address);
 
     private IEnumerable<DatabaseAddress> AddressesOf(ServerReading server)
     {
@@ -163,15 +202,15 @@ internal sealed class ZabbixLoginTrials(
     // The certificate and ~/.pgpass are for the name in DBHost, whichever server answers there.
     private PsqlLogin PastBalancer(DatabaseAddress address)
     {
-        var login = zabbix.Login(address);
+        var login = Zabbix.Login(address);
         var variables = new Dictionary<string, Secret>(login.Variables);
-        if (zabbix.Databases is [var only] && ServerAt(only) is null && IPAddress.TryParse(address.Address, out _))
+        if (Zabbix.Databases is [var only] && ServerAt(only) is null && IPAddress.TryParse(address.Address, out _))
         {
             variables["PGHOSTADDR"] = new Secret(address.Address);
             return login with { Host = only.Address, Variables = variables };
         }
 
-        if (zabbix["DBTLSConnect"] == "verify_full")
+        if (Zabbix["DBTLSConnect"] == "verify_full")
         {
             variables["PGSSLMODE"] = new Secret("verify-ca");
         }

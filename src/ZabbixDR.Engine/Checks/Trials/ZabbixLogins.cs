@@ -38,10 +38,13 @@ internal sealed record ZabbixLogins(
         var isAdmitted = Direct.Any(
             other => other.IsPooler == login.IsPooler && other.Trial.IsAccepted && (!other.IsPartial || isUnreachable));
         var isByDesign = !isAdmitted && (isUnreachable || Own.Any(own => own.Trial.IsAccepted && !own.IsPartial));
-        return isByDesign && result is { Outcome: LoginOutcome.Refused or LoginOutcome.Unreachable }
-            ? Unexamined.ByDesign(
-                node, $"{login.Trial.Subject} cannot be tried: no server admits this host directly ({result.Text})")
-            : login.Trial.Evaluate(node);
+        if (!isByDesign || result is not { Outcome: LoginOutcome.Refused or LoginOutcome.Unreachable })
+        {
+            return login.Trial.Evaluate(node);
+        }
+
+        var finding = $"{login.Trial.Subject} cannot be tried: no server admits this host directly ({result.Text})";
+        return Unexamined.ByDesign(node, finding) with { LeavesNoDoubt = login.Trial.IsOptional };
     }
 }
 

@@ -38,7 +38,7 @@ public sealed class DatabaseHostsTests
 
     [Theory]
     [InlineData(false, "Fail FollowPrimary")]
-    [InlineData(true, "")]
+    [InlineData(true, "Warn")]
     public async Task A_list_of_poolers_needs_a_callback_of_Patroni(bool hasCallbacks, string expected) => Assert.Equal(
         expected, Results(await OfAsync(Servers + "\nDBPort=6432", Both) with { HasCallbacks = hasCallbacks }));
 
@@ -49,7 +49,7 @@ public sealed class DatabaseHostsTests
         return string.Join(", ", results.Select(one => $"{one.Status} {one.Verifies?.Kind}".Trim()));
     }
 
-    private static async Task<DatabaseHosts> OfAsync(string host, string variables)
+    internal static async Task<DatabaseHosts> OfAsync(string host, string variables)
     {
         var file = await ZabbixServerFile.ReadAsync(
             "/z", _ => Task.FromResult<string?>($"DBHost={host}"), _ => Task.FromResult<IReadOnlyList<string>?>(null));
