@@ -55,6 +55,7 @@ Describe 'The readiness gate' {
         $runs.Mixed.Tests | Should -Be @(
             'Skipped backup.age: The newest backup is recent'
             'Failed configuration.age: The newest configuration archive is recent and complete'
+            'Skipped configuration.current: The newest configuration archive has the current files of the services'
             'Inconclusive configuration.protection: Configuration archives are encrypted and protected against changes'
             'Passed node.clock on here-1: The clock of the node is right'
             'Skipped node.room on here-1: The file systems of the node have free space'
@@ -101,7 +102,7 @@ Describe 'The readiness gate' {
 Describe 'The summary' {
     It 'shows the verdict and what to fix within 80 columns' {
         Import-Module (Join-Path (Split-Path $gate) ZabbixDR.psd1)
-        $summary = Test-DrReadiness node.*, configuration.* -Summary -Topology $topology
+        $summary = Test-DrReadiness node.*, configuration.age, configuration.protection -Summary -Topology $topology
         $lines = ($summary | Out-String -Stream -Width 200) -replace "`e\[[\d;]*m"
 
         $lines | Should -Contain 'Verdict : NOT READY'

@@ -22,7 +22,7 @@ public sealed record EtcdSnapshotPatroni
     /// </summary>
     public IReadOnlyList<string> SyncStandbys { get => field.Listed(); init; } = [];
 
-    /// <summary>The members that Patroni could promote: all but those with the tag nofailover.</summary>
+    /// <summary>The members whose tags allow Patroni to promote them.</summary>
     public IReadOnlyList<string> Candidates { get => field.Listed(); init; } = [];
 
     /// <summary>The dynamic configuration, as JSON; null if there is none.</summary>

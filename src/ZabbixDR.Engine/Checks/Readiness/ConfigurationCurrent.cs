@@ -18,7 +18,7 @@ internal sealed class ConfigurationCurrent : Check<Fact<IReadOnlyList<NodeAnswer
 
     public override string Id => "configuration.current";
 
-    public override string Title => "The newest configuration archive has the services' files as they are now";
+    public override string Title => "The newest configuration archive has the current files of the services";
 
     public override string Tries =>
         "Compares the hashes of each service's main files, of etcd's certificates and of the mount units with the "
@@ -31,7 +31,7 @@ internal sealed class ConfigurationCurrent : Check<Fact<IReadOnlyList<NodeAnswer
 
     public override IEnumerable<DrCheck> Evaluate(
         DeploymentState state, Fact<IReadOnlyList<NodeAnswer<IReadOnlyList<string>>>> facts, CheckThresholds limits) =>
-        facts.Value?.Select(Of) ?? [PlanRefusals.Evaluate(null, Expected, new(null, facts.Unknown))];
+        facts.Value?.Select(Of) ?? [WithoutArchive(facts.Unknown!)];
 
     protected override async Task<Fact<IReadOnlyList<NodeAnswer<IReadOnlyList<string>>>>> ReadAsync(
         CheckContext context, DeploymentState state, CancellationToken cancellation)
@@ -69,6 +69,10 @@ internal sealed class ConfigurationCurrent : Check<Fact<IReadOnlyList<NodeAnswer
             ];
         }
     }
+
+    private static DrCheck WithoutArchive(DrException failure) => failure.Id == "ConfigurationArchiveMissing"
+        ? Verdict.Skipped(null, "there is no archive to compare with, which configuration.age reports")
+        : Verdict.Unknown(failure, Expected);
 
     private static DrCheck Of(NodeAnswer<IReadOnlyList<string>> answer) => answer.Value switch
     {

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace ZabbixDR.Engine.Etcd.Snapshots;
 
@@ -7,7 +8,7 @@ namespace ZabbixDR.Engine.Etcd.Snapshots;
 /// Patroni's keys: patroni/dcs/__init__.py, class AbstractDCS (<c>_INITIALIZE</c>, <c>_CONFIG</c>, <c>_LEADER</c>,
 /// <c>_SYNC</c>).
 /// </remarks>
-internal sealed class PatroniKeys
+internal sealed partial class PatroniKeys
 {
     private const int LongestKey = 1024;
 
@@ -49,6 +50,11 @@ internal sealed class PatroniKeys
         name.SequenceEqual("initialize"u8) || name.SequenceEqual("config"u8)
         || name.SequenceEqual("leader"u8) || name.SequenceEqual("sync"u8);
 
+    [GeneratedRegex("""
+        "nofailover": ?(true|[1-9]|"[^"])|"failover_priority": ?"?(0|-)
+        """)]
+    private static partial Regex NoFailover();
+
     private static string Folder(string key) => key[..Math.Max(0, key.LastIndexOf('/'))];
 
     private static string Name(string key) => key[(key.LastIndexOf('/') + 1)..];
@@ -69,7 +75,7 @@ internal sealed class PatroniKeys
             Candidates =
             [
                 .. _values.Where(pair => Folder(pair.Key) == $"{folder}/members")
-                    .Where(pair => !pair.Value.Contains("\"nofailover\":true", StringComparison.Ordinal))
+                    .Where(pair => !NoFailover().IsMatch(pair.Value))
                     .Select(pair => Name(pair.Key)).Order(StringComparer.Ordinal),
             ],
             Configuration = Value("config"),

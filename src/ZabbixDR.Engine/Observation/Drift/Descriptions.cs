@@ -12,6 +12,9 @@ internal sealed record Descriptions
 
     public IReadOnlyList<NodeSettings> Archived { get; init; } = [];
 
+    /// <summary>Some of the hosts as the same archive has them. They show what has changed since.</summary>
+    public IReadOnlyList<NodeSettings> HostsInArchive { get; init; } = [];
+
     /// <summary>The password hashes of the primary's roles, by the role's name.</summary>
     public IReadOnlyDictionary<string, Secret> RoleHashes { get; init; } = new Dictionary<string, Secret>();
 

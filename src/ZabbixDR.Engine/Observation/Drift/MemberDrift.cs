@@ -30,10 +30,12 @@ internal sealed class MemberDrift(DeploymentState state)
     {
         var unmatched = members.Where(member => !Servers.Any(node => RunsOn(member, node))).ToList();
 
-        // Some topologies use neither the names nor the addresses of Patroni. A server that could not tell its name may
-        // then be any member, and must not be taken for a further one.
+        // Some topologies use neither the names nor the addresses of Patroni. If just as many servers could not tell
+        // their names, the members are those servers.
         var nameless = Servers.Count(node => OwnName(node) is null && !IsStopped(Reading(node)));
-        return members.Any(member => member.IsIn(state.Topology)) || unmatched.Count > nameless ? unmatched : [];
+        var usesSameNames = members.Any(member => member.IsIn(state.Topology))
+            || Servers.Any(node => OwnName(node) == node.Name);
+        return usesSameNames || unmatched.Count != nameless ? unmatched : [];
     }
 
     private static bool IsStopped(ServerReading? server) =>

@@ -75,23 +75,29 @@ internal sealed class PgBackRestSettingsOfNode(DrTopology topology, DrTopologyNo
         {
             // Only the repository host knows the path. Another repository host knows nothing of this repository.
             var (stated, actual) = (topology.Nodes.First(one => one.Name == host).Address, file.RepositoryHost);
-            var mayBeAlias = actual is not null
-                && !(IPAddress.TryParse(actual, out _) && IPAddress.TryParse(stated, out _));
+            var mayBeAlias = actual is not null && (MayBeSame(actual, stated) || Label(actual) == Label(host));
             return IsServer ? [Part("host", "repository.host", stated, actual) with { IsTolerated = mayBeAlias }] : [];
         }
 
         Setting[] bucket = repository.Bucket is null ? [] :
         [
             Part("bucket", "repository.bucket", repository.Bucket, file.Bucket),
-            Part("endpoint", null, HostOf(repository.Endpoint), HostOf(file.Endpoint)),
+            Part(
+                "endpoint",
+                null,
+                At(repository.Endpoint, repository.StoragePort ?? file.StoragePort),
+                At(file.Endpoint, file.StoragePort)),
         ];
         var cipher = Part("storage", "cipherPass", Cipher(repository.CipherPass is not null), Cipher(file.IsEncrypted));
         return
         [
             Place(number, repository),
             .. bucket,
-            .. s_places.Select(option => Part(option, null, null, Option(number, option)))
-                .Where(setting => setting.Value is not null),
+            .. from option in s_places
+               let value = Option(number, option)
+               where value is not null
+               let isSecret = PgBackRestFile.IsSecret($"repo{number}-{option}")
+               select Part(option, null, null, value) with { IsSecret = isSecret },
             cipher with { Subject = Agreement.RepositoryKeys, IsTolerated = file.IsEncrypted },
         ];
 
@@ -103,9 +109,22 @@ internal sealed class PgBackRestSettingsOfNode(DrTopology topology, DrTopologyNo
             };
 
         static string Cipher(bool isEncrypted) => isEncrypted ? "encrypted" : "not encrypted";
-
-        static string? HostOf(string? endpoint) => endpoint?.Split("://")[^1].Split(':', '/')[0];
     }
+
+    // An endpoint may be a host or a URL, and a port in it counts before the option.
+    private static string? At(string? endpoint, int? port) => endpoint?.Split("://")[^1].Split('/')[0] switch
+    {
+        null => null,
+        var host when host.Contains(':', StringComparison.Ordinal) => host,
+        var host => $"{host}:{port ?? 443}",
+    };
+
+    // A name and an IP address cannot be compared without DNS, which may be lost with the site.
+    private static bool MayBeSame(string one, string other) =>
+        IPAddress.TryParse(one, out _) != IPAddress.TryParse(other, out _) || Label(one) == Label(other);
+
+    private static string Label(string host) =>
+        IPAddress.TryParse(host, out _) ? host : host.Split('.')[0].ToUpperInvariant();
 
     private Setting Place(int number, RepositorySettings? repository)
     {

@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Secrets;
+using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
 
@@ -12,6 +13,7 @@ namespace ZabbixDR.Engine.Observation.Drift;
 /// <summary>Reads the settings of one node. A service whose files cannot be read hides no other one.</summary>
 internal sealed class ReadNodeSettings
 {
+    public const string ZabbixPassword = "Zabbix's DBPassword";
     public const string EtcdAddress = "the address in etcd's peer URL";
 
     private const string VersionId = "postgres.version";
@@ -39,6 +41,16 @@ internal sealed class ReadNodeSettings
     public static Task<NodeSettings[]> OnServersAsync(DeploymentSession deployment, CancellationToken cancellation) =>
         Task.WhenAll(deployment.Nodes.With(NodeRole.Postgres)
             .Select(node => RunAsync(deployment.Topology, node, null, null, cancellation)));
+
+    /// <summary>Reads the state for a change, and those settings at the same time.</summary>
+    public static async Task<DeploymentState> WithStateAsync(
+        DeploymentSession deployment, StateParts parts, CancellationToken cancellation)
+    {
+        var state = ReadDeployment.ForChangeAsync(deployment, parts, cancellation);
+        var hosts = OnServersAsync(deployment, cancellation);
+        await Task.WhenAll(state, hosts).ConfigureAwait(false);
+        return (await state.ConfigureAwait(false)).With(new() { Hosts = await hosts.ConfigureAwait(false) });
+    }
 
     /// <summary>Reads all settings on a host, once for the checks of one run.</summary>
     public static Task<NodeSettings> WithCredentialsAsync(
@@ -78,6 +90,7 @@ internal sealed class ReadNodeSettings
             (isServer, PatroniSettingsOfNode.FileId, PatroniAsync),
             (isServer && hasData, VersionId, VersionAsync),
             (hasPgBackRest, PgBackRestSettingsOfNode.FileId, PgBackRestAsync),
+            (hasPgBackRest, "pgbackrest.repository", ExportsAsync),
             (isServer, PatroniSettingsOfNode.DataDirectory, FollowLinksAsync),
             (isServer && hasCredentials && _topology.Pooler is not null, "pooler.configFile", PoolerAsync),
             (roles.Contains(NodeRole.Etcd) && hasCredentials, "etcd.unit", EtcdAsync),
@@ -144,7 +157,10 @@ internal sealed class ReadNodeSettings
         var text = await _files.ReadAsync($"{_paths.PostgresDataDirectory}/PG_VERSION", postgres.User)
             .ConfigureAwait(false);
         var subject = int.TryParse(text, out _) ? Agreement.Version : Agreement.None;
-        _settings.Add(Setting.OfKey(VersionId, subject, $"{postgres.Version}", text?.Trim()));
+        _settings.Add(Setting.OfKey(VersionId, subject, $"{postgres.Version}", text?.Trim()) with
+        {
+            Cure = "finish its upgrade: a standby needs an empty data directory, so move the old one aside",
+        });
     }
 
     private async Task PgBackRestAsync()
@@ -164,6 +180,22 @@ internal sealed class ReadNodeSettings
         Add(
             _pgBackRest.Settings(_paths).Concat(Secrets is null ? [] : _pgBackRest.Keys(StatedSecret)),
             [sources.Path, .. sources.Included.Select(file => file.Path)]);
+    }
+
+    // A repository that has moved to another NFS server usually keeps its path.
+    private async Task ExportsAsync()
+    {
+        var repositories = RepositoryHost.ReachedBy(_topology, _node.Definition);
+        foreach (var one in repositories.Where(repository => repository.Type == RepositoryType.Nfs))
+        {
+            var directory = RepositoryGuard.DirectoryOf(one);
+            if (await _files.ExportAtAsync(directory).ConfigureAwait(false) is var (export, files))
+            {
+                var (name, stated) = ($"the export of repository {one.Number}", $"{one.Server}:{one.Export}");
+                var setting = new Setting(name, Agreement.Repositories, stated.TrimEnd('/'), export.TrimEnd('/'));
+                Add([setting with { Cure = $"mount {stated} there instead" }], files);
+            }
+        }
     }
 
     // One side may name the data directory through a link. That is the same directory, and no difference.
@@ -195,10 +227,9 @@ internal sealed class ReadNodeSettings
         if (file?["auth_file"] is ['/', ..] users
             && await _files.ReadAsync(users, user).ConfigureAwait(false) is { } text)
         {
-            Add(
-                PgBouncerUsers.Entries(text).SelectMany(entry => Setting.OfSecret(
-                    $"PgBouncer's password for {entry.User}", Agreement.Logins, entry.Secret, role: entry.User)),
-                [users]);
+            var logins = PgBouncerUsers.Entries(text).SelectMany(entry => Setting.OfSecret(
+                $"PgBouncer's password for {entry.User}", Agreement.Logins, entry.Secret, role: entry.User));
+            Add(logins.Select(login => login with { IsOfClient = login.Role != file["auth_user"] }), [users]);
         }
     }
 
@@ -235,7 +266,7 @@ internal sealed class ReadNodeSettings
         if (await _files.ZabbixAsync().ConfigureAwait(false) is var (zabbix, files))
         {
             var role = zabbix["DBUser"] ?? zabbix.Account;
-            Add(Setting.OfSecret("Zabbix's DBPassword", Agreement.Logins, zabbix["DBPassword"], role: role), files);
+            Add(Setting.OfSecret(ZabbixPassword, Agreement.Logins, zabbix["DBPassword"], role: role), files);
         }
     }
 

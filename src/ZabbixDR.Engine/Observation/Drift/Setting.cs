@@ -23,6 +23,12 @@ internal sealed record Setting(string Name, Agreement Subject, string? Stated, s
     /// <summary>Whether a recovery works although the topology states another value.</summary>
     public bool IsTolerated { get; init; }
 
+    /// <summary>Whether it is the password of one of the pooler's clients, of which only Zabbix matters.</summary>
+    public bool IsOfClient { get; init; }
+
+    /// <summary>How to correct it on a host, where an edit of its file does not do that.</summary>
+    public string? Cure { get; init; }
+
     public bool IsAsStated => Stated is null || Stated == Value;
 
     /// <summary>A setting that is named after its key in the topology file.</summary>

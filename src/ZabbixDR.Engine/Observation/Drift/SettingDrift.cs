@@ -36,20 +36,20 @@ internal sealed class SettingDrift(DeploymentState state)
         where setting is { IsAsStated: false, Subject: not Agreement.None }
         where setting.Subject != Agreement.Addresses || ServicesUseStatedAddresses
         let sides = node.Archive is null ? Sides.TopologyAndCluster : Sides.TopologyAndArchive
-        let place = setting.Files is [var file, ..] ? file : "its data directory"
         select Of(sides, node, setting, setting.Stated, InTopology) with
         {
             Subject = setting.IsTolerated ? Agreement.Other : setting.Subject,
             Remedy = "If the topology file is out of date, correct it and run Connect-DrDeployment again. "
-                + ((setting.Subject & OfPgBackRest) != 0 && !setting.IsTolerated
-                    ? "If the host is, run Install-PgBackRestConfiguration -Merge."
-                    : $"If the host is, correct {place} there."),
+                + $"If the host is, {setting.Cure ?? UsualCure(setting)}.",
         };
+
+    private static string UsualCure(Setting setting) => (setting.Subject & OfPgBackRest) != 0 && !setting.IsTolerated
+        ? "run Install-PgBackRestConfiguration -Merge"
+        : $"correct {string.Concat(setting.Files.Take(1))} there";
 
     private Difference? FromCluster(NodeSettings node, Setting setting)
     {
         var inUse = InUse(node, setting);
-        var isStatedKey = setting is { Subject: Agreement.RepositoryKeys, Stated: not null, IsAsStated: true };
         if (setting.Subject == Agreement.None || inUse.Exists(other => other.Setting.Value == setting.Value))
         {
             return null;
@@ -58,9 +58,10 @@ internal sealed class SettingDrift(DeploymentState state)
         // The file of another host may be the wrong one, so the database decides where it can.
         if (setting.Role is { } role && _all.RoleHashes.TryGetValue(role, out var hash))
         {
-            return PgBouncerUsers.Matches(hash.Reveal(), role, setting.Value!)
+            var found = Of(Sides.ClusterAndArchive, node, setting, null, $"of the database role {role}");
+            return hash.Reveal() == setting.Value || PgBouncerUsers.Matches(hash.Reveal(), role, setting.Value!)
                 ? null
-                : Of(Sides.ClusterAndArchive, node, setting, null, $"of the database role {role}");
+                : found with { Subject = SubjectOf(setting) };
         }
 
         if (setting is { Name: ReadNodeSettings.EtcdAddress, IsAsStated: false }
@@ -74,13 +75,24 @@ internal sealed class SettingDrift(DeploymentState state)
             return null;
         }
 
-        // Each node may have a key of its own, and PgBouncer's administrators need not be roles of the database.
-        var mayWork = (isStatedKey && !setting.Name.EndsWith("cipher-pass", StringComparison.Ordinal))
+        // Each site may have a key or a gateway of its own: the other host then had its value in the archive too.
+        // And PgBouncer's administrators need not be roles of the database.
+        var earlier = _all.HostsInArchive.FirstOrDefault(one => one.Name == host)?.Find(setting.Name);
+        var mayWork = (earlier is not null && earlier.Value == used.Value)
             || (setting.Role is not null && _all.RoleHashes.Count > 0);
         return Of(Sides.ClusterAndArchive, node, setting, used.Value, $"on {host}") with
         {
-            Subject = mayWork ? Agreement.Other : setting.Subject,
+            Subject = mayWork ? Agreement.Other : SubjectOf(setting),
         };
+    }
+
+    private Agreement SubjectOf(Setting setting)
+    {
+        var zabbix = _all.Hosts.Concat(_all.Archived).Select(node => node.Find(ReadNodeSettings.ZabbixPassword)?.Role)
+            .OfType<string>().ToList();
+        return setting.IsOfClient && zabbix.Count > 0 && !zabbix.Contains(setting.Role!)
+            ? Agreement.Other
+            : setting.Subject;
     }
 
     private bool IsListedAt(string node, string? address) => state.WasRead(StateParts.Etcd)

@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.PgBackRest.Config;
+using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Topology;
 using ZabbixDR.Engine.Zabbix;
 
@@ -48,6 +49,29 @@ internal sealed class SettingsSource(
 
         async Task<IReadOnlyList<string>> ListIncludedAsync() =>
             await archive.ListAsync(PgBackRestSources.Folder, cancellation).ConfigureAwait(false) ?? [];
+    }
+
+    /// <summary>The NFS export at a directory, with the archived unit that mounts it; null if there is none.</summary>
+    public async Task<(string Export, string[] Files)?> ExportAtAsync(string directory)
+    {
+        if (archive is null)
+        {
+            var mounted = await RepositoryGuard.FindAsync(node, directory, cancellation).ConfigureAwait(false);
+            return mounted is { Type: "nfs" or "nfs4" } ? (mounted.Source, []) : null;
+        }
+
+        foreach (var unit in archive.Paths.Where(path => path.EndsWith(".mount", StringComparison.Ordinal)))
+        {
+            var lines = (await ReadAsRootAsync(unit).ConfigureAwait(false) ?? "").Split('\n');
+            var values = lines.Select(line => line.Split('=', 2, StringSplitOptions.TrimEntries))
+                .ToLookup(line => line[0], line => line[^1].TrimEnd('/'));
+            if (values["Where"].Contains(directory) && values["What"].LastOrDefault() is { } export)
+            {
+                return (export, [unit]);
+            }
+        }
+
+        return null;
     }
 
     public async Task<EtcdStartup> EtcdAsync()

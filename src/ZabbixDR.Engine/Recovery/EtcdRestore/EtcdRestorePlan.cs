@@ -74,11 +74,12 @@ public static class EtcdRestorePlan
 
     /// <summary>Reads the parts of the state that a plan needs to replace etcd's data.</summary>
     /// <exception cref="DrException"><c>SectionMissing</c>.</exception>
-    internal static Task<DeploymentState> ReadStateAsync(DeploymentSession deployment, CancellationToken cancellation)
+    internal static async Task<DeploymentState> ReadStateAsync(
+        DeploymentSession deployment, CancellationToken cancellation)
     {
         _ = deployment.Etcd;
         var parts = StateParts.Etcd | PatroniUnit.PartsFor(deployment);
-        return ReadDeployment.ForChangeAsync(deployment, parts, cancellation);
+        return await ReadNodeSettings.WithStateAsync(deployment, parts, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Refuses a restore that cannot succeed, or lists its steps.</summary>
@@ -173,7 +174,7 @@ public static class EtcdRestorePlan
     {
         var recorded = force ? Agreement.None : Agreement.PatroniMembers;
         var running = state.Etcd.HasQuorum is true ? Agreement.PatroniMembers | Agreement.EtcdMembers : recorded;
-        state.With(new() { Snapshot = snapshot }).Drift.Require(new(running, Backup: recorded));
+        state.With(state.Descriptions with { Snapshot = snapshot }).Drift.Require(new(running, Backup: recorded));
     }
 
     /// <summary>Chooses the server that will be the primary; null if there is no Patroni.</summary>

@@ -75,11 +75,9 @@ public static class ClusterRestorePlan
         var hosts = await RebuildRules.ReadHostsAsync(deployment, cancellation).ConfigureAwait(false);
         hosts = await RebuildRules.RequirePreparedAsync(deployment, hosts, archives?.Nodes, cancellation)
             .ConfigureAwait(false);
-        var state = await ReadDeployment.ForChangeAsync(deployment, RebuildRules.Parts, cancellation)
+        var state = await ReadNodeSettings.WithStateAsync(deployment, RebuildRules.Parts, cancellation)
             .ConfigureAwait(false);
         RebuildRules.RequireLost(state);
-        var settings = await ReadNodeSettings.OnServersAsync(deployment, cancellation).ConfigureAwait(false);
-        state = state.With(new() { Hosts = settings });
         state.Drift.Require(RebuildAgreements.Database);
         var facts = await ClusterToRestore.ReadAsync(deployment, state, hosts, request, run, cancellation)
             .ConfigureAwait(false);

@@ -216,7 +216,7 @@ internal sealed record PromoteSurvivor : RunStep
         // A member that the topology lacks cannot be asked. It runs if a survivor streams from it.
         var asking = () => Deployment.Patroni.GetStatusAsync(RunNodes.Observe(Servers[0]), cancellation);
         var (survivor, _) = await DrException.TryAsync(asking).ConfigureAwait(false);
-        if (survivor is { ReplicationState: PatroniState.Streaming }
+        if (survivor is { ReplicationState: PatroniState.Streaming } && Members.SequenceEqual(Servers)
             && !new DcsMember(leader, null).IsIn(Deployment.Topology))
         {
             throw FailoverErrors.OtherServerLeads(leader, Members.ElementAtOrDefault(0) ?? Servers[0]);

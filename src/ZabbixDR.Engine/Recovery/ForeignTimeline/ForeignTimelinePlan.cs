@@ -40,7 +40,7 @@ public static class ForeignTimelinePlan
         // At the same time, since each waits for the nodes that are off.
         var repositories = ReadRepositories.RunAsync(deployment, null, ReadRepositories.DefaultTimeLimit, cancellation);
         var servers = FindServersAsync(deployment, cancellation);
-        var reading = ReadDeployment.ForChangeAsync(deployment, StateParts.Etcd, cancellation);
+        var reading = ReadNodeSettings.WithStateAsync(deployment, StateParts.Etcd, cancellation);
         await Task.WhenAll(repositories, servers, reading).ConfigureAwait(false);
         var facts = (await repositories.ConfigureAwait(false), await servers.ConfigureAwait(false));
         var state = await reading.ConfigureAwait(false);

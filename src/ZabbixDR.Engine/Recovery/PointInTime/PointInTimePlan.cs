@@ -47,11 +47,10 @@ public static class PointInTimePlan
 
         // At the same time, since both wait for the nodes that are off.
         var fencing = FencedNodes.RequireOffAsync(deployment, request.Fenced, cancellation);
-        var reading = ReadDeployment.ForChangeAsync(deployment, Parts, cancellation);
-        var settings = ReadNodeSettings.OnServersAsync(deployment, cancellation);
-        await Task.WhenAll(fencing, reading, settings).ConfigureAwait(false);
+        var reading = ReadNodeSettings.WithStateAsync(deployment, Parts, cancellation);
+        await Task.WhenAll(fencing, reading).ConfigureAwait(false);
         var (off, state) = (await fencing.ConfigureAwait(false), await reading.ConfigureAwait(false));
-        var hosts = (await settings.ConfigureAwait(false)).ExceptBy(off.Select(node => node.Name), host => host.Name);
+        var hosts = state.Descriptions.Hosts.ExceptBy(off.Select(node => node.Name), host => host.Name);
         state = state.With(new() { Hosts = [.. hosts] });
         if ((request.KeepHistory || request.SuspendRetention || request.HoldAlerts) && state.Primary is { } primary)
         {

@@ -96,7 +96,8 @@ internal sealed record SiteToRebuild(IReadOnlyList<HostToRebuild> Hosts)
         var zabbix = state.Topology.NodesWith(NodeRole.ZabbixServer).Select(node => node.Name).ToList();
         var lost = named.Select(node => node.Name).Intersect(zabbix).ToList();
         string?[] names = [RequireServices(state)?.Name, state.HealthyEtcdMember()];
-        return names.OfType<string>().Union(lost.Count == 0 ? [] : zabbix.Except(lost));
+        return names.OfType<string>()
+            .Union(lost.Count == 0 && state.Topology.Pooler is null ? [] : zabbix.Except(lost));
     }
 
     private SiteToRebuild WithEtcd(DeploymentState state, SiteFacts facts)

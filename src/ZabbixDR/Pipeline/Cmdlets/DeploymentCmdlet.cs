@@ -56,7 +56,7 @@ public abstract class DeploymentCmdlet : AsyncCmdlet
         if (!_isArchiveOutdated && Deployment.Configuration.HasAny())
         {
             _isArchiveOutdated = true;
-            Say("The configuration archive does not have this change. Run Backup-DrConfiguration when you are done.");
+            Say("The configuration archive lacks this change. Run Backup-DrConfiguration once all hosts work with it.");
         }
     }
 

@@ -56,9 +56,10 @@ public sealed class MemberDriftTests
     }
 
     [Theory]
+    [InlineData(1, 1)]
     [InlineData(2, 0)]
     [InlineData(3, 3)]
-    public void Members_with_other_names_and_addresses_count_only_if_they_outnumber_the_servers(int count, int unlisted)
+    public void Members_with_other_names_are_the_servers_only_if_they_are_just_as_many(int count, int unlisted)
     {
         DcsMember[] members = [.. Enumerable.Range(1, count).Select(one => new DcsMember($"db{one}", $"10.0.0.{one}"))];
         var readings = WithKeys(Healthy.Readings, keys => keys with { Members = members });

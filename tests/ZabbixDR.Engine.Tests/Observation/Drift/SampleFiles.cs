@@ -12,6 +12,7 @@ internal sealed record SampleFiles : IArchivedFiles
 {
     public const string Patroni = "/etc/patroni/config.yml";
     public const string PgBackRest = "/etc/pgbackrest/pgbackrest.conf";
+    public const string Verifier = "SCRAM-SHA-256$4096:c2FsdA==$a2V5:a2V5";
     public const string Zabbix = "/etc/zabbix/zabbix_server.conf";
 
     private static readonly (string Authority, string Leaf) s_first = Issue(daysLeft: 30);
@@ -71,6 +72,9 @@ internal sealed record SampleFiles : IArchivedFiles
         [Zabbix] = $"DBUser=zabbix\nDBPassword={Password}\n",
         ["/etc/systemd/system/etcd.service"] = "[Service]\nExecStart=/usr/bin/etcd --cert-file=/pki/own.crt "
             + "--advertise-client-urls=https://etcd:2379 --trusted-ca-file=/pki/ca.crt\n",
+        ["/etc/systemd/system/mnt-backup.mount"] = "[Mount]\nWhat=nas-1:/backup\nWhere=/mnt/backup\n",
+        ["/etc/pgbouncer/pgbouncer.ini"] = "[pgbouncer]\nauth_file = /etc/pgbouncer/users\n",
+        ["/etc/pgbouncer/users"] = $"\"zabbix\" \"{Verifier}\"\n\"reports\" \"{Password}\"\n",
         ["/pki/ca.crt"] = Certificates.Authority,
         ["/pki/own.crt"] = Certificates.Leaf,
     };

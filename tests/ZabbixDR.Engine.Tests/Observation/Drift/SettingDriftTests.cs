@@ -30,6 +30,65 @@ public sealed class SettingDriftTests
     }
 
     [Fact]
+    public async Task A_move_to_another_NFS_server_is_found_although_the_path_has_stayed()
+    {
+        var topology = With(new()
+        {
+            Type = RepositoryType.Nfs,
+            Path = "/mnt/backup",
+            Mount = "/mnt/backup",
+            Server = "nas-2",
+            Export = "/backup",
+        });
+
+        var state = StateOf(topology).With(new() { Archived = await s_old.ArchivedAsync(topology, A) });
+
+        Assert.Contains(
+            "nas-2:/backup in the topology file, but nas-1:/backup in the archive",
+            Refuse(state, RebuildAgreements.AllFiles));
+    }
+
+    [Theory]
+    [InlineData("store-a:9000", null)]
+    [InlineData("store-b:9000", "ConfigurationArchiveDiffers")]
+    public async Task Another_endpoint_on_the_primary_counts_only_if_it_has_changed_since(string earlier, string? error)
+    {
+        var topology = With(new() { Type = RepositoryType.S3, Path = "/mnt/backup", Bucket = "b", Endpoint = "store" });
+
+        var state = StateOf(topology).With(new()
+        {
+            Hosts = await At("store-a:9000").OnHostsAsync(topology, A),
+            HostsInArchive = await At(earlier).ArchivedAsync(topology, A),
+            Archived = await At("store-b:9000").ArchivedAsync(topology, B),
+        });
+
+        Assert.Equal(error, ((DrException?)Record.Exception(() => state.Drift.Require(RebuildAgreements.Joining)))?.Id);
+
+        static SampleFiles At(string endpoint) =>
+            s_old.With("[global]", $"[global]\nrepo1-type=s3\nrepo1-s3-bucket=b\nrepo1-s3-endpoint={endpoint}");
+    }
+
+    [Fact]
+    public async Task The_pooler_s_copy_of_a_hash_agrees_and_the_password_of_another_client_stops_no_rebuild()
+    {
+        var topology = s_old.Topology with { Pooler = new() };
+
+        var state = StateOf(topology).With(new()
+        {
+            Hosts = await s_old.OnHostsAsync(topology, Zabbix),
+            Archived = await s_old.ArchivedAsync(topology, B),
+            RoleHashes = new Dictionary<string, Secret>
+            {
+                ["zabbix"] = new(SampleFiles.Verifier),
+                ["reports"] = new(SampleFiles.Verifier),
+            },
+        });
+
+        var found = Assert.Single(state.Drift.Differences);
+        Assert.Equal(("PgBouncer's password for reports", Agreement.Other), (found.Name, found.Subject));
+    }
+
+    [Fact]
     public async Task While_the_host_runs_the_cure_is_a_new_archive() => Assert.Contains(
         "Run Backup-DrConfiguration", Refuse(await StateAsync(s_moved, [A], s_old, A), RebuildAgreements.Joining));
 
@@ -147,12 +206,17 @@ public sealed class SettingDriftTests
         Assert.EndsWith(next, JudgeScenario.Of(state).Next);
     }
 
+    private static DrTopology With(RepositorySettings repository) =>
+        s_old.Topology with { PgBackRest = s_old.Topology.PgBackRest! with { Repository = repository } };
+
+    private static DeploymentState StateOf(DrTopology topology) => new(Healthy.Readings with { Topology = topology });
+
     private static string Refuse(DeploymentState state, NeededAgreements needs) =>
         Assert.Throws<DrException>(() => state.Drift.Require(needs)).Message;
 
     private static async Task<DeploymentState> StateAsync(
         SampleFiles now, string[] hosts, SampleFiles archive, params string[] lost) =>
-        Healthy.Where(all => all with { Topology = now.Topology }).With(new()
+        StateOf(now.Topology).With(new()
         {
             Hosts = await now.OnHostsAsync(now.Topology, hosts),
             Archived = await archive.ArchivedAsync(now.Topology, lost),

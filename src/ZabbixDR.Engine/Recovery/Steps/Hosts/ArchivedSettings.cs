@@ -42,6 +42,15 @@ internal static class ArchivedSettings
                 Hosts = await hosts.ConfigureAwait(false),
                 Archived = await archived.ConfigureAwait(false),
             };
+            var differences = state.With(all).Drift.Differences;
+            if (differences.FirstOrDefault(one => one.Sides == Sides.ClusterAndArchive) is { } first)
+            {
+                var archive = archives.First(node => node.Files.Name == first.Node).Archive;
+                var others = all.Hosts.Select(host => host.Name).Except(all.Archived.Select(node => node.Name));
+                var earlier = await ReadAsync(deployment, archive, others, cancellation).ConfigureAwait(false);
+                all = all with { HostsInArchive = earlier };
+            }
+
             if (!state.WasRead(StateParts.ServerRoles) || state.Primary is not { AcceptsWrites: true } primary)
             {
                 return state.With(all);
@@ -114,6 +123,15 @@ internal static class ArchivedSettings
                     other => other.Sides == Sides.TopologyAndCluster && other.Name == found.Name))
                 .Select(found => (found.Sides, found.Name)),
         ];
+    }
+
+    private static async Task<NodeSettings[]> ReadAsync(
+        DeploymentSession deployment, ArchiveToRestore archive, IEnumerable<string> names, CancellationToken stop)
+    {
+        var manifest = await deployment.Configuration.ReadManifestAsync(archive.Path, stop).ConfigureAwait(false);
+        var nodes = manifest.Nodes.Where(node => node is { Read: true, IsGuessed: false } && names.Contains(node.Name));
+        return await Task.WhenAll(nodes.Select(node => ReadAsync(deployment, new(archive, node), stop)))
+            .ConfigureAwait(false);
     }
 
     private static async Task<NodeSettings> ReadAsync(
