@@ -58,8 +58,8 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     // Nobody knows which of these lines is the cause. Each refused client logs one, so repetitions are left out.
     private static ServiceError? ShowUnread(List<LogLine> log, TimeSpan? within)
     {
-        var last = log.Max(line => TimeOf($"{line}"));
-        var over = log.FindLastIndex(line => Recovered().IsMatch(line.Text) || last - TimeOf($"{line}") > within);
+        var age = AgeAmong(log.Select(line => $"{line}"));
+        var over = log.FindLastIndex(line => Recovered().IsMatch(line.Text) || age($"{line}") > within);
         var lines = log.Skip(over + 1).Where(line => line.WhyUnread is not null).Reverse()
             .DistinctBy(line => line.Text.Split(":  ")[^1]).Take(MostUnread).Reverse().ToList();
         var shown = string.Join(" | ", lines.Select(line => Of($"{line}", isPermanent: false).Line));
@@ -72,15 +72,15 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     {
         var lines = WithInfoFiles(WithoutOptionalLogins(log).Where(line => !Harmless().IsMatch(line))).ToList();
         lines = [.. lines.Select((line, index) => index > 0 ? WithSilentLogin(lines[index - 1], line) : line)];
-        var last = lines.Max(TimeOf);
-        var over = lines.FindLastIndex(line => Recovered().IsMatch(line) || last - TimeOf(line) > within);
+        var age = AgeAmong(lines);
+        var over = lines.FindLastIndex(line => Recovered().IsMatch(line) || age(line) > within);
 
         // Patroni logs each etcd member that does not answer. That is over once it has read the cluster's keys again.
         var lastLoop = lines.FindLastIndex(PatroniLoop().IsMatch);
         var errors = lines.Where((line, index) => index > over && IsError(line)
             && !(index < lastLoop && OfSilentEtcd().IsMatch(line) && !IsOfKnownCause(line))).ToList();
-        var newest = errors.Max(TimeOf);
-        errors.RemoveAll(line => newest - TimeOf(line) > s_episode);
+        var ageOfError = AgeAmong(errors);
+        errors.RemoveAll(line => ageOfError(line) > s_episode);
 
         // Each try of pgBackRest is a process of its own, and one that succeeds may log nothing. The last one counts.
         var lastTry = errors.FindLastIndex(line => line.Contains("ERROR: [", StringComparison.Ordinal));
@@ -149,6 +149,15 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
 
     private static bool IsOfKnownCause(string line) => FaultPatterns.KindOf(line) < FaultKind.Connection;
 
+    // In one file, PostgreSQL has the times of log_timezone and pgBackRest those of the host. A new error could look
+    // hours old, so a line is compared only with the newest one of the same program.
+    private static Func<string, TimeSpan?> AgeAmong(IEnumerable<string> lines)
+    {
+        var newest = lines.GroupBy(line => PgBackRestTime().IsMatch(line))
+            .ToDictionary(same => same.Key, same => same.Max(TimeOf));
+        return line => newest[PgBackRestTime().IsMatch(line)] - TimeOf(line);
+    }
+
     private static DateTime? TimeOf(string line) =>
         Timestamp().Match(line) is { Success: true } match
         && DateTime.TryParse(match.Value, CultureInfo.InvariantCulture, out var time)
@@ -185,6 +194,9 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
 
     [GeneratedRegex(@"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d")]
     private static partial Regex Timestamp();
+
+    [GeneratedRegex(@"^[\d-]+ [\d:.]+ P\d+ ")]
+    private static partial Regex PgBackRestTime();
 
     // Every start and stop logs the first ones. A replication login from the host itself is Patroni's optional question
     // for the timeline.

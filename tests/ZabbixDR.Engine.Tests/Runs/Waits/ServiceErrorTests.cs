@@ -73,6 +73,17 @@ public sealed class ServiceErrorTests
         Assert.Equal(isShown, ServiceError.In([line]) is not null);
 
     [Fact]
+    public void Another_log_timezone_does_not_make_an_error_of_pgBackRest_old()
+    {
+        const string Stopped = "2026-03-14 02:00:10.812 P00  ERROR: [062]: stop file exists for stanza zabbix";
+
+        var error = ServiceError.In(
+            [Stopped, "2026-03-14 07:45:10 +0545 [7] LOG:  archive command failed"], TimeSpan.FromMinutes(1));
+
+        Assert.Equal(Stopped, error?.Line);
+    }
+
+    [Fact]
     public void An_error_is_over_once_the_service_has_worked() =>
         Assert.Null(ServiceError.In([Refused, "LOG:  started streaming WAL from primary at 0/3000000 on timeline 1"]));
 
