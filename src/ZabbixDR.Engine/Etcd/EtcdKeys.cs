@@ -97,7 +97,14 @@ internal static class EtcdKeys
     /// it compares (server/etcdserver/apply_auth.go, checkTxnAuth).
     /// </summary>
     /// <exception cref="DrException"><c>EtcdPermissionDenied</c>, and those of a connection to the member.</exception>
-    public static Task RequireDeletableAsync(EtcdConnection connection, string key, CancellationToken cancellation)
+    public static Task RequireDeletableAsync(EtcdConnection connection, string key, CancellationToken cancellation) =>
+        connection.KeysAsync(
+            $"Checking whether {key} may be deleted",
+            (client, options) => client.TxnAsync(DeletionTrial(key), options),
+            cancellation);
+
+    /// <summary>A transaction that needs the privilege to write a key, and whose condition is never true.</summary>
+    public static TxnRequest DeletionTrial(string key)
     {
         var name = ByteString.CopyFromUtf8(key);
         var request = new TxnRequest();
@@ -109,10 +116,7 @@ internal static class EtcdKeys
             Version = 0,
         });
         request.Success.Add(new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = name } });
-        return connection.KeysAsync(
-            $"Checking whether {key} may be deleted",
-            (client, options) => client.TxnAsync(request, options),
-            cancellation);
+        return request;
     }
 
     /// <summary>The first keys outside a folder. Some are enough to show that there are any.</summary>

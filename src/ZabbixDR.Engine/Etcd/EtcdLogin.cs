@@ -9,7 +9,7 @@ namespace ZabbixDR.Engine.Etcd;
 /// <summary>The login of another client of etcd, and the folder of its keys.</summary>
 internal sealed record EtcdLogin(string User, Secret Password, string Folder)
 {
-    /// <summary>Logs in and reads the folder. Returns etcd's refusal; null if there is none.</summary>
+    /// <summary>Tries the login and its privileges, without a change. Returns etcd's refusal, or null.</summary>
     /// <exception cref="DrException">Those of a connection to the member.</exception>
     public async Task<string?> FindRefusalAsync(EtcdConnection connection, CancellationToken cancellation)
     {
@@ -22,6 +22,8 @@ internal sealed record EtcdLogin(string User, Secret Password, string Folder)
             RangeEnd = ByteString.CopyFromUtf8($"{Folder}0"),
             CountOnly = true,
         };
+        var trial = EtcdKeys.DeletionTrial($"{Folder}/leader");
+        trial.Failure.Add(new RequestOp { RequestRange = keys });
         try
         {
             var answer = await connection
@@ -29,7 +31,7 @@ internal sealed record EtcdLogin(string User, Secret Password, string Folder)
                 .ConfigureAwait(false);
             var token = new Metadata { { "token", answer.Token } };
             await connection.KeysAsync(
-                tried, (client, options) => client.RangeAsync(keys, options.WithHeaders(token)), cancellation)
+                tried, (client, options) => client.TxnAsync(trial, options.WithHeaders(token)), cancellation)
                 .ConfigureAwait(false);
             return null;
         }

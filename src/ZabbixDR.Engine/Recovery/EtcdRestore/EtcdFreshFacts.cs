@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
+using ZabbixDR.Engine.Etcd.Transport;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
@@ -29,7 +30,7 @@ internal sealed record EtcdFreshFacts(
     /// <summary>Whether users, roles or passwords were changed after the snapshot was taken.</summary>
     public bool AreUsersOutdated { get; init; }
 
-    /// <summary>Whether etcd refuses each Patroni now. Its current users are then the damage.</summary>
+    /// <summary>Whether etcd lacks or refuses each Patroni's user. Its current users are then the damage.</summary>
     public bool IsPatroniLockedOut { get; init; }
 
     public PatroniAccess Access { get; init; } = new([]);
@@ -61,18 +62,23 @@ internal sealed record EtcdFreshFacts(
         }
 
         var folder = DcsKeys.Folder(deployment.Patroni.Settings);
-        var refusals = await Task.WhenAll(
-            access.Logins.Select(one => PatroniEtcdLogin.FindRefusalAsync(deployment, state, one.Login, cancellation)))
+        var lost = await Task.WhenAll(access.Logins.Select(
+            one => deployment.Etcd.WithAsync(healthy, member => IsLostAsync(member, one.Login), cancellation)))
             .ConfigureAwait(false);
         return facts with
         {
-            IsPatroniLockedOut = refusals.Length > 0 && !refusals.Contains(null),
+            IsPatroniLockedOut = lost.Length > 0 && !lost.Contains(false),
             AreUsersOutdated = !force && content is not null
                 && await CompareUsersAsync(deployment, healthy, content, cancellation).ConfigureAwait(false),
             OtherKeys = await deployment.Etcd
                 .WithAsync(healthy, member => EtcdKeys.OutsideAsync(member, folder, cancellation), cancellation)
                 .ConfigureAwait(false),
         };
+
+        // An etcd that has started again without its data has no users, and so refuses nobody.
+        async Task<bool> IsLostAsync(EtcdConnection member, EtcdLogin login) =>
+            (await EtcdUsers.ReadAsync(member, cancellation).ConfigureAwait(false))?.Names.Contains(login.User) is false
+            || await login.FindRefusalAsync(member, cancellation).ConfigureAwait(false) is not null;
 
         Task<string> FindAsync(string program) =>
             MembersToRestore.FindProgramAsync(members[0].Node, members[0].Config, cancellation, program);

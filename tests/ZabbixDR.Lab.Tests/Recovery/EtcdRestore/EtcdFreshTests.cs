@@ -172,6 +172,10 @@ public sealed class EtcdFreshTests : IAsyncLifetime
         try
         {
             session.Run("Save-EtcdSnapshot").Require();
+            await EtcdctlAsync("user", "grant-role", "patroni", "looks");
+            await EtcdctlAsync("user", "revoke-role", "patroni", "patroni-role");
+            var readOnly = Assert.Single(session.Run("Get-DrScenario").Require().As<DrScenario>());
+            Assert.EndsWith("permission denied", readOnly.Cause, StringComparison.Ordinal);
             foreach (var server in Servers)
             {
                 const string Edit = "/^etcd3:/,/^[a-z]/s/^  password: .*/  password: a new one/";
@@ -180,11 +184,14 @@ public sealed class EtcdFreshTests : IAsyncLifetime
 
             await EtcdctlAsync("user", "delete", "patroni");
             await EtcdctlAsync("role", "delete", "patroni-role");
-            await EtcdctlAsync("del", $"{Scope}/initialize");
-            await EtcdctlAsync("del", $"{Scope}/config");
+            await EtcdctlAsync("del", "--prefix", Scope);
+
+            // Patroni demotes the primary by a restart, and no plan is made while a server starts.
+            const string Demoted = "until psql -U postgres -Atc 'SHOW in_hot_standby' | grep -qx on; do sleep 1; done";
+            await Lab.ExecCheckedAsync(_leader, ["sh", "-c", Demoted], TimeSpan.FromMinutes(2));
 
             var scenario = Assert.Single(session.Run("Get-DrScenario").Require().As<DrScenario>());
-            Assert.EndsWith("etcd refuses Patroni's login", scenario.Title, StringComparison.Ordinal);
+            Assert.Equal("The database has no primary: etcd refuses Patroni's login", scenario.Title);
 
             // A scheduled job saves the damage.
             session.Run("Save-EtcdSnapshot").Require();
@@ -193,8 +200,13 @@ public sealed class EtcdFreshTests : IAsyncLifetime
             var advised = refusal.Exception.Message.Split("has this user: ")[1];
             var run = Assert.Single(session.Run($"{advised} -Confirm:$false").Require().As<DrRun>());
 
-            Assert.DoesNotContain("no outage", run.Impact, StringComparison.Ordinal);
+            Assert.Equal(DrRunStatus.Succeeded, run.Status);
             await IsFreshAsync();
+
+            // Without authentication, etcd refuses nobody. The snapshot is still the cure for the lost user.
+            await EtcdctlAsync("auth", "disable");
+            await EtcdctlAsync("user", "delete", "patroni");
+            session.Run($"{advised} -WhatIf").Require();
         }
         finally
         {
