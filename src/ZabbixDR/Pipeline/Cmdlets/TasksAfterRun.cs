@@ -1,7 +1,9 @@
 using System.Runtime.CompilerServices;
 using ZabbixDR.Commands.Recovery;
 using ZabbixDR.Engine.Checks;
+using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Recovery.Site;
@@ -42,6 +44,12 @@ internal static class TasksAfterRun
                     yield return $"{check.Finding}. {check.Remediation}";
                 }
             }
+        }
+
+        if (plan.Request is PointInTimeRequest or ClusterRestoreRequest or SiteRestoreRequest or EtcdRestoreRequest
+            && await PendingRestarts.DescribeAsync(deployment, cancellation) is { } pending)
+        {
+            yield return pending;
         }
 
         switch (plan.Request)
