@@ -17,7 +17,7 @@ internal static partial class RolePasswords
         + "FROM pg_authid WHERE rolcanlogin AND rolname !~ '[[:cntrl:]]' ORDER BY rolname";
 
     // The statements contain hashes, which must not reach the server's log or pg_stat_statements.
-    private const string Unlogged =
+    public const string Unlogged =
         "SET log_statement = 'none'; SET log_min_duration_statement = -1; "
         + "SET log_min_duration_sample = -1; SET log_min_error_statement = 'panic'; "
         + "SET pg_stat_statements.track_utility = off;";

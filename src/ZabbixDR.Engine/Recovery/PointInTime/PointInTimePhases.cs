@@ -115,7 +115,7 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
     public IEnumerable<DrPlanStep?> FinishRecovery() =>
     [
         EndRecovery.Plan(Target, _copy),
-        Primary is null ? null : CarryPasswordsOver.Plan(Target, _copy),
+        Primary is null ? SetServicePasswords.Plan(recovery, _copy) : CarryPasswordsOver.Plan(Target, _copy),
         PrepareRecoveredData.Plan(Target, _copy, Request, stopsZabbix: recovery.Zabbix.Count > 0, primary: Serving),
         AdvanceIds.Plan(Target, _copy, Serving),
         StopStandaloneServer.Plan(Target, _copy),

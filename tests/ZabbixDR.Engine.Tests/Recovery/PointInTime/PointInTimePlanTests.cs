@@ -86,6 +86,13 @@ public sealed class PointInTimePlanTests
     }
 
     [Fact]
+    public void Without_a_primary_the_passwords_come_from_the_services_before_the_point_of_no_return() =>
+        Assert.Contains(
+            Draft(Healthy with { Stopped = [A, B] }, s_request with { Node = B }).Steps
+                .TakeWhile(step => !step.PointOfNoReturn),
+            step => step is SetServicePasswords);
+
+    [Fact]
     public void Two_writing_servers_are_refused() =>
         Assert.Equal("SeveralServersWrite", Refusal(() => Draft(Healthy with { IsSplit = true })));
 

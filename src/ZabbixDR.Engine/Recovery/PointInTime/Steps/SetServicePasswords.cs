@@ -1,0 +1,109 @@
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.PointInTime.Passwords;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
+using ZabbixDR.Engine.Runs;
+
+namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+
+/// <summary>
+/// Without a primary, the current password hashes cannot be saved. After a rotation since the target, the services
+/// would be locked out past the point of no return. So their roles get the passwords of their configuration files.
+/// </summary>
+internal sealed record SetServicePasswords : StandaloneServerStep
+{
+    private const string Hashes = "SELECT json_object_agg(rolname, rolpassword) FROM pg_authid WHERE rolcanlogin";
+    private StepState? _done;
+
+    public required IReadOnlyList<string> PatroniNodes { get; init; }
+    public required IReadOnlyList<string> ZabbixNodes { get; init; }
+
+    public static SetServicePasswords Plan(PointInTimeRecovery recovery, StandaloneServer standalone) => new()
+    {
+        Id = $"passwords-{recovery.Target.Node.Name}",
+        Node = recovery.Target.Node.Name,
+        What = "Give the roles of Patroni, Zabbix and PgBouncer the passwords of their configuration files",
+        Why = "The recovered database has the passwords of the target time, and no primary has the current ones.",
+        Commands = ["(psql, where a password differs) ALTER ROLE … PASSWORD …"],
+        Idempotent = true,
+        Proof = "The roles exist, and each password that differs was set or is named in a warning.",
+        Undo = "ALTER ROLE … PASSWORD … sets another password.",
+        TimeLimit = TimeSpan.FromMinutes(5),
+        Server = standalone,
+        PatroniNodes = [.. recovery.Servers.Select(server => server.Node.Name)],
+        ZabbixNodes = [.. recovery.Zabbix.Select(zabbix => zabbix.Node.Name)],
+    };
+
+    public override Task<StepState> LookAsync(CancellationToken cancellation) =>
+        Task.FromResult(_done ?? StepState.NotDone("the passwords were not compared yet"));
+
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        await EnsureAsync(cancellation).ConfigureAwait(false);
+        var logins = await ReadLoginsAsync(Warn, cancellation).ConfigureAwait(false);
+        var hashes = await Recovered
+            .ReadAsync<Dictionary<string, string?>>(Psql.MaintenanceDatabase, Hashes, cancellation)
+            .ConfigureAwait(false);
+        var choice = new PasswordChoice(logins, hashes ?? []);
+        if (choice.Obstacles.Count > 0)
+        {
+            throw ServiceLoginMissing(choice.Obstacles);
+        }
+
+        foreach (var warning in choice.Warnings)
+        {
+            Warn($"In the recovered database, {warning}.");
+        }
+
+        var changed = string.Join(", ", choice.Changes.Select(login => login.Role));
+        if (changed.Length > 0)
+        {
+            await new PsqlScript("the statements that set passwords", choice.Statements())
+                .RunAsync(Changed, Server.Reached with { Database = Psql.MaintenanceDatabase }, cancellation)
+                .ConfigureAwait(false);
+            Warn($"Database roles {changed}: their passwords are now those of the configuration files. "
+                + "All other roles have the passwords of the target time.");
+        }
+
+        _done = StepState.Done(changed.Length == 0 ? "no password was changed" : $"passwords set for {changed}");
+
+        void Warn(string text) => messages?.Report(new OperationMessage(IsWarning: true, SafeText.Of(text)));
+    }
+
+    // Passwords seldom change, so a file that cannot be read must not keep the database down.
+    private async Task<IEnumerable<ServiceLogin>> ReadLoginsAsync(Action<string> warn, CancellationToken stop)
+    {
+        var topology = Deployment.Topology;
+        var all = await Task.WhenAll(
+        [
+            .. PatroniNodes.Select(name => ReadAsync(name, node => ServiceLogin.OfPatroniAsync(topology, node, stop))),
+            .. ZabbixNodes.Select(
+                name => ReadAsync(name, node => ServiceLogin.OfZabbixAsync(topology, node, Seen, stop))),
+        ]).ConfigureAwait(false);
+        return all.SelectMany(logins => logins);
+
+        async Task<ServiceLogin[]> ReadAsync(string name, Func<INode, Task<ServiceLogin[]>> read)
+        {
+            var (logins, failure) = await DrException.TryAsync(() => read(Deployment.Nodes.Get(name)))
+                .ConfigureAwait(false);
+            if (failure is not null)
+            {
+                warn($"The database login of {name} is not known: {failure.Finding}. "
+                    + "If its password has changed since the target, set it again with ALTER ROLE.");
+            }
+
+            return logins ?? [];
+        }
+    }
+
+    /// <error>A service could not log in to the recovered database, and the right login is not certain.</error>
+    private DrException ServiceLoginMissing(IEnumerable<string> obstacles) => DrException.Of(
+        DrErrorKind.Precondition,
+        Node,
+        "Comparing the logins of the services with the roles of the recovered database",
+        SafeText.Of(string.Join("; ", obstacles)),
+        $"Correct the configuration files, or the role. This opens the recovered database on {Node}: "
+            + $"sudo -u {Server.Settings.User} psql -d options=--default_transaction_read_only=off "
+            + $"-h {Server.Reached.SocketDirectory} -p {Server.Reached.Port}");
+}
