@@ -172,6 +172,10 @@ public sealed class EtcdFreshTests : IAsyncLifetime
         try
         {
             session.Run("Save-EtcdSnapshot").Require();
+
+            // Patroni may demote the primary at any moment once it is locked out, and no plan is made while a server
+            // starts. A paused Patroni leaves the primary alone.
+            session.Run("Suspend-PatroniCluster -Confirm:$false").Require();
             await EtcdctlAsync("user", "grant-role", "patroni", "looks");
             await EtcdctlAsync("user", "revoke-role", "patroni", "patroni-role");
             var readOnly = Assert.Single(session.Run("Get-DrScenario").Require().As<DrScenario>());
@@ -186,12 +190,8 @@ public sealed class EtcdFreshTests : IAsyncLifetime
             await EtcdctlAsync("role", "delete", "patroni-role");
             await EtcdctlAsync("del", "--prefix", Scope);
 
-            // Patroni demotes the primary by a restart, and no plan is made while a server starts.
-            const string Demoted = "until psql -U postgres -Atc 'SHOW in_hot_standby' | grep -qx on; do sleep 1; done";
-            await Lab.ExecCheckedAsync(_leader, ["sh", "-c", Demoted], TimeSpan.FromMinutes(2));
-
             var scenario = Assert.Single(session.Run("Get-DrScenario").Require().As<DrScenario>());
-            Assert.Equal("The database has no primary: etcd refuses Patroni's login", scenario.Title);
+            Assert.EndsWith("etcd refuses Patroni's login", scenario.Title, StringComparison.Ordinal);
 
             // A scheduled job saves the damage.
             session.Run("Save-EtcdSnapshot").Require();
@@ -201,7 +201,8 @@ public sealed class EtcdFreshTests : IAsyncLifetime
             var run = Assert.Single(session.Run($"{advised} -Confirm:$false").Require().As<DrRun>());
 
             Assert.Equal(DrRunStatus.Succeeded, run.Status);
-            await IsFreshAsync();
+            session.Run("Resume-PatroniCluster -Confirm:$false").Require();
+            await Lab.WaitHealthyAsync();
 
             // Without authentication, etcd refuses nobody. The snapshot is still the cure for the lost user.
             await EtcdctlAsync("auth", "disable");
