@@ -53,6 +53,7 @@ public static class ReadinessChecks
         new ZabbixServers(),
         new HistoryBackedUp(),
         new ZabbixDatabasePath(),
+        new LoadBalancerSessions(),
         new EtcdEndpoints(),
         new EtcdWithoutQuorum(),
         new EtcdAuthority(),

@@ -39,7 +39,7 @@ internal static class ReadinessIds
         // Settings.
         "repository.site", "repository.protection", "repository.archive-async", "backup.checksums",
         "configuration.protection", "patroni.restart", "patroni.failsafe", "patroni.replica-method",
-        "cluster.apply-delay", "cluster.log-language", "zabbix.history",
+        "cluster.apply-delay", "zabbix.load-balancer", "cluster.log-language", "zabbix.history",
         "cluster.restore-command", "cluster.rewind", "cluster.wal-sender-timeout", "etcd.snapshot-copies",
         "etcd.certificate", "etcd.authority", "etcd.versions", "etcd.upgrade",
     ];
