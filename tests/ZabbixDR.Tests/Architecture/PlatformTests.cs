@@ -16,6 +16,7 @@ public sealed class PlatformTests
         "SaveTopology", "ScriptedArchive", "ScriptedBackups", "ScriptedName", "SnapshotRetention", "SshConfigReader",
         "SshKeygen", "SshRoute", "SshTokens", "StateFiles", "TaskTimers", "TestConfigurationBackup", "ThisMachine",
         "TopologyBuilder", "TopologyReader", "TopologyText", "VerdictHook", "WholeFile", "WindowsShell", "YamlWriter",
+        "DriftErrors",
     ];
 
     [Fact]

@@ -42,7 +42,7 @@ public sealed class ReleasedNamesTests
     [Fact]
     public void Every_check_id_is_still_in_the_code_of_the_checks()
     {
-        string[] folders = ["Checks", "Backups", "Status", "Drill"];
+        string[] folders = ["Checks", "Backups", "Status", "Drill", "Drift"];
         var literals = Staged.Engine.Literals.Where(literal => literal.Namespace.Split('.').Intersect(folders).Any())
             .GroupBy(literal => literal.Namespace, (_, same) => same.Select(one => one.Text).ToHashSet()).ToList();
         var names = Staged.Model.PublicTypes

@@ -131,6 +131,7 @@ internal sealed class PgBackRestSettingsOfNode(DrTopology topology, DrTopologyNo
         var file = FileOf(number);
         var path = Folder(file.RepositoryPath);
         var stated = repository is null ? null : $"{repository.Type.OptionValue()} {Folder(repository.Path)}";
+        var isProtected = HostOptions.IsProtectedType(file.RepositoryType);
 
         // With a repository host, pgBackRest takes the type and the path from there.
         var actual = file.RepositoryHost is { } host ? $"on {host}" : $"{file.RepositoryType} {path}";
@@ -141,7 +142,8 @@ internal sealed class PgBackRestSettingsOfNode(DrTopology topology, DrTopologyNo
             Repository = number,
 
             // Topology files of earlier releases say posix for each type but s3.
-            IsTolerated = file.RepositoryType is not ("posix" or "s3") && stated == $"posix {path}",
+            IsTolerated = isProtected && stated == $"posix {path}",
+            Cure = isProtected ? $"correct the options of repo{number} in its pgBackRest file" : null,
         };
 
         static string Folder(string name) => $"/{name.Trim('/')}";

@@ -155,8 +155,7 @@ public sealed class RestoreDrConfigurationCommand : RunCmdlet
             : throw FilesToRestore.ConfigurationArchiveUnclear();
     }
 
-    private async Task RestoreAsync(
-        IReadOnlyList<DrConfigurationDifference> found, CancellationToken cancellation)
+    private async Task RestoreAsync(IReadOnlyList<DrConfigurationDifference> found, CancellationToken cancellation)
     {
         var archives = found.DistinctBy(one => one.Node).ToDictionary(one => one.Node, one => one.ArchivePath!);
         var files = found.Select(one => new ConfigurationFile(one.Node, one.Path));

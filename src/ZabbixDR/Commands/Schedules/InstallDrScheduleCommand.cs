@@ -88,9 +88,8 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
 
         if (AskToChange(wanted.Node.Name, ActionOf("Install scheduled jobs", wanted)) is { } permit)
         {
-            var jobs = await wanted.RunAsync(permit, cancellation);
+            Report(await wanted.RunAsync(permit, cancellation));
             SayArchiveIsOutdated();
-            Report(jobs);
         }
         else
         {
