@@ -7,6 +7,7 @@ using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Ids;
+using ZabbixDR.Engine.Recovery.Steps.Passwords;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
@@ -117,6 +118,7 @@ public static class ClusterRestorePlan
         var backupNode = RepositoryHost.Of(deployment, set.Repository) ?? target.Node;
         var cluster = string.Join(',', facts.Members.Select(member => member.InitialCluster));
         var etcd = facts.Members.Select(member => member.Node.Name).ToList();
+        List<INode> servers = [target.Node, .. replicas.Select(one => one.Node)];
         IEnumerable<DrPlanStep?> steps =
         [
             // 1. Stop what the packages have started, apply the systems' settings, move old data aside, and found a
@@ -141,12 +143,14 @@ public static class ClusterRestorePlan
                 RestoreBackupSet.Plan(target, target.DataDirectory, postgres.User, restore, set),
                 RecoverToTarget.Plan(target, server, latest),
                 CheckRecoveredData.Plan(target, server, latest, set, postgres),
+                SetServicePasswords.Plan(target.Node, server, servers, facts.Zabbix.Select(one => one.Node))
+                    .WithoutChanges(),
                 AdvanceIds.Plan(target, server, primary: null),
                 StopStandaloneServer.Plan(target, server),
             ]),
 
             // 3. Start Patroni there. It becomes the primary, and Zabbix can start.
-            VerifyNoOtherLeader.Plan(etcd, replicas.Prepend(target).Select(one => one.Node.Name)),
+            VerifyNoOtherLeader.Plan(etcd, servers.Select(node => node.Name)),
             UnfenceUnit.Plan(target.Node, target.Unit, IsRecovered) with { PointOfNoReturn = true },
             WaitForPrimary.Plan(target.Node, "its new timeline", timeline, NoUndo),
             .. Start(node => node.Name == target.Node.Name),
@@ -169,7 +173,7 @@ public static class ClusterRestorePlan
                 .. facts.Members.Select(RemoveDropIn.Tidy),
                 .. FinalSteps.DeleteWorkFiles(target, backupNode),
             ]),
-            CommitTestMessage.Plan([target.Node, .. replicas.Select(server => server.Node)], postgres, run),
+            CommitTestMessage.Plan(servers, postgres, run),
         ];
         return [.. steps.OfType<DrPlanStep>()];
 

@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Ids;
+using ZabbixDR.Engine.Recovery.Steps.Passwords;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
@@ -115,7 +116,7 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
     public IEnumerable<DrPlanStep?> FinishRecovery() =>
     [
         EndRecovery.Plan(Target, _copy),
-        Primary is null ? SetServicePasswords.Plan(recovery, _copy) : CarryPasswordsOver.Plan(Target, _copy),
+        Primary is null ? SetPasswordsOfFiles() : CarryPasswordsOver.Plan(Target, _copy),
         PrepareRecoveredData.Plan(Target, _copy, Request, stopsZabbix: recovery.Zabbix.Count > 0, primary: Serving),
         AdvanceIds.Plan(Target, _copy, Serving),
         StopStandaloneServer.Plan(Target, _copy),
@@ -179,6 +180,9 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
         recovery.Primary is { } primary ? FencePatroni(primary) : null,
         .. PlanSteps.InParallel(recovery.Servers.Select(server => StopLeftover(server, Postgres))),
     ];
+
+    private SetServicePasswords SetPasswordsOfFiles() => SetServicePasswords.Plan(
+        Target.Node, _copy, recovery.Servers.Select(one => one.Node), recovery.Zabbix.Select(one => one.Node));
 
     private FenceUnit FencePatroni(ServerToRecover server) => Fence(server.Node, server.Unit, Run, PatroniWouldStart);
 

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Passwords;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs.Fences;
@@ -56,7 +57,10 @@ public sealed class ClusterRebuildSimulationTests : PlanSimulation
             SystemSettings = [.. servers.Select(server => (server.Node, SimulatedSettings.All))],
             Users = new EtcdUsersToCreate("root", null, "pg-a", "/service/zabbix-cluster"),
         };
-        var steps = ClusterRestorePlan.Steps(world.Session, Run, facts);
+
+        // The simulated database has no roles.
+        var steps = Array.FindAll(
+            ClusterRestorePlan.Steps(world.Session, Run, facts), step => step is not SetServicePasswords);
         return Task.FromResult(
             SimulatedPlans.Plan(world.Session, Run, new ClusterRestoreRequest(null, null), "Rebuild all", steps));
     }

@@ -1,11 +1,10 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
-using ZabbixDR.Engine.Recovery.PointInTime.Passwords;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+namespace ZabbixDR.Engine.Recovery.Steps.Passwords;
 
 /// <summary>
 /// Without a primary, the current password hashes cannot be saved. After a rotation since the target, the services
@@ -19,20 +18,38 @@ internal sealed record SetServicePasswords : StandaloneServerStep
     public required IReadOnlyList<string> PatroniNodes { get; init; }
     public required IReadOnlyList<string> ZabbixNodes { get; init; }
 
-    public static SetServicePasswords Plan(PointInTimeRecovery recovery, StandaloneServer standalone) => new()
+    /// <summary>Whether the database is newer than the files, so that no password is changed.</summary>
+    public bool OnlyVerifies { get; init; }
+
+    public static SetServicePasswords Plan(
+        INode node, StandaloneServer standalone, IEnumerable<INode> servers, IEnumerable<INode> zabbix)
     {
-        Id = $"passwords-{recovery.Target.Node.Name}",
-        Node = recovery.Target.Node.Name,
-        What = "Give the roles of Patroni, Zabbix and PgBouncer the passwords of their configuration files",
-        Why = "The recovered database has the passwords of the target time, and no primary has the current ones.",
-        Commands = ["(psql, where a password differs) ALTER ROLE … PASSWORD …"],
-        Idempotent = true,
-        Proof = "The roles exist, and each password that differs was set or is named in a warning.",
-        Undo = "ALTER ROLE … PASSWORD … sets another password.",
-        TimeLimit = TimeSpan.FromMinutes(5),
-        Server = standalone,
-        PatroniNodes = [.. recovery.Servers.Select(server => server.Node.Name)],
-        ZabbixNodes = [.. recovery.Zabbix.Select(zabbix => zabbix.Node.Name)],
+        return new()
+        {
+            Id = $"passwords-{node.Name}",
+            Node = node.Name,
+            What = "Give the roles of Patroni, Zabbix and PgBouncer the passwords of their configuration files",
+            Why = "The recovered database has the passwords of the target time, and no primary has the current ones.",
+            Commands = ["(psql, where a password differs) ALTER ROLE … PASSWORD …"],
+            Idempotent = true,
+            Proof = "The roles exist, and each password that differs was set or is named in a warning.",
+            Undo = "ALTER ROLE … PASSWORD … sets another password.",
+            TimeLimit = TimeSpan.FromMinutes(5),
+            Server = standalone,
+            PatroniNodes = [.. servers.Select(one => one.Name)],
+            ZabbixNodes = [.. zabbix.Select(one => one.Name)],
+        };
+    }
+
+    /// <summary>The step for files from an archive. Their passwords may be retired, and must not come back.</summary>
+    public SetServicePasswords WithoutChanges() => this with
+    {
+        What = "Verify that the files of Patroni, Zabbix and PgBouncer have the passwords of the restored database",
+        Why = "After a change of a password since the configuration archive, that service could not log in.",
+        Commands = ["(psql) SELECT rolname, rolpassword FROM pg_authid"],
+        Proof = "The roles exist, and the passwords for Zabbix and for replication fit their hashes.",
+        Undo = "Nothing to undo: the step only reads.",
+        OnlyVerifies = true,
     };
 
     public override Task<StepState> LookAsync(CancellationToken cancellation) =>
@@ -46,6 +63,11 @@ internal sealed record SetServicePasswords : StandaloneServerStep
             .ReadAsync<Dictionary<string, string?>>(Psql.MaintenanceDatabase, Hashes, cancellation)
             .ConfigureAwait(false);
         var choice = new PasswordChoice(logins, hashes ?? []);
+        if (OnlyVerifies)
+        {
+            choice.KeepAll(superuser: Server.Settings.User);
+        }
+
         if (choice.Obstacles.Count > 0)
         {
             throw ServiceLoginMissing(choice.Obstacles);
@@ -103,7 +125,7 @@ internal sealed record SetServicePasswords : StandaloneServerStep
         Node,
         "Comparing the logins of the services with the roles of the recovered database",
         SafeText.Of(string.Join("; ", obstacles)),
-        $"Correct the configuration files, or the role. This opens the recovered database on {Node}: "
+        $"Correct the files on each host, or the role. This opens the recovered database on {Node}: "
             + $"sudo -u {Server.Settings.User} psql -d options=--default_transaction_read_only=off "
             + $"-h {Server.Reached.SocketDirectory} -p {Server.Reached.Port}");
 }

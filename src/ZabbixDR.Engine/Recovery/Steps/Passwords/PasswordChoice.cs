@@ -1,6 +1,6 @@
 using ZabbixDR.Engine.Postgres;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Passwords;
+namespace ZabbixDR.Engine.Recovery.Steps.Passwords;
 
 /// <summary>Which roles of a recovered database need the password of their services.</summary>
 internal sealed class PasswordChoice
@@ -33,6 +33,21 @@ internal sealed class PasswordChoice
 
     /// <summary>What a person must correct before the data goes into service.</summary>
     public IReadOnlyList<string> Obstacles => _obstacles;
+
+    /// <summary>
+    /// Leaves each change to a person. The superuser usually logs in on the socket without its password, so that one
+    /// stops nothing.
+    /// </summary>
+    public void KeepAll(string superuser)
+    {
+        foreach (var login in _changes)
+        {
+            var findings = login.IsRequired && login.Role != superuser ? _obstacles : _warnings;
+            findings.Add($"the role {login.Role} has another password than {login.Source} has for it");
+        }
+
+        _changes.Clear();
+    }
 
     /// <summary>The SQL for the changes. It is a secret.</summary>
     public string Statements() =>

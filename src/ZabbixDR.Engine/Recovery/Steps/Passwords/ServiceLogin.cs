@@ -6,7 +6,7 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Zabbix;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Passwords;
+namespace ZabbixDR.Engine.Recovery.Steps.Passwords;
 
 /// <summary>A login to PostgreSQL, as the configuration of a service has it.</summary>
 /// <param name="Source">The service and its node.</param>

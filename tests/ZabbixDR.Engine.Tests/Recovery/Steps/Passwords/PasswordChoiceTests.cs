@@ -1,6 +1,6 @@
-using ZabbixDR.Engine.Recovery.PointInTime.Passwords;
+using ZabbixDR.Engine.Recovery.Steps.Passwords;
 
-namespace ZabbixDR.Engine.Tests.Recovery.PointInTime;
+namespace ZabbixDR.Engine.Tests.Recovery.Steps.Passwords;
 
 public sealed class PasswordChoiceTests
 {
@@ -31,6 +31,20 @@ public sealed class PasswordChoiceTests
 
         Assert.Empty(choice.Changes);
         Assert.Equal($"the role zabbix {warning}", Assert.Single(choice.Warnings));
+    }
+
+    [Fact]
+    public void A_rebuild_sets_no_archived_password_and_stops_only_for_a_login_that_a_service_needs()
+    {
+        var hashes = new Dictionary<string, string?> { ["postgres"] = "current", ["zabbix"] = "current" };
+        var choice = new PasswordChoice(
+            hashes.Keys.Select(role => new ServiceLogin("a service", role, new("retired"), IsRequired: true)), hashes);
+
+        choice.KeepAll(superuser: "postgres");
+
+        Assert.Empty(choice.Changes);
+        Assert.Contains("role zabbix", Assert.Single(choice.Obstacles));
+        Assert.Contains("role postgres", Assert.Single(choice.Warnings));
     }
 
     [Fact]
