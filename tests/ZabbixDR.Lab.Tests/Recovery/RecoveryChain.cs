@@ -75,7 +75,7 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
 
     protected async Task RecoverToPointInTimeAsync()
     {
-        var kept = Rows.Count;
+        var (kept, lostEarlier) = (Rows.Count, _lost.Length);
         var target = DateTimeOffset.UtcNow;
         await Wait.UntilAsync("rows after the target", s_patience, () => Rows.Count > kept + 2 ? null : "few", default);
         var result = Assert.Single(Run($"Restore-PgPointInTime '{target:O}'").As<PgPointInTimeRestore>());
@@ -83,7 +83,7 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
 
         // The row after the kept ones may have been under way at the target.
         Assert.Contains(kept + 2, _lost);
-        RequireNear("loss", result.Lost, Rows.Between(_lost[0] - 1, _lost[^1]));
+        RequireNear("loss", result.Lost, Rows.Between(_lost[lostEarlier] - 1, _lost[^1]));
         RequireNear("outage", result.Outage, Rows.OutageAfter(_lost[^1]));
     }
 
@@ -163,7 +163,8 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         Run($"Connect-DrDeployment {TopologyFile}");
     }
 
-    protected async Task LoseEverythingAsync(Action? afterLoss = null)
+    /// <param name="prepare">Works on the new hosts. It gets the rebuild's command, and returns the last one.</param>
+    protected async Task LoseEverythingAsync(Func<string, Task<string>>? prepare = null)
     {
         RunReadiness();
         var archived = Rows.Count;
@@ -174,9 +175,9 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
             await Lab.ReplaceAsync(site);
         }
 
-        afterLoss?.Invoke();
         var first = Lab.Plan.FirstServer.Name;
-        Run($"Restore-DrCluster {first}");
+        var command = $"Restore-DrCluster {first}";
+        Run(prepare is null ? command : await prepare(command));
         await RequireServiceAsync(lostAfter: archived);
         Assert.Equal(first, await Lab.LeaderAsync());
         await Lab.WaitHealthyAsync();

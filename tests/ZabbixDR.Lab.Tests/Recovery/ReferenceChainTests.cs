@@ -18,7 +18,10 @@ public sealed class ReferenceChainTests(LabFixture fixture) : RecoveryChain(fixt
         await PoolerTests.LogInAsync(Lab, "pg-siteB", "read-write");
         await LoseSiteBAsync();
         await MoveRepositoryAsync();
-        await LoseEverythingAsync(
-            () => FollowAdvice("Restore-DrCluster", "/mnt/backup/moved", "/mnt/backup/pgbackrest"));
+        await LoseEverythingAsync(rebuild =>
+        {
+            FollowAdvice(rebuild, "/mnt/backup/moved", "/mnt/backup/pgbackrest");
+            return Task.FromResult(rebuild);
+        });
     }
 }
