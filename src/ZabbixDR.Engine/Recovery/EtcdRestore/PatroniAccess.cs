@@ -17,6 +17,9 @@ internal sealed record PatroniAccess(IReadOnlyList<(string Node, EtcdLogin Login
     /// <summary>The newest snapshot here with Patroni's user; null if none has it, or the chosen one does.</summary>
     public string? Alternative { get; init; }
 
+    /// <summary>The topology's login, with which the run continues on the restored data.</summary>
+    public EtcdLogin? TopologyLogin { get; init; }
+
     /// <exception cref="DrException">Those of the nodes.</exception>
     public static async Task<PatroniAccess> ReadAsync(
         DeploymentSession deployment, PatroniUnit[] patronis, SnapshotToRestore? file, CancellationToken cancellation)
@@ -27,8 +30,13 @@ internal sealed record PatroniAccess(IReadOnlyList<(string Node, EtcdLogin Login
         }
 
         var all = await Task.WhenAll(patronis.Select(one => ReadOneAsync(one.Node))).ConfigureAwait(false);
-        var access = new PatroniAccess(
-            [.. all.SelectMany(one => one).DistinctBy(one => (one.Login.User, one.Login.Password.Reveal()))]);
+        var logins = all.SelectMany(one => one).DistinctBy(one => (one.Login.User, one.Login.Password.Reveal()));
+        var user = deployment.Topology.Etcd!.User;
+        var password = user is null ? null : deployment.Etcd.Password(cancellation);
+        var access = new PatroniAccess([.. logins])
+        {
+            TopologyLogin = password is null ? null : new(user!, password, ""),
+        };
         return access.HasUsersIn(users) ? access : access with
         {
             Alternative = await access.FindAlternativeAsync(deployment, cancellation).ConfigureAwait(false),
@@ -53,7 +61,9 @@ internal sealed record PatroniAccess(IReadOnlyList<(string Node, EtcdLogin Login
     /// <param name="file">The snapshot.</param>
     /// <param name="command">The restore, as the advice repeats it.</param>
     /// <param name="renewed">The result of <see cref="UserToRenew"/>, for a fresh cluster.</param>
-    /// <exception cref="DrException"><c>SnapshotWithoutPatroniUser</c>, <c>SnapshotPasswordDiffers</c>.</exception>
+    /// <exception cref="DrException">
+    /// <c>SnapshotWithoutPatroniUser</c>, <c>SnapshotPasswordDiffers</c>, <c>SnapshotRefusesTopologyPassword</c>.
+    /// </exception>
     public void Require(SnapshotToRestore file, string command, string? renewed = null)
     {
         foreach (var (node, login) in Logins)
@@ -67,6 +77,11 @@ internal sealed record PatroniAccess(IReadOnlyList<(string Node, EtcdLogin Login
             {
                 throw SnapshotPasswordDiffers(file, node, login.User);
             }
+        }
+
+        if (TopologyLogin is { } own && file.Users?.HasPassword(own) is false)
+        {
+            throw SnapshotRefusesTopologyPassword(file, own.User);
         }
     }
 
@@ -117,4 +132,13 @@ internal sealed record PatroniAccess(IReadOnlyList<(string Node, EtcdLogin Login
             "Nothing was changed. If etcd accepts Patroni now, run Save-EtcdSnapshot. Otherwise set the snapshot's "
                 + "password under etcd3 in Patroni's configuration. Restore-EtcdSnapshot -Fresh keeps Patroni's "
                 + "password if all servers have the same, and the topology logs in as another user.");
+
+    /// <error>The topology's etcd user has another password in the snapshot than in etcd.password.</error>
+    private static DrException SnapshotRefusesTopologyPassword(SnapshotToRestore file, string user) => DrException.Of(
+        DrErrorKind.InvalidData,
+        null,
+        $"Checking the topology's login in {file.Path}",
+        $"its user {user} has another password than etcd.password, so the run could not log in after the restore",
+        "Nothing was changed. Choose a later snapshot (Get-EtcdSnapshot). Or put the snapshot's password into the "
+            + "secret that etcd.password names, restore with -Force, and then change the password again.");
 }

@@ -139,6 +139,15 @@ public sealed class EtcdRestorePlanTests
     }
 
     [Fact]
+    public async Task A_snapshot_from_before_a_change_of_the_topologys_password_is_refused()
+    {
+        var (restore, fresh) = await WithLoginAsync("root", "secret", topologyPassword: "another");
+
+        Assert.Equal("SnapshotRefusesTopologyPassword", Refusal(restore));
+        Assert.Equal("SnapshotRefusesTopologyPassword", Refusal(fresh));
+    }
+
+    [Fact]
     public void Older_users_are_restored_if_the_current_ones_lock_Patroni_out()
     {
         var draft = Fresh(
@@ -149,10 +158,14 @@ public sealed class EtcdRestorePlanTests
     }
 
     private static async Task<(Func<PlanDraft> Restore, Func<PlanDraft> Fresh)> WithLoginAsync(
-        string user, string password)
+        string user, string password, string topologyPassword = "secret")
     {
         var (file, _) = await SnapshotToRestore.CheckAsync(Recording.Path("auth.db"), force: false, default);
-        var access = new PatroniAccess([(A, new(user, new(password), "/service/sample"))]) { Alternative = "/good.db" };
+        var access = new PatroniAccess([(A, new(user, new(password), "/service/sample"))])
+        {
+            Alternative = "/good.db",
+            TopologyLogin = new("root", new(topologyPassword), ""),
+        };
         var facts = new EtcdRestoreFacts(file, Content(), s_members, s_units) { Access = access };
         DeploymentState state = Healthy;
         return (
