@@ -61,14 +61,14 @@ internal static class StandbyDivergence
     internal static string? Between(ControlFile standby, TimelinePath primary)
     {
         var (timeline, end) = standby.End;
-        if (primary.Forks.Where(one => one.Parent == timeline).ToList() is not [var fork])
+        if (primary.Leaves(timeline) is not { } fork)
         {
             return $"its timeline {timeline} is not in the primary's history";
         }
 
         // The checkpoint's position is the start of its record, and the other one is the end of a record.
-        return end > fork.At || standby.Checkpoint >= fork.At
-            ? $"it has timeline {timeline} up to {end}, which the primary left at {fork.At}"
+        return end > fork || standby.Checkpoint >= fork
+            ? $"it has timeline {timeline} up to {end}, which the primary left at {fork}"
             : null;
     }
 

@@ -23,4 +23,14 @@ public sealed class StandbyDivergenceTests
 
         Assert.Equal(expected, StandbyDivergence.Between(standby, primary) is not null);
     }
+
+    [Fact]
+    public void A_standby_that_missed_a_failover_has_diverged_from_a_recovery_to_before_it()
+    {
+        var primary = TimelinePath.Parse("4\t0/16000000\tno recovery target specified\n5\t0/1304C1B8\tbefore\n", 6)!;
+        var standby = new ControlFile(
+            "shut down", 4, PgLsn.Parse("0/12000028"), 4, PgLsn.Parse("0/1501E390"), 16 << 20);
+
+        Assert.EndsWith("which the primary left at 0/1304C1B8", StandbyDivergence.Between(standby, primary));
+    }
 }

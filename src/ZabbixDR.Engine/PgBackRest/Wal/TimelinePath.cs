@@ -81,13 +81,16 @@ internal sealed class TimelinePath
         {
             if (_parts[part].Timeline == timeline)
             {
-                var isBeforeFork = part == _parts.Count - 1 || position <= _parts[part + 1].Begin;
-                return position >= _parts[part].Begin && isBeforeFork;
+                return position >= _parts[part].Begin && (EndOf(part) is not { } end || position <= end);
             }
         }
 
         return false;
     }
+
+    /// <summary>The position at which the path leaves a timeline; null if that is not one of its ancestors.</summary>
+    public PgLsn? Leaves(int timeline) =>
+        Timelines.ToList().IndexOf(timeline) is >= 0 and var part ? EndOf(part) : null;
 
     /// <summary>The position from which two paths have different WAL; null if the paths are equal.</summary>
     /// <remarks>Where a history file is missing, a path lacks its oldest timelines. They do not count.</remarks>
@@ -116,8 +119,11 @@ internal sealed class TimelinePath
         return null;
     }
 
-    // Null for the last timeline, which has no fork after it.
-    private PgLsn? EndOf(int part) => part + 1 < _parts.Count ? _parts[part + 1].Begin : null;
+    // A recovery names its target timeline as the parent, even if it stopped before that timeline began. A later fork
+    // then lies before an earlier one, and the WAL between them is not on the path (tliOfPointInHistory). So a timeline
+    // ends at the lowest fork after it. Null for the last timeline.
+    private PgLsn? EndOf(int part) =>
+        part + 1 < _parts.Count ? _parts.Skip(part + 1).MinBy(later => later.Begin.Position).Begin : null;
 
     private static PgLsn? ReadLsn(string text)
     {

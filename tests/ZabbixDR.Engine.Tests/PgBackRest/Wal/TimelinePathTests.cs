@@ -32,6 +32,17 @@ public sealed class TimelinePathTests
     }
 
     [Fact]
+    public void A_recovery_to_before_a_failover_ends_the_earlier_timeline_at_its_target()
+    {
+        var path = TimelinePath.Parse("1 0/16000000 no recovery target specified\n2 0/13000000 before\n", 3)!;
+
+        Assert.True(path.Passes(1, PgLsn.Parse("0/13000000")));
+        Assert.False(path.Passes(1, PgLsn.Parse("0/15000000")));
+        Assert.False(path.Passes(2, PgLsn.Parse("0/16000000")));
+        Assert.Equal(PgLsn.Parse("0/13000000"), path.PartsFrom(TimelinePath.Alone(1)));
+    }
+
+    [Fact]
     public void A_history_tells_which_forks_undid_something()
     {
         var way = TimelinePath.Parse(
