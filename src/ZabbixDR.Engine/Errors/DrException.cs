@@ -35,6 +35,9 @@ public sealed class DrException : Exception
     /// <summary>The <see cref="RepairCmdlets"/> that the remedy advises.</summary>
     internal IReadOnlyList<string> AdvisedCmdlets { get; private set; } = [];
 
+    /// <summary>Whether a run can be neither resumed nor undone after this failure of its step.</summary>
+    internal bool EndsRun { get; private set; }
+
     /// <summary>The standard error of the program that failed, uncut; empty if no program failed.</summary>
     internal string ProgramError { get; private set; } = "";
 
@@ -81,6 +84,12 @@ public sealed class DrException : Exception
         return this;
     }
 
+    internal DrException EndingRun()
+    {
+        EndsRun = true;
+        return this;
+    }
+
     /// <summary>Sets <see cref="ProgramError"/> of a new error.</summary>
     internal DrException OfProgram(string error)
     {
@@ -106,6 +115,7 @@ public sealed class DrException : Exception
         new(Id, Kind, node, message, remedy, InnerException)
         {
             AdvisedCmdlets = AdvisedCmdlets,
+            EndsRun = EndsRun,
             ProgramError = ProgramError,
         };
 }

@@ -16,9 +16,12 @@ internal sealed class RunErrors(RunHistory history)
         step?.Node ?? failure.Node,
         Tried(step),
         string.Join(' ', history.EarlierFailures.Prepend(Cause(step, failure))),
-        $"Fix the cause, then resume with: Resume-DrRun {Plan.Id}.{UndoHint()} The run keeps its lock until then. "
+        (failure.EndsRun ? "" : ResumeHint())
             + $"To abandon the run, and leave everything as it is: {LockErrors.Abandon(Plan.Id)}. {NodesNow()}",
         failure);
+
+    private string ResumeHint() =>
+        $"Fix the cause, then resume with: Resume-DrRun {Plan.Id}.{UndoHint()} The run keeps its lock until then. ";
 
     private string UndoHint()
     {

@@ -25,5 +25,6 @@ internal static class UnlistedMember
                 Cause = member.Finding,
                 Decision = member.Remedy,
                 Next = "Test-DrReadiness topology.current",
+                Note = "Run Get-DrScenario again afterwards: until then, it may not show other faults.",
             };
 }

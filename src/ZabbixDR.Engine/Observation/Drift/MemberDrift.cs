@@ -63,7 +63,9 @@ internal sealed class MemberDrift(DeploymentState state)
             _ when isSuccessor => Agreement.Successors | Agreement.PatroniMembers,
             _ => Agreement.PatroniMembers,
         };
-        var instead = leads ? "" : " If it is being retired, stop its Patroni and keep it stopped.";
+        var instead = leads
+            ? ""
+            : " If it is being retired, stop its Patroni, and wait until its key expires (ttl, 30 s by default).";
         return new(Sides.TopologyAndCluster, subject, null, member.Name, Absent, $"{member}")
         {
             Finding = $"Patroni has the {(leads ? "leader" : "member")} {member}, "

@@ -86,8 +86,9 @@ internal sealed record VerifyNoOtherLeader : RunStep
         What,
         $"{member} has become the primary, and the run knows only {string.Join(", ", Members)}",
         $"It has the newest data now. Add {member} to the topology file, and run Connect-DrDeployment again. "
-            + "Abandon this run with Get-DrLock | Remove-DrLock. "
-            + (Recovered is null ? "Then follow Get-DrScenario." : $"Then recover again with -Node {Recovered}."));
+            + "Abandon this run, because it can be neither resumed nor undone. "
+            + (Recovered is null ? "Then follow Get-DrScenario." : $"Then recover again with -Node {Recovered}."))
+        .EndingRun();
 
     /// <error>A member of Patroni that is not in the topology has joined during a run, and could take over.</error>
     private DrException OtherMemberMayLead(DcsMember member) => DrException.Of(
