@@ -67,21 +67,7 @@ internal static class Prerequisites
         await FetchFromCondaAsync(S3Package, Path.Combine(LabHome.Tools, "minio"), [], phases, cancellation);
     }
 
-    /// <summary>A major version of PostgreSQL that Debian's release does not have.</summary>
-    /// <param name="version">The version.</param>
-    /// <param name="prefix">Where the hosts will see it.</param>
-    /// <returns>Its folder on this machine.</returns>
-    public static async Task<string> EnsurePostgresAsync(int version, string prefix)
-    {
-        using var held = await LabLock.TakeAsync("prerequisites", AptLimit, default);
-        var folder = Path.Combine(LabHome.Tools, $"postgresql-{version}");
-        if (File.Exists(Path.Combine(folder, "bin", "pg_upgrade"))) return folder;
-        await FetchFromCondaAsync(
-            $"postgresql={version}", folder, ["--relocate-prefix", prefix], Phases.Silent(), default);
-        return folder;
-    }
-
-    private static async Task FetchFromCondaAsync(
+    public static async Task FetchFromCondaAsync(
         string package, string folder, string[] options, Phases phases, CancellationToken cancellation)
     {
         var micromamba = FindOnPath("micromamba")

@@ -90,7 +90,7 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
         await LoggedAsync("debootstrap", new ExternalCommand(
             "unshare", "--mount", "--", Prerequisites.Debootstrap, "--variant=minbase", $"--cache-dir={Archives}",
             $"--include={string.Join(',', Generation.BasePackages)}",
-            generation.Release, tree, await ArchiveAsync(), script)
+            generation.Release, tree, await ArchiveAsync(cancellation), script)
         {
             Variables = new Dictionary<string, string> { ["DEBOOTSTRAP_DIR"] = Prerequisites.DebootstrapFolder },
         });
@@ -197,7 +197,7 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
     }
 
     /// <summary>The Debian archive that this machine's own apt is set up for.</summary>
-    private async Task<string> ArchiveAsync()
+    public static async Task<string> ArchiveAsync(CancellationToken cancellation)
     {
         var indexes = new ExternalCommand(
             "apt-get", "indextargets", "--format", "$(LABEL) $(REPO_URI)", "Created-By: Packages");

@@ -139,6 +139,7 @@ internal sealed class TestRun
         if (!HasExtended || _options.Generation is { IsColocated: true }) return;
         await Prerequisites.EnsureNfsAsync(_phases, _cancellation);
         await Prerequisites.EnsureXfsAsync(_phases, _cancellation);
+        await UpgradePackages.EnsureAsync(_phases, _cancellation);
     }
 
     private async Task RunOnThirdLabAsync(ExtendedPile pile)

@@ -7,10 +7,9 @@ namespace ZabbixDR.Lab.Tests;
 /// </summary>
 internal sealed class MajorUpgrade(TwoSiteLab lab)
 {
-    public const int Version = 18;
+    public const int Version = UpgradePackages.PostgresVersion;
 
-    // The PostgreSQL hosts share this folder, so a host that replaces one has the programs too.
-    private static readonly string s_prefix = $"/mnt/backup/postgresql-{Version}";
+    private static readonly string s_prefix = UpgradePackages.PostgresPrefix;
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
 
     private string? _primary;
@@ -107,8 +106,7 @@ internal sealed class MajorUpgrade(TwoSiteLab lab)
     {
         var shared = Path.Combine(lab.Paths.Shared, Path.GetFileName(s_prefix));
         if (Directory.Exists(shared)) return;
-        var programs = await Prerequisites.EnsurePostgresAsync(Version, s_prefix);
-        await new ExternalCommand("cp", "-a", programs, shared) { Limit = s_limit }.RunCheckedAsync();
+        await new ExternalCommand("cp", "-a", UpgradePackages.Postgres, shared) { Limit = s_limit }.RunCheckedAsync();
     }
 
     private IEnumerable<string> Running(string role) =>
