@@ -73,11 +73,12 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         }
     }
 
-    protected async Task RecoverToPointInTimeAsync()
+    protected async Task RecoverToPointInTimeAsync(Func<Task>? afterTarget = null)
     {
         var (kept, lostEarlier) = (Rows.Count, _lost.Length);
         var target = DateTimeOffset.UtcNow;
         await Wait.UntilAsync("rows after the target", s_patience, () => Rows.Count > kept + 2 ? null : "few", default);
+        await (afterTarget?.Invoke() ?? Task.CompletedTask);
         var result = Assert.Single(Run($"Restore-PgPointInTime '{target:O}'").As<PgPointInTimeRestore>());
         await RequireServiceAsync(lostAfter: kept);
 

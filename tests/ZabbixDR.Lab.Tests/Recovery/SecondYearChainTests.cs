@@ -7,7 +7,7 @@ namespace ZabbixDR.Lab.Tests;
 [Collection(LabTestGroup.Name)]
 [Trait("Category", "Campaign")]
 [Trait(TestRun.GenerationTrait, "plain")]
-[Trait(TestMethod.MinutesTrait, "12")]
+[Trait(TestMethod.MinutesTrait, "20")]
 public sealed class SecondYearChainTests(LabFixture fixture) : RecoveryChain(fixture)
 {
     private const string A = "pg-siteA";
@@ -20,7 +20,9 @@ public sealed class SecondYearChainTests(LabFixture fixture) : RecoveryChain(fix
         await RemoveAndAddServerAsync();
         await RenewSecretsAndLoseSiteAsync();
         await UpgradeAndLoseStandbyAsync();
+        await UpgradeOperatingSystemAsync();
         await AddRepositoryAsync();
+        await ReindexAsync();
         await MoveRepositoryAsync();
 
         // The backups have this password, and the archive has the one before it.
@@ -55,7 +57,16 @@ public sealed class SecondYearChainTests(LabFixture fixture) : RecoveryChain(fix
 
         await RefuseWithoutStandbyInTopologyAsync();
         RunReadiness();
-        await RecoverToPointInTimeAsync();
+        await RecoverToPointInTimeAsync(PromoteWithoutStandbyAsync);
+    }
+
+    // The recovery then stops before its parent timeline began. Patroni sees no need to rewind the standby.
+    private async Task PromoteWithoutStandbyAsync()
+    {
+        await Lab.ExecCheckedAsync(B, "systemctl", "stop", "patroni");
+        await Lab.ExecCheckedAsync(A, "systemctl", "restart", "patroni");
+        Assert.True(await Rows.GrowsAsync(TimeSpan.FromMinutes(2)), "no row is written");
+        await Lab.QueryAsync(A, "postgres", "CHECKPOINT");
     }
 
     private async Task RenewSecretsAndLoseSiteAsync()
@@ -106,13 +117,47 @@ public sealed class SecondYearChainTests(LabFixture fixture) : RecoveryChain(fix
         Run("Backup-DrConfiguration; Save-EtcdSnapshot");
     }
 
+    // The lab's databases sort by C.UTF-8, which has no version. So one index gets a collation of glibc.
+    private async Task UpgradeOperatingSystemAsync()
+    {
+        // A running server does not see a new locale-archive.
+        const string Locale =
+            "echo 'en_US.UTF-8 UTF-8' >/etc/locale.gen; localedef --no-archive -i en_US -f UTF-8 en_US.UTF-8";
+        await Task.WhenAll(ShellAsync(A, Locale), ShellAsync(B, Locale));
+        await Lab.QueryAsync(
+            B, "zabbix", "CREATE COLLATION words (locale = 'en_US.UTF-8'); CREATE INDEX ON hosts (name COLLATE words)");
+        await new ExternalCommand("cp", "-a", UpgradePackages.NextRelease, Lab.Paths.Shared).RunCheckedAsync();
+
+        await UpgradeAsync(A);
+        Assert.Contains(A, Findings("cluster.collation"));
+        Assert.DoesNotContain(B, Findings("cluster.collation"));
+        await UpgradeAsync(B);
+        await RequireServiceAsync(site: "B");
+
+        Task UpgradeAsync(string server) => ShellAsync(
+            server,
+            "DEBIAN_FRONTEND=noninteractive dpkg --force-confold -iBR /mnt/backup/next-release; "
+                + $"patronictl restart --force zabbix-cluster {server}");
+    }
+
+    // The recovery has brought back the index that the older glibc built.
+    private async Task ReindexAsync()
+    {
+        var (primary, check) = (await Lab.LeaderAsync(), Run("Test-DrReadiness cluster.collation").As<DrCheck>()[0]);
+        Assert.Equal(CheckStatus.Fail, check.Status);
+        await Lab.QueryAsync(primary, "zabbix", check.Remediation!.Split("in zabbix:")[1].Split(" Then ")[0]);
+        Assert.DoesNotContain(primary, Findings("cluster.collation"));
+
+        // New hosts do not have that locale.
+        await Lab.QueryAsync(primary, "zabbix", "DROP COLLATION words CASCADE");
+    }
+
     // A repository that only the hosts have takes no backup away, so it stops no recovery.
     private async Task AddRepositoryAsync()
     {
         const string Add = "install -d -o postgres -g postgres /mnt/backup/second; "
             + @"sed -i 's,^\[global\],&\nrepo2-path=/mnt/backup/second,' /etc/pgbackrest/pgbackrest.conf";
-        await Lab.ExecCheckedAsync(A, "sh", "-ec", Add);
-        await Lab.ExecCheckedAsync(B, "sh", "-ec", Add);
+        await Task.WhenAll(ShellAsync(A, Add), ShellAsync(B, Add));
         await Lab.ExecCheckedAsync(
             B, "runuser", "-u", "postgres", "--", "pgbackrest", "--stanza=zabbix-cluster", "stanza-create");
         Assert.Contains("the list of repositories", Findings("topology.current"));
@@ -155,6 +200,9 @@ public sealed class SecondYearChainTests(LabFixture fixture) : RecoveryChain(fix
 
     private async Task WriteAsync(string host, string path, string text) =>
         await Lab.ExecCheckedAsync(host, ["tee", path], null, text);
+
+    private async Task ShellAsync(string host, string script) =>
+        await Lab.ExecCheckedAsync(host, ["sh", "-ec", script], TimeSpan.FromMinutes(5));
 
     private async Task RestartAsync(string role, string unit) => await Task.WhenAll(Lab.Plan.WithRole(role)
         .Select(host => Lab.ExecCheckedAsync(host.Name, ["systemctl", "restart", unit], TimeSpan.FromMinutes(2))));
