@@ -96,13 +96,14 @@ public static class EtcdRestorePlan
         RequireAgreements(state, content, request.Force);
         var patronis = Array.ConvertAll(units, unit => unit.In(state));
         SnapshotFit.Require(deployment, content, patronis, request.Force);
-        facts.Access.Require(file, "Restore-EtcdSnapshot");
         Array.ForEach(members, member => SnapshotFit.RequireReadable(content, member.Node.Name, member.ToolVersion));
         if (!request.Force)
         {
             EtcdAccess.RequireLogin(state);
         }
 
+        // A mistyped password fits no snapshot either. So the running etcd is heard before the snapshot is blamed.
+        facts.Access.Require(file, "Restore-EtcdSnapshot");
         var first = !request.Force && facts.DeletionRefused is { } refusal ? throw refusal : First(state, patronis);
         var own = state.Topology.Patroni is { } settings ? DcsKeys.Folder(settings) : null;
         var others = OtherClusters.Loss(own, content.Patroni.Select(scope => scope.Path), facts.Keys);

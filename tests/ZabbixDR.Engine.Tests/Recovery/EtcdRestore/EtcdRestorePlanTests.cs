@@ -147,6 +147,24 @@ public sealed class EtcdRestorePlanTests
         Assert.Equal("SnapshotRefusesTopologyPassword", Refusal(fresh));
     }
 
+    [Theory]
+    [InlineData(false, "EtcdRefusesUs")]
+    [InlineData(true, "SnapshotRefusesTopologyPassword")]
+    public async Task A_password_that_etcd_refuses_too_is_blamed_before_the_snapshot(bool force, string id)
+    {
+        var (restore, fresh) = await WithLoginAsync("root", "secret", "mistyped", isRefused: true, force);
+
+        Assert.Equal((id, id), (Refusal(restore), Refusal(fresh)));
+    }
+
+    [Fact]
+    public async Task Force_restores_a_snapshot_that_has_the_password_which_etcd_refuses()
+    {
+        var (restore, fresh) = await WithLoginAsync("root", "secret", isRefused: true);
+
+        Assert.Equal((A, A), (First(restore()), First(fresh())));
+    }
+
     [Fact]
     public void Older_users_are_restored_if_the_current_ones_lock_Patroni_out()
     {
@@ -158,7 +176,7 @@ public sealed class EtcdRestorePlanTests
     }
 
     private static async Task<(Func<PlanDraft> Restore, Func<PlanDraft> Fresh)> WithLoginAsync(
-        string user, string password, string topologyPassword = "secret")
+        string user, string password, string topologyPassword = "secret", bool isRefused = false, bool force = true)
     {
         var (file, _) = await SnapshotToRestore.CheckAsync(Recording.Path("auth.db"), force: false, default);
         var access = new PatroniAccess([(A, new(user, new(password), "/service/sample"))])
@@ -167,10 +185,11 @@ public sealed class EtcdRestorePlanTests
             TopologyLogin = new("root", new(topologyPassword), ""),
         };
         var facts = new EtcdRestoreFacts(file, Content(), s_members, s_units) { Access = access };
-        DeploymentState state = Healthy;
+        DeploymentState state = SamplePlanning.WhereEtcd(
+            Healthy, "etcd-3", one => isRefused ? one with { State = EtcdEndpointState.Refused } : one);
         return (
-            () => EtcdRestorePlan.Draft(Session, state.Only(Parts), facts, new("", Force: true), Run),
-            () => Fresh(state, force: true, WithSnapshot));
+            () => EtcdRestorePlan.Draft(Session, state.Only(Parts), facts, new("", force), Run),
+            () => Fresh(state, force, WithSnapshot));
 
         EtcdFreshFacts WithSnapshot(EtcdFreshFacts all) =>
             all with { Content = Content(), Access = access, Seed = new(all.Seed.Value! with { Source = file }) };
