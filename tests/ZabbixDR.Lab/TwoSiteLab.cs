@@ -254,7 +254,7 @@ public sealed class TwoSiteLab
     /// A program of this machine as the management host runs it: on the router, and with the hosts' names if the
     /// deployment uses them. The machine's own /etc/hosts stays as it is.
     /// </summary>
-    internal ExternalCommand AsOperator(params IReadOnlyList<string> argv) => !Plan.Generation.IsColocated
+    internal ExternalCommand AsOperator(params IReadOnlyList<string> argv) => !Plan.UsesHostNames
         ? Network.Inside(argv)
         : Network.Inside(
         [

@@ -17,6 +17,8 @@ internal sealed class ClusterSetup(TwoSiteLab lab, LabSecrets secrets, Phases ph
     public async Task RunAsync()
     {
         var zabbix = lab.Plan.WithRole(LabPlan.ZabbixRole).ToList();
+        if (lab.Plan.Generation.IsColocated)
+            await phases.RunAsync("links of the database hosts", new ColocatedSetup(lab, cancellation).LayOutAsync);
         await phases.RunAsync("etcd: three members", StartEtcdAsync);
         if (!lab.Plan.Generation.IsColocated) await phases.RunAsync("etcd: root user, authentication", AddRootAsync);
         await (lab.Plan.Generation.IsReference ? AdoptDatabaseAsync() : BootstrapDatabaseAsync());

@@ -3,25 +3,26 @@ namespace ZabbixDR.Lab;
 /// <summary>The steps of <see cref="ClusterSetup"/> that only the colocated cluster has.</summary>
 internal sealed class ColocatedSetup(TwoSiteLab lab, CancellationToken cancellation)
 {
-    // PgBouncer reads each role's secret through this function, so its own role needs no other privilege.
-    private const string PoolerLogin =
-        """
-        CREATE ROLE pgbouncer LOGIN;
-        CREATE FUNCTION public.pooler_login(wanted text, OUT name text, OUT secret text)
-            LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog
-            AS 'SELECT rolname::text, rolpassword FROM pg_authid WHERE rolname = wanted AND rolcanlogin';
-        REVOKE ALL ON FUNCTION public.pooler_login FROM PUBLIC;
-        GRANT EXECUTE ON FUNCTION public.pooler_login TO pgbouncer;
-        """;
+    private const string PoolerUsers =
+        """SELECT format('"%s" "%s"', rolname, rolpassword) FROM pg_authid WHERE rolname = 'zabbix'""";
 
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2);
 
-    /// <summary>Starts what lies between Zabbix and the primary.</summary>
+    public Task LayOutAsync() => Task.WhenAll(lab.Plan.WithRole(LabPlan.PostgresRole).Select(host =>
+        FeedAsync(host, Described("lay-out.sh"), "sh", "-s", host.Name, $"{lab.Plan.Generation.PostgresVersion}")));
+
+    /// <summary>Starts what lies between Zabbix and the primary. The standbys copy pg_hba.conf with the data.</summary>
     public async Task StartDatabasePathAsync()
     {
-        await lab.QueryAsync(lab.Plan.FirstServer.Name, "postgres", PoolerLogin, cancellation);
-        await Task.WhenAll(lab.Plan.WithRole(LabPlan.PostgresRole)
-            .Select(host => EnableAsync(host, "pgbouncer", "haproxy", "keepalived")));
+        var primary = lab.Plan.FirstServer;
+        await FeedAsync(primary, Described("pg_hba.conf"), "tee", $"{lab.HostPaths.PostgresConfig}/pg_hba.conf");
+        await lab.QueryAsync(primary.Name, "postgres", "SELECT pg_reload_conf()", cancellation);
+        var users = await lab.QueryAsync(primary.Name, "postgres", PoolerUsers, cancellation);
+        await Task.WhenAll(lab.Plan.WithRole(LabPlan.PostgresRole).Select(async host =>
+        {
+            await FeedAsync(host, users + "\n", "tee", "--append", "/etc/pgbouncer/userlist.txt");
+            await EnableAsync(host, "pgbouncer", "haproxy", "keepalived");
+        }));
     }
 
     /// <summary>
@@ -35,6 +36,11 @@ internal sealed class ColocatedSetup(TwoSiteLab lab, CancellationToken cancellat
         var standbys = lab.Plan.WithRole(LabPlan.PostgresRole).Skip(1);
         await Task.WhenAll(standbys.Select(host => EnableAsync(host, "patroni")));
     }
+
+    private static string Described(string file) => File.ReadAllText(LabHome.Description("hosts/colocated/" + file));
+
+    private async Task FeedAsync(LabHost host, string input, params string[] argv) =>
+        await lab.ExecCheckedAsync(host.Name, argv, s_limit, input, cancellation);
 
     private async Task EnableAsync(LabHost host, params string[] units) => await lab.ExecCheckedAsync(
         host.Name, ["systemctl", "--quiet", "enable", "--now", .. units], s_limit, null, cancellation);

@@ -122,6 +122,7 @@ internal sealed class HostFiles(LabPlan plan, string tree, LabSecrets secrets)
             ["site"] = host.Site,
             ["machineId"] = MachineId(host),
             ["address"] = host.Address,
+            ["connectAddress"] = plan.ConnectAddress(host),
             ["postgresVersion"] = $"{plan.Generation.PostgresVersion}",
             ["postgresHome"] = paths.PostgresHome,
             ["postgresData"] = paths.PostgresData,

@@ -44,7 +44,7 @@ internal sealed class LabSecrets
             ["dnsKey"] = NewPassword(),
         };
 
-        if (plan.Generation.IsColocated) AddSharedCertificates(shared, plan, authority);
+        if (plan.Generation.IsColocated) AddSharedCertificates(shared, plan, folder, authority);
 
         var perHost = new Dictionary<string, IReadOnlyDictionary<string, string>>();
         foreach (var host in plan.Hosts)
@@ -85,13 +85,14 @@ internal sealed class LabSecrets
 
     // One certificate serves etcd and all its clients. A second CA signs that of Patroni, PostgreSQL and PgBouncer.
     private static void AddSharedCertificates(
-        Dictionary<string, string> shared, LabPlan plan, CertificateAuthority authority)
+        Dictionary<string, string> shared, LabPlan plan, LabFolder folder, CertificateAuthority authority)
     {
         using var second = new CertificateAuthority("ZabbixDR lab database");
         var hosts = plan.Hosts.Select(host => (host.Name, host.Address)).ToList();
         (shared["etcdCertificate"], shared["etcdKey"]) = authority.IssueShared("etcd", hosts);
         (shared["tlsCertificate"], shared["tlsKey"]) = second.IssueShared("postgres", hosts);
         (shared["tlsCaCertificate"], shared["tlsCaKey"]) = second.Pair;
+        WritePair(Path.Combine(folder.CertificateAuthority, "database"), "ca", second.Pair);
     }
 
     private static string NewPassword() => RandomNumberGenerator.GetHexString(24, lowercase: true);

@@ -53,8 +53,9 @@ internal static class OperatorFolder
         {
             Directory.CreateDirectory(In("patroni"));
             await File.WriteAllTextAsync(In("patroni/ca.crt"), secrets.Shared["tlsCaCertificate"], cancellation);
-            await File.WriteAllLinesAsync(In(HostsName), ["127.0.0.1 localhost", .. plan.HostsFile()], cancellation);
         }
+
+        await WriteHostsAsync(plan, folder, cancellation);
 
         string In(string path) => Path.Combine(folder.Operator, path);
 
@@ -62,6 +63,13 @@ internal static class OperatorFolder
             from host in plan.Hosts
             let key = replaced(host) ?? secrets.PerHost[host.Name]["hostPublicKey"]
             select $"{plan.KnownAs(host)} {string.Join(' ', key.Split(' ')[..2])}";
+    }
+
+    public static async Task WriteHostsAsync(LabPlan plan, LabFolder folder, CancellationToken cancellation)
+    {
+        if (!plan.UsesHostNames) return;
+        await File.WriteAllLinesAsync(
+            Path.Combine(folder.Operator, HostsName), ["127.0.0.1 localhost", .. plan.HostsFile()], cancellation);
     }
 
     private static string Topology(LabPlan plan) => Template.Fill(

@@ -45,9 +45,12 @@ public sealed record HostPaths
         ZabbixLogs = "/var/log/zabbix-server",
     };
 
-    /// <summary>Debian with etcd set up by hand.</summary>
+    /// <summary>Debian with etcd set up by hand, and with Pigsty's links /pg and /usr/pgsql.</summary>
     public static HostPaths OfColocated(int postgresVersion) => OfDebian(postgresVersion) with
     {
+        PostgresData = "/pg/data",
+        PostgresConfig = "/pg/data",
+        PostgresPrograms = "/usr/pgsql/bin",
         EtcdFile = "/etc/etcd/etcd.conf",
         EtcdData = "/var/lib/etcd",
         EtcdRootPair = "/opt/lab/root",

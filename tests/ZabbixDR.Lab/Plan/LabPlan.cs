@@ -72,11 +72,14 @@ public sealed partial record LabPlan
     /// <summary>What a host calls itself.</summary>
     public string HostName(string host) => Generation.IsReference ? HaNodeName(host) + ".lab.test" : host;
 
+    /// <summary>Whether the settings and the topology have host names in the place of IP addresses.</summary>
+    public bool UsesHostNames => Generation.IsColocated && Etcd3Site != "B";
+
     /// <summary>What the others call a host in their configuration.</summary>
-    public string ConnectAddress(LabHost host) => Generation.IsColocated ? host.Name : host.Address;
+    public string ConnectAddress(LabHost host) => UsesHostNames ? host.Name : host.Address;
 
     /// <summary>The first field of a host's line in known_hosts.</summary>
-    public string KnownAs(LabHost host) => Generation.IsColocated ? $"{host.Name},{host.Address}" : host.Address;
+    public string KnownAs(LabHost host) => UsesHostNames ? $"{host.Name},{host.Address}" : host.Address;
 
     /// <summary>The name of a host's etcd member. One colocated layout numbers them, as many people do.</summary>
     public string EtcdName(LabHost host) => Generation.IsColocated && Etcd3Site == "A"
@@ -87,7 +90,7 @@ public sealed partial record LabPlan
     public IEnumerable<string> HostsFile() =>
     [
         .. Hosts.Select(host => string.Join(' ', new[] { host.Address, HostName(host.Name), host.Name }.Distinct())),
-        .. WithRole(ZabbixRole).Where(_ => Generation.IsColocated)
+        .. WithRole(ZabbixRole).Where(_ => UsesHostNames)
             .Select(host => $"{VirtualAddress(host.Site)} {VirtualName(host.Site)}"),
     ];
 
@@ -96,7 +99,7 @@ public sealed partial record LabPlan
     {
         _ when site == "C" => null,
         { IsReference: true } => (VirtualAddress(site), 6432),
-        { IsColocated: true } => (VirtualName(site), 5000),
+        { IsColocated: true } => (UsesHostNames ? VirtualName(site) : VirtualAddress(site), 5000),
         _ => null,
     };
 

@@ -11,7 +11,7 @@ access:
 sites:
 {{sites}}
 
-# The file hosts in this folder resolves these names.
+# Where an address is a name, the file hosts in this folder resolves it.
 nodes:
 {{nodes}}
 

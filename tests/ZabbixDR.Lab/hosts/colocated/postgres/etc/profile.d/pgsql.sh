@@ -1,0 +1,3 @@
+# shellcheck shell=sh
+export PATH="{{postgresPrograms}}:/pg/bin:$PATH"
+export PGDATA="{{postgresData}}"
