@@ -38,7 +38,8 @@ internal static class CommandLine
             "A real two-site Zabbix deployment on this machine: seven hosts, to be used, broken and reset.")
         {
             Up(), Down(), Status(), Reset(),
-            Kill(), Start(), Replace(), Cut(), Heal(), Delay(), Hang(), Resume(), StartEdge(),
+            Kill(), Start(), ReplaceCommand.Create(Name), Certify(),
+            Cut(), Heal(), Delay(), Hang(), Resume(), StartEdge(),
             StorageCommands.S3(Name), StorageCommands.Nfs(Name),
             Exec(), Logs(), Shell(), DemoRun(), Test(), Chaos(), MatrixCommand.Create(Name),
             CaptureCommand.Create(TestLab), DelayProcess(), Session(),
@@ -142,15 +143,15 @@ internal static class CommandLine
             (lab, parsed, cancellation) => lab.StartAsync(parsed.GetRequiredValue(target), cancellation));
     }
 
-    private static Command Replace()
+    private static Command Certify()
     {
         var target = Target();
         return OnLab(
-            new Command("replace", "Puts new hosts, with packages and nothing else, in the place of a host or a site.")
+            new Command("certify", "Puts certificates for their addresses, and the keys, on replaced hosts.")
             {
                 target,
             },
-            (lab, parsed, cancellation) => lab.ReplaceAsync(parsed.GetRequiredValue(target), cancellation));
+            (lab, parsed, cancellation) => lab.SupplyCertificatesAsync(parsed.GetRequiredValue(target), cancellation));
     }
 
     private static Command Cut()

@@ -13,9 +13,12 @@ internal sealed class LabFolder(LabPlan plan)
     /// <param name="Saved">The saved state that it started from; null while one is being made.</param>
     internal sealed record Record(string Generation, string Etcd3Site, int Servers, string Tree, string? Saved)
     {
-        /// <summary>What was brought up.</summary>
-        public LabPlan PlanOf(string name) =>
-            new(name, ZabbixDR.Lab.Generation.Find(Generation), Etcd3Site, Math.Max(Servers, LabPlan.FewestServers));
+        /// <summary>Null while all hosts have their usual addresses.</summary>
+        public LabAddresses? Moved { get; init; }
+
+        /// <summary>What was brought up, at its present addresses.</summary>
+        public LabPlan PlanOf(string name) => new(
+            name, ZabbixDR.Lab.Generation.Find(Generation), Etcd3Site, Math.Max(Servers, LabPlan.FewestServers), Moved);
     }
 
     public string Name => plan.Name;

@@ -26,6 +26,7 @@ internal static class Lifecycle
                         + $"and {found.Servers} PostgreSQL hosts; take it down first, or give this one another --name");
             if (running != LabHome.Saved(plan))
                 phases.Say("this lab stands on an older saved state; down and up brings the newest");
+            lab.Follow(found);
             await ContinueAsync(lab, phases, cancellation);
             return lab;
         }

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace ZabbixDR.Lab;
 
 /// <summary>
@@ -8,19 +10,16 @@ public sealed class TwoSiteLab
 {
     private static readonly TimeSpan DefaultLimit = TimeSpan.FromMinutes(1);
 
-    private readonly Dictionary<string, HostMachine> _machines;
+    private Dictionary<string, HostMachine> _machines;
 
     internal TwoSiteLab(LabPlan plan)
     {
-        Plan = plan;
-        Paths = new LabFolder(plan);
-        Network = new LabNetwork(plan);
+        Follow(plan);
         Health = new ClusterHealth(this);
         DelayLine = new DelayLine(this);
         ObjectStore = new ObjectStore(this);
         FileServer = new FileServer(this);
         Edge = new Edge(this);
-        _machines = plan.Hosts.ToDictionary(host => host.Name, host => new HostMachine(Paths, Network, host));
     }
 
     /// <summary>The lab of that name, as it was brought up.</summary>
@@ -32,7 +31,7 @@ public sealed class TwoSiteLab
         return new TwoSiteLab(record.PlanOf(name));
     }
 
-    public LabPlan Plan { get; }
+    public LabPlan Plan { get; private set; }
 
     public IReadOnlyList<LabHost> Hosts => Plan.Hosts;
 
@@ -55,9 +54,9 @@ public sealed class TwoSiteLab
     /// <summary>The network namespace of the router, from which all hosts are reached.</summary>
     public string NetworkNamespace => Network.RouterNamespace;
 
-    internal LabFolder Paths { get; }
+    internal LabFolder Paths { get; private set; }
 
-    internal LabNetwork Network { get; }
+    internal LabNetwork Network { get; private set; }
 
     internal ClusterHealth Health { get; }
 
@@ -139,18 +138,28 @@ public sealed class TwoSiteLab
     /// Cuts the power of a host, or of all hosts of a site, for good, and powers on new ones in their place: with
     /// packages and a login, and without configuration or data. The operator knows their new SSH host keys.
     /// </summary>
-    public async Task ReplaceAsync(string hostOrSite, CancellationToken cancellation = default)
-    {
-        var saved = LabFolder.Read(Plan.Name)?.Saved ?? throw new LabException($"lab {Plan.Name} is not up");
-        await KillAsync(hostOrSite, cancellation);
-        foreach (var host in Plan.HostOrSite(hostOrSite))
-        {
-            File.Delete(Machine(host.Name).Guest.Disk);
-            await new BareHost(Plan, Paths, saved, host).CreateAsync(cancellation);
-        }
+    public Task ReplaceAsync(string hostOrSite, CancellationToken cancellation = default) =>
+        new HostReplacement(this, cancellation).RunAsync(Plan.HostOrSite(hostOrSite), moved: null);
 
-        await StartAsync(hostOrSite, cancellation);
+    /// <summary>As <see cref="ReplaceAsync"/>, at other addresses of the same subnet, until a reset.</summary>
+    public Task<AddressChange> ReplaceAtNewAddressAsync(string hostOrSite, CancellationToken cancellation = default)
+    {
+        var hosts = Plan.HostOrSite(hostOrSite);
+        var moved = Plan.Addresses with { Moves = [.. Plan.Addresses.Moves, .. hosts.Select(host => host.Name)] };
+        return new HostReplacement(this, cancellation).RunAsync(hosts, moved);
     }
+
+    /// <summary>Replaces all hosts in the next /16 network, until a reset. The virtual addresses move too.</summary>
+    public Task<AddressChange> ReplaceInNewNetworkAsync(CancellationToken cancellation = default) =>
+        new HostReplacement(this, cancellation)
+            .RunAsync(Hosts, Plan.Addresses with { Network = Plan.Addresses.Network + 1 });
+
+    /// <summary>
+    /// Does the operator's part of a move: puts certificates for the present address, and their keys, at their real
+    /// paths on a host or on all hosts of a site. They belong to root, with mode 0600.
+    /// </summary>
+    public Task SupplyCertificatesAsync(string hostOrSite, CancellationToken cancellation = default) => Task.WhenAll(
+        Plan.HostOrSite(hostOrSite).Select(host => new HostCertificates(this, host).SupplyAsync(cancellation)));
 
     /// <summary>Drops all packets between two sites; the operator still reaches both.</summary>
     public Task CutAsync(string site = "A", string other = "B", CancellationToken cancellation = default) =>
@@ -243,6 +252,16 @@ public sealed class TwoSiteLab
             TimeSpan.FromMinutes(1),
             async token => await Health.IsEtcdHealthyAsync(host, token) ? null : $"{host.Name} is not healthy",
             CancellationToken.None)));
+
+    /// <summary>Makes this object use the addresses of a plan. It does not change the lab.</summary>
+    [MemberNotNull(nameof(Plan), nameof(Paths), nameof(Network), nameof(_machines))]
+    internal void Follow(LabPlan plan)
+    {
+        Plan = plan;
+        Paths = new LabFolder(plan);
+        Network = new LabNetwork(plan);
+        _machines = plan.Hosts.ToDictionary(host => host.Name, host => new HostMachine(Paths, Network, host));
+    }
 
     internal Task WaitForLeaderAsync(CancellationToken cancellation) => Wait.UntilAsync(
         "a leader",

@@ -33,11 +33,22 @@ internal sealed class BareHost(LabPlan plan, LabFolder folder, string saved, Lab
         {
             WorkingDirectory = SavedState.LayerOf(saved, host.Name),
         }.RunCheckedAsync(cancellation);
+        if (plan.HasMoved) await WriteHostsAsync(cancellation);
         var key = Path.Combine(Upper, HostKey);
         await new ExternalCommand("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", host.Name, "-f", key)
             .RunCheckedAsync(cancellation);
         await LearnKeyAsync(await File.ReadAllTextAsync(key + ".pub", cancellation), cancellation);
         await File.WriteAllTextAsync(Mark(folder, host), "", cancellation);
+    }
+
+    // The saved file has the old addresses, and one with all new addresses would do the work of the module.
+    private async Task WriteHostsAsync(CancellationToken cancellation)
+    {
+        var own = plan.HostsFile().First(line => line.StartsWith(host.Address + " ", StringComparison.Ordinal));
+        var text = Template.Fill(
+            await File.ReadAllTextAsync(LabHome.Description("hosts/common/etc/hosts"), cancellation),
+            new Dictionary<string, string> { ["allHosts"] = own });
+        await File.WriteAllTextAsync(Path.Combine(Upper, "etc/hosts"), text, cancellation);
     }
 
     // As an operator does who has read the key on the new host's console.
@@ -46,7 +57,7 @@ internal sealed class BareHost(LabPlan plan, LabFolder folder, string saved, Lab
         var file = Path.Combine(folder.Operator, "known_hosts");
         var address = plan.KnownAs(host);
         var others = (await File.ReadAllLinesAsync(file, cancellation))
-            .Where(line => !line.StartsWith(address + " ", StringComparison.Ordinal));
+            .Where(line => line.Split(' ', ',')[0] != plan.ConnectAddress(host));
         string[] known = [.. others, $"{address} {string.Join(' ', key.Split(' ')[..2])}"];
         await File.WriteAllLinesAsync(file, known, cancellation);
     }

@@ -139,7 +139,7 @@ internal sealed class HostFiles(LabPlan plan, string tree, LabSecrets secrets)
             ["etcdHosts"] = string.Join(',', etcd.Select(member => $"{plan.ConnectAddress(member)}:2379")),
             ["etcdInitialCluster"] = string.Join(
                 ',', etcd.Select(member => $"{plan.EtcdName(member)}=https://{plan.ConnectAddress(member)}:2380")),
-            ["virtualAddress"] = LabPlan.VirtualAddress(host.Site),
+            ["virtualAddress"] = plan.Addresses.Virtual(host.Site),
             ["databaseHost"] = databaseHost,
             ["databasePort"] = $"{databasePort}",
             ["dbSchema"] = plan.Generation.ZabbixSchema == "public" ? "" : plan.Generation.ZabbixSchema,

@@ -37,6 +37,7 @@ internal sealed class SavedState(
             await lab.PowerOffAsync(cancellation);
             await lab.ObjectStore.StopAsync(cancellation);
             await lab.FileServer.StopAsync(cancellation);
+            await MoveBackAsync();
             await Files.RemoveAsync(_folder.Path, cancellation);
             Directory.CreateDirectory(_folder.Path);
             foreach (var part in OtherParts)
@@ -75,6 +76,15 @@ internal sealed class SavedState(
 
     /// <summary>What is kept beside the hosts' layers.</summary>
     private string[] OtherParts => [_folder.Shared, _folder.Operator, _folder.CertificateAuthority];
+
+    // Another process may have moved the hosts, so the record decides. The namespaces stay: a test runs in one of them.
+    private async Task MoveBackAsync()
+    {
+        if (lab.Plan.HasMoved) lab.Follow(lab.Plan.At(LabAddresses.Usual));
+        if (LabFolder.Read(lab.Plan.Name)?.Moved is null || !lab.Network.IsWhole) return;
+        await lab.Network.AddressRouterAsync(cancellation);
+        await lab.Network.AddressHostsAsync(lab.Hosts, cancellation);
+    }
 
     private async Task<LabSecrets> DescribeAsync()
     {

@@ -56,5 +56,6 @@ internal sealed record ChaosSetting(string Name, Func<TwoSiteLab, Task> ApplyAsy
         lab.Plan.WithRole(LabPlan.PostgresRole).First(host => host.Site != lab.Plan.FirstServer.Site).Name,
         "sh",
         "-ec",
-        $"sed -i --follow-symlinks 's/^tags:.*/tags: {{{tag}}}/' {lab.HostPaths.PatroniFile}; systemctl reload patroni"));
+        $"sed -i --follow-symlinks 's/^tags:.*/tags: {{{tag}}}/' {lab.HostPaths.PatroniFile}; "
+            + "systemctl reload patroni"));
 }

@@ -78,9 +78,9 @@ internal sealed class DelayLine(TwoSiteLab lab)
                 "iif",
                 LabNetwork.BridgeOf(from),
                 "from",
-                LabPlan.Subnet(from),
+                lab.Plan.Addresses.Subnet(from),
                 "to",
-                LabPlan.Subnet(to),
+                lab.Plan.Addresses.Subnet(to),
                 "lookup",
                 RoutingTable)
                 .RunCheckedAsync(cancellation);

@@ -33,7 +33,7 @@ internal sealed class GuestKernel(LabFolder folder, LabNetwork network, LabHost 
         {
             await new ExternalCommand(
                 "unshare", "--mount", "--propagation", "private", "sh", LabHome.Description("storage/make-disk.sh"),
-                home, string.Join(':', layers.Append(tree)), host.Address, LabPlan.Gateway(host.Site), selinux)
+                home, string.Join(':', layers.Append(tree)), host.Address, network.GatewayOf(host), selinux)
             {
                 Limit = TimeSpan.FromMinutes(10),
             }.RunCheckedAsync(cancellation);

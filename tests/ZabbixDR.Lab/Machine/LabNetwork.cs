@@ -14,6 +14,8 @@ internal sealed class LabNetwork(LabPlan plan)
 
     public string NamespaceOf(LabHost host) => $"{RouterNamespace}-{host.Name}";
 
+    public string GatewayOf(LabHost host) => plan.Addresses.Gateway(host.Site);
+
     /// <summary>A site's bridge in the router's namespace.</summary>
     public static string BridgeOf(string site) => $"site{site}";
 
@@ -31,7 +33,6 @@ internal sealed class LabNetwork(LabPlan plan)
             .. plan.Sites.SelectMany(site => new[]
             {
                 $"link add {BridgeOf(site)} type bridge forward_delay 0",
-                $"addr add {LabPlan.Gateway(site)}/24 dev {BridgeOf(site)}",
                 $"link set {BridgeOf(site)} up",
             }),
             .. plan.Hosts.SelectMany(host => new[]
@@ -40,18 +41,35 @@ internal sealed class LabNetwork(LabPlan plan)
                 $"link set {host.Name} master {BridgeOf(host.Site)} up",
             }),
         ], cancellation);
-        foreach (var host in plan.Hosts)
+        await AddressRouterAsync(cancellation);
+        await AddressHostsAsync(plan.Hosts, cancellation);
+        await Inside("sysctl", "-qw", "net.ipv4.ip_forward=1").RunCheckedAsync(cancellation);
+    }
+
+    /// <summary>Gives each bridge its address of the plan, and no other.</summary>
+    public Task AddressRouterAsync(CancellationToken cancellation) => BatchAsync(
+        RouterNamespace,
+        plan.Sites.SelectMany(site => new[]
+        {
+            $"addr flush dev {BridgeOf(site)} scope global",
+            $"addr add {plan.Addresses.Gateway(site)}/24 dev {BridgeOf(site)}",
+        }),
+        cancellation);
+
+    /// <summary>Gives each host its address of the plan, and no other.</summary>
+    public async Task AddressHostsAsync(IEnumerable<LabHost> hosts, CancellationToken cancellation)
+    {
+        foreach (var host in hosts)
         {
             await BatchAsync(NamespaceOf(host),
             [
                 "link set lo up",
+                "addr flush dev eth0 scope global",
                 $"addr add {host.Address}/24 dev eth0",
                 "link set eth0 up",
-                $"route add default via {LabPlan.Gateway(host.Site)}",
+                $"route replace default via {GatewayOf(host)}",
             ], cancellation);
         }
-
-        await Inside("sysctl", "-qw", "net.ipv4.ip_forward=1").RunCheckedAsync(cancellation);
     }
 
     public async Task DeleteAsync(CancellationToken cancellation)
@@ -75,7 +93,7 @@ internal sealed class LabNetwork(LabPlan plan)
     /// <summary>A host's namespace outlives it. This takes from it what a real host loses with its power.</summary>
     public async Task ClearAsync(LabHost host, CancellationToken cancellation)
     {
-        var (name, address) = (NamespaceOf(host), LabPlan.VirtualAddress(host.Site));
+        var (name, address) = (NamespaceOf(host), plan.Addresses.Virtual(host.Site));
         await IpAsync(cancellation, "-n", name, "address", "flush", "dev", "eth0", "to", $"{address}/32");
         await IpAsync(cancellation, "netns", "exec", name, "sysctl", "-qw", "net.ipv4.ip_nonlocal_bind=0");
     }
@@ -88,7 +106,7 @@ internal sealed class LabNetwork(LabPlan plan)
         foreach (var (from, to) in new[] { (site, other), (other, site) }.Except(existing))
         {
             await IpAsync(cancellation, "-n", RouterNamespace, "rule", "add", "pref", $"{Preference(from, to)}",
-                "from", LabPlan.Subnet(from), "to", LabPlan.Subnet(to), "blackhole");
+                "from", plan.Addresses.Subnet(from), "to", plan.Addresses.Subnet(to), "blackhole");
         }
     }
 

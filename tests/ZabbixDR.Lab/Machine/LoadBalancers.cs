@@ -17,13 +17,14 @@ internal sealed class LoadBalancers(TwoSiteLab lab)
         if (!lab.Plan.Generation.IsReference) return;
         var configuration = Path.Combine(lab.Folder, "balancer.cfg");
         var text = await File.ReadAllTextAsync(LabHome.Description("hosts/reference/balancer.cfg"), cancellation);
+        text = new AddressChange(lab.Plan.At(LabAddresses.Usual), lab.Plan).ApplyTo(text);
         if (hasRestTls) text = text.Replace("port 8008", "port 8008 check-ssl verify none", StringComparison.Ordinal);
         await File.WriteAllLinesAsync(configuration, text.Split('\n').Where(IsForThisLab), cancellation);
         await _cgroup.KillAsync(cancellation);
         _cgroup.Create();
         foreach (var site in lab.Plan.WithRole(LabPlan.ZabbixRole).Select(host => host.Site))
         {
-            var address = LabPlan.VirtualAddress(site);
+            var address = lab.Plan.Addresses.Virtual(site);
             await lab.Network.Inside("ip", "address", "replace", $"{address}/24", "dev", LabNetwork.BridgeOf(site))
                 .RunCheckedAsync(cancellation);
             var haproxy = lab.Network.Inside(

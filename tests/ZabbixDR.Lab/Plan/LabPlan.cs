@@ -22,14 +22,16 @@ public sealed partial record LabPlan
     public const int FewestServers = 2;
     public const int MostServers = 3;
 
-    public LabPlan(string name, Generation generation, string etcd3Site, int servers = FewestServers)
+    public LabPlan(
+        string name, Generation generation, string etcd3Site, int servers = FewestServers, LabAddresses? moved = null)
     {
         if (!ValidName().IsMatch(name))
             throw new LabException($"'{name}' cannot name a lab: up to 12 small letters and digits");
         if (servers is < FewestServers or > MostServers)
             throw new LabException($"a lab has {FewestServers} or {MostServers} PostgreSQL hosts, not {servers}");
-        (Name, Generation, Etcd3Site) = (name, generation, etcd3Site);
-        Hosts = generation.IsColocated ? ColocatedHosts(etcd3Site) : SeparateHosts(etcd3Site, servers);
+        (Name, Generation, Etcd3Site, Addresses) = (name, generation, etcd3Site, moved ?? LabAddresses.Usual);
+        var hosts = generation.IsColocated ? ColocatedHosts(etcd3Site) : SeparateHosts(etcd3Site, servers);
+        Hosts = [.. hosts.Select(Addresses.Place)];
     }
 
     public string Name { get; }
@@ -44,6 +46,10 @@ public sealed partial record LabPlan
 
     public IReadOnlyList<LabHost> Hosts { get; }
 
+    public LabAddresses Addresses { get; }
+
+    public bool HasMoved => Addresses != LabAddresses.Usual;
+
     /// <summary>The primary of the saved state.</summary>
     public LabHost FirstServer => WithRole(PostgresRole).First();
 
@@ -54,6 +60,8 @@ public sealed partial record LabPlan
     public string Layout => $"etcd3{Etcd3Site}{(Servers == FewestServers ? "" : $"-pg{Servers}")}";
 
     public IReadOnlyList<string> Sites => [.. Hosts.Select(host => host.Site).Distinct().Order()];
+
+    public LabPlan At(LabAddresses addresses) => new(Name, Generation, Etcd3Site, Servers, addresses);
 
     public IEnumerable<LabHost> WithRole(string role) => Hosts.Where(host => host.Has(role));
 
@@ -91,26 +99,20 @@ public sealed partial record LabPlan
     [
         .. Hosts.Select(host => string.Join(' ', new[] { host.Address, HostName(host.Name), host.Name }.Distinct())),
         .. WithRole(ZabbixRole).Where(_ => UsesHostNames)
-            .Select(host => $"{VirtualAddress(host.Site)} {VirtualName(host.Site)}"),
+            .Select(host => $"{Addresses.Virtual(host.Site)} {VirtualName(host.Site)}"),
     ];
 
     /// <summary>Where the Zabbix server of a site connects to a load balancer; null if there is none.</summary>
     public (string Host, int Port)? DatabaseAt(string site) => Generation switch
     {
         _ when site == "C" => null,
-        { IsReference: true } => (VirtualAddress(site), 6432),
-        { IsColocated: true } => (UsesHostNames ? VirtualName(site) : VirtualAddress(site), 5000),
+        { IsReference: true } => (Addresses.Virtual(site), 6432),
+        { IsColocated: true } => (UsesHostNames ? VirtualName(site) : Addresses.Virtual(site), 5000),
         _ => null,
     };
 
-    /// <summary>Where the load balancer of a site leads to the primary.</summary>
-    public static string VirtualAddress(string site) => $"10.77.{SiteNumber(site)}.200";
-
-    /// <summary>The site's subnet in CIDR notation.</summary>
-    public static string Subnet(string site) => $"10.77.{SiteNumber(site)}.0/24";
-
-    /// <summary>The router's address at the site, which the operator's packets come from.</summary>
-    public static string Gateway(string site) => $"10.77.{SiteNumber(site)}.1";
+    /// <summary>The router's address at the site, in a lab that has not moved to another network.</summary>
+    public static string Gateway(string site) => LabAddresses.Usual.Gateway(site);
 
     private static LabHost[] SeparateHosts(string etcd3Site, int servers) =>
     [
@@ -144,7 +146,7 @@ public sealed partial record LabPlan
 
     private static string VirtualName(string site) => $"database{SiteNumber(site)}";
 
-    private static int SiteNumber(string site) => site switch
+    internal static int SiteNumber(string site) => site switch
     {
         "A" => 1,
         "B" => 2,
