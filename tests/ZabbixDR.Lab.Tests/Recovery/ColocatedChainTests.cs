@@ -5,10 +5,28 @@ namespace ZabbixDR.Lab.Tests;
 [Trait("Category", "Campaign")]
 public sealed class ColocatedChainTests(LabFixture fixture) : RecoveryChain(fixture)
 {
+    private const string Refusal = "NewAddressNotAccepted";
+    private const string OldNetwork = "10.77.0.0/16";
+
+    private static readonly string[] s_certificates =
+        ["/etc/etcd/pki/server.crt", "/data/postgres/zabbix-cluster-17/cert/server.crt"];
+
+    private readonly List<AddressChange> _moves = [];
+
+    private ColocatedHosts Hosts => new(Lab);
+
     [Fact]
     public async Task Each_recovery_runs_unaided_after_discovery_and_every_confirmed_row_is_accounted_for()
     {
-        var found = await AdoptAsync();
+        // Patroni has Restart=no and no watchdog, which readiness rightly reports.
+        var found = await AdoptAsync(
+            $$"""
+
+            readiness:
+              accepted:
+                patroni.restart: { status: fail, reason: "as in Pigsty", until: {{DateTime.UtcNow.Year + 1}}-01-31 }
+
+            """);
         Assert.Equal(
             Lab.Hosts.Select(host => (host.Site, host.Roles.Length)).Order(),
             found.Nodes.Select(node => (node.Site, node.Roles.Count)).Order());
@@ -16,8 +34,89 @@ public sealed class ColocatedChainTests(LabFixture fixture) : RecoveryChain(fixt
 
         await RecoverToPointInTimeAsync();
         await RestoreEtcdAsync();
-        await LoseSiteBAsync(await WaitForReplicationAsync());
-        await LoseEverythingAsync();
+        await MoveSiteBAsync();
+        await MoveEverythingAsync();
+    }
+
+    // The subnet stays, so the networks of pg_hba.conf admit the new hosts.
+    private async Task MoveSiteBAsync()
+    {
+        const string Rebuild = "Restore-DrSite B";
+        var layout = await Hosts.LayoutAsync();
+        await LoseSiteBAsync(await WaitForReplicationAsync(), async () =>
+        {
+            EditTopology(await Lab.ReplaceAtNewAddressAsync("B"));
+            await RequireNoChangeAsync(
+                () => Assert.DoesNotContain(OldNetwork, Refuse(Rebuild, Refusal, s_certificates)));
+            await Lab.SupplyCertificatesAsync("B");
+            await RequireNoChangeAsync(() => RequirePreview(Rebuild));
+            Run(Rebuild);
+            await RequireRebuiltAsync(layout);
+        });
+    }
+
+    private async Task MoveEverythingAsync()
+    {
+        var layout = await Hosts.LayoutAsync();
+        await LoseEverythingAsync(PrepareAsync, async () => EditTopology(await Lab.ReplaceInNewNetworkAsync()));
+        await RequireRebuiltAsync(layout);
+
+        async Task<string> PrepareAsync(string rebuild)
+        {
+            var admitting = $"{rebuild} -AdmitNewAddress";
+            await RequireNoChangeAsync(() => Refuse(rebuild, Refusal, [OldNetwork, .. s_certificates]));
+            await Task.WhenAll(Lab.Plan.Sites.Select(site => Lab.SupplyCertificatesAsync(site)));
+            await RequireNoChangeAsync(() =>
+            {
+                Refuse(rebuild, Refusal, OldNetwork);
+                RequirePreview(admitting);
+            });
+            return admitting;
+        }
+    }
+
+    private void EditTopology(AddressChange move)
+    {
+        _moves.Add(move);
+        ChangeTopology(move.ApplyTo);
+    }
+
+    private void RequirePreview(string rebuild)
+    {
+        var shown = Preview(rebuild);
+        Assert.Contains($"connect_address: {Lab.Plan.FirstServer.Address}:8008", shown);
+        Assert.Contains($"NodeAddress={Lab.Plan.Host("zabbix01").Address}:10051", shown);
+    }
+
+    private async Task RequireNoChangeAsync(Action act)
+    {
+        string[] before = [.. await Hosts.LayoutAsync(), .. await Hosts.SettingsAsync()];
+        act();
+        RequireSame(before, [.. await Hosts.LayoutAsync(), .. await Hosts.SettingsAsync()]);
+    }
+
+    private async Task RequireRebuiltAsync(string[] layout)
+    {
+        await Lab.WaitHealthyAsync();
+        RequireSame(layout, await Hosts.LayoutAsync());
+        var settings = await Hosts.SettingsAsync();
+        RequireNone("Old addresses", settings.Where(line => _moves.Any(move => move.ApplyTo(line) != line)));
+        var address = Lab.Plan.FirstServer.Address;
+        Assert.Contains(settings, line => line.Contains("dynamic:") && line.Contains($"postgres@{address}"));
+        Assert.Contains(settings, line => line.Contains("member:") && line.Contains($"https://{address}:2380"));
+        Run("Backup-DrConfiguration");
+        RequireNoFailure("Test-DrReadiness");
+    }
+
+    private static void RequireSame(string[] before, string[] after) => RequireNone(
+        "Differences",
+        before.Except(after).Select(line => "- " + line).Concat(after.Except(before).Select(line => "+ " + line)));
+
+    // Assert.Empty cuts each line after 50 characters.
+    private static void RequireNone(string title, IEnumerable<string> lines)
+    {
+        var text = string.Join('\n', lines);
+        Assert.True(text.Length == 0, $"{title}:\n{text}");
     }
 
     private async Task RestoreEtcdAsync()

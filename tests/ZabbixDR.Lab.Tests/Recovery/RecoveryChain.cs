@@ -44,7 +44,8 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
     }
 
     /// <summary>Follows docs/getting-started.md.</summary>
-    protected async Task<DrTopology> AdoptAsync()
+    /// <param name="addition">What the operator appends to the discovered topology file.</param>
+    protected async Task<DrTopology> AdoptAsync(string addition = "")
     {
         var (file, keys) = (TopologyFile, Lab.OperatorFolder);
         var found = Assert.Single(Run(
@@ -55,7 +56,7 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         Supply(found.Patroni!.RestPassword, "patroni-rest-password");
         Supply(found.PgBackRest!.CipherPass, "pgbackrest-cipher-pass");
 
-        Run($"Connect-DrDeployment {file}");
+        ChangeTopology(text => text + addition);
         RequireNoFailure("Test-DrTopology");
         Run("Enable-PgWalArchiving; Invoke-PgBackRestBackup Full; Save-EtcdSnapshot; Backup-DrConfiguration");
         RequireNoFailure("Test-DrReadiness");
@@ -90,7 +91,8 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
 
     /// <summary>Loses site B, which has the primary, for good. Then fails over, rebuilds it and fails back.</summary>
     /// <param name="replicated">The last row that site A is known to have; null if it has every confirmed one.</param>
-    protected async Task LoseSiteBAsync(int? replicated = null)
+    /// <param name="rebuild">Replaces and restores the site; by default at its old addresses.</param>
+    protected async Task LoseSiteBAsync(int? replicated = null, Func<Task>? rebuild = null)
     {
         RunReadiness();
         var before = Rows.Count;
@@ -103,12 +105,17 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
             RequireNear("outage", failover.Outage, gaps.MaxBy(gap => gap.Most));
         }
 
-        await Lab.ReplaceAsync("B");
-        Run("Restore-DrSite B");
+        await (rebuild ?? RebuildInPlaceAsync)();
         await RequireServiceAsync(site: "A");
 
         Run("Invoke-DrSwitchback B");
         await RequireServiceAsync(site: "B");
+
+        async Task RebuildInPlaceAsync()
+        {
+            await Lab.ReplaceAsync("B");
+            Run("Restore-DrSite B");
+        }
     }
 
     /// <summary>The topology lacks the standby, as if it had joined later. Then it is added.</summary>
@@ -153,6 +160,14 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         return message;
     }
 
+    /// <summary>What a command shows with -WhatIf, with one space for each line break or indentation.</summary>
+    protected string Preview(string command)
+    {
+        var earlier = _session.Shown.Count;
+        Run($"{command} -WhatIf");
+        return Regex.Replace(string.Join(' ', _session.Shown.Skip(earlier)), @"\s+", " ");
+    }
+
     protected string Findings(string id) => string.Join(
         '\n',
         Run($"Test-DrReadiness {id}").As<DrCheck>().Where(check => check.Status is CheckStatus.Warn or CheckStatus.Fail)
@@ -165,16 +180,14 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
     }
 
     /// <param name="prepare">Works on the new hosts. It gets the rebuild's command, and returns the last one.</param>
-    protected async Task LoseEverythingAsync(Func<string, Task<string>>? prepare = null)
+    /// <param name="replace">Replaces all hosts; by default at their old addresses.</param>
+    protected async Task LoseEverythingAsync(Func<string, Task<string>>? prepare = null, Func<Task>? replace = null)
     {
         RunReadiness();
         var archived = Rows.Count;
         await ArchiveAsync(await Lab.LeaderAsync());
         await Task.WhenAll(Lab.Plan.Sites.Select(site => Lab.KillAsync(site)));
-        foreach (var site in Lab.Plan.Sites)
-        {
-            await Lab.ReplaceAsync(site);
-        }
+        await (replace ?? ReplaceInPlaceAsync)();
 
         var first = Lab.Plan.FirstServer.Name;
         var command = $"Restore-DrCluster {first}";
@@ -182,6 +195,14 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         await RequireServiceAsync(lostAfter: archived);
         Assert.Equal(first, await Lab.LeaderAsync());
         await Lab.WaitHealthyAsync();
+
+        async Task ReplaceInPlaceAsync()
+        {
+            foreach (var site in Lab.Plan.Sites)
+            {
+                await Lab.ReplaceAsync(site);
+            }
+        }
     }
 
     // A user's hourly job has run before any disaster, so each recovery must work with what the checks leave behind.
