@@ -17,6 +17,8 @@ nodes:
 
 postgres:
   version: {{postgresVersion}}
+  dataDirectory: /pg/data
+  binDirectory: /usr/pgsql/bin
   database: zabbix
 
 pooler:
