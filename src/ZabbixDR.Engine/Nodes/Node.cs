@@ -89,7 +89,7 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         INodeProcess process;
         try
         {
-            var starting = _transport.StartAsync(invocation.Vector, ChannelUse.Command, cancellation);
+            var starting = StartAsync(command, invocation, ChannelUse.Command, cancellation);
             process = await starting.ConfigureAwait(false);
         }
         catch (Exception error) when (error is not DrException and not OperationCanceledException)
@@ -206,7 +206,7 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
             var become = BecomeFor(command, limit);
             var invocation = Invocation.Of(command, become, isConversation: false, _needsTerminal);
             var process = await RunInSharedShellAsync(command, use, become, limit).ConfigureAwait(false)
-                ?? await _transport.StartAsync(invocation.Vector, use, limit).ConfigureAwait(false);
+                ?? await StartAsync(command, invocation, use, limit).ConfigureAwait(false);
             await using (process.ConfigureAwait(false))
             {
                 // The reads below block in the transport. Only closing the channel ends them at once.
@@ -229,11 +229,18 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         }
     }
 
+    private Task<INodeProcess> StartAsync(
+        NodeCommand command, Invocation invocation, ChannelUse use, CancellationToken cancellation) =>
+        _transport.Fits(invocation.Vector)
+            ? _transport.StartAsync(invocation.Vector, use, cancellation)
+            : throw NodeErrors.CommandTooLong(Name, command);
+
     // The sudo rules for observers allow no shell.
     private async Task<INodeProcess?> RunInSharedShellAsync(
         NodeCommand command, ChannelUse use, RunAs? become, CancellationToken limit)
     {
-        if (use != ChannelUse.Query || become?.ObservingProgram is not null || SharedReads.Current is not { } shared)
+        if (use != ChannelUse.Query || become?.ObservingProgram is not null || SharedReads.Current is not { } shared
+            || !ExecLimit.Allows(command.Arguments))
         {
             return null;
         }

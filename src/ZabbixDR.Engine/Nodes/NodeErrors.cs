@@ -1,11 +1,12 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes.Processes;
 using ZabbixDR.Engine.Nodes.Sudo;
 
 namespace ZabbixDR.Engine.Nodes;
 
 /// <summary>Errors of commands on a node that was reached.</summary>
-internal static class NodeErrors
+internal static partial class NodeErrors
 {
     private const int ProgramNotExecutable = 126;
     private const int ProgramNotFound = 127;
@@ -24,6 +25,9 @@ internal static class NodeErrors
         return end switch
         {
             { ExitCode: null, Signal: null } => ConnectionLost(node, command, null),
+            _ when tail.EndsWith("Argument list too long", StringComparison.Ordinal)
+                && (end.ExitCode == ProgramNotExecutable || IsSudoRefusal(command, end, tail)) =>
+                CommandTooLong(node, command),
             _ when IsSudoRefusal(command, end, tail) => SudoRefusal(node, command, tail, loginUser),
             { ExitCode: ProgramNotFound or ProgramNotExecutable } => ProgramMissing(node, command, tail),
             _ => CommandFailed(node, command, end, tail),
@@ -36,6 +40,14 @@ internal static class NodeErrors
 
     /// <summary>True if sudo did not run the command because it had no terminal.</summary>
     public static bool IsTerminalMissing(DrException failure) => failure.Id == nameof(SudoNeedsTerminal);
+
+    /// <summary>True if the node lacks sudo. That says nothing about the program that sudo was to run.</summary>
+    public static bool IsSudoMissing(DrException failure) =>
+        failure.Id == nameof(ProgramMissing) && MissingIn(failure.ProgramError ?? "") == "sudo";
+
+    /// <summary>True if the node lacks a program of the command itself.</summary>
+    public static bool IsProgramMissing(DrException failure) =>
+        failure.Id == nameof(ProgramMissing) && !IsSudoMissing(failure);
 
     /// <summary>True for the exceptions that, raised for one node, must not end the work on the others.</summary>
     public static bool IsUnexpected(Exception error) =>
@@ -100,6 +112,14 @@ internal static class NodeErrors
         $"it printed more than {limit / (1024 * 1024)} MiB",
         "Run it by hand and check its output.");
 
+    /// <error>A command is too long for an SSH packet or for the node's kernel, and was not run.</error>
+    public static DrException CommandTooLong(string node, NodeCommand command) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        node,
+        Running(command),
+        $"its command line is too long to be run ({command.Arguments.Sum(one => one.Length + 1)} characters)",
+        "This is no fault of the node. Give fewer or shorter values. If they are not yours, report it with this text.");
+
     /// <error>A command must run as another user, and access.becomeMethod is none.</error>
     public static DrException BecomeImpossible(
         string node, NodeCommand command, string user, string loginUser) => DrException.Of(
@@ -141,14 +161,30 @@ internal static class NodeErrors
             + $" Or write \"Defaults:{loginUser} !requiretty\" with visudo -f /etc/sudoers.d/zabbixdr-tty.");
 
     /// <error>A program is not installed on the node.</error>
-    private static DrException ProgramMissing(string node, NodeCommand command, string tail) => DrException.Of(
-        DrErrorKind.NotFound,
-        node,
-        Running(command),
-        tail.Length > 0 ? tail : $"{command.Program} was not found",
-        tail.Contains(ObservingProgram.Folder, StringComparison.Ordinal)
-            ? "Install the program that New-DrSudoRule -Profile Observe writes."
-            : $"Install {command.Program} on the node, or correct its path.");
+    private static DrException ProgramMissing(string node, NodeCommand command, string tail)
+    {
+        var program = MissingIn(tail) ?? command.Program;
+        var remedy = program switch
+        {
+            "sudo" => "Install sudo on the node, and add the rules that New-DrSudoRule prints.",
+            _ when tail.Contains(ObservingProgram.Folder, StringComparison.Ordinal) =>
+                "Install the program that New-DrSudoRule -Profile Observe writes.",
+            _ => $"Install {program} on the node, or correct its path.",
+        };
+        var finding = tail.Length > 0 ? tail : $"{program} was not found";
+        var failure = DrException.Of(DrErrorKind.NotFound, node, Running(command), finding, remedy);
+        return program == "sudo" ? failure.OfProgram(tail) : failure;
+    }
+
+    // Exit code 127 may be for a wrapper of the command, or for a program in its script. The last line names which.
+    private static string? MissingIn(string tail) =>
+        NotFound().Match(tail) is { Success: true } found ? found.Groups["name"].Value : null;
+
+    // The words of dash, bash, sudo, env, setsid and timeout, and of the dynamic loader for a library.
+    [GeneratedRegex(
+        @"(^|\n|: |execute |run command )['‘]?(?<name>[\w./+-]+)['’]?: "
+        + @"((command )?not found|(cannot open shared object file: )?No such file or directory)\z")]
+    private static partial Regex NotFound();
 
     /// <error>A command on a node ended with an error.</error>
     private static DrException CommandFailed(string node, NodeCommand command, ProcessEnd end, string tail)

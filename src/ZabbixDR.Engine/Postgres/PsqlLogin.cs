@@ -40,7 +40,7 @@ internal sealed record PsqlLogin(string Account, string? Host, int Port, string?
         {
             return await RunAsync(node, ["psql"], query, cancellation).ConfigureAwait(false);
         }
-        catch (DrException failure) when (failure.Id == "ProgramMissing")
+        catch (DrException failure) when (NodeErrors.IsProgramMissing(failure))
         {
             string[] standIn = ["python3", "-ISc", NodeScript.Read("libpq-login.py")];
             return await RunAsync(node, standIn, query, cancellation).ConfigureAwait(false);

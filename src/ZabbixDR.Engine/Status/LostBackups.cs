@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Backups.Mounting;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Wal;
@@ -81,6 +82,8 @@ internal static class LostBackups
                 $"Repository {repository.Number} is not mounted on {node}",
                 Replace(state, [repository]),
                 NextCommand.Mount(state, node, repository)),
+            _ when failure is not null && NodeErrors.IsSudoMissing(failure) =>
+                Of($"pgBackRest cannot be run on {failure.Node}", "Install sudo there.", Diagnose),
             _ when failure is { Id: "ProgramMissing" } =>
                 Of($"pgBackRest cannot be run on {failure.Node}", "Install pgBackRest there.", Diagnose),
             _ when failure is { Kind: DrErrorKind.NotFound } => Of(

@@ -18,6 +18,25 @@ public sealed class QuotingTests(EngineLabFixture fixture)
     private const int BatchSize = 250;
 
     [Fact]
+    public async Task A_command_is_refused_until_it_fits_into_a_packet_and_then_arrives_whole()
+    {
+        for (var length = 69_000; ; length -= 8)
+        {
+            var command = new ObservingCommand(Echo, "%s", new string('a', length));
+            var (result, failure) = await DrException.TryAsync(
+                () => fixture.Nodes.Get(Host).RunAsync(command, CancellationToken.None));
+            if (result is not null)
+            {
+                Assert.Equal(length, result.Output.Length);
+                Assert.InRange(length, 65_536, 68_536);
+                return;
+            }
+
+            Assert.Equal("CommandTooLong", failure!.Id);
+        }
+    }
+
+    [Fact]
     public Task Ten_thousand_strings_come_back_identical() => ComeBackAsync(10_000, asRoot: false);
 
     [Fact]

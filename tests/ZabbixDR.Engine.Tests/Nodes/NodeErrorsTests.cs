@@ -5,6 +5,21 @@ namespace ZabbixDR.Engine.Tests.Nodes;
 
 public sealed class NodeErrorsTests
 {
+    [Theory]
+    [InlineData("sh: 1: exec: sudo: not found", "sudo")]
+    [InlineData("env: 'sudo': No such file or directory", "sudo")]
+    [InlineData("zabbixdr: line 4: flock: command not found", "flock")]
+    [InlineData("setsid: failed to execute tar: No such file or directory", "tar")]
+    [InlineData("sh: 1: exec: /opt/my tools/sed: not found", "sed")]
+    [InlineData("", "sed")]
+    public void The_remedy_names_the_program_that_the_shell_did_not_find(string written, string missing)
+    {
+        var error = NodeErrors.From("pg-a", new ObservingCommand("sed"), new ProcessEnd(127, null), written, "me");
+
+        Assert.Equal(("ProgramMissing", missing != "sudo"), (error.Id, NodeErrors.IsProgramMissing(error)));
+        Assert.StartsWith($"Install {missing} on", error.Remedy, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void An_error_carries_all_that_the_program_wrote_and_nothing_else()
     {

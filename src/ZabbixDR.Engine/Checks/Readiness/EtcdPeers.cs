@@ -53,7 +53,7 @@ internal sealed class EtcdPeers : LoginCheck
             return await ServiceConnection.RunAsync(node, own.Unit.User, [.. trials], cancellation)
                 .ConfigureAwait(false);
         }
-        catch (DrException failure) when (failure.Id == "ProgramMissing")
+        catch (DrException failure) when (NodeErrors.IsProgramMissing(failure))
         {
             return await Task.WhenAll(trials.Select(one => TryPortAsync(one.Item1, new Uri(one.Item2.Url))))
                 .ConfigureAwait(false);

@@ -200,7 +200,7 @@ internal sealed class ZabbixDatabasePath : Check<NodeFact<DatabasePath>[]>
         {
             return path with { IsForbidden = true };
         }
-        catch (DrException failure) when (failure.Id == "ProgramMissing")
+        catch (DrException failure) when (NodeErrors.IsProgramMissing(failure))
         {
             return path with { LacksClient = true };
         }

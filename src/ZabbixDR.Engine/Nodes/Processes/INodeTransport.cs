@@ -10,6 +10,9 @@ internal interface INodeTransport : IAsyncDisposable
     /// <summary>What the login shell printed before the last program; empty if nothing, or without a login.</summary>
     string LoginOutput => "";
 
+    /// <summary>Whether a program and its arguments are short enough to be started this way.</summary>
+    bool Fits(IReadOnlyList<string> arguments) => ExecLimit.Allows(arguments);
+
     /// <summary>Starts a program. Its standard input stays open until we close it or the connection ends.</summary>
     /// <param name="arguments">The program and its arguments.</param>
     /// <param name="use">What the channel is used for.</param>

@@ -51,6 +51,8 @@ internal sealed class SshTransport : INodeTransport
         }
     }
 
+    public bool Fits(IReadOnlyList<string> arguments) => new StartLine(arguments).FitsInPacket;
+
     public async Task<INodeProcess> StartAsync(
         IReadOnlyList<string> arguments, ChannelUse use, CancellationToken cancellation)
     {

@@ -13,6 +13,9 @@ internal sealed class StartLine
     // csh rejects words that are much longer ("Word too long"). printf joins the words again.
     private const int LongestWord = 800;
 
+    // The line travels in one packet. SSH.NET sends none above 68,536 bytes, with its header, padding and MAC.
+    private const int LongestLine = 68_400;
+
     // The full path, since a login shell may have an alias for sh, or another PATH.
     private const string Reader = """exec /bin/sh -c 'eval "$(printf %b "$@")"' zabbixdr""";
 
@@ -35,6 +38,8 @@ internal sealed class StartLine
 
     /// <summary>The command line.</summary>
     public string Text { get; }
+
+    public bool FitsInPacket => Encoding.UTF8.GetByteCount(Text) <= LongestLine;
 
     // The script contains the mark in two halves: a login shell with `set -v` or `set -x` prints this line, which must
     // not look like the mark. The script resets the folder and umask of the login. If the connection is already closed,

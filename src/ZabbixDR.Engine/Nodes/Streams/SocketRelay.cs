@@ -52,7 +52,7 @@ public static class SocketRelay
         {
             return await ByAsync("python3", "-ISc", s_script).ConfigureAwait(false);
         }
-        catch (DrException failure) when (failure.Id == "ProgramMissing")
+        catch (DrException failure) when (NodeErrors.IsProgramMissing(failure))
         {
             return await ByAsync("bash", "--norc", "-c", EmbeddedText.Read("tcp-relay.sh"), "zabbixdr")
                 .ConfigureAwait(false);

@@ -109,6 +109,18 @@ public sealed class LocalNodeTests : IAsyncDisposable
         Assert.Contains(told, error.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(1, 131_072)]
+    [InlineData(50_000, 60)]
+    public async Task A_command_that_is_too_long_for_the_kernel_is_no_broken_connection(int count, int length)
+    {
+        var command = new ObservingCommand("true", [.. Enumerable.Repeat(new string('a', length), count)]);
+
+        var error = await Assert.ThrowsAsync<DrException>(() => _node.RunAsync(command, CancellationToken.None));
+
+        Assert.Equal("CommandTooLong", error.Id);
+    }
+
     [Fact]
     public async Task A_program_that_is_not_there_is_named()
     {

@@ -53,6 +53,14 @@ public sealed class StartLineTests : IDisposable
         await HandsOnAsync("fish", ".config/fish/config.fish", "echo hello; alias sh='echo no'");
     }
 
+    [Theory]
+    [InlineData('a', 67_000, true)]
+    [InlineData('a', 69_000, false)]
+    [InlineData('é', 35_000, false)]
+    [InlineData('!', 14_000, false)]
+    public void The_limit_of_a_packet_counts_the_bytes_that_are_sent(char letter, int count, bool fits) =>
+        Assert.Equal(fits, new StartLine(["echo", new string(letter, count)]).FitsInPacket);
+
     [Fact]
     public async Task A_login_shell_that_refuses_has_begun_nothing_and_what_it_said_is_kept()
     {
