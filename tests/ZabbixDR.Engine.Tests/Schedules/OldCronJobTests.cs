@@ -172,6 +172,31 @@ public sealed class OldCronJobTests
             "# f\u00fcr\r\n# Retired by Install-DrSchedule: one\ntwo", Encoding.Latin1.GetString(file.Without([2])));
     }
 
+    [Theory]
+    [InlineData("t=--type=full; test -e /x && t=--type=diff; " + Ours + " $t backup", "backup of unknown type")]
+    [InlineData(Ours + " --type=$(cat /x) backup", "backup of unknown type")]
+    [InlineData(Ours + " $OPTIONS backup", "backup of unknown type")]
+    [InlineData(Ours + " backup", "incremental backup")]
+    [InlineData("PGBACKREST_TYPE=full " + Ours + " backup", "FullBackup")]
+    public async Task Only_a_differential_backup_is_called_one(string command, string name) =>
+        Assert.Equal($"/etc/cron.d/old line 1 ({name})", $"{Assert.Single(await FindAsync($"@daily root {command}"))}");
+
+    [Theory]
+    [InlineData("00 01 * * *", "Mon..Sat 01:00", true)]
+    [InlineData("*/20 0-3 * * 7", "Sat..Mon *-*-* 01:40:00", true)]
+    [InlineData("@daily", "*:00", true)]
+    [InlineData("0 1 * * 0", "Mon..Sat 01:00", false)]
+    [InlineData("5 1 * * *", "01:00", false)]
+    [InlineData("@reboot", "00:00", false)]
+    public async Task A_scheduled_backup_in_the_same_minute_is_named(string cron, string timer, bool collides)
+    {
+        var job = Assert.Single(await FindAsync($"{cron} root {Full} && notify"));
+
+        var advice = job.CollisionWith([Installed(DrScheduledJob.DiffBackup) with { Schedule = timer }]);
+
+        Assert.Equal(collides, advice.Contains($"same minute as DiffBackup ({timer})", StringComparison.Ordinal));
+    }
+
     private static DrSchedule Installed(DrScheduledJob job) => new()
     {
         Node = "pg-siteA",

@@ -73,7 +73,7 @@ internal sealed class CronJobsRetired : Check<CronAndSchedule>
         }
 
         var remedies = doubled.Select(job => facts.WhyNeeded[job].FirstOrDefault() is { } reason
-            ? $"Check {job.Path} yourself: {reason}."
+            ? $"Check {job.Path} yourself: {reason}.{job.CollisionWith(installed)}"
             : "Run Install-DrSchedule -RetireCronJob. It keeps a copy of each file.");
         return Verdict.Warn(
             jobs[0].Node,

@@ -22,13 +22,19 @@ internal sealed partial class CronFile(string path, byte[] content)
     public async Task<IReadOnlyList<OldCronJob>> FindAsync(CronHost host)
     {
         var found = new List<(OldCronJob Job, double Rate)>();
-        foreach (var (line, command, rate) in Entries())
+        foreach (var (line, command, time) in Entries())
         {
             var work = new CronWork(host);
             await work.ReadAsync(command).ConfigureAwait(false);
             if (work.Jobs.Count > 0)
             {
-                found.Add((new OldCronJob(host.Node.Name, path, line, [.. work.Jobs]) { More = work.More }, rate));
+                var job = new OldCronJob(host.Node.Name, path, line, [.. work.Jobs])
+                {
+                    More = work.More,
+                    Work = string.Join(", ", work.Names),
+                    Time = time,
+                };
+                found.Add((job, line == 0 ? 0 : CronRate.OfCron(time)));
             }
         }
 
@@ -72,12 +78,12 @@ internal sealed partial class CronFile(string path, byte[] content)
     }
 
     // Each command begins with the table's variables.
-    private IEnumerable<(int Line, string Command, double Rate)> Entries()
+    private IEnumerable<(int Line, string Command, string Time)> Entries()
     {
         var text = Encoding.UTF8.GetString(content);
         if (User is null && path != "/etc/crontab" && !path.StartsWith("/etc/cron.d/", StringComparison.Ordinal))
         {
-            yield return (0, text, 0);
+            yield return (0, text, "");
             yield break;
         }
 
@@ -88,7 +94,7 @@ internal sealed partial class CronFile(string path, byte[] content)
             {
                 var rest = lines[index][entry.Length..];
                 var command = User is null ? rest.Split([' ', '\t'], 2)[^1] : rest;
-                yield return (index + 1, variables + command, CronRate.OfCron(entry.Value.TrimStart('-')));
+                yield return (index + 1, variables + command, entry.Value.TrimStart('-'));
             }
             else if (Variable().Match(lines[index]) is { Success: true } variable)
             {

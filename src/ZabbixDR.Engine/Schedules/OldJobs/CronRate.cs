@@ -48,7 +48,8 @@ internal static class CronRate
         return Math.Ceiling((double)span / (parts is [_, var step] ? Math.Max(1, Number(step)) : 1));
     }));
 
-    private static int Number(string text) =>
+    /// <summary>The value of a number, or of the name of a weekday; -1 for any other text.</summary>
+    public static int Number(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
             : Array.IndexOf(s_days, text.ToLowerInvariant());

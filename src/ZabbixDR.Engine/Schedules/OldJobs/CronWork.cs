@@ -60,6 +60,9 @@ internal sealed class CronWork(CronHost host)
     /// <summary>The first thing that it does and they do not; null if there is none. It quotes no argument.</summary>
     public string? More { get; private set; }
 
+    /// <summary>Its backups by name. An incremental one, or one of unknown type, has no job of that name.</summary>
+    public SortedSet<string> Names { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Reads the job's command.</summary>
     public async Task ReadAsync(string command)
     {
@@ -196,8 +199,11 @@ internal sealed class CronWork(CronHost host)
         s_ofPackages.Any(folder => IsBelow(words[0], folder))
         && !s_signs.Any(sign => words.Append(script).Any(text => text.Contains(sign, StringComparison.Ordinal)));
 
-    private void Add(params IEnumerable<DrScheduledJob> jobs)
+    private void Add(DrScheduledJob job) => Add($"{job}", job);
+
+    private void Add(string name, params DrScheduledJob[] jobs)
     {
+        Names.Add(name);
         Jobs.UnionWith(jobs);
         _backups++;
     }
@@ -249,9 +255,8 @@ internal sealed class CronWork(CronHost host)
         }
         else if (command is "backup" or "verify")
         {
-            var (types, repository) = ((Option(words, "--type") ?? "incr").Split('\n'), Option(words, "--repo"));
-            var backups = types.Select(type => type == "full" ? DrScheduledJob.FullBackup : DrScheduledJob.DiffBackup);
-            Add(command == "verify" ? [DrScheduledJob.Verify] : backups);
+            var (types, repository) = (TypesOf(words), Option(words, "--repo"));
+            AddPgBackRest(command, types);
             var file = settings.ConfigFile ?? PgBackRestSources.DefaultFile;
             var isElsewhere = (Option(words, "--config") ?? file) != file
                 || words.Any(word => word is ['-', '-', 'r', 'e', 'p', 'o', not '=', ..])
@@ -265,6 +270,34 @@ internal sealed class CronWork(CronHost host)
                 "backup" when types.Except(["full", "diff"]).Any() => "it may take incremental backups",
                 _ => null,
             };
+        }
+    }
+
+    // pgBackRest's default is incr. But a variable that is not known, or that has several values, may hold the option.
+    private string[] TypesOf(string[] words)
+    {
+        var isOpen = words.Any(word => word.StartsWith('$') || word.AsSpan().ContainsAny('`', '\n'));
+        var otherwise = isOpen ? "" : _variables.GetValueOrDefault("PGBACKREST_TYPE", "incr");
+        return (Option(words, "--type") ?? otherwise).Split('\n');
+    }
+
+    private void AddPgBackRest(string command, string[] types)
+    {
+        if (command == "verify")
+        {
+            Add(DrScheduledJob.Verify);
+        }
+        else if (types is ["incr"])
+        {
+            Add("incremental backup", DrScheduledJob.DiffBackup);
+        }
+        else if (types.Except(["full", "diff"]).Any())
+        {
+            Add("backup of unknown type", DrScheduledJob.FullBackup, DrScheduledJob.DiffBackup);
+        }
+        else
+        {
+            Array.ForEach(types, type => Add(type == "full" ? DrScheduledJob.FullBackup : DrScheduledJob.DiffBackup));
         }
     }
 

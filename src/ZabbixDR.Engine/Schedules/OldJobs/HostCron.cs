@@ -138,7 +138,8 @@ public sealed class HostCron
         var jobs = Jobs.Where(job => installed.Any(one => job.Jobs.Contains(one.Job)))
             .ToLookup(job => job.WhyNeeded(topology, installed));
         var warnings = jobs.Where(same => same.Key is not null)
-            .Select(needed => $"{Node.Name}: cron keeps running {string.Join(", ", needed)}: {needed.Key}.");
+            .Select(needed => $"{Node.Name}: cron keeps running {string.Join(", ", needed)}: {needed.Key}."
+                + string.Concat(needed.Select(job => job.CollisionWith(installed))));
         return ([.. jobs[null]], warnings);
     }
 

@@ -10,6 +10,11 @@ public sealed record OldCronJob(string Node, string Path, int Line, IReadOnlyLis
     /// <summary>What it does beyond these jobs; null if nothing.</summary>
     internal string? More { get; init; }
 
+    internal string Work { get; init; } = string.Join(", ", Jobs);
+
+    /// <summary>The time fields of its line; empty for a whole script.</summary>
+    internal string Time { get; init; } = "";
+
     /// <summary>Why it must stay; null if installed jobs replace it.</summary>
     /// <param name="topology">The deployment.</param>
     /// <param name="schedule">The scheduled jobs of all hosts.</param>
@@ -17,7 +22,21 @@ public sealed record OldCronJob(string Node, string Path, int Line, IReadOnlyLis
         More ?? Jobs.Select(job => WhyNotBy(job, topology, schedule)).FirstOrDefault(reason => reason is not null);
 
     /// <summary>Its place and its work. The command is left out: it may contain a password.</summary>
-    public override string ToString() => $"{Path}{(Line > 0 ? $" line {Line}" : "")} ({string.Join(", ", Jobs)})";
+    public override string ToString() => $"{Path}{(Line > 0 ? $" line {Line}" : "")} ({Work})";
+
+    /// <summary>Advice if a scheduled backup starts in the same minute as it, after a space; else empty.</summary>
+    internal string CollisionWith(IEnumerable<DrSchedule> schedule)
+    {
+        var same = schedule.Where(one => one.Node == Node && IsBackup(one.Job) && Jobs.Any(IsBackup))
+            .Where(one => one.Schedule is { } time && CronOverlap.Exists(Time, time))
+            .Select(one => $"{one.Job} ({one.Schedule})").ToList();
+        return same.Count == 0
+            ? ""
+            : $" Line {Line} starts in the same minute as {string.Join(" and ", same)}, and pgBackRest runs one "
+                + "backup at a time. Remove that line, or change its time or schedule in the topology.";
+
+        static bool IsBackup(DrScheduledJob job) => job is DrScheduledJob.FullBackup or DrScheduledJob.DiffBackup;
+    }
 
     private string? WhyNotBy(DrScheduledJob job, DrTopology topology, IReadOnlyList<DrSchedule> schedule)
     {
