@@ -12,6 +12,11 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     private const int Longest = 600;
     private const int MostUnread = 3;
 
+    // Patroni can do without a callback, pg_rewind or one replica method. Without these programs, it starts no server.
+    private const string ServerProgram =
+        "(FileNotFound|Permission)Error: .*('|/bin/)(postgres|pg_ctl|pg_controldata|pg_isready)'"
+        + @"|\b(postgres|pg_ctl|pg_controldata): error while loading shared";
+
     // A service that keeps failing repeats its errors within this time. Earlier ones may be of another fault.
     private static readonly TimeSpan s_episode = TimeSpan.FromSeconds(30);
 
@@ -29,6 +34,9 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     /// <summary>Whether archive_command has failed, or could not be run.</summary>
     public bool IsOfArchiver =>
         Kind == FaultKind.Program || Line.Contains("archive command failed", StringComparison.Ordinal);
+
+    /// <summary>Whether Patroni cannot run a program of PostgreSQL that each start needs.</summary>
+    public bool IsOfServerProgram => OfServerProgram().IsMatch(Line);
 
     public bool IsOfPgBackRest => OfPgBackRest().IsMatch(Line);
 
@@ -70,6 +78,7 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
 
     private static ServiceError? Find(IReadOnlyList<string> log, TimeSpan? within)
     {
+        log = [.. Dated(log)];
         var lines = WithInfoFiles(WithoutOptionalLogins(log).Where(line => !Harmless().IsMatch(line))).ToList();
         lines = [.. lines.Select((line, index) => index > 0 ? WithSilentLogin(lines[index - 1], line) : line)];
         var age = AgeAmong(lines);
@@ -100,6 +109,18 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     {
         var text = SafeText.Of(Password().Replace(QuotedLine().Replace(line.Trim(), "$1***"), "$1***"));
         return new(text.Length > Longest ? $"{text[..Longest]}…" : text, isPermanent);
+    }
+
+    // In Patroni's log file, only the first line of a traceback has a time. Without it, a repeated error looks old.
+    private static IEnumerable<string> Dated(IEnumerable<string> log)
+    {
+        var time = "";
+        foreach (var line in log)
+        {
+            var own = Timestamp().Match(line);
+            time = own.Success ? $"{own.Value} " : time;
+            yield return !own.Success && OfServerProgram().IsMatch(line) ? time + line : line;
+        }
     }
 
     // If etcd refuses Patroni's login while it asks for the members, Patroni logs no error (dcs/etcd.py).
@@ -215,8 +236,12 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
         "FATAL: .*(could not (access file|load )|files are incompatible|contains errors|invalid permissions"
         + "|wrong ownership|private key file|locale)"
         + "|(to the primary server|pg_basebackup: error).*(password authentication failed|no pg_hba.conf entry)"
-        + "|system ID mismatch|cluster ID mismatch|has already been bootstrapped|permanently removed from the cluster")]
+        + "|system ID mismatch|cluster ID mismatch|has already been bootstrapped|permanently removed from the cluster|"
+        + ServerProgram)]
     private static partial Regex Permanent();
+
+    [GeneratedRegex(ServerProgram)]
+    private static partial Regex OfServerProgram();
 
     [GeneratedRegex(
         @"(FATAL|PANIC|CRITICAL):? |ERROR: \[\d+\]|(?<!WARN: .*): error: |\w(Error|Exception)(: |\] )|Failed at step"

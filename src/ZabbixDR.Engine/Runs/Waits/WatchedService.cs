@@ -41,7 +41,9 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
         _beforeWait = _wasRead ? _beforeWait : error;
         (_last, _wasRead) = (error, true);
         _foundDown = isDown ? _foundDown + 1 : 0;
-        if (error is { IsPermanent: true } && !hasProgress)
+
+        // Without PostgreSQL's programs, Patroni may still copy data again and again. That progress leads nowhere.
+        if (error is { IsPermanent: true } && (!hasProgress || error.IsOfServerProgram))
         {
             _permanent.Add(error.Line);
         }

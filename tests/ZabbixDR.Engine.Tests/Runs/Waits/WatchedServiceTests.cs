@@ -8,6 +8,23 @@ public sealed class WatchedServiceTests
     private static readonly TextNode s_node = new(new DrTopologyNode("a", "A", "local", null, [NodeRole.Postgres]));
 
     [Theory]
+    [InlineData("/usr/pgsql/bin/pg_controldata", 10, true)]
+    [InlineData("postgres", 10, true)]
+    [InlineData("postgres", 0, false)]
+    [InlineData("/usr/local/bin/on-role-change", 10, false)]
+    public void A_wait_ends_if_Patroni_keeps_missing_a_program_of_the_server(string program, int interval, bool ends)
+    {
+        var service = new WatchedService(null!, s_node, NodeRole.Postgres, isAwaited: true);
+
+        var reports = Enumerable.Range(0, 3).Select(index => ServiceError.In([
+            $"2026-01-02 03:04:{index * interval:00},123 ERROR: Unexpected exception",
+            $"FileNotFoundError: [Errno 2] No such file or directory: '{program}'",
+        ])).Select(error => service.Evaluate("patroni", error, hasProgress: true, isDown: false));
+
+        Assert.Equal([false, false, ends], reports.Select(report => report.IsHopeless).ToList());
+    }
+
+    [Theory]
     [InlineData("""FATAL:  could not access file "timescaledb": No such file or directory""", true)]
     [InlineData("""FATAL:  58P01: could not access file "timescaledb": No such file or directory""", true)]
     [InlineData("""{"level":"warn","msg":"request cluster ID mismatch"}""", true)]
