@@ -67,6 +67,19 @@ public sealed class ReadinessEvidenceTests
         Assert.Equal(CheckStatus.Fail, survival.Status);
     }
 
+    [Theory]
+    [InlineData("zbx-siteA= zbx-siteB=", "")]
+    [InlineData("zbx-siteA> zbx-siteB>", "pg-siteA, site A, zbx-siteA")]
+    public void An_address_outside_the_topology_is_a_route_only_if_the_login_there_works(string trials, string losses)
+    {
+        var state = s_healthy.Where(all => all with { Zabbix = [.. all.Zabbix.Select(WithAddress)] });
+
+        Assert.Equal(losses, Failing(state, "ZabbixLogin", trials));
+
+        static ZabbixReading WithAddress(ZabbixReading one) =>
+            one with { Settings = new(one.Settings.Value! with { Databases = [new("192.0.2.9", 5432)] }) };
+    }
+
     [Fact]
     public void No_loss_passes_if_a_check_gave_no_answer() => Assert.All(
         PredictSurvival.Of(s_healthy, new([Verdict.Unknown(null, "no answer within 1 m", "Wait.")])),
