@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -91,16 +92,25 @@ public static class JudgeScenario
         var lost = string.Join(",", now.LostSites);
         var withoutSite = lost.Length == 0
             ? ""
-            : $" If it needs site {lost}, abandon it with Get-DrLock | Remove-DrLock, "
+            : $" If it needs site {lost}, abandon it with {LockErrors.Abandon(held.Run)}, "
                 + $"and repeat its command with -Fenced {lost}.";
         var scenario = now.Scenario("A recovery is not finished", "nothing, if the run has stopped", "nothing more");
-        return scenario with
+        scenario = scenario with
         {
             Since = held.Since,
             Evidence = [$"run {held.Run} of {held.Owner} holds the lock", .. scenario.Evidence],
             Decision = "Make sure that the run is not working any more. If a step has failed, correct its cause.",
             Next = $"Resume-DrRun {held.Run}",
             Note = $"Ask {held.Owner}. Get-DrRun {held.Run} shows its steps and its error.{withoutSite}",
+        };
+        var ended = now.State.Nodes.FirstOrDefault(
+            node => node.Lock.Value?.Run == held.Run && node.WhyRunEnded is not null);
+        return ended is null ? scenario : scenario with
+        {
+            Cause = ended.WhyRunEnded,
+            Decision = "Abandon the run: it can be neither resumed nor undone.",
+            Next = LockErrors.Abandon(held.Run),
+            Note = $"Get-DrRun {held.Run} shows its error, which says what to do afterwards.",
         };
     }
 

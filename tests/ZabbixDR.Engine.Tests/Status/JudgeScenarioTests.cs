@@ -190,6 +190,18 @@ public sealed class JudgeScenarioTests
     }
 
     [Fact]
+    public void A_run_that_cannot_continue_is_abandoned_and_not_resumed()
+    {
+        var held = new DrLock { Node = "etcd-2", Run = "one", Owner = "eve@ops", FencingNumber = 7 };
+
+        var scenario = JudgeScenario.Of(
+            s_healthy.WhereNode("etcd-2", node => node with { Lock = new(held), WhyRunEnded = "pg-3 leads" }));
+
+        Assert.Equal("Get-DrLock | Where-Object Run -eq one | Remove-DrLock -Reason 'abandoned'", scenario.Next);
+        Assert.Equal("pg-3 leads", scenario.Cause);
+    }
+
+    [Fact]
     public void Stopped_members_of_etcd_are_started_and_dead_ones_replaced()
     {
         Assert.Equal("Repair-EtcdQuorum -Fenced etcd-1,etcd-2", Next(s_healthy.Without("etcd-1", "etcd-2")));

@@ -21,7 +21,7 @@ internal sealed record PromoteSurvivor : RunStep
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_usual = TimeSpan.FromMinutes(1);
-    private const string StillNone = $"There is still no primary. {WaitForPatroniLeader.WhyNoLeader}";
+    private static readonly string s_stillNone = $"There is still no primary. {WaitForPatroniLeader.WhyNoLeader}";
 
     // Patroni itself waits twice loop_wait, which is 20 s by default.
     private static readonly TimeSpan s_failoverLimit = TimeSpan.FromSeconds(60);
@@ -167,7 +167,7 @@ internal sealed record PromoteSurvivor : RunStep
             if (!isTold && waited.Elapsed > s_usual)
             {
                 isTold = true;
-                messages?.Report(new OperationMessage(IsWarning: true, StillNone));
+                messages?.Report(new OperationMessage(IsWarning: true, s_stillNone));
             }
 
             return false;

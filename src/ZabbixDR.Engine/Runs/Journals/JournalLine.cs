@@ -8,6 +8,9 @@ namespace ZabbixDR.Engine.Runs.Journals;
 /// </summary>
 internal sealed record JournalLine
 {
+    /// <summary>The fact behind <see cref="WhyRunEnded"/>. As a fact, earlier versions can read it.</summary>
+    public const string EndedFact = "ended";
+
     /// <summary>The run's id.</summary>
     public required string Run { get; init; }
 
@@ -46,6 +49,10 @@ internal sealed record JournalLine
 
     /// <summary>The plan; only in the first line.</summary>
     public DrPlan? Plan { get; init; }
+
+    /// <summary>In the line that closes a run: why it can only be abandoned; null if it can continue.</summary>
+    [JsonIgnore]
+    public string? WhyRunEnded => Outcome == DrRunStatus.Failed ? Facts?.GetValueOrDefault(EndedFact) : null;
 
     /// <summary>The text that the line was read from; null for a new line.</summary>
     [JsonIgnore]

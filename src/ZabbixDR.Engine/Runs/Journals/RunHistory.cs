@@ -57,6 +57,9 @@ internal sealed class RunHistory
             .Select(step => $"Earlier in this run, on {step.Node}: {Last(step)!.Detail}."),
     ];
 
+    /// <summary>Why the run can only be abandoned; null if it can continue.</summary>
+    public string? WhyEnded => LastOfRun?.WhyRunEnded;
+
     private JournalLine? LastOfRun => _lines.FindLast(line => line.Event is JournalEvent.Taken or JournalEvent.Closed);
 
     /// <summary>The empty history of a new run.</summary>
@@ -170,7 +173,7 @@ internal sealed class RunHistory
         Title = Plan.Title,
         Undoes = Plan.Undoes,
         UndoneBy = UndoneBy,
-        CanUndo = Plan.Request is UndoableRequest && PastReturn is null && UndoneBy is null,
+        CanUndo = Plan.Request is UndoableRequest && PastReturn is null && UndoneBy is null && WhyEnded is null,
         Status = UndoneBy is not null ? DrRunStatus.Undone : LastOfRun?.Outcome ?? DrRunStatus.Unfinished,
         StartedAt = _lines.Count == 0 ? Plan.CreatedAt : _lines[0].At,
         EndedAt = LastOfRun is { Event: JournalEvent.Closed } closed ? closed.At : null,

@@ -37,6 +37,11 @@ public static class UndoPlan
         }
 
         OutdatedRun.RefuseUndo(history);
+        if (history.WhyEnded is { } why)
+        {
+            throw RunCannotContinue(run, why);
+        }
+
         if (history.PastReturn is { } begun)
         {
             throw NothingToGoBackTo(history, begun);
@@ -47,6 +52,14 @@ public static class UndoPlan
         history.RequireKnownTo(plan.Steps.Select(step => step.Node).OfType<string>());
         return plan;
     }
+
+    /// <error>The deployment has changed during the run, so that the run can only be abandoned.</error>
+    private static DrException RunCannotContinue(string run, string why) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Planning the undo of run {run}",
+        $"it can be neither resumed nor undone: {why}",
+        $"Abandon it: {LockErrors.Abandon(run)}. Get-DrRun {run} shows its error, which says what to do afterwards.");
 
     /// <error>This kind of recovery cannot be rolled back.</error>
     private static DrException UndoUnknown(RunHistory run) => DrException.Of(

@@ -102,7 +102,7 @@ internal sealed record VerifyServersStopped : RunStep
         "Checking that no other server has been the primary meanwhile",
         $"its data is on timeline {timeline}, and the recovered data is on timeline {recovered}",
         "Somebody has started it, and it has the newest data now. "
-            + "Abandon the run with Get-DrLock | Remove-DrLock, delete "
+            + $"Abandon the run with {LockErrors.Abandon(null)}, delete "
             + "zabbixdr-fence.conf of the stopped units, and start Patroni there first. Then plan the recovery again.");
 
     private static async Task<bool> IsMissingAsync(INode node, CancellationToken cancellation)

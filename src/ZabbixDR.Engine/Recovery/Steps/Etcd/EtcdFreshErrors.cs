@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 
@@ -108,6 +109,6 @@ internal static class EtcdFreshErrors
         $"Comparing {key} with its value from before the run",
         found,
         "Patroni runs, and PostgreSQL takes writes. "
-            + "If somebody has changed the configuration on purpose, abandon the run with Get-DrLock | Remove-DrLock. "
+            + $"If somebody has changed the configuration on purpose, abandon the run with {LockErrors.Abandon(null)}. "
             + "Otherwise correct it with patronictl edit-config, and continue with Resume-DrRun.");
 }

@@ -18,10 +18,10 @@ namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 internal sealed record WaitForPatroniLeader : RunStep
 {
     /// <summary>How to find out why Patroni promotes no server.</summary>
-    public const string WhyNoLeader = "The logs of Patroni and PostgreSQL say why. "
+    public static readonly string WhyNoLeader = "The logs of Patroni and PostgreSQL say why. "
         + "If one has 'is not a child of this server's history' or waits for WAL again and again, "
         + "another site continued without this one: start that site. If it is permanently lost, "
-        + "abandon this run with Get-DrLock | Remove-DrLock. "
+        + $"abandon this run with {LockErrors.Abandon(null)}. "
         + "Get-DrScenario then has the command that recovers its data from the "
         + "archive.";
 
@@ -30,7 +30,7 @@ internal sealed record WaitForPatroniLeader : RunStep
     private static readonly TimeSpan s_usual = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
-    private const string StillNone = $"Patroni still has no leader. {WhyNoLeader}";
+    private static readonly string s_stillNone = $"Patroni still has no leader. {WhyNoLeader}";
     private string? _end;
 
     public required string Voter { get; init; }
@@ -114,7 +114,7 @@ internal sealed record WaitForPatroniLeader : RunStep
             if (!isTold && waited.Elapsed > s_usual)
             {
                 isTold = true;
-                messages?.Report(new OperationMessage(IsWarning: true, StillNone));
+                messages?.Report(new OperationMessage(IsWarning: true, s_stillNone));
             }
 
             return false;
