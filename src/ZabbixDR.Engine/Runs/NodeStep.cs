@@ -15,6 +15,24 @@ internal abstract record NodeStep : RunStep
     /// <summary>The node, for changing commands.</summary>
     protected IChangingNode Changed => RunNodes.Change(Node!);
 
+    /// <summary>The units that run once the step is done. See <see cref="DeadServices"/>.</summary>
+    public virtual IEnumerable<string> LeavesRunning() => [];
+
+    /// <summary>The unit that the step stops, freezes or fences; null if there is none.</summary>
+    public virtual string? Stops() => null;
+
+    /// <summary>Whether its node is the primary once the step is done.</summary>
+    public virtual bool MakesPrimary() => false;
+
+    /// <summary>Starts one of the units of <see cref="LeavesRunning"/>, and does not wait for it.</summary>
+    public virtual async Task StartAgainAsync(string unit, CancellationToken cancellation)
+    {
+        // systemd does not start a unit that has failed too often, until its counter is reset.
+        var reset = AsRoot("systemctl", "reset-failed", unit) with { AcceptedExitCodes = [0, 1] };
+        await Changed.RunAsync(reset, cancellation).ConfigureAwait(false);
+        await Changed.RunAsync(AsRoot("systemctl", "start", "--no-block", unit), cancellation).ConfigureAwait(false);
+    }
+
     /// <summary>Creates a member's data directory if it does not exist.</summary>
     protected async Task MakeDirectoryAsync(string directory, string user, CancellationToken cancellation)
     {

@@ -126,6 +126,7 @@ public static class RunControl
         var executor = new RunExecutor(WorkOf, history, journal, nodes, onStep)
         {
             Services = step => ServiceWatch.Of(deployment, nodes, history.Plan.Id, (RunStep)step).ReadAsync,
+            DeadServices = new(deployment, nodes, history, messages),
             Waited = () => permit.Waited,
             Measure = stop => MeasureAsync(deployment, nodes, history, stop),
         };

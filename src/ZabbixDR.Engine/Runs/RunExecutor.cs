@@ -60,6 +60,9 @@ internal sealed class RunExecutor
     /// <summary>Reads facts for the figures of the run, when all steps are done. Default: there are none.</summary>
     public Func<CancellationToken, Task<IReadOnlyDictionary<string, string>>>? Measure { get; init; }
 
+    /// <summary>Starts the services that have died since their steps were done. Default: none is started.</summary>
+    public DeadServices? DeadServices { get; init; }
+
     private DrPlan Plan => _history.Plan;
 
     /// <summary>Runs the plan to its end.</summary>
@@ -84,6 +87,11 @@ internal sealed class RunExecutor
         {
             await WriteAsync(JournalEvent.Taken, null, line => line with { Fence = fence }, cancellation)
                 .ConfigureAwait(false);
+            if (DeadServices is { } dead && !_history.HasSucceeded)
+            {
+                await dead.StartAsync(RepeatStartAsync, cancellation).ConfigureAwait(false);
+            }
+
             await RunStepsAsync(messages, cancellation).ConfigureAwait(false);
         }
         catch (Exception error) when (error is DrException or OperationCanceledException)
@@ -102,6 +110,18 @@ internal sealed class RunExecutor
         await CloseAsync(DrRunStatus.Succeeded, facts).ConfigureAwait(false);
         await _lock.ReleaseAsync(CancellationToken.None).ConfigureAwait(false);
         return _history.Describe();
+    }
+
+    // The start has an id of its own in the journal. If its step counted as begun again, the next resume would repeat
+    // it without the checks of DeadServices.
+    private async Task RepeatStartAsync(NodeStep step, string unit, CancellationToken cancellation)
+    {
+        var again = step with { Id = $"{step.Id}-again" };
+        JournalLine Begin(JournalLine line) => line with { Status = DrStepStatus.Begun, Detail = $"{unit} has died" };
+        await WriteAsync(JournalEvent.Begun, again, Begin, cancellation).ConfigureAwait(false);
+        await step.StartAgainAsync(unit, cancellation).ConfigureAwait(false);
+        await WriteAsync(JournalEvent.Ended, again, line => line with { Status = DrStepStatus.Done }, cancellation)
+            .ConfigureAwait(false);
     }
 
     private async Task RunStepsAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
@@ -266,7 +286,10 @@ internal sealed class RunExecutor
 
         var isUntouched = Plan.Undoes is null && !Plan.Steps.Any(step => !step.Preparatory && _history.HasBegun(step));
         var outcome = isUntouched ? DrRunStatus.Abandoned : DrRunStatus.Failed;
-        var unwritten = await TryAsync(() => CloseAsync(outcome)).ConfigureAwait(false);
+        var facts = failure is { EndsRun: true }
+            ? new Dictionary<string, string> { [JournalLine.EndedFact] = failure.Finding }
+            : null;
+        var unwritten = await TryAsync(() => CloseAsync(outcome, facts)).ConfigureAwait(false);
         var at = _history.Describe().At is { } next ? Plan.Steps.First(step => step.Id == next.Step) : null;
         failure ??= _errors.StepStopped(at, null);
         using var limit = Clock.Limit(s_release, CancellationToken.None);

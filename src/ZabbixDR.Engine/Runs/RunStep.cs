@@ -38,6 +38,9 @@ internal abstract record RunStep : DrPlanStep, IStepWork
     /// <summary>The nodes that the operator has fenced. The run does not wait for them.</summary>
     public virtual IEnumerable<string> LeavesOut() => [];
 
+    /// <summary>Whether its check must pass again before a resumed run starts its dead primary.</summary>
+    public virtual bool GuardsPrimary() => false;
+
     /// <summary>Gets servers past a dead repository, until the result is disposed.</summary>
     protected ConfiguredAsyncDisposable Begin(ArchiveBypass bypass, IProgress<OperationMessage>? messages) =>
         new BypassWatch(bypass, Deployment, RunNodes, messages).ConfigureAwait(false);

@@ -60,6 +60,8 @@ internal sealed record RestartService : NodeStep
             _ => null,
         };
 
+    public override IEnumerable<string> LeavesRunning() => [Unit];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         if (await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is null)

@@ -59,6 +59,8 @@ internal sealed record FenceUnit : NodeStep
         return [.. fenced.Select(step => step.Unit).Except(freed.Select(step => step.Unit))];
     }
 
+    public override string Stops() => Unit;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         if (!(await UnitFence.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).Holds)

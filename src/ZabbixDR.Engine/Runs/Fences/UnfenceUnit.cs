@@ -25,6 +25,8 @@ internal sealed record UnfenceUnit : NodeStep, ILiftsFence
 
     public override IEnumerable<Prerequisite> Needs() => [new UnitNeeded(Node!, Unit)];
 
+    public override IEnumerable<string> LeavesRunning() => [Unit];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         if (!(await UnitFence.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsLifted)

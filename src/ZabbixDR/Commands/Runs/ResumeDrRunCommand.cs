@@ -11,6 +11,8 @@ namespace ZabbixDR.Commands.Runs;
 /// number, so that a process that still works on the run can change nothing more. It checks each step that is not
 /// verified as done, and does not repeat what is done already. Its question sums up what is left; -WhatIf shows
 /// the remaining steps.</para>
+/// <para>It first starts the services again that the run has started and that have died since, with a warning for each.
+/// It starts none that is fenced, and no Patroni that could make a second primary.</para>
 /// <para>It also works from another management host, because the nodes keep the plan. There it changes only nodes that
 /// have a copy of this plan themselves (PlanUnconfirmed). So one node that somebody has taken over cannot decide what
 /// happens on the others.</para>

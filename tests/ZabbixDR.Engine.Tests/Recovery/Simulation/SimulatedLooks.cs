@@ -51,6 +51,7 @@ internal static class SimulatedLooks
             ("dd", [var from, _, _, var skip, ..]) => Ok(Rest(
                 node.Files.Text(from["if=".Length..]) ?? "",
                 int.Parse(skip["skip=".Length..], CultureInfo.InvariantCulture))),
+            ("tail", ["-n", "1", "--", var path]) => Ok($"{node.Files.Text(path)?.TrimEnd().Split('\n')[^1]}\n"),
             ("tail", [_, _, _, var bytes, _, var from]) => Ok(Rest(
                 node.Files.Text(from) ?? "", int.Parse(bytes["--bytes=+".Length..], CultureInfo.InvariantCulture) - 1)),
             ("pgbackrest", _) => node.Deployment.Repository.Read(arguments),

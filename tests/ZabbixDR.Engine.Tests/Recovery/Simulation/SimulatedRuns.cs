@@ -94,6 +94,24 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
         }
     }
 
+    /// <summary>Begins a run, and stops it as Ctrl+C does once a step is done.</summary>
+    public async Task InterruptAfterAsync(DrPlan plan, string step)
+    {
+        Clock.Provider = new FastClock();
+        world.Life.Begin(int.MaxValue);
+        using var stop = new CancellationTokenSource(s_patience);
+        await Assert.ThrowsAsync<RunStoppedException>(
+            () => RunControl.BeginAsync(world.Session, plan, s_permit, OnStep, null, stop.Token));
+
+        void OnStep(DrStepResult result)
+        {
+            if (result.Step == step && result.Status != DrStepStatus.Begun)
+            {
+                stop.Cancel();
+            }
+        }
+    }
+
     /// <summary>
     /// Plans the way back from a run; null where no journal tells of it, since it died before it wrote anything.
     /// </summary>

@@ -131,12 +131,42 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
         await MissingPackagesAreToldAsync();
         await KilledOperator.RunThroughAsync(
             Lab, _folder, "Restore-DrSite A -Confirm:$false",
-            "join-etcd-1", "enable-etcd-1", "restore-pg-siteA", "unfence-patroni-pg-siteA");
+            "join-etcd-1", "restore-pg-siteA", "unfence-patroni-pg-siteA");
+        await ErrorOfEtcdIsQuotedAsync();
+        await DeadPatroniIsStartedAndItsErrorEndsTheWaitAsync();
+        await KilledOperator.RunUntilAsync(Lab, _folder, KilledOperator.Resume, "enable-etcd-1");
 
         var run = Assert.Single(Run("Get-DrRun -Topology $t | Resume-DrRun -Topology $t -Confirm:$false").As<DrRun>());
 
         Assert.Equal(DrRunStatus.Succeeded, run.Status);
         await IsWholeAsync();
+    }
+
+    private async Task ErrorOfEtcdIsQuotedAsync()
+    {
+        await Lab.SetEtcdAsync("etcd-1", "listen-metrics-urls", "http://10.77.1.111:2381");
+        await Lab.ExecCheckedAsync("etcd-1", "systemctl", "stop", "etcd");
+
+        var failed = fixture.Session.Run(KilledOperator.Resume).SingleError;
+
+        Assert.Contains("10.77.1.111:2381: bind", failed.Exception.Message, StringComparison.Ordinal);
+        await Lab.SetEtcdAsync("etcd-1", "listen-metrics-urls", "http://127.0.0.1:2381");
+    }
+
+    // Afterwards all three services are stopped, so that the next resume must start them.
+    private async Task DeadPatroniIsStartedAndItsErrorEndsTheWaitAsync()
+    {
+        var programs = Lab.HostPaths.PostgresPrograms;
+        await ShellAsync("pg-siteA", $"systemctl stop patroni && mv {programs} {programs}.away");
+
+        var failed = fixture.Session.Run(KilledOperator.Resume).SingleError;
+
+        Assert.Matches("FileNotFoundError.*Waiting does not fix", failed.Exception.Message);
+        await ShellAsync("pg-siteA", $"mv {programs}.away {programs}");
+        foreach (var (host, unit) in s_services)
+        {
+            await Lab.ExecCheckedAsync(host, "systemctl", "stop", unit);
+        }
     }
 
     private async Task MissingPackagesAreToldAsync()

@@ -52,6 +52,8 @@ internal sealed record FreezePatroni : NodeStep, IAffectsHealthCheck
         + "HAProxy on /primary, drops the primary meanwhile: Zabbix then has no database. Direct connections continue, "
         + "unless failsafe mode keeps the primary now: that may stop it once its standbys are frozen.";
 
+    public override string Stops() => Unit;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         if (!(await UnitFence.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).Holds)

@@ -50,6 +50,10 @@ internal sealed record ReplacePatroni : NodeStep, IAffectsHealthCheck
 
     public override IEnumerable<AwaitedService> Awaits() => [new(Node!, NodeRole.Postgres)];
 
+    public override IEnumerable<string> LeavesRunning() => [Unit];
+
+    public override bool MakesPrimary() => Leads;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var report = await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false);

@@ -33,6 +33,8 @@ internal sealed record UnfreezePatroni : NodeStep, IAffectsHealthCheck
     public static ChangingCommand Thaw(string unit) =>
         AsRoot("systemctl", "kill", "--signal=CONT", "--kill-who=main", unit);
 
+    public override IEnumerable<string> LeavesRunning() => [Unit];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         if (!(await UnitFence.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsLifted)

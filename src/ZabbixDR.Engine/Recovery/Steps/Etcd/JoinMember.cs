@@ -72,10 +72,27 @@ internal sealed record JoinMember : NodeStep, ILiftsFence
         Settings = SettingsOf(member, cluster, state),
     };
 
+    public override IEnumerable<string> LeavesRunning() => [Unit];
+
+    // A reboot deletes the settings. Without them, a member that has no data yet could found a cluster of its own.
+    public override Task StartAgainAsync(string unit, CancellationToken cancellation) => DoAsync(null, cancellation);
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var report = await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false);
-        return new StepState(report.IsUp, $"{Unit} is {report.ActiveState}");
+        var (cause, _) = report.ActiveState == "failed"
+            ? await DrException.TryAsync(QuoteLogAsync).ConfigureAwait(false)
+            : default;
+        return new StepState(report.IsUp, $"{Unit} is {report.ActiveState}{cause}");
+
+        async Task<string> QuoteLogAsync()
+        {
+            var log = await ServiceLog.FindAsync(Deployment.Topology, Seen, NodeRole.Etcd, cancellation)
+                .ConfigureAwait(false);
+            var error = await log.ReadErrorAsync(Seen, TimeLimit, isRestarting: true, cancellation)
+                .ConfigureAwait(false);
+            return error is null ? "" : $", last error: {error.Line}";
+        }
     }
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)

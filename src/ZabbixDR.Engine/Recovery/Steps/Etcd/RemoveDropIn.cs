@@ -37,6 +37,8 @@ internal sealed record RemoveDropIn : NodeStep
         Undo = "Nothing to undo.",
     };
 
+    public override IEnumerable<string> LeavesRunning() => [Unit];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         foreach (var path in Files)

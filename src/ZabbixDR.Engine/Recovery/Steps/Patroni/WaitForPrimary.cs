@@ -53,6 +53,8 @@ internal sealed record WaitForPrimary : NodeStep
 
     public override IEnumerable<AwaitedService> Awaits() => [new(Node!, NodeRole.Postgres) { IsPromoted = true }];
 
+    public override bool MakesPrimary() => true;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         (await ReadAsync(cancellation).ConfigureAwait(false)).State;
 

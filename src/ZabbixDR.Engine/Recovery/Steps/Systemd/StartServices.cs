@@ -38,6 +38,8 @@ internal sealed record StartServices : NodeStep
             Units = [.. units],
         };
 
+    public override IEnumerable<string> LeavesRunning() => Units;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         if (!await WereStartedAsync(cancellation).ConfigureAwait(false))

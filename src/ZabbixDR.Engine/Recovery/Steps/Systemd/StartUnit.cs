@@ -26,6 +26,8 @@ internal sealed record StartUnit : NodeStep
 
     public override IEnumerable<Prerequisite> Needs() => [new UnitNeeded(Node!, Unit)];
 
+    public override IEnumerable<string> LeavesRunning() => [Unit];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var report = await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false);

@@ -32,6 +32,8 @@ internal sealed record StopUnit : NodeStep
         Unit = unit,
     };
 
+    public override string Stops() => Unit;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var report = await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false);
