@@ -15,6 +15,7 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     // Patroni can do without a callback, pg_rewind or one replica method. Without these programs, it starts no server.
     private const string ServerProgram =
         "(FileNotFound|Permission)Error: .*('|/bin/)(postgres|pg_ctl|pg_controldata|pg_isready)'"
+        + "|calling pg_controldata: (FileNotFound|Permission)Error|Failed to get postgres version: .Errno (2|13)]"
         + @"|\b(postgres|pg_ctl|pg_controldata): error while loading shared";
 
     // A service that keeps failing repeats its errors within this time. Earlier ones may be of another fault.

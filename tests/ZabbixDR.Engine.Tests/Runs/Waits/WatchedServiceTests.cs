@@ -7,6 +7,17 @@ public sealed class WatchedServiceTests
 {
     private static readonly TextNode s_node = new(new DrTopologyNode("a", "A", "local", null, [NodeRole.Postgres]));
 
+    [Fact]
+    public void Data_that_Patroni_cannot_read_without_pg_controldata_is_not_damaged()
+    {
+        var error = ServiceError.In([
+            "ERROR: Error when calling pg_controldata: FileNotFoundError(2, 'No such file or directory')",
+            "INFO: data dir for the cluster is not empty, but system ID is invalid; consider doing reinitialize",
+        ]);
+
+        Assert.Equal((FaultKind.Program, true), (error!.Kind, error.IsPermanent));
+    }
+
     [Theory]
     [InlineData("/usr/pgsql/bin/pg_controldata", 10, true)]
     [InlineData("postgres", 10, true)]

@@ -156,13 +156,13 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
     // Afterwards all three services are stopped, so that the next resume must start them.
     private async Task DeadPatroniIsStartedAndItsErrorEndsTheWaitAsync()
     {
-        var programs = Lab.HostPaths.PostgresPrograms;
-        await ShellAsync("pg-siteA", $"systemctl stop patroni && mv {programs} {programs}.away");
+        var file = Lab.HostPaths.PatroniFile;
+        await ShellAsync("pg-siteA", $"systemctl stop patroni && sed -i 's|bin_dir: |&/absent|' {file}");
 
         var failed = fixture.Session.Run(KilledOperator.Resume).SingleError;
 
         Assert.Matches("FileNotFoundError.*Waiting does not fix", failed.Exception.Message);
-        await ShellAsync("pg-siteA", $"mv {programs}.away {programs}");
+        await ShellAsync("pg-siteA", $"sed -i 's|bin_dir: /absent|bin_dir: |' {file}");
         foreach (var (host, unit) in s_services)
         {
             await Lab.ExecCheckedAsync(host, "systemctl", "stop", unit);
