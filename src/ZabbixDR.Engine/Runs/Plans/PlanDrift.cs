@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace ZabbixDR.Engine.Runs.Plans;
 
 /// <summary>Finds what has changed since a plan was created.</summary>
-internal static class PlanDrift
+internal static partial class PlanDrift
 {
     private const string Nothing = "nothing";
 
@@ -44,14 +45,18 @@ internal static class PlanDrift
 
     private static IEnumerable<string> Observations(DrPlan planned, DrPlan found)
     {
-        var before = planned.Observed.ToLookup(fact => fact.Name, fact => fact.Value);
-        var now = found.Observed.ToLookup(fact => fact.Name, fact => fact.Value);
+        var before = planned.Observed.ToLookup(fact => fact.Name, WithoutSize);
+        var now = found.Observed.ToLookup(fact => fact.Name, WithoutSize);
         var names = before.Select(fact => fact.Key).Union(now.Select(fact => fact.Key));
         return names.SelectMany(name => Values(name, Text(before[name]), Text(now[name])));
 
         static string Text(IEnumerable<string> values) =>
             string.Join("; ", values) is { Length: > 0 } text ? text : Nothing;
     }
+
+    // Data in use grows while the operator reads the plan. The new plan has checked the disk space for it again.
+    private static string WithoutSize(DrObservation fact) =>
+        fact.Name is "primary" or "survivor" ? Size().Replace(fact.Value, "") : fact.Value;
 
     private static IEnumerable<string> Steps(DrPlan planned, DrPlan found)
     {
@@ -82,7 +87,9 @@ internal static class PlanDrift
 
     private static string? Difference(DrPlanStep planned, DrPlanStep found)
     {
-        var (before, now) = (Parts(planned), Parts(found));
+        // A time limit may follow the size of data in use. The planned one still serves if it is near the new one.
+        var isNear = (planned.TimeLimit - found.TimeLimit).Duration() <= found.TimeLimit / 4;
+        var (before, now) = (Parts(planned), Parts(isNear ? found with { TimeLimit = planned.TimeLimit } : found));
         List<string> names = [.. before.Except(now).Select(part => part.Name).Distinct()];
         if (names.Count > 0)
         {
@@ -106,4 +113,7 @@ internal static class PlanDrift
             yield return $"{name}: planned {planned}; found {found}";
         }
     }
+
+    [GeneratedRegex(@", [\d.]+ ([KMGTP]i)?B$")]
+    private static partial Regex Size();
 }

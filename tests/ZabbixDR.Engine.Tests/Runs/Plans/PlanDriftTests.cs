@@ -23,6 +23,16 @@ public sealed class PlanDriftTests
         }));
 
     [Fact]
+    public void A_database_that_has_grown_a_little_is_no_difference()
+    {
+        var longer = With(s_step with { TimeLimit = s_step.TimeLimit * 1.1 });
+
+        Assert.Empty(PlanDrift.Between(
+            Plan with { Observed = [new("primary", "pg-siteA, 91.6 MiB")] },
+            longer with { Observed = [new("primary", "pg-siteA, 92 MiB")] }));
+    }
+
+    [Fact]
     public void Each_difference_is_named()
     {
         Differs(Plan with { ModuleVersion = "0.2.0" }, "module: planned 0.1.0+abc; found 0.2.0");
