@@ -19,6 +19,14 @@ internal static class UnixPath
     /// <summary>The path with another extension, which includes its dot.</summary>
     public static string WithExtension(string path, string extension) => path[..^Extension(path).Length] + extension;
 
+    /// <summary>The folders above an absolute path, from the top and without the root directory.</summary>
+    public static IEnumerable<string> Ancestors(string path) =>
+        Enumerable.Range(1, Math.Max(0, path.Length - 1)).Where(end => path[end] == '/').Select(end => path[..end]);
+
+    /// <summary>Whether a path is a folder, or lies below it.</summary>
+    public static bool IsIn(string path, string folder) => path.StartsWith(folder, StringComparison.Ordinal)
+        && (path.Length == folder.Length || path[folder.Length] == '/');
+
     /// <summary>Joins paths. An absolute one replaces those before it.</summary>
     public static string Combine(params string[] parts) => parts.Where(part => part.Length > 0).Aggregate(
         "", (path, part) => path.Length == 0 || part[0] == '/' ? part : $"{path.TrimEnd('/')}/{part}");

@@ -12,7 +12,7 @@ internal static class RunJournals
     private const string Extension = ".jsonl";
 
     // A journal has a few KiB for each step. A file of this size is not a journal.
-    private const int Largest = 16 * 1024 * 1024;
+    private const int Largest = 60 * 1024 * 1024;
 
     // Readable for everybody: a journal contains no secrets, and commands of any user check the lock in the same
     // directory.

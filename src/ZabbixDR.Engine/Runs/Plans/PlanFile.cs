@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Runs.Plans;
 public static class PlanFile
 {
     // A plan has about 1 KiB for each step.
-    private const int Largest = 4 * 1024 * 1024;
+    private const int Largest = 64 * 1024 * 1024;
 
     /// <summary>Writes a plan, and reads it back.</summary>
     /// <param name="plan">The plan.</param>

@@ -13,4 +13,10 @@ find "$work/new" -mindepth 1 -delete
 # The length marks the end of the content: SSH.NET signals the end of the input only after it has sent something.
 head -c "$length" | tar --extract --file=- --directory="$work/new" --strip-components="$above" \
     --preserve-permissions "$owners" --acls --xattrs
-find "$work" -type f -exec sync -- {} +
+
+# A sync of each file spares the database's writes on the same disk, but takes minutes for some thousand files.
+if [ "$(find "$work" -type f -printf x | wc -c)" -gt 1000 ]; then
+    sync --file-system -- "$work"
+else
+    find "$work" -type f -exec sync -- {} +
+fi
