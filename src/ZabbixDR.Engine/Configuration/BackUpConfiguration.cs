@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using ZabbixDR.Engine.Configuration.Addresses;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
+using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Configuration.Tar;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
@@ -75,7 +77,7 @@ public static class BackUpConfiguration
             var manifest = new ConfigurationManifest(
                 ConfigurationManifest.CurrentFormat, ModuleVersion(), archives.Topology.Name, createdAt, nodes);
             var lost = await LostFile.FindAsync(archives, directory, manifest, cancellation).ConfigureAwait(false);
-            manifest = manifest.With(lost);
+            manifest = manifest.With(lost) with { SiteAddresses = HostAddresses.OfSites(archives.Topology) };
             var (path, hash) = await WriteAsync(directory, archives.Names, manifest, spools, key, cancellation)
                 .ConfigureAwait(false);
             var backup = manifest.Describe(path, new FileInfo(path).Length, key is not null);
@@ -162,13 +164,16 @@ public static class BackUpConfiguration
             node.Site,
             node.Roles,
             outcome.Value is not null,
-            [.. source.With(outcome.Value?.References).Paths.Select(path => path.Path)],
+            (outcome.Value?.Content ?? ArchiveContent.Of(source, [])).Asked,
             outcome.Value?.Absent ?? [],
             outcome.Value?.Errors ?? [outcome.Failure!.Message],
             outcome.Value?.Entries ?? [])
         {
             Facts = outcome.Value?.Facts,
-            References = outcome.Value?.References,
+            References = outcome.Value?.Content.References,
+            Layout = outcome.Value?.Content.Layout,
+            Address = node.Address,
+            HbaRules = outcome.Value?.Content.HbaRules,
         };
     }
 

@@ -64,11 +64,11 @@ public static class PredictSurvival
                 .MakeAsync(deployment, state, left.LostSite ?? survival.Lost, cancellation).ConfigureAwait(false),
             AdvisedRecovery.QuorumRepair =>
                 await TryRepairAsync(deployment, left.LostSite ?? survival.Lost, cancellation).ConfigureAwait(false),
-            AdvisedRecovery.HostRebuild => await AssumedRebuild
+            AdvisedRecovery.HostRebuild => await RebuildEvidence
                 .TryAsync(deployment, [.. deployment.Nodes.All.Where(node => !left.Has(node.Name))], cancellation)
                 .ConfigureAwait(false),
             AdvisedRecovery.ClusterRebuild =>
-                await AssumedRebuild.TryAllAsync(deployment, cancellation).ConfigureAwait(false),
+                await RebuildEvidence.TryAllAsync(deployment, cancellation).ConfigureAwait(false),
             _ => survival,
         };
     }

@@ -78,9 +78,11 @@ internal sealed class LocalConfiguration : IAsyncDisposable
     }
 
     /// <summary>A session without services and without a key: damage shows only where an archive is read.</summary>
-    public DeploymentSession OpenWithoutKey() => DeploymentSession.Of(
-        Topology with { Configuration = Topology.Configuration! with { Key = null } },
-        new DeploymentReach(MakeNode, null!, null!, null!, null!));
+    public DeploymentSession OpenWithoutKey() =>
+        Open(Topology with { Configuration = Topology.Configuration! with { Key = null } });
+
+    public static DeploymentSession Open(DrTopology topology) =>
+        DeploymentSession.Of(topology, new DeploymentReach(MakeNode, null!, null!, null!, null!));
 
     public string Write(string name, string text)
     {

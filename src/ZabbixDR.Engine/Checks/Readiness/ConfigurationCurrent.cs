@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Compare;
+using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Nodes;
@@ -57,6 +58,7 @@ internal sealed class ConfigurationCurrent : Check<Fact<IReadOnlyList<NodeAnswer
             var wanted = ConfigurationPaths.MainFiles(node.Definition, state.Topology).SelectMany(file => file.Paths)
                 .Concat(ConfigurationPaths.OfTopology(node.Definition, state.Topology).Select(one => one.Path))
                 .Union(settings.Files).Append("/etc/systemd/system/*.mount")
+                .Select(new PathTree(archived.Entries).PlaceOf)
                 .Except(archived.References?.KeysLeftOut ?? []).Where(covered.Include).ToList();
             source = source with { Paths = wanted.ConvertAll(one => new ConfigurationPath(one, Optional: true, "")) };
             var live = await new LiveSource(source).ListAsync(stop).ConfigureAwait(false);

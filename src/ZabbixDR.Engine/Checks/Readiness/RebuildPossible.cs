@@ -4,9 +4,10 @@ using ZabbixDR.Engine.Recovery.Everything;
 namespace ZabbixDR.Engine.Checks.Readiness;
 
 /// <summary>Restore-DrSite and Restore-DrCluster would accept the configuration archives for every node.</summary>
-internal sealed class RebuildPossible : Check<Fact<string>>
+internal sealed class RebuildPossible : Check<Fact<RebuildEvidence>>
 {
     private const string Expected = "Restore-DrSite and Restore-DrCluster accept the configuration archives";
+    private const string Remedy = "Run Backup-DrConfiguration. A rebuild would bring back the earlier layout.";
 
     public override string Id => "recovery.rebuild";
 
@@ -14,22 +15,32 @@ internal sealed class RebuildPossible : Check<Fact<string>>
 
     public override string Tries =>
         "Opens the archives on the management host, and checks each node's files as a rebuild does. Compares their "
-        + "repositories, keys, versions, paths, passwords and certificates with the topology file and the hosts.";
+        + "repositories, keys, versions, paths, passwords and certificates with the topology file and the hosts. "
+        + "Collects the paths that the units, settings and processes of the services use, and looks for each of their "
+        + "links, folders and files in the archive.";
 
     public override string? NotApplicable(DrTopology topology) =>
         topology.Configuration is null ? Sections.Missing("configuration") : Sections.OnlyObserves(topology);
 
     public override StateParts Parts => StateParts.None;
 
-    public override IEnumerable<DrCheck> Evaluate(DeploymentState state, Fact<string> facts, CheckThresholds limits) =>
-        [PlanRefusals.Evaluate(null, Expected, facts)];
-
-    protected override async Task<Fact<string>> ReadAsync(
-        CheckContext context, DeploymentState state, CancellationToken cancellation) =>
-        await DrException.TryAsync(async () =>
+    public override IEnumerable<DrCheck> Evaluate(
+        DeploymentState state, Fact<RebuildEvidence> facts, CheckThresholds limits)
+    {
+        if (facts.Value is not { } evidence)
         {
-            var archives = await AssumedRebuild.TryAsync(context.Deployment, context.Deployment.Nodes.All, cancellation)
-                .ConfigureAwait(false);
-            return string.Join(", ", archives.Select(Path.GetFileName));
-        }).ConfigureAwait(false);
+            return [PlanRefusals.Evaluate(null, Expected, new(null, facts.Unknown))];
+        }
+
+        var archives = string.Join(", ", evidence.Archives.Select(Path.GetFileName));
+        var changes = evidence.Gaps.SelectMany(one => one.Changed.Take(3), (one, text) => $"on {one.Node}, {text}");
+        return string.Join("; ", changes) is [_, ..] finding
+            ? [Verdict.Warn(null, Expected, archives, $"the layout has changed since the archive: {finding}", Remedy)]
+            : [Verdict.Pass(null, Expected, archives)];
+    }
+
+    protected override async Task<Fact<RebuildEvidence>> ReadAsync(
+        CheckContext context, DeploymentState state, CancellationToken cancellation) => await DrException
+        .TryAsync(() => RebuildEvidence.TryAsync(context.Deployment, context.Deployment.Nodes.All, cancellation))
+        .ConfigureAwait(false);
 }

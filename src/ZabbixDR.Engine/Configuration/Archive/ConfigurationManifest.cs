@@ -7,7 +7,7 @@ namespace ZabbixDR.Engine.Configuration.Archive;
 /// The first entry of every configuration archive, <c>manifest.json</c>. It lists what the archive holds and what is
 /// missing from it.
 /// </summary>
-/// <param name="FormatVersion">The version of this format; 1.</param>
+/// <param name="FormatVersion">The version of this format: 1, or 2 with layouts and addresses.</param>
 /// <param name="ModuleVersion">The version of the module that wrote the archive.</param>
 /// <param name="Deployment">The deployment's name.</param>
 /// <param name="CreatedAt">The time when reading the nodes began, UTC.</param>
@@ -22,8 +22,8 @@ internal sealed record ConfigurationManifest(
     /// <summary>The entry's name in the archive.</summary>
     public const string EntryName = "manifest.json";
 
-    /// <summary>The format version that this module reads and writes.</summary>
-    public const int CurrentFormat = 1;
+    /// <summary>The format version that this module writes. It reads the earlier ones too.</summary>
+    public const int CurrentFormat = 2;
 
     /// <summary>What the user should know about an archive without a manifest.</summary>
     public const string Inferred = "It has no manifest: a script made it. Nothing tells whether it is complete, "
@@ -32,6 +32,9 @@ internal sealed record ConfigurationManifest(
     /// <summary>Whether the archive has no manifest, and this one was inferred from its files.</summary>
     [JsonIgnore]
     public bool IsInferred { get; init; }
+
+    /// <summary>The sites' virtual addresses in the topology; null in format 1.</summary>
+    public IReadOnlyDictionary<string, string>? SiteAddresses { get; init; }
 
     /// <summary>The files of a node; null if the archive has none.</summary>
     public ManifestNode? Find(string node) => Nodes.FirstOrDefault(one => one.Name == node && one.Read);

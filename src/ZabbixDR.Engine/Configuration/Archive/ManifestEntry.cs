@@ -25,4 +25,20 @@ internal sealed record ManifestEntry(
     int Gid,
     DateTimeOffset ModifiedAt,
     string? Sha256,
-    string? Target);
+    string? Target)
+{
+    /// <summary>The type for the letter that find prints for %y.</summary>
+    public static ManifestEntryType TypeOfFind(string letter) => letter switch
+    {
+        "f" => ManifestEntryType.File,
+        "d" => ManifestEntryType.Directory,
+        "l" => ManifestEntryType.SymbolicLink,
+        _ => ManifestEntryType.Special,
+    };
+
+    /// <summary>Whether it is a folder of root's in which other accounts may write.</summary>
+    public bool IsShared() => this is { Type: ManifestEntryType.Directory, Owner: "root", Mode: [.., var by, var all] }
+        && (IsWritable(all) || (IsWritable(by) && Group != "root"));
+
+    private static bool IsWritable(char digit) => digit is '2' or '3' or '6' or '7';
+}

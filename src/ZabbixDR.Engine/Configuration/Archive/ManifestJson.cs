@@ -19,7 +19,7 @@ internal sealed partial class ManifestJson : JsonSerializerContext
             .ConfigureAwait(false);
         return manifest switch
         {
-            { FormatVersion: not Archive.ConfigurationManifest.CurrentFormat } =>
+            { FormatVersion: < 1 or > Archive.ConfigurationManifest.CurrentFormat } =>
                 throw new JsonException($"its format is {manifest.FormatVersion}, which this version cannot read"),
             { Deployment: not null, Nodes: { } nodes } when nodes.All(IsWhole)
                 && nodes.DistinctBy(node => node.Name).Count() == nodes.Count => manifest,
@@ -34,6 +34,8 @@ internal sealed partial class ManifestJson : JsonSerializerContext
         && node.Asked.All(path => path is not null)
         && SafeName.Is(node.Name)
         && node.References?.IsWhole() is not false
+        && node.Layout?.IsWhole() is not false
+        && node.Facts?.Addresses?.IsWhole() is not false
         && node.Entries is { } entries
         && entries.All(entry => entry is { Path: not null, Size: >= 0 });
 }

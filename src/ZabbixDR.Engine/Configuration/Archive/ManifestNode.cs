@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Configuration.References;
 
 namespace ZabbixDR.Engine.Configuration.Archive;
@@ -31,4 +32,20 @@ internal sealed record ManifestNode(
     /// <summary>Whether the files, from an archive without a manifest, may as well be another node's.</summary>
     [JsonIgnore]
     public bool IsGuessed { get; init; }
+
+    /// <summary>Null in format 1, and if the node could not be searched.</summary>
+    public HostLayout? Layout { get; init; }
+
+    /// <summary>Its address in the topology; null in format 1.</summary>
+    public string? Address { get; init; }
+
+    /// <summary>The rules of a pg_hba.conf in the data directory, without their options.</summary>
+    public IReadOnlyList<string>? HbaRules { get; init; }
+
+    /// <summary>The links and folders that are archived without the content behind them, from the top.</summary>
+    public IEnumerable<ManifestEntry> LayoutEntries() =>
+        Entries.IntersectBy(Layout?.Paths ?? [], entry => entry.Path).Where(NodeReferences.PermitsAlone);
+
+    /// <summary>The entries that are not only layout.</summary>
+    public IEnumerable<ManifestEntry> ContentEntries() => Entries.ExceptBy(Layout?.Paths ?? [], entry => entry.Path);
 }

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration.Addresses;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 
@@ -26,6 +27,9 @@ internal sealed record NodeFacts(
     /// <summary>The services' programs in /usr/local/bin: path and version. Null in older archives.</summary>
     public IReadOnlyList<string>? Programs { get; init; }
 
+    /// <summary>Null in format 1.</summary>
+    public HostAddresses? Addresses { get; init; }
+
     /// <summary>Reads the facts. Any user may know them.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<NodeFacts> ReadAsync(INode node, CancellationToken cancellation)
@@ -47,6 +51,7 @@ internal sealed record NodeFacts(
             [.. facts["group"]])
         {
             Programs = [.. facts["program"]],
+            Addresses = await HostAddresses.ReadAsync(node, cancellation).ConfigureAwait(false),
         };
     }
 }

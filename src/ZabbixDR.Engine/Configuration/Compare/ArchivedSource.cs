@@ -10,7 +10,7 @@ internal sealed class ArchivedSource(ConfigurationArchives archives, string arch
     : IConfigurationSource
 {
     public Task<IReadOnlyDictionary<string, ManifestEntry>> ListAsync(CancellationToken cancellation) =>
-        Task.FromResult<IReadOnlyDictionary<string, ManifestEntry>>(EntryDifference.ByPath(node.Entries));
+        Task.FromResult<IReadOnlyDictionary<string, ManifestEntry>>(EntryDifference.ByPath(node.ContentEntries()));
 
     public async Task<IReadOnlyDictionary<string, byte[]>> ReadAsync(
         IReadOnlySet<string> paths, CancellationToken cancellation)

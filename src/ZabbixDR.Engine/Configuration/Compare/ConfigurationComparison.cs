@@ -41,7 +41,7 @@ public sealed class ConfigurationComparison
         {
             var old = Find(before, archive, node);
             IConfigurationSource now = after is null
-                ? Live(node, old.Asked)
+                ? Live(node, old)
                 : new ArchivedSource(_archives, other!, Find(after, other!, node));
             var pair = new ConfigurationPair(new ArchivedSource(_archives, archive, old), now);
             return pair.CompareAsync(Found(node) with { ArchivePath = archive }, stop);
@@ -68,7 +68,7 @@ public sealed class ConfigurationComparison
         Task<IReadOnlyList<DrConfigurationDifference>> CompareAsync(INode node, CancellationToken stop)
         {
             var old = Find(manifest, archive, node);
-            var pair = new ConfigurationPair(Live(node, old.Asked), new ArchivedSource(_archives, archive, old));
+            var pair = new ConfigurationPair(Live(node, old), new ArchivedSource(_archives, archive, old));
             return pair.CompareAsync(
                 Found(node) with { ArchivePath = archive }, stop);
         }
@@ -131,11 +131,12 @@ public sealed class ConfigurationComparison
         new(ConfigurationSource.Of(node, _archives.Topology, includeHostKeys: false));
 
     // The paths that a backup has read.
-    private LiveSource Live(INode node, IEnumerable<string> asked)
+    private LiveSource Live(INode node, ManifestNode old)
     {
-        var paths = asked.Select(path => new ConfigurationPath(path, Optional: true, ""));
+        var paths = old.Asked.Select(path => new ConfigurationPath(path, Optional: true, ""));
         var source = ConfigurationSource.Of(node, _archives.Topology, includeHostKeys: false);
-        return new LiveSource(source with { Paths = [.. paths] });
+        return new LiveSource(
+            source with { Paths = [.. paths], Excluded = [.. source.Excluded, .. old.Layout?.Excluded ?? []] });
     }
 
     private DrTopologyNode? TwinOf(DrTopologyNode node)

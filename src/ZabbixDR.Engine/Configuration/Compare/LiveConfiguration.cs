@@ -26,24 +26,51 @@ internal static class LiveConfiguration
     public static async Task<IReadOnlyList<ManifestEntry>> ReadAsync(
         ConfigurationSource source, CancellationToken cancellation)
     {
-        var node = source.Node;
         var roots = (await PathProbe.RunAsync(source, cancellation).ConfigureAwait(false)).Roots;
-        if (roots.Count == 0)
+        return await ListAsync(source, roots, short.MaxValue, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Lists those of some paths that exist, without wildcards and without the content of folders.</summary>
+    /// <exception cref="DrException">Those of <see cref="INode"/>, <c>ConfigurationUnreadable</c>.</exception>
+    public static async Task<Dictionary<string, ManifestEntry>> StatAsync(
+        INode node, IEnumerable<string> paths, CancellationToken cancellation)
+    {
+        var source = new ConfigurationSource(node, "root", [], []);
+        var all = paths.Distinct().ToList();
+
+        // On a new host, most of a long list is in folders that are missing.
+        if (PathBatches.Of(all).Skip(2).Any())
         {
-            return [];
+            var folders = all.Select(AsOwner.FolderOf).Distinct();
+            var present =
+                EntryDifference.ByPath(await ListAsync(source, folders, 0, cancellation).ConfigureAwait(false));
+            all.RemoveAll(path => !present.ContainsKey(AsOwner.FolderOf(path)));
         }
 
-        // find and sha256sum exit with 1 if a file disappears while they read.
-        var excluded = new PathPatterns(source.Excluded).Expression;
-        var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", WorkFolder.Pattern, excluded, .. roots])
+        return EntryDifference.ByPath(await ListAsync(source, all, 0, cancellation).ConfigureAwait(false));
+    }
+
+    private static async Task<List<ManifestEntry>> ListAsync(
+        ConfigurationSource source, IEnumerable<string> roots, int depth, CancellationToken cancellation)
+    {
+        var (node, entries) = (source.Node, new List<ManifestEntry>());
+        string[] options = [WorkFolder.Pattern, new PathPatterns(source.Excluded).Expression, $"{depth}"];
+        foreach (var batch in PathBatches.Of(roots))
         {
-            User = source.User,
-            TimeLimit = s_timeLimit,
-            AcceptedExitCodes = [0, 1],
-            Title = "a script that lists configuration files",
-        };
-        var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
-        return Parse(Encoding.UTF8.GetString(result.Bytes)) ?? throw ConfigurationUnreadable(node, result.Error);
+            // find and sha256sum exit with 1 if a file is missing, or disappears while they read.
+            var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. options, .. batch])
+            {
+                User = source.User,
+                TimeLimit = s_timeLimit,
+                AcceptedExitCodes = [0, 1],
+                Title = "a script that lists configuration files",
+            };
+            var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+            entries.AddRange(
+                Parse(Encoding.UTF8.GetString(result.Bytes)) ?? throw ConfigurationUnreadable(node, result.Error));
+        }
+
+        return entries;
     }
 
     // Null if a file has no hash.
@@ -76,13 +103,7 @@ internal static class LiveConfiguration
     private static ManifestEntry Parse(string[] fields, Dictionary<string, string> sums)
     {
         static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
-        var type = fields[0] switch
-        {
-            "f" => ManifestEntryType.File,
-            "d" => ManifestEntryType.Directory,
-            "l" => ManifestEntryType.SymbolicLink,
-            _ => ManifestEntryType.Special,
-        };
+        var type = ManifestEntry.TypeOfFind(fields[0]);
         var path = fields[9];
         var seconds = decimal.Parse(fields[7], NumberStyles.Float, CultureInfo.InvariantCulture);
         return new ManifestEntry(

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.Tar;
 using ZabbixDR.Engine.Nodes;
 
@@ -12,43 +13,53 @@ internal sealed class LiveSource(ConfigurationSource source) : IConfigurationSou
         EntryDifference.ByPath(await LiveConfiguration.ReadAsync(source, cancellation).ConfigureAwait(false));
 
     public async Task<IReadOnlyDictionary<string, byte[]>> ReadAsync(
-        IReadOnlySet<string> paths, CancellationToken cancellation)
-    {
-        // All files with one command. A file that has disappeared meanwhile makes tar exit with 2.
-        var command = new ObservingCommand(
-            "tar",
-            [
-                "--create", "--file=-", "--format=posix", "--no-recursion", "--hard-dereference", "--directory=/", "--",
-                .. paths.Select(path => path[1..]),
-            ])
-        {
-            User = source.User,
-            AcceptedExitCodes = [0, 1, 2],
-        };
-        using var stream = new MemoryStream();
-        await source.Node.RunAsync(command, stream, cancellation).ConfigureAwait(false);
-        stream.Position = 0;
-        try
-        {
-            return await ReadAsync(new TarScanner(stream), cancellation).ConfigureAwait(false);
-        }
-        catch (Exception error) when (error is InvalidDataException or EndOfStreamException)
-        {
-            throw NodeTar.ConfigurationStreamBroken(source.Node.Name, error);
-        }
-    }
+        IReadOnlySet<string> paths, CancellationToken cancellation) =>
+        (await ReadMembersAsync(paths, [], cancellation).ConfigureAwait(false))
+            .ToDictionary(file => file.Key, file => file.Value.Content);
 
-    private static async Task<Dictionary<string, byte[]>> ReadAsync(TarScanner tar, CancellationToken cancellation)
+    /// <summary>Reads the regular files among some paths, each with the header that tar gives it.</summary>
+    public async Task<Dictionary<string, (byte[] Header, byte[] Content)>> ReadMembersAsync(
+        IEnumerable<string> paths, string[] options, CancellationToken cancellation)
     {
-        var contents = new Dictionary<string, byte[]>(StringComparer.Ordinal);
-        while (await tar.NextAsync(cancellation).ConfigureAwait(false) is { } member)
+        var files = new Dictionary<string, (byte[] Header, byte[] Content)>(StringComparer.Ordinal);
+        foreach (var batch in PathBatches.Of(paths))
         {
-            if (member.Type == ManifestEntryType.File)
+            // A file that has disappeared meanwhile makes tar exit with 2.
+            var command = new ObservingCommand(
+                "tar",
+                [
+                    "--create", "--file=-", "--format=posix", "--no-recursion", "--hard-dereference", "--no-unquote",
+                    .. options, "--directory=/", "--", .. batch.Select(path => path[1..]),
+                ])
             {
-                contents["/" + member.Name] = await member.Content.ReadWholeAsync(cancellation).ConfigureAwait(false);
+                User = source.User,
+                AcceptedExitCodes = [0, 1, 2],
+            };
+            using var stream = new MemoryStream();
+            await source.Node.RunAsync(command, stream, cancellation).ConfigureAwait(false);
+            stream.Position = 0;
+            try
+            {
+                await AddAsync(new TarScanner(stream)).ConfigureAwait(false);
+            }
+            catch (Exception error) when (error is InvalidDataException or EndOfStreamException)
+            {
+                throw NodeTar.ConfigurationStreamBroken(source.Node.Name, error);
             }
         }
 
-        return contents;
+        return files;
+
+        async Task AddAsync(TarScanner tar)
+        {
+            while (await tar.NextAsync(cancellation).ConfigureAwait(false) is { } member)
+            {
+                if (member.Type == ManifestEntryType.File)
+                {
+                    var content = await member.Content.ReadWholeAsync(cancellation).ConfigureAwait(false);
+                    files["/" + member.Name] = (member.Header.ToArray(), content);
+                }
+            }
+        }
     }
 }

@@ -8,6 +8,9 @@ namespace ZabbixDR.Engine.Configuration.Paths;
 /// </summary>
 public static class ConfigurationPaths
 {
+    /// <summary>The purpose of the paths that the topology adds.</summary>
+    internal const string Include = "configuration.include";
+
     private static readonly ConfigurationPath[] s_everywhere =
     [
         Optional("/etc/zabbix", "Zabbix, with its keys"),
@@ -198,7 +201,7 @@ public static class ConfigurationPaths
     // What the topology names for one node must be there. Of several nodes, some may lack it.
     private static IEnumerable<ConfigurationPath> Included(DrTopologyNode node, DrTopology topology) =>
         Placed(topology.Configuration?.Include, node)
-            .Select(path => new ConfigurationPath(path.Path, path.Place != node.Name, "configuration.include"));
+            .Select(path => new ConfigurationPath(path.Path, path.Place != node.Name, Include));
 
     private static IEnumerable<ConfigurationPath> OfNode(
         DrTopologyNode node, DrTopology topology, bool includeHostKeys)

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Layout;
 
 namespace ZabbixDR.Engine.Configuration.Paths;
 
@@ -9,5 +10,7 @@ internal sealed record MainFile(string Node, IReadOnlyList<string> Paths)
 {
     /// <summary>Its path in an archive; null if the archive does not have it.</summary>
     public string? In(ConfigurationManifest manifest) =>
-        manifest.Find(Node)?.Entries.Select(entry => entry.Path).FirstOrDefault(Paths.Contains);
+        manifest.Find(Node) is { } node && new PathTree(node.Entries) is var tree
+            ? Paths.Select(tree.PlaceOf).FirstOrDefault(path => tree[path] is not null)
+            : null;
 }

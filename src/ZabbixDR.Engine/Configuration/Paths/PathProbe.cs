@@ -15,20 +15,33 @@ internal sealed record PathProbe(
     private static readonly string s_script = NodeScript.Read("find-paths.sh");
     private static readonly string[] s_kinds = ["present", "link", "target", Dangling];
 
+    /// <summary>The existing paths as they were asked for, each with whether it is a link.</summary>
+    public IReadOnlyList<(string Path, bool IsLink)> Found { get; private init; } = [];
+
+    /// <summary>The target of each link to a file or folder.</summary>
+    public IReadOnlyList<(string Link, string Target)> Targets { get; private init; } = [];
+
     /// <summary>Checks the paths, as root where possible: other users may not enter every directory.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>, and <c>ConfigurationProbeGarbled</c>.</exception>
     public static async Task<PathProbe> RunAsync(ConfigurationSource source, CancellationToken cancellation)
     {
         var asked = source.Paths;
-        string[] arguments = ["-c", s_script, "zabbixdr", .. asked.Select(path => path.Path)];
-        var command = new ObservingCommand("sh", arguments)
+        var (found, before) = (new List<(int Number, string Kind, string Path)>(), 0);
+        foreach (var batch in PathBatches.Of(asked.Select(path => path.Path)))
         {
-            User = source.User,
-            Title = "a script that looks for configuration files",
-        };
-        var lines = (await source.Node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines;
-        var found = lines.Select(line => Read(source.Node, line, asked.Count)).ToList();
-        var missing = asked.Where((_, index) => !found.Exists(path => path.Number == index + 1)).ToList();
+            var command = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", .. batch])
+            {
+                User = source.User,
+                Title = "a script that looks for configuration files",
+            };
+            var lines = (await source.Node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines;
+            found.AddRange(lines.Select(line => Read(source.Node, line, batch.Length))
+                .Select(one => one with { Number = before + one.Number }));
+            before += batch.Length;
+        }
+
+        var present = found.Select(path => path.Number).ToHashSet();
+        var missing = asked.Where((_, index) => !present.Contains(index + 1)).ToList();
         var links = found.Where(path => path.Kind == Dangling).Select(path => $"{path.Path} is a link to nothing");
         return new PathProbe(
             TopMost([.. found.Select(path => path.Path).Distinct(StringComparer.Ordinal)]),
@@ -37,19 +50,22 @@ internal sealed record PathProbe(
                 .. missing.Where(path => !path.Optional)
                     .Select(path => $"{path.Path} does not exist, and this node should have it"),
                 .. links,
-            ]);
+            ])
+        {
+            Found = [.. found.Where(one => one.Kind != "target").Select(one => (one.Path, one.Kind == "link"))],
+            Targets =
+            [
+                .. found.Zip(found.Skip(1)).Where(pair => pair.Second.Kind == "target")
+                    .Select(pair => (pair.First.Path, pair.Second.Path)),
+            ],
+        };
     }
-
-    /// <summary>The same with further paths that exist.</summary>
-    public PathProbe With(IEnumerable<ConfigurationPath> paths) =>
-        this with { Roots = TopMost([.. Roots.Union(paths.Select(path => path.Path))]) };
 
     // tar would store a path below another one twice.
     internal static List<string> TopMost(List<string> paths)
     {
-        bool IsBelowOther(string path) =>
-            paths.Exists(other => path.StartsWith(other + "/", StringComparison.Ordinal));
-        return [.. paths.Where(path => !IsBelowOther(path))];
+        var all = paths.ToHashSet(StringComparer.Ordinal);
+        return paths.FindAll(path => !UnixPath.Ancestors(path).Any(all.Contains));
     }
 
     private static (int Number, string Kind, string Path) Read(INode node, string line, int asked)

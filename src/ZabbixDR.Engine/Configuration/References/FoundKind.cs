@@ -6,10 +6,10 @@ internal enum FoundKind
     /// <summary>A directory.</summary>
     Folder,
 
-    /// <summary>A compiled program.</summary>
+    /// <summary>A compiled program that no package has installed.</summary>
     Program,
 
-    /// <summary>Another file under /usr that a package has installed.</summary>
+    /// <summary>A package's program, or its file under /usr.</summary>
     Packaged,
 
     /// <summary>Another executable file.</summary>

@@ -1,12 +1,13 @@
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
 
 namespace ZabbixDR.Engine.Configuration.References;
 
 /// <summary>What the units, jobs and configuration files of a node name, beyond the paths of its roles.</summary>
 /// <param name="Paths">The files and folders that are archived for this reason.</param>
-/// <param name="Folders">The folders that must exist, each after those above it.</param>
-/// <param name="Programs">The programs outside the folders of packages. They are not archived.</param>
+/// <param name="Folders">In format 1, the folders that must exist, each after those above it.</param>
+/// <param name="Programs">The programs of no package. They are not archived.</param>
 /// <param name="Libraries">The libraries that PostgreSQL preloads.</param>
 internal sealed partial record NodeReferences(
     IReadOnlyList<ConfigurationPath> Paths,
@@ -26,6 +27,7 @@ internal sealed partial record NodeReferences(
         "/etc/network", "/etc/netplan", "/etc/NetworkManager", "/etc/sysconfig/network*", "/etc/default/grub*",
         "/etc/ssh/ssh_host_*", "/etc/ld.so.*", "/etc/alternatives", "/etc/init.d", "/etc/pki/ca-trust/extracted",
         "/etc/ssl/certs/ca-certificates.crt", "/root/.ssh", "/root/.gnupg", "/home/*/.ssh", "/var/lib/private",
+        "/var/log/private", "/var/cache/private", "/var/lib/sss", "/var/cache/nscd", "/var/db/nscd",
     ]);
 
     /// <summary>The private keys that are left out because the archive is not encrypted; null in older ones.</summary>
@@ -38,6 +40,15 @@ internal sealed partial record NodeReferences(
     public static bool Permits(string path) =>
         Plain().IsMatch(path) && !IsOfHost(path) && !Shared().IsMatch(path) && !SystemProgram().IsMatch(path);
 
+    /// <summary>Whether a link or a folder may be archived and restored without the content behind it.</summary>
+    public static bool PermitsAlone(ManifestEntry entry) => entry.Type switch
+    {
+        ManifestEntryType.Directory => Permits(entry.Path),
+        ManifestEntryType.SymbolicLink => Plain().IsMatch(entry.Path) && !IsOfHost(entry.Path)
+            && !SystemLink().IsMatch(entry.Path) && !IsOfHost(entry.Target ?? ""),
+        _ => false,
+    };
+
     /// <summary>Whether a path belongs to one boot or one installation of the system.</summary>
     public static bool IsOfHost(string path) => s_never.Include(path);
 
@@ -45,8 +56,9 @@ internal sealed partial record NodeReferences(
     public IReadOnlyList<string> WithOrigins(IEnumerable<string> paths)
     {
         var all = paths.ToList();
+        var reached = all.Concat(all.SelectMany(UnixPath.Ancestors)).ToHashSet(StringComparer.Ordinal);
         var origins = Paths.Where(one => one.Purpose.StartsWith(NamedIn, StringComparison.Ordinal))
-            .Where(one => all.Exists(path => $"{path}/".StartsWith($"{one.Path}/", StringComparison.Ordinal)))
+            .Where(one => reached.Contains(one.Path))
             .Select(one => one.Purpose[NamedIn.Length..]).Except(all).ToList();
         return origins.Count == 0 ? all : WithOrigins([.. all, .. origins]);
     }
@@ -59,6 +71,10 @@ internal sealed partial record NodeReferences(
 
     [GeneratedRegex(@"\A(/(?!\.\.?(/|\z))[^/*?\[\\\p{Cc}]+)+\z")]
     private static partial Regex Plain();
+
+    // The links of merged /usr, and those that enable a unit: a rebuild decides what starts, and when.
+    [GeneratedRegex(@"\A(/usr)?/(s?bin|lib\w*)\z|\.(wants|requires)/")]
+    private static partial Regex SystemLink();
 
     // Zabbix's manual puts the trap receiver, a Perl script, into /usr/bin.
     [GeneratedRegex(@"\A(/usr)?/s?bin(?!.*\.(pl|py|sh)\z)(/|\z)")]

@@ -36,7 +36,11 @@ internal sealed partial record PathMention(string Path, PathUse Use, string File
                 continue;
             }
 
-            var use = UseOf(name, path) ?? usual;
+            // Patroni starts this program there.
+            path += name is "bin_dir" or "PATRONI_POSTGRESQL_BIN_DIR" ? "/postgres" : "";
+            var use = SearchPath().IsMatch(line) && name is "PATH" or "bin" or "sbin"
+                ? PathUse.Links
+                : UseOf(name, path) ?? usual;
             var hasWildcard = path.Contains('*', StringComparison.Ordinal);
             if (use == PathUse.Include || !hasWildcard)
             {
@@ -54,6 +58,7 @@ internal sealed partial record PathMention(string Path, PathUse Use, string File
     private static PathUse? UseOf(string name, string path) => name switch
     {
         "data_dir" or "data_directory" or "PATRONI_POSTGRESQL_DATA_DIR" => PathUse.Data,
+        _ when Storage().IsMatch(name) => PathUse.Links,
         _ when Included().IsMatch(name) => PathUse.Include,
         _ when Written().IsMatch(name) || DataFile().IsMatch(path) => PathUse.Output,
         _ => null,
@@ -80,7 +85,13 @@ internal sealed partial record PathMention(string Path, PathUse Use, string File
     private static partial Regex Name();
 
     // A repository may be on storage that hangs, and a folder made for it would hide a missing mount.
-    [GeneratedRegex(@"(repo|pg)\d*[-_](path|host-config.*|host-cmd)$|^(namespace|location|PATH|bin_dir)$", Options)]
+    [GeneratedRegex(@"(repo|pg)\d*[-_]path$", Options)]
+    private static partial Regex Storage();
+
+    [GeneratedRegex(@"\bPATH=")]
+    private static partial Regex SearchPath();
+
+    [GeneratedRegex(@"(repo|pg)\d*[-_](host-config.*|host-cmd)$|^(namespace|location|(?-i:[Pp]ath))$", Options)]
     private static partial Regex Elsewhere();
 
     [GeneratedRegex(
@@ -90,7 +101,8 @@ internal sealed partial record PathMention(string Path, PathUse Use, string File
     private static partial Regex Included();
 
     [GeneratedRegex(
-        "^(>|pgpass|passfile|DBName|SNMPTrapperFile|PersistentBufferFile|append)$|(log|pid|lock)[-_]?(file|outputs)?$",
+        "^(>|(PATRONI_POSTGRESQL_)?pgpass|passfile|DBName|SNMPTrapperFile|PersistentBufferFile|append)$"
+        + "|(log|pid|lock)[-_]?(file|outputs)?$",
         Options)]
     private static partial Regex Written();
 

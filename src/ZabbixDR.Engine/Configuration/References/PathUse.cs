@@ -26,4 +26,16 @@ internal enum PathUse
 
     /// <summary>No line names it: it is the private key beside a named certificate, usually that of a CA.</summary>
     Key,
+
+    /// <summary>Only the links on the way to it are needed: to a repository, or to a folder of programs.</summary>
+    Links,
+
+    /// <summary>A running service has loaded it, as its program or as a library.</summary>
+    Loaded,
+
+    /// <summary>No line names it: it lies beside a named path, in a folder that belongs to the deployment.</summary>
+    Sibling,
+
+    /// <summary>The only question is whether a package has it.</summary>
+    Package,
 }

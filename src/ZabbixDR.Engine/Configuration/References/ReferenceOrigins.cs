@@ -9,7 +9,7 @@ namespace ZabbixDR.Engine.Configuration.References;
 internal static class ReferenceOrigins
 {
     /// <summary>A job or unit belongs to the deployment if it has one of these words.</summary>
-    public const string Words = "zabbix|patroni|etcd|pgbackrest|postgres|pgbouncer";
+    public const string Words = "zabbix|patroni|etcd|pgbackrest|postgres|pgbouncer|pgsql|pgdata";
 
     // Those paths of the roles whose files name others.
     private static readonly PathPatterns s_naming = new([
@@ -18,12 +18,14 @@ internal static class ReferenceOrigins
         "/etc/systemd/system/*.service*",
     ]);
 
+    private static readonly PathPatterns s_ofRoles = new(["/etc/patroni*", "/etc/pgbackrest*", "/etc/etcd"]);
+
     private static readonly string[] s_homes = ["/root", "/var/lib/postgresql", "/var/lib/pgsql", "/var/lib/zabbix"];
 
     /// <summary>The jobs and units of the administrator. Those with one of the words are archived.</summary>
     public static IReadOnlyList<string> Jobs { get; } =
     [
-        "/etc/crontab", "/etc/cron.*", "/var/spool/cron", "/etc/systemd/system/*.service",
+        "/etc/crontab", "/etc/cron.*", "/var/spool/cron", "/etc/systemd/system/*.service", "/etc/profile.d",
     ];
 
     /// <summary>What the units of the node's roles name once their variables and specifiers are replaced.</summary>
@@ -50,24 +52,49 @@ internal static class ReferenceOrigins
         return mentions;
     }
 
-    /// <summary>The configuration and the units of the node's services.</summary>
-    public static IEnumerable<PathMention> Of(ConfigurationSource source, DrTopology topology)
+    /// <summary>The services between Zabbix and the pooler. A rebuild continues without them.</summary>
+    public static IReadOnlyList<string> LoadBalancers { get; } =
+        ["haproxy.service", "keepalived.service", "vip-manager.service"];
+
+    /// <summary>The units of the node's roles, and that of the pooler.</summary>
+    public static IEnumerable<string> Units(DrTopologyNode node, DrTopology topology) =>
+        node.Roles.Select(new NodePaths(topology, PlatformLayout.Debian).UnitOf).OfType<string>()
+            .Append(CompanionService.PoolerUnit(topology));
+
+    /// <summary>The units, settings, programs and data of the node's roles, and those of the pooler.</summary>
+    public static IEnumerable<PathMention> OfRoles(ConfigurationSource source, DrTopology topology)
     {
         var node = source.Node.Definition;
         NodePaths[] layouts = [new(topology, PlatformLayout.Debian), new(topology, PlatformLayout.RedHat)];
-        var units = node.Roles.Select(layouts[0].UnitOf).OfType<string>()
-            .Select(unit => $"/lib/systemd/system/{CompanionService.FileOf(unit)}");
-        var enabled = CompanionService.Of(topology).Select(service => service.Link);
-        var files = source.Paths.Select(path => path.Path).Where(s_naming.Include)
+        var servers = layouts.Where(_ => node.Roles.Contains(NodeRole.Postgres) && topology.Postgres is not null);
+        var units = Units(node, topology).SkipLast(1).ToList();
+        var files = units.Union(units.Select(CompanionService.FileOf))
+            .SelectMany(unit => new[] { $"/etc/systemd/system/{unit}", $"/etc/systemd/system/{unit}.d" })
+            .Concat(source.Paths.Select(path => path.Path).Where(s_ofRoles.Include))
+            .Concat(ConfigurationPaths.MainFiles(node, topology).SelectMany(file => file.Paths))
             .Concat(ConfigurationPaths.OfTopology(node, topology).Select(path => path.Path));
-        var data = layouts.Where(_ => node.Roles.Contains(NodeRole.Postgres))
-            .Select(layout => layout.PostgresDataDirectory).OfType<string>();
         return
         [
-            .. data.Select(path => new PathMention(path, PathUse.Data, path)),
-            .. files.Select(path => new PathMention(path, PathUse.Include, path)),
+            .. As(PathUse.Data, servers.Select(layout => layout.PostgresDataDirectory!.TrimEnd('/'))),
+            .. As(PathUse.Setting, servers.Select(layout => $"{layout.PostgresBinDirectory}/postgres")),
+            .. As(PathUse.Include, files),
             .. s_homes.Select(home => new PathMention($"{home}/.pgpass", PathUse.Passwords, "")),
-            .. units.Concat(enabled).Select(path => new PathMention(path, PathUse.Source, path)),
+            .. As(PathUse.Source, units.Select(unit => $"/lib/systemd/system/{CompanionService.FileOf(unit)}")),
+            .. OfEnabled([CompanionService.PoolerUnit(topology)]),
         ];
     }
+
+    /// <summary>The settings of the node's other services.</summary>
+    public static IEnumerable<PathMention> OfOthers(ConfigurationSource source, DrTopology topology) =>
+    [
+        .. As(PathUse.Include, source.Paths.Select(path => path.Path).Where(s_naming.Include)),
+        .. OfEnabled(CompanionService.Of(topology).Select(service => service.Unit)),
+    ];
+
+    public static IEnumerable<PathMention> OfEnabled(IEnumerable<string> units) =>
+        As(PathUse.Source, units.Select(unit => new CompanionService(unit).Link));
+
+    /// <summary>Paths that no other file names.</summary>
+    public static IEnumerable<PathMention> As(PathUse use, IEnumerable<string> paths) =>
+        paths.Select(path => new PathMention(path, use, path));
 }

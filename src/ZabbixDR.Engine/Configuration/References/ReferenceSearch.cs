@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
@@ -9,8 +10,8 @@ using ZabbixDR.Engine.Topology;
 namespace ZabbixDR.Engine.Configuration.References;
 
 /// <summary>
-/// Follows references on a node: from its units, jobs and configuration files to the files that they name, and on from
-/// these. It needs no running service.
+/// Follows references on a node: from its units, processes, jobs and configuration files to the files that they name,
+/// and on from these. It needs no running service.
 /// </summary>
 internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopology topology)
 {
@@ -25,17 +26,10 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
     private static readonly string s_read = NodeScript.Read("read-mentions.sh");
 
     private readonly PathPatterns _covered = new(source.Paths.Select(path => path.Path));
-    private readonly PathPatterns _excluded = new([
-        .. source.Excluded,
-        .. (topology.PgBackRest?.Repositories ?? []).Where(one => one.Type.IsFileSystem())
-            .Select(one => one.Mount ?? one.Path),
-    ]);
-
+    private readonly PathPatterns _excluded = new(source.Excluded);
     private readonly HashSet<(string Path, PathUse Use)> _asked = [];
     private readonly HashSet<string> _read = [];
     private readonly HashSet<string> _scripts = [];
-    private readonly HashSet<string> _data = [];
-    private readonly HashSet<string> _folders = [];
     private readonly List<FoundPath> _unnamed = [];
     private readonly SortedSet<string> _programs = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, string> _paths = new(StringComparer.Ordinal);
@@ -44,39 +38,109 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
     /// <summary>What is named and left out, one sentence each.</summary>
     public List<string> Gaps { get; } = [];
 
-    /// <summary>Searches.</summary>
+    /// <summary>The paths that were reached so far.</summary>
+    public HostUsage Usage { get; private set; } = new(new PathInspector(source.Node, []), [], []);
+
+    /// <summary>A data directory, and the pattern of the copies that recoveries keep beside it.</summary>
+    public static IEnumerable<string> WithKeptData(string data) => [data, $"{data}.*-[0-9]*T*Z-*"];
+
+    /// <summary>Searches from all services and jobs.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public async Task<NodeReferences> RunAsync(CancellationToken cancellation)
     {
-        if (source.Node.Definition == ConfigurationPaths.ThisMachine)
-        {
-            return NodeReferences.None;
-        }
+        await FollowServicesAsync(cancellation).ConfigureAwait(false);
+        var others = ReferenceOrigins.OfOthers(source, topology).Concat(Siblings())
+            .Concat(await FindJobsAsync(cancellation).ConfigureAwait(false));
+        await FollowAsync([.. others], PathUser.Other, cancellation).ConfigureAwait(false);
+        return Result();
+    }
 
-        var mentions = ReferenceOrigins.Of(source, topology)
-            .Concat(await ReferenceOrigins.OfUnitsAsync(source.Node, topology, cancellation).ConfigureAwait(false))
-            .Concat(await FindJobsAsync(cancellation).ConfigureAwait(false)).ToList();
+    /// <summary>Searches only from the services of the node's roles, the pooler and the load balancers.</summary>
+    /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
+    public async Task<NodeReferences> RunForServicesAsync(CancellationToken cancellation)
+    {
+        await FollowServicesAsync(cancellation).ConfigureAwait(false);
+        return Result();
+    }
+
+    private NodeReferences Result()
+    {
+        var keys = TakeUnnamed();
+        var paths = _paths.Where(one => !Usage.IsData(one.Key))
+            .Select(one => new ConfigurationPath(one.Key, Optional: true, one.Value)).ToList();
+        Usage.Archived.UnionWith(paths.Select(path => path.Path));
+        return new NodeReferences(paths, [], [.. _programs], PreloadedLibraries.In(_lines)) { KeysLeftOut = keys };
+    }
+
+    private async Task FollowServicesAsync(CancellationToken cancellation)
+    {
+        var node = source.Node;
+        var mounts = await MountPoint.ReadAsync(node, cancellation).ConfigureAwait(false);
+        var repositories = (topology.PgBackRest?.Repositories ?? []).Where(one => one.Type.IsFileSystem()).ToList();
+        var storage = mounts.Where(mount => mount.IsRemote || repositories.Exists(one => one.Mount == mount.Path));
+        Usage = new HostUsage(new PathInspector(node, storage.Select(mount => mount.Path)), mounts, source.Excluded);
+        Usage.Repositories.UnionWith(repositories.Select(one => (one.Mount ?? one.Path).TrimEnd('/')));
+
+        var units = ReferenceOrigins.Units(node.Definition, topology).Concat(ReferenceOrigins.LoadBalancers);
+        var running = await ServiceProcesses.ReadAsync(node, units, cancellation).ConfigureAwait(false);
+        var balancers = running.FindAll(one => ReferenceOrigins.LoadBalancers.Contains(one.Unit));
+        Usage.OtherNeeds.AddRange(running.Except(balancers).SelectMany(one => one.Accounts));
+        var ofRoles = ReferenceOrigins.OfRoles(source, topology)
+            .Concat(await ReferenceOrigins.OfUnitsAsync(node, topology, cancellation).ConfigureAwait(false))
+            .Concat(running.Except(balancers).SelectMany(one => one.Mentions));
+        await FollowAsync([.. ofRoles], PathUser.Role, cancellation).ConfigureAwait(false);
+
+        var ofBalancers = ReferenceOrigins.OfEnabled(balancers.Select(one => one.Unit))
+            .Concat(balancers.SelectMany(one => one.Mentions));
+        await FollowAsync([.. ofBalancers], PathUser.LoadBalancer, cancellation).ConfigureAwait(false);
+    }
+
+    private async Task FollowAsync(List<PathMention> mentions, PathUser user, CancellationToken cancellation)
+    {
         for (var level = 0; level < Levels && mentions.Count > 0; level++)
         {
-            var unknown = mentions.FindAll(one => IsWanted(one.Path) && _asked.Add((one.Path, one.Use)));
-            var found = await FoundPath.FindAsync(source, unknown, cancellation).ConfigureAwait(false);
-            found.RemoveAll(one => !IsWanted(one.Real));
+            var unknown = mentions.FindAll(one => Follows(one, one.Path, user) && _asked.Add((one.Path, one.Use)));
+            var found = await Usage.Inspector.FindAsync(unknown, cancellation).ConfigureAwait(false);
+
+            // Another setting may name the same folder, such as config_dir. So data is noted before anything is taken.
+            Usage.Data.UnionWith(
+                found.Where(one => one is { Kind: FoundKind.Folder, Mention.Use: PathUse.Data })
+                    .Select(one => one.Real));
+            Usage.Repositories.UnionWith([.. Usage.Repositories.Select(Usage.Inspector.Tree.Resolve)]);
+            found.RemoveAll(one => NodeReferences.IsOfHost(one.Real)
+                || (one.Mention.Use == PathUse.Sibling && OtherData().IsMatch(one.Place)));
+            Usage.Paths.AddRange(found.Select(one => new UsedPath(one, user, IsScript(one.Mention.File))));
+            found.RemoveAll(one => !Follows(one.Mention, one.Real, user));
             await LeaveOutLargeAsync(found, cancellation).ConfigureAwait(false);
             var texts = found.Where(Take).Select(one => one.Real).Where(_read.Add).ToList();
             var lines = await ReadAsync(texts, cancellation).ConfigureAwait(false);
             _lines.AddRange(lines);
-            mentions =
-            [
-                .. found.SelectMany(Implied),
-                .. lines.SelectMany(one => PathMention.In(one.File, one.Line, IsScript(one.File))),
-            ];
+            mentions = [.. found.SelectMany(Implied), .. lines.SelectMany(one => MentionsIn(one.File, one.Line))];
         }
+    }
 
-        var keys = TakeUnnamed();
-        var paths = _paths.Where(one => !IsData(one.Key))
-            .Select(one => new ConfigurationPath(one.Key, Optional: true, one.Value)).ToList();
-        var folders = await FindFoldersAsync(paths, cancellation).ConfigureAwait(false);
-        return new NodeReferences(paths, folders, [.. _programs], PreloadedLibraries.In(_lines)) { KeysLeftOut = keys };
+    // A link in a folder of settings may lead to logs or modules. Only one such as conf.d leads to more settings.
+    private IEnumerable<PathMention> MentionsIn(string file, string line) => line switch
+    {
+        "" => [new(file, UnixPath.Extension(file) == ".d" ? PathUse.Include : PathUse.Setting, file)],
+        _ => PathMention.In(file, line, IsScript(file)),
+    };
+
+    // The operator's other scripts lie beside a callback, and a folder behind a link such as /pg has a fixed structure.
+    private IEnumerable<PathMention> Siblings()
+    {
+        var vital = Usage.Paths.Where(one => one.IsVital).Select(one => one.Found)
+            .Where(one => Usage.IsArchived(one.Real) || Usage.Data.Contains(one.Real)).ToList();
+        var linked =
+            from one in vital
+            from link in one.Passed.Where(entry => entry.Target is not null && Usage.IsPart(entry))
+            let folder = Usage.Inspector.Tree.Resolve(link.Path)
+            where folder != one.Real && NodeReferences.Permits(link.Path)
+            select (Folder: folder, one.Real);
+        return vital.Where(one => one.Kind == FoundKind.Script)
+            .Select(one => (Folder: AsOwner.FolderOf(one.Real), one.Real))
+            .Concat(linked).Where(one => NodeReferences.Permits(one.Folder) && !Usage.IsArchived(one.Folder))
+            .Select(one => new PathMention($"{one.Folder}/*", PathUse.Sibling, one.Real));
     }
 
     // Patroni may use ~/.pgpass as its own file, and then rewrites it for each leader. No service needs the key of a
@@ -109,10 +173,12 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
     private async Task LeaveOutLargeAsync(List<FoundPath> found, CancellationToken cancellation)
     {
         var folders = found.Where(one => one is { Kind: FoundKind.Folder, Mention.Use: PathUse.Include })
-            .Select(one => one.Real).Where(path => NodeReferences.Permits(path) && !_covered.Include(path));
+            .Select(one => one.Real)
+            .Where(path => NodeReferences.Permits(path) && !_covered.Include(path) && !Usage.IsData(path));
         foreach (var folder in folders.Distinct().ToList())
         {
-            var excluded = source.Excluded.Select(path => $"--exclude={path}");
+            var excluded = source.Excluded.Concat(Usage.Data.SelectMany(WithKeptData))
+                .Select(path => $"--exclude={path}");
             var du = new ObservingCommand("du", ["-sb", $"--threshold={LargestFolder}", .. excluded, "--", folder])
             {
                 User = source.User,
@@ -132,28 +198,29 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
     {
         switch (found.Kind, found.Mention.Use)
         {
+            case (FoundKind.File, PathUse.Source) when found.Real.Contains("/lib/systemd/", StringComparison.Ordinal):
+                // Some playbooks write their units into the folder of the packages.
+                return Archive(found with { Place = found.Real });
             case (_, PathUse.Source):
                 return true;
+            case (_, PathUse.Links or PathUse.Loaded):
+                return false;
+            case (_, PathUse.Sibling):
+                _ = found is { Kind: FoundKind.Script, Size: <= Largest } && Archive(found);
+                return false;
             case (_, PathUse.Passwords or PathUse.Key):
                 // A link is not followed: the owner of its folder could point it at any file.
                 _unnamed.AddRange(found is { Kind: FoundKind.File, Size: <= Largest } && found.Place == found.Real
                     ? [found]
                     : []);
                 return false;
-            case (FoundKind.Folder, PathUse.Data):
-                _data.Add(found.Real);
-                _folders.Add(AsOwner.FolderOf(found.Real));
-                return false;
-            case (FoundKind.Folder, PathUse.Include):
+            case (FoundKind.Folder, PathUse.Include) when !Usage.Data.Contains(found.Real):
                 return Archive(found);
-            case (FoundKind.Folder, _):
-                _folders.Add(found.Real);
-                return false;
-            case (FoundKind.Packaged, _) or (_, PathUse.Output):
+            case (FoundKind.Folder or FoundKind.Packaged, _) or (_, PathUse.Output):
                 return false;
             case (FoundKind.Program, _):
             case (FoundKind.Script, _) when UnixPath.Name(found.Real) is "patroni" or "patronictl":
-                _programs.UnionWith(OfPackages().IsMatch(found.Real) ? [] : [found.Place]);
+                _programs.Add(found.Mention.Path);
                 return false;
             case (FoundKind.Script, _):
                 _scripts.Add(found.Real);
@@ -174,9 +241,14 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
         var file = SafeText.Of(found.Mention.File);
         foreach (var path in new[] { found.Place, found.Real }.Where(NodeReferences.Permits))
         {
+            Usage.Archived.Add(path);
             if (!_covered.Include(path))
             {
-                _paths.TryAdd(path, file == path ? "a job or unit of the deployment" : NodeReferences.NamedIn + file);
+                _paths.TryAdd(path, found.Mention.Use switch
+                {
+                    PathUse.Sibling => $"a script near {file}",
+                    _ => file == path ? "a job or unit of the deployment" : NodeReferences.NamedIn + file,
+                });
             }
         }
 
@@ -188,7 +260,13 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
     {
         if (found.Mention.Use == PathUse.Data)
         {
-            return [new PathMention($"{found.Real}/postgresql*.conf", PathUse.Source, found.Real)];
+            // Patroni writes the settings in effect there, also those of its dynamic configuration.
+            (string Name, PathUse Use)[] parts =
+            [
+                ("postgresql*.conf", PathUse.Source), ("pg_hba.conf", PathUse.Source),
+                ("patroni.dynamic.json", PathUse.Source), ("*/", PathUse.Output), ("pg_tblspc/*", PathUse.Output),
+            ];
+            return parts.Select(part => new PathMention($"{found.Real}/{part.Name}", part.Use, found.Real));
         }
 
         if (found.Mention.Use != PathUse.Key && UnixPath.Extension(found.Place) is ".crt" or ".pem" or ".cer")
@@ -200,7 +278,7 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
 
         return
             from service in CompanionService.Of(topology)
-            where service.Link == found.Mention.Path
+            where service.Link == found.Mention.File
             let unit = $"/etc/systemd/system/{UnixPath.Name(found.Real)}"
             from path in new[] { service.Settings, unit, $"{unit}.d" }.OfType<string>()
             select new PathMention(path, PathUse.Include, found.Real);
@@ -209,6 +287,7 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
     private async Task<IEnumerable<PathMention>> FindJobsAsync(CancellationToken cancellation)
     {
         var lines = await ReadAsync(ReferenceOrigins.Jobs, cancellation).ConfigureAwait(false);
+        lines.RemoveAll(one => one.Line.Length == 0);
         return
             from file in lines.Where(one => Ours().IsMatch($"{one.File} {one.Line}")).Select(one => one.File).Distinct()
             let isUnit = UnixPath.Extension(file) == ".service"
@@ -217,58 +296,60 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
             select new PathMention(path, PathUse.Include, file);
     }
 
-    private async Task<List<NeededFolder>> FindFoldersAsync(
-        List<ConfigurationPath> paths, CancellationToken cancellation)
-    {
-        var archived = new PathPatterns(source.Paths.Concat(paths).Select(path => path.Path));
-        var wanted = _folders.Concat(paths.Select(path => AsOwner.FolderOf(path.Path))).SelectMany(WithThoseAbove)
-            .Where(path => NodeReferences.Permits(path) && !archived.Include(path) && !IsData(path))
-            .Where(path => !OfPackages().IsMatch(path)).Distinct().Order(StringComparer.Ordinal)
-            .Select(path => new PathMention(path, PathUse.Output, path)).ToList();
-        var found = await FoundPath.FindAsync(source, wanted, cancellation).ConfigureAwait(false);
-        return [.. found.Select(one => one.Folder).OfType<NeededFolder>()];
-
-        static IEnumerable<string> WithThoseAbove(string path) =>
-            path == "/" ? [] : WithThoseAbove(AsOwner.FolderOf(path)).Append(path);
-    }
-
     private async Task<List<(string File, string Line)>> ReadAsync(
         IReadOnlyList<string> paths, CancellationToken cancellation)
     {
-        if (paths.Count == 0)
+        var lines = new List<(string File, string Line)>();
+        var largest = Largest.ToString(CultureInfo.InvariantCulture);
+        var skipped =
+            new PathPatterns([.. source.Excluded, .. Usage.Repositories, .. Usage.Data.SelectMany(WithKeptData)]);
+        foreach (var batch in paths.GroupBy(Usage.IsData).SelectMany(PathBatches.Of))
         {
-            return [];
+            var excluded = Usage.IsData(batch[0]) ? "" : skipped.Expression;
+            string[] options = [WorkFolder.Pattern, excluded, largest, ReferenceOrigins.Words];
+
+            // find exits with 1 if a path is missing, or if no line fits.
+            var command = new ObservingCommand("sh", ["-c", s_read, "zabbixdr", .. options, .. batch])
+            {
+                User = source.User,
+                AcceptedExitCodes = [0, 1],
+                Title = "a script that reads which files the configuration names",
+            };
+            var result = await source.Node.RunAsync(command, cancellation).ConfigureAwait(false);
+            lines.AddRange(Encoding.UTF8.GetString(result.Bytes).Split('\n').Select(line => line.Split('\0'))
+                .Where(parts => parts.Length == 2).Select(parts => (parts[0], parts[1])));
         }
 
-        var largest = Largest.ToString(CultureInfo.InvariantCulture);
-        string[] options = [WorkFolder.Pattern, _excluded.Expression, largest, ReferenceOrigins.Words];
-
-        // find exits with 1 if a path is missing, or if no line fits.
-        var command = new ObservingCommand("sh", ["-c", s_read, "zabbixdr", .. options, .. paths])
-        {
-            User = source.User,
-            AcceptedExitCodes = [0, 1],
-            Title = "a script that reads which files the configuration names",
-        };
-        var result = await source.Node.RunAsync(command, cancellation).ConfigureAwait(false);
-        return
-        [
-            .. Encoding.UTF8.GetString(result.Bytes).Split('\n').Select(line => line.Split('\0'))
-                .Where(parts => parts.Length == 2).Select(parts => (parts[0], parts[1])),
-        ];
+        return lines;
     }
 
-    private bool IsWanted(string path) => !_excluded.Include(path) && !NodeReferences.IsOfHost(path);
+    // An excluded data directory still has the settings in effect. Another excluded setting is the new host's to have.
+    private bool Follows(PathMention mention, string path, PathUser user)
+    {
+        if (mention.Use is PathUse.Data or PathUse.Links || Usage.IsData(path))
+        {
+            return !NodeReferences.IsOfHost(path);
+        }
+
+        var isLeftOut = _excluded.Include(path)
+            || (NodeReferences.IsOfHost(path) && path.Contains("/.ssh/", StringComparison.Ordinal)
+                && !_covered.Include(path));
+        if (isLeftOut && user == PathUser.Role && mention.Use == PathUse.Setting)
+        {
+            Usage.OtherNeeds.Add(new HostNeed(HostNeed.File, mention.Path, IsRequired: false, "in no archive"));
+        }
+
+        return !isLeftOut && !NodeReferences.IsOfHost(path) && !Usage.IsRepository(path);
+    }
 
     private bool IsScript(string file) => _scripts.Contains(file) || Commands().IsMatch(file);
-
-    private bool IsData(string path) => _data.Any(data => $"{path}/".StartsWith($"{data}/", StringComparison.Ordinal));
 
     [GeneratedRegex(ReferenceOrigins.Words, RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Ours();
 
-    [GeneratedRegex("^/usr/(?!local/)")]
-    private static partial Regex OfPackages();
+    // An empty copy of these would pass for etcd's data, or for the data that a recovery has kept.
+    [GeneratedRegex(@"/(member|lost\+found)$|\d{8}T\d{6}Z")]
+    private static partial Regex OtherData();
 
     [GeneratedRegex(@"/cron|scripts/|\.(sh|py|pl)$")]
     private static partial Regex Commands();

@@ -1,43 +1,73 @@
 # shellcheck shell=dash
-# Describes what exists of the paths on standard input, which may have wildcards. They are not arguments, because a
-# password in a configuration file can look like a path.
-is_packaged() {
-    case $1 in /usr/local/*) return 1 ;; /usr/*) ;; *) return 1 ;; esac
-    if command -v dpkg-query >/dev/null; then
-        dpkg-query --search "$1" >/dev/null 2>&1 || dpkg-query --search "${1#/usr}" >/dev/null 2>&1
-    elif command -v rpm >/dev/null; then
-        rpm --query --file "$1" >/dev/null 2>&1
-    fi
+# Describes each component of the paths on standard input, which may have wildcards. They are not arguments, because a
+# password in a configuration file can look like a path. Each line begins with its use, as in PathUse.
+length=$1 storage=$2
+
+# Prints the components that the kernel passes, and leaves the last one in $at. Fails where one is missing. A look
+# into storage may hang, so it ends there unless a service needs the path itself.
+walk() {
+    rest=$1/ at='' links=0
+    while [ -n "$rest" ]; do
+        part=${rest%%/*} rest=${rest#*/}
+        case $part in
+            '' | .) continue ;;
+            ..) at=${at%/*}; continue ;;
+            *[[:cntrl:]\|\*\?\[\\]*) return 1 ;;
+        esac
+        case $use in Links | Sibling) case $storage in *"|$at/$part|"*) return 1 ;; esac ;; esac
+        [ -L "$at/$part" ] || [ -e "$at/$part" ] || return
+        echo "passed|$at/$part"
+        case $use$at/$part in
+            Package*) echo "ask|$at/$part" ;;
+            "$use"/usr/local | "$use"/usr/local/*) ;;
+            "$use"/usr/*) echo "ask|$at/$part" ;;
+        esac
+        if [ -L "$at/$part" ]; then
+            [ $((links += 1)) -le 40 ] || return
+            rest=$(readlink -- "$at/$part")/$rest
+            case $rest in /*) at='' ;; esac
+        else
+            at=$at/$part
+        fi
+    done
 }
 
-is_plain() { case $1 in *[[:cntrl:]\|\*\?\[\\]*) return 1 ;; esac; }
-
 describe() {
-    real=$(readlink -e -- "$1") || return
-    place=$real
-    [ ! -L "$1" ] || place=$(readlink -e -- "${1%/*}/")/${1##*/}
-    is_plain "$real$place" || return
-    if [ -d "$real" ]; then
-        kind=Folder
-    elif [ ! -f "$real" ]; then
+    case $1 in *[[:cntrl:]\|\*\?\[\\]*) return ;; esac
+    if walk "$1"; then
+        if [ -f "$at" ] && [ -x "$at" ]; then
+            read -r start <"$at"
+            case $start in ?ELF*) printf '%s\n' "program|$at" "ask|$at" ;; esac
+        fi
+    elif [ "$use" != Links ] && [ "$use" != Sibling ]; then
         return
-    elif [ -x "$real" ] && [ "$(head -c 4 -- "$real" | tr -dc ELF)" = ELF ]; then
-        kind=Program
-    elif [ "${real#*/lib/systemd/}" != "$real" ] || is_packaged "$real"; then
-        kind=Packaged
-    elif [ -x "$real" ]; then
-        kind=Script
-    else
-        kind='File'
     fi
-    attributes=$(stat -c '%s|%U|%G|%a' -- "$real") && echo "$number|$kind|$attributes|$place|$real"
+    echo "match|$number|$1"
+}
+
+lines_of() { printf '%s\n' "$found" | sed -n "s/^$1|//p"; }
+
+# With merged /usr, a package may list /bin/x for /usr/bin/x.
+packages() {
+    if command -v dpkg-query >/dev/null; then
+        sed -E 'p; s,^/usr(/(s?bin|lib[^/]*)/),\1,' | uniq | xargs -rd '\n' dpkg-query --search
+    elif command -v rpm >/dev/null; then
+        xargs -rd '\n' rpm --query --file --queryformat '[%{=NAME}: %{FILENAMES}\n]'
+    else
+        sed 's/^/system: /'
+    fi 2>/dev/null
 }
 
 IFS=
 number=0
-head -c "$1" | while read -r pattern; do
-    for path in $pattern; do
-        if [ -e "$path" ]; then describe "$path"; fi
-    done
+found=$(head -c "$length" | while read -r line; do
+    use=${line%% *}
+    for path in ${line#* }; do describe "$path"; done
     number=$((number + 1))
-done
+done | sort -u)
+printf '%s\n' "$found" | grep -E '^(match|program)[|]'
+lines_of passed | xargs -rd '\n' sh -c 'find "$@" -maxdepth 0 -printf "entry|%y|%m|%s|%u|%g|%U|%G|%p|%l\n"' sh
+asked=$(lines_of ask | grep -vxE '/usr/(s?bin|lib|lib64|share)') || exit 0
+{ echo "$asked"; echo "$asked" | packages; } | awk -F ': ' '
+    /^\// { asked[$0]; next }
+    $1 !~ /diversion/ { if (!($2 in asked)) $2 = "/usr" $2; if ($2 in asked) print "package|" $2 "|" $1 }'

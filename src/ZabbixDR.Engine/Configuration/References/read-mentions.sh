@@ -1,5 +1,6 @@
 # shellcheck shell=dash
-# Prints the lines of text files that may name another file, each after the path of its file and a NUL.
+# Prints the lines of text files that may name another file, each after the path of its file and a NUL. A link
+# is printed with an empty line.
 name=$1 excluded=$2 largest=$3 words=$4
 shift 4
 IFS=
@@ -8,6 +9,7 @@ IFS=
 path="([^#]*[[:space:]=:,;'\"([>|&\`])?[-+!@]{0,2}/[^/>]|[^#]*</[[:alnum:]_.-]*([^[:alnum:]_.>-]|\$)"
 # shellcheck disable=SC2068 # Wildcards are meant, and without IFS nothing is divided.
 find $@ -regextype posix-extended \( -name "$name" -o -regex "$excluded" \) -prune -o \
+    -type l -printf '%p\0\n' -o \
     -type f -size "-${largest}c" ! -regex '.*(\.(crt|key|pem|psk|bak|old|orig|in|rpm[a-z]+|dpkg-[a-z]+)|~)' \
     -exec grep --binary-files=without-match --with-filename --null --ignore-case --extended-regexp \
     "^($path|[^#]*(include|_librar|$words))" -- {} +

@@ -28,8 +28,8 @@ internal sealed class NodeSpool : IAsyncDisposable
     /// <summary>What a rebuild needs beside the files; null if it could not be read.</summary>
     public required NodeFacts? Facts { get; init; }
 
-    /// <summary>What the node's files name; null if it could not be read.</summary>
-    public required NodeReferences? References { get; init; }
+    /// <summary>The paths that were read.</summary>
+    public required ArchiveContent Content { get; init; }
 
     /// <summary>Reads the files of a node.</summary>
     /// <param name="source">The node and its paths.</param>
@@ -52,16 +52,19 @@ internal sealed class NodeSpool : IAsyncDisposable
 
         // A named path may be on storage that hangs. The usual files are worth a backup all the same.
         var search = new ReferenceSearch(source, topology);
-        var (references, unfollowed) =
-            await DrException.TryAsync(() => search.RunAsync(cancellation)).ConfigureAwait(false);
-        found = found.With(references?.Paths ?? []);
+        var usual = ArchiveContent.Of(source, found.Roots);
+        var (content, unfollowed) = source.Node.Definition == ConfigurationPaths.ThisMachine
+            ? (usual with { References = NodeReferences.None }, null)
+            : await DrException.TryAsync(() => ArchiveContent.FindAsync(source, found, search, cancellation))
+                .ConfigureAwait(false);
+        content ??= usual;
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var asking = DrException.TryAsync(() => NodeFacts.ReadAsync(source.Node, over.Token));
         FileStream? stream = null;
         try
         {
             stream = NamelessFile.Create(directory);
-            var (entries, complaints) = await NodeTar.StoreAsync(source, found.Roots, stream, limit, cancellation)
+            var (entries, complaints) = await NodeTar.StoreAsync(source, content, stream, limit, cancellation)
                 .ConfigureAwait(false);
             await stream.FlushAsync(cancellation).ConfigureAwait(false);
             var (facts, failure) = await asking.ConfigureAwait(false);
@@ -72,7 +75,7 @@ internal sealed class NodeSpool : IAsyncDisposable
                 Errors = [.. found.Errors, .. complaints, .. failures, .. search.Gaps],
                 Entries = entries,
                 Facts = facts,
-                References = references,
+                Content = content,
             };
             stream = null;
             return spool;
@@ -110,7 +113,7 @@ internal sealed class NodeSpool : IAsyncDisposable
                 Errors = errors,
                 Entries = entries,
                 Facts = null,
-                References = NodeReferences.None,
+                Content = ArchiveContent.Of(source, []) with { References = NodeReferences.None },
             };
             stream = null;
             return spool;

@@ -1,5 +1,7 @@
+using System.Text;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
+using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Configuration.Tar;
@@ -30,7 +32,7 @@ internal static class NodeTar
     /// a rebuilt host may have other numbers, so --numeric-owner is not used.
     /// </summary>
     /// <param name="source">The node, and the paths to leave out.</param>
-    /// <param name="roots">Absolute paths that exist.</param>
+    /// <param name="content">Absolute paths that exist.</param>
     /// <param name="destination">The file for the members. It stays empty if there is no path.</param>
     /// <param name="limit">How many bytes the files may have together.</param>
     /// <param name="cancellation">Ends it.</param>
@@ -42,11 +44,12 @@ internal static class NodeTar
     /// <exception cref="IOException">The destination fails.</exception>
     public static async Task<(IReadOnlyList<ManifestEntry> Entries, IReadOnlyList<string> Complaints)> StoreAsync(
         ConfigurationSource source,
-        IReadOnlyList<string> roots,
+        ArchiveContent content,
         Stream destination,
         long limit,
         CancellationToken cancellation)
     {
+        var roots = content.Roots;
         if (roots.Count == 0)
         {
             return ([], []);
@@ -58,7 +61,7 @@ internal static class NodeTar
         await using (pipe.ConfigureAwait(false))
         {
             var watch = pipe.WatchAsync(StallLimit, over.Token);
-            var sending = SendAsync(source, roots, pipe, stop.Token);
+            var sending = SendAsync(source, content, pipe, stop.Token);
             var storing = StoreAsync(source.Node.Name, pipe, destination, stop);
             await ((Task)Task.WhenAll(sending, storing)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await over.CancelAsync().ConfigureAwait(false);
@@ -96,7 +99,7 @@ internal static class NodeTar
     ];
 
     private static async Task<IReadOnlyList<string>> SendAsync(
-        ConfigurationSource source, IReadOnlyList<string> roots, NodePipe pipe, CancellationToken cancellation)
+        ConfigurationSource source, ArchiveContent content, NodePipe pipe, CancellationToken cancellation)
     {
         // The names get the node's folder there, so every header can be copied unchanged. Node names are SafeNames.
         string[] options =
@@ -105,12 +108,9 @@ internal static class NodeTar
             "--quoting-style=escape", $"--transform=flags=rhS;s,^,{source.Node.Name}/,",
             $"--exclude={WorkFolder.Pattern}", "--anchored", "--no-wildcards-match-slash",
         ];
-        var command = new ObservingCommand(
-            "tar",
-            [
-                .. options, .. source.Excluded.Select(path => $"--exclude={path[1..]}"),
-                "--directory=/", "--", .. roots.Select(path => path[1..]),
-            ])
+        var alone = content.Layout?.Paths ?? [];
+        var excluded = source.Excluded.Concat(content.Layout?.Excluded ?? []).Select(path => $"--exclude={path[1..]}");
+        var command = Tar([.. options, .. excluded, "--directory=/"], alone, content.Roots) with
         {
             User = source.User,
             TimeLimit = s_timeLimit,
@@ -119,12 +119,37 @@ internal static class NodeTar
         try
         {
             var result = await source.Node.RunAsync(command, pipe, cancellation).ConfigureAwait(false);
-            return Complaints(result.Error);
+
+            // Services write in the folders whose content is not read.
+            return [.. Complaints(result.Error).Except(alone.Select(path => $"{path}: file changed as we read it"))];
         }
         finally
         {
             pipe.End();
         }
+    }
+
+    // A list that is too long for a command goes through standard input. tar reads octal escapes in both places.
+    private static ObservingCommand Tar(string[] options, IEnumerable<string> alone, IEnumerable<string> whole)
+    {
+        string[] names = ["--no-recursion", .. alone.Select(Name), "--recursion", .. whole.Select(Name)];
+        if (PathBatches.Of(names).Count() == 1)
+        {
+            return new ObservingCommand("tar", [.. options, .. names]);
+        }
+
+        const string Script = "head -c \"$0\" | tar \"$@\" --files-from=-";
+        var list = Encoding.UTF8.GetBytes(string.Join('\n', names) + "\n");
+        return new ObservingCommand("sh", ["-c", Script, $"{list.Length}", .. options])
+        {
+            Input = new MemoryStream(list),
+            Title = "tar",
+        };
+
+        static string Name(string path) => string.Concat(path[1..].Select((letter, at) =>
+            letter is <= ' ' or '\\' || (at, letter) is (0, '-')
+                ? $@"\{Convert.ToString(letter, 8).PadLeft(3, '0')}"
+                : $"{letter}"));
     }
 
     private static async Task<(IReadOnlyList<ManifestEntry> Entries, IReadOnlyList<string> Devices)> StoreAsync(

@@ -69,6 +69,16 @@ internal sealed record TarHeader(
         return [.. first, .. all, .. padding, .. main];
     }
 
+    /// <summary>Gives a small file another size. Its other attributes stay.</summary>
+    public static byte[] Resize(ReadOnlySpan<byte> header, int size)
+    {
+        var blocks = header.ToArray();
+        var main = blocks.AsSpan(^TarScanner.BlockSize);
+        Write(main.Slice(124, 12), size);
+        Write(main.Slice(ChecksumAt, ChecksumLength), Sum(main));
+        return blocks;
+    }
+
     // The length at the beginning of a record counts itself.
     private static byte[] NameRecord(string name)
     {

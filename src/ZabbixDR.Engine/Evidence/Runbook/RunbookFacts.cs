@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Topology;
@@ -18,10 +19,20 @@ internal sealed record RunbookFacts(DrTopology Topology, IReadOnlyList<RunbookHo
             (node, stop) => RunbookHost.ReadAsync(topology, node, stop), NodeFanOut.DefaultThrottleLimit, cancellation);
         await foreach (var (node, host, failure) in asked.ConfigureAwait(false))
         {
-            hosts[node.Name] = host ?? new RunbookHost(node.Definition, null) { Failure = failure?.Message };
+            var (archived, _) = await DrException.TryAsync(() => ReadArchivedAsync(node)).ConfigureAwait(false);
+            var known = host ?? new RunbookHost(node.Definition, null) { Failure = failure?.Message };
+            hosts[node.Name] = known with { Archived = archived };
         }
 
         return new RunbookFacts(topology, [.. topology.Nodes.Select(node => hosts[node.Name])]);
+
+        async Task<ManifestNode?> ReadArchivedAsync(INode node)
+        {
+            var archives = deployment.Configuration;
+            var newest = await archives.FindNewestAsync([node], cancellation).ConfigureAwait(false);
+            return (await archives.ReadManifestAsync(newest[0].Path, cancellation).ConfigureAwait(false))
+                .Find(node.Name);
+        }
     }
 
     /// <summary>Where the configuration archives are, in words.</summary>

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
@@ -26,6 +27,9 @@ internal sealed record RunbookHost(DrTopologyNode Node, NodePaths? Paths)
 
     /// <summary>The enabled units of <see cref="CompanionService"/>.</summary>
     public IReadOnlyList<string> OtherUnits { get; init; } = [];
+
+    /// <summary>The host in its newest configuration archive; null if none can be read.</summary>
+    public ManifestNode? Archived { get; init; }
 
     /// <summary>Why it could not be read; null if it was.</summary>
     public string? Failure { get; init; }

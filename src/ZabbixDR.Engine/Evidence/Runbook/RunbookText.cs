@@ -1,6 +1,9 @@
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Layout;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Runs;
 using static ZabbixDR.Engine.Evidence.Runbook.RunbookTemplate;
 
@@ -65,6 +68,12 @@ internal sealed partial record RunbookText(IReadOnlyList<(string Name, string Te
             Line($"- **{Escape(thing)}:** {Escape(place)}");
         }
 
+        Line("\n## What a new host needs\n\nNo backup brings these back. The list is from the newest archive.\n");
+        foreach (var same in facts.Hosts.GroupBy(host => NeedsOf(host.Archived), host => host.Node.Name))
+        {
+            Line($"- **{Escape(string.Join(", ", same))}:** {Escape(same.Key)}");
+        }
+
         const string Rules = "How to type the commands";
         var template = new RunbookTemplate(new RunbookValues(facts), new HashSet<string>());
         Line($"\n## {Rules}\n\n{template.Fill(Procedure.Shared(Rules), 0)}");
@@ -73,6 +82,17 @@ internal sealed partial record RunbookText(IReadOnlyList<(string Name, string Te
         return text.ToString();
 
         void Line(string line) => text.Append(line).Append('\n');
+    }
+
+    private static string NeedsOf(ManifestNode? node)
+    {
+        if (node?.Facts is not { } facts)
+        {
+            return "not known. Run Backup-DrConfiguration, and export the runbook again.";
+        }
+
+        var needs = HostNeed.Of(node).Select(need => $"{need}").Order(StringComparer.Ordinal);
+        return string.Join(", ", [facts.System, .. HostSoftware.PackagesOf(facts), .. needs]);
     }
 
     // Only the places of secrets are known here, never the secrets.

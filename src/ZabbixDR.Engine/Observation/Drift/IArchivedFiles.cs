@@ -6,6 +6,9 @@ internal interface IArchivedFiles
     /// <summary>The paths of the archive's files and links.</summary>
     IEnumerable<string> Paths { get; }
 
+    /// <summary>A path without the archive's links.</summary>
+    string Resolve(string path);
+
     /// <summary>Reads a file; null if there will be none.</summary>
     Task<string?> ReadAsync(string path, CancellationToken cancellation);
 

@@ -204,7 +204,8 @@ internal sealed class ReadNodeSettings
         foreach (var setting in _settings.FindAll(
             one => one is { Subject: Agreement.Paths, IsAsStated: false, Value: ['/', ..] }))
         {
-            var command = new ObservingCommand("readlink", "-m", "--", setting.Stated!, setting.Value!)
+            var command = new ObservingCommand(
+                "readlink", "-m", "--", _files.Resolve(setting.Stated!), _files.Resolve(setting.Value!))
             {
                 User = _topology.Postgres!.User,
             };

@@ -21,6 +21,9 @@ internal sealed class SettingsSource(
     public Task<string?> ReadAsync(string path, string user) =>
         archive?.ReadAsync(path, cancellation) ?? NodeFiles.ReadTextAsync(node, path, cancellation, user);
 
+    /// <summary>A path without the links that the host will get from the archive.</summary>
+    public string Resolve(string path) => archive?.Resolve(path) ?? path;
+
     /// <summary>Where Patroni's unit places its configuration, and that configuration if it exists.</summary>
     public async Task<(string Path, PatroniOnNode? Found)> PatroniAsync()
     {

@@ -48,8 +48,7 @@ public sealed record FilesToRestore(
             var outcome = await comparison.BeforeRestoreAsync(archive, nodes, cancellation).ConfigureAwait(false);
             var obstacles = nodes.ToDictionary(
                 node => node.Name,
-                node => RestorablePaths.ObstacleOn(
-                    node, deployment.Topology, manifest.Find(node.Name)?.References),
+                node => RestorablePaths.ObstacleOn(node, deployment.Topology, manifest.Find(node.Name)),
                 StringComparer.Ordinal);
             var chosen = outcome.Differences.Where(IsChosen).ToLookup(one => obstacles[one.Node](one.Path));
             found.AddRange(chosen[null]);

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
+using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Files;
@@ -74,6 +75,8 @@ public static class ClusterRestorePlan
             ? await ArchivesToRestore.CheckAsync(deployment, paths, cancellation).ConfigureAwait(false)
             : null;
         var hosts = await RebuildRules.ReadHostsAsync(deployment, cancellation).ConfigureAwait(false);
+        archives = archives is null ? null : await ArchivedAddresses
+            .AddAsync(deployment, archives, request.AdmitNewAddress, cancellation).ConfigureAwait(false);
         hosts = await RebuildRules.RequirePreparedAsync(deployment, hosts, archives?.Nodes, cancellation)
             .ConfigureAwait(false);
         var state = await ReadNodeSettings.WithStateAsync(deployment, RebuildRules.Parts, cancellation)
@@ -139,6 +142,7 @@ public static class ClusterRestorePlan
                 facts.Users is { } users ? CreateEtcdUsers.Plan(etcd[0], users) : null,
                 facts.Settings is { } settings
                     ? PutPatroniConfiguration.Plan(etcd[0], ConfigurationToKeep.Key(deployment), settings)
+                        .With(facts.Move.Change, settings)
                     : null,
                 RestoreBackupSet.Plan(target, target.DataDirectory, postgres.User, restore, set),
                 RecoverToTarget.Plan(target, server, latest),
@@ -147,6 +151,7 @@ public static class ClusterRestorePlan
                     .WithoutChanges(),
                 AdvanceIds.Plan(target, server, primary: null),
                 StopStandaloneServer.Plan(target, server),
+                ReplaceAddresses.InData(target.Node, target.DataDirectory, facts.Move, run),
             ]),
 
             // 3. Start Patroni there. It becomes the primary, and Zabbix can start.
@@ -171,6 +176,7 @@ public static class ClusterRestorePlan
                 .. facts.Units.GroupBy(service => service.Node, service => service.Unit)
                     .Select(units => EnableUnits.Plan("enable", units.Key, [.. units])),
                 .. facts.Members.Select(RemoveDropIn.Tidy),
+                .. facts.Layouts.Select(host => VerifyLayout.Plan(host.Node, host.Layout)),
                 .. FinalSteps.DeleteWorkFiles(target, backupNode),
             ]),
             CommitTestMessage.Plan(servers, postgres, run),

@@ -22,6 +22,9 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     /// <summary>Whether what was archived after a missing WAL segment may be lost.</summary>
     public bool StopAtWalGap { get; init; }
 
+    /// <summary>Whether a rule of pg_hba for the network of an old address gets a copy for the new one.</summary>
+    public bool AdmitNewAddress { get; init; }
+
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         ClusterRestorePlan.MakeAsync(deployment, this, run, cancellation);

@@ -1,7 +1,9 @@
+using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
@@ -45,6 +47,11 @@ internal sealed record ClusterToRestore(
     /// </summary>
     public IReadOnlyList<(INode Node, IReadOnlyList<SystemSetting> Settings)> SystemSettings { get; init; } = [];
 
+    public IReadOnlyList<(INode Node, IReadOnlyList<LayoutEntry> Layout)> Layouts { get; init; } = [];
+
+    /// <summary>The addresses that have changed since the archive of the target.</summary>
+    public HostMove Move { get; init; } = HostMove.None;
+
     /// <summary>The newest snapshot of etcd; null if this machine has none.</summary>
     public LastSnapshot? Snapshot { get; init; }
 
@@ -85,6 +92,8 @@ internal sealed record ClusterToRestore(
             Users = users?.WithRolesIn(snapshot?.Content.Grants ?? []),
             Services = [.. hosts.Select(host => (host.Node, host.Services))],
             SystemSettings = [.. hosts.Select(host => (host.Node, SettingsOf(host)))],
+            Layouts = [.. hosts.Select(host => (host.Node, host.Layout.Expected))],
+            Move = hosts.First(host => host.Node.Name == target.Node.Name).Move,
             Snapshot = snapshot,
         };
     }

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
@@ -44,6 +45,8 @@ public static class HostFilesPlan
         var hosts = await RebuildRules.ReadHostsAsync(deployment, cancellation).ConfigureAwait(false);
         var state = await ReadDeployment.ForChangeAsync(deployment, RebuildRules.Parts, cancellation)
             .ConfigureAwait(false);
+        archives = await ArchivedAddresses.AddAsync(deployment, archives, request.AdmitNewAddress, cancellation)
+            .ConfigureAwait(false);
         state = await ArchivedSettings.AddAsync(deployment, state, archives.Nodes.Values, [], cancellation)
             .ConfigureAwait(false);
         (state, archives) = await ArchivedSettings.KeepCorrectionsAsync(deployment, state, archives, cancellation)
@@ -58,6 +61,8 @@ public static class HostFilesPlan
         hosts = await RebuildRules.RequirePreparedAsync(deployment, hosts, archives.Nodes, cancellation)
             .ConfigureAwait(false);
         RebuildRules.RequireLost(state);
+        var moves = archives.Nodes.Values.SelectMany(node => node.Move.Change.Moves).Distinct();
+        await AddressRules.RequireOldHostsOffAsync(deployment, [.. moves], cancellation).ConfigureAwait(false);
         var files = await Task.WhenAll(hosts.Select(ReadFilesAsync)).ConfigureAwait(false);
         List<DrObservation> observed = [.. archives.Observed, .. RebuildNotices.OfUnlisted(archives.UnlistedServers)];
         return Draft(state, (observed, files), run).ToPlan(deployment, run, request);
@@ -78,13 +83,16 @@ public static class HostFilesPlan
     {
         RebuildRules.RequireLost(state);
         state.Drift.Require(RebuildAgreements.AllFiles);
-        var steps = Array.TrueForAll(facts.Hosts, one => one.Files is null)
+        var moves = facts.Hosts.Select(one => (one.Host.Node.Name, one.Host.Move)).ToList();
+        AddressRules.Require(moves);
+        var steps = Array.TrueForAll(facts.Hosts, one => one is { Files: null, Host.Move: { Edits: [], Supplied: [] } })
             ? []
             : Steps(run, [.. facts.Hosts.Select(one => (one.Host, one.Files, one.Host.OwnUnits))]);
         var notices = facts.Hosts.SelectMany(one => RebuildNotices.For(one.Host.Node.Name, one.Left));
         return new PlanDraft("Put the configuration on the new hosts", steps)
         {
-            Observed = [.. facts.Archives, .. notices, .. RebuildNotices.OfArchives(state)],
+            Observed =
+                [.. facts.Archives, .. notices, .. RebuildNotices.OfArchives(state), .. AddressRules.Observed(moves)],
         };
     }
 
@@ -103,12 +111,13 @@ public static class HostFilesPlan
 
             // 2. Put them in place, and stop what the packages have started. With its configuration and without data,
             //    Patroni would create a new, empty database. A fence that was set before would be moved aside with the
-            //    old files.
+            //    old files. Then replace the addresses that have changed.
             // 3. Apply the system's settings, and start the mounts and timers of the old hosts. The repository may be
             //    on such a mount, or need a restored CA. The firewall follows in the second run.
             .. PlanSteps.InParallel([
                 .. files.Select(node => PutFilesInPlace.Plan(node, run) with { Undo = FilesStay }),
                 .. hosts.SelectMany(host => host.Host.Units, (host, unit) => Fence(host.Host.Node, unit, run)),
+                .. hosts.Select(host => ReplaceAddresses.Plan(host.Host.Node, host.Host.Move, run)),
                 .. files.Select(node => ApplySystemSettings.Plan(node.Node, SystemSetting.Of(node.Paths), run)),
                 .. hosts.Where(host => host.OwnUnits.Count > 0)
                     .Select(host => EnableUnits.Plan("own-units", host.Host.Node, host.OwnUnits)),

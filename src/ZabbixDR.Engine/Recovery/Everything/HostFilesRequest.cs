@@ -7,6 +7,9 @@ namespace ZabbixDR.Engine.Recovery.Everything;
 /// <param name="Archives">For each node, the absolute path of its configuration archive on this machine.</param>
 public sealed record HostFilesRequest(IReadOnlyDictionary<string, string> Archives) : RecoveryRequest
 {
+    /// <summary>Whether a rule of pg_hba for the network of an old address gets a copy for the new one.</summary>
+    public bool AdmitNewAddress { get; init; }
+
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         HostFilesPlan.MakeAsync(deployment, this, run, cancellation);

@@ -1,5 +1,4 @@
-using Etcdserverpb;
-using Google.Protobuf;
+using ZabbixDR.Engine.Configuration.Addresses;
 using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
@@ -19,6 +18,9 @@ internal sealed record PutPatroniConfiguration : RunStep
 
     public required string Configuration { get; init; }
 
+    /// <summary>The addresses to replace in it; null if none has changed.</summary>
+    public AddressChange? Change { get; init; }
+
     public static PutPatroniConfiguration Plan(string member, string key, ConfigurationToKeep settings) => new()
     {
         Id = "put-configuration",
@@ -33,6 +35,14 @@ internal sealed record PutPatroniConfiguration : RunStep
         Snapshot = settings.Source,
         Configuration = settings.Digest,
     };
+
+    public PutPatroniConfiguration With(AddressChange change, ConfigurationToKeep settings) =>
+        change.Moves.Count == 0 ? this : this with
+        {
+            Commands =
+                [.. Commands, .. change.Describe(AddressChange.DynamicFile, AddressChange.LinesOf(settings.Json))],
+            Change = change,
+        };
 
     // The cluster is new, so another value is a later change of the administrator's.
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
@@ -49,12 +59,8 @@ internal sealed record PutPatroniConfiguration : RunStep
             throw SnapshotReplaced();
         }
 
-        var key = ConfigurationToKeep.Key(Deployment);
-        var put = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(settings.Json) };
-        await Deployment.Etcd.WithAsync(
-            Member,
-            etcd => etcd.KeysAsync($"Writing {key}", (keys, options) => keys.PutAsync(put, options), cancellation),
-            cancellation).ConfigureAwait(false);
+        var json = Change?.ApplyToJson(settings.Json) ?? settings.Json;
+        await ConfigurationToKeep.WriteAsync(Deployment, Member, json, cancellation).ConfigureAwait(false);
     }
 
     /// <error>The etcd snapshot is not the file that the run was planned with.</error>

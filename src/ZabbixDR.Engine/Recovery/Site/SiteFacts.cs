@@ -26,6 +26,8 @@ internal sealed record SiteFacts(IReadOnlyList<INode> Named, IReadOnlyList<HostT
     /// <summary>The installed etcd of the members that join.</summary>
     public IReadOnlyList<JoiningVersion> EtcdVersions { get; init; } = [];
 
+    public SiteMove Move { get; init; } = SiteMove.None;
+
     /// <exception cref="DrException">Those of <see cref="SiteRestorePlan"/>.</exception>
     public static async Task<SiteFacts> ReadAsync(
         DeploymentSession deployment,
@@ -54,6 +56,7 @@ internal sealed record SiteFacts(IReadOnlyList<INode> Named, IReadOnlyList<HostT
         return new SiteFacts([.. named.Select(host => host.Node)], hosts)
         {
             Archives = archives.Observed,
+            Move = await SiteMove.ReadAsync(deployment, state, archives, hosts, cancellation).ConfigureAwait(false),
             DatabaseSize = database?.Size ?? 0,
             UnfitBackup = hosts.Exists(host => host.Server is not null)
                 ? await FindUnfitBackupAsync(deployment, database!.Primary, cancellation).ConfigureAwait(false)

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
+using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Files;
@@ -71,6 +72,8 @@ public static class SiteRestorePlan
         await Task.WhenAll(hosts, archives, reading).ConfigureAwait(false);
         var state = await reading.ConfigureAwait(false);
         var (named, archived) = (await hosts.ConfigureAwait(false), await archives.ConfigureAwait(false));
+        archived = await ArchivedAddresses.AddAsync(deployment, archived, request.AdmitNewAddress, cancellation)
+            .ConfigureAwait(false);
         var running = SiteToRebuild.Running(state, [.. nodes.Select(node => node.Definition)])
             .Select(deployment.Nodes.Get);
         state = await ArchivedSettings.AddAsync(deployment, state, archived.Nodes.Values, running, cancellation)
@@ -93,6 +96,9 @@ public static class SiteRestorePlan
         var restored = state.Descriptions.Archived.IntersectBy(nodes.Select(node => node.Name), node => node.Name);
         state = state.With(state.Descriptions with { Archived = [.. restored] });
         state.Drift.Require(Needs(state.Topology, nodes));
+        List<(string, HostMove)> moves =
+            [.. site.Hosts.Select(host => (host.Node.Name, host.Move)), .. site.Move.Findings(site.Primary)];
+        AddressRules.Require(moves);
         var names = string.Join(", ", site.Hosts.Select(host => host.Node.Name));
         return new PlanDraft($"Rebuild {names} on new hosts", Steps(deployment, run, site))
         {
@@ -102,6 +108,7 @@ public static class SiteRestorePlan
                 .. site.Hosts.Select(host => new DrObservation($"{host.Node.Name} lost", host.Describe())),
                 .. site.Hosts.SelectMany(host => RebuildNotices.For(host.Node.Name, host.Left)),
                 .. RebuildNotices.OfArchives(state),
+                .. AddressRules.Observed(moves),
                 .. site.Voters.Select(voter => new DrObservation($"{voter} etcd", "a healthy voter")),
                 .. site.Primary is { } primary
                     ? [new("primary", $"{primary.Name}, {ByteSize.ToText(site.DatabaseSize)}")]
@@ -118,6 +125,7 @@ public static class SiteRestorePlan
         var servers = hosts.Where(host => host.Server is not null).ToList();
         var zabbix = hosts.Select(host => host.Zabbix).OfType<StartedZabbix>().ToList();
         var backup = site.UnfitBackup is { } unfit ? TakeBackup(deployment, run, site, unfit) : null;
+        var restarts = site.Move.Restarts(deployment.Topology, run).ToList();
         IEnumerable<DrPlanStep?> steps =
         [
             // 1. Take a full backup, if Patroni could build no replica from the newest one.
@@ -128,6 +136,8 @@ public static class SiteRestorePlan
                 files.Select(node => PrepareFiles.Plan(node, run) with { Undo = FilesStay })),
 
             // 3. Put them in place, and start Patroni and Zabbix. Patroni builds the replica during the next steps.
+            //    If the hosts have new addresses, the survivors learn them first.
+            .. site.Move.Edit(deployment.Topology, site.Primary, run),
             .. PlanSteps.InParallel(hosts.SelectMany(host => Rebuild(deployment, run, host))),
 
             // 4. Replace the lost members of etcd: first remove them, then add the new ones one after the other.
@@ -138,12 +148,20 @@ public static class SiteRestorePlan
             .. PlanSteps.InParallel(
                 servers.Select(server => WaitForReplica.Plan(server.Node, site.Primary!, site.DatabaseSize))),
             .. PlanSteps.InParallel([
+                .. servers.SelectMany(host => EditData(host, site.Primary!, run)),
                 servers.Count > 0 && site.IsSynchronous ? WaitForSyncStandby.Plan() : null,
                 zabbix.Count > 0 ? WaitForZabbix.Plan(zabbix) : null,
                 .. hosts.Where(host => host.Units.Count > 0)
                     .Select(host => EnableUnits.Plan("enable", host.Node, host.Units)),
+                .. hosts.Select(host => VerifyLayout.Plan(host.Node, host.Layout)),
                 backup is null ? null : FinalSteps.DeleteBackupFiles(deployment.Nodes.Get(backup.Node!), run),
             ]),
+
+            // 6. Restart the surviving Zabbix servers if their settings have changed. A rebuilt one can take over now.
+            .. restarts,
+            restarts.Exists(step => step.InterruptsZabbix)
+                ? WaitForZabbix.Plan() with { Id = "wait-zabbix-again" }
+                : null,
         ];
         return [.. steps.OfType<DrPlanStep>()];
     }
@@ -183,6 +201,7 @@ public static class SiteRestorePlan
         [
             host.Files is { } files ? PutFilesInPlace.Plan(files, run) with { Undo = FilesStay } : null,
             .. host.Units.Select(unit => Fence(host.Node, unit, run)),
+            ReplaceAddresses.Plan(host.Node, host.Move, run),
             ApplySystemSettings.Plan(host.Node, host.Settings, run),
             host.OwnUnits.Count > 0 ? EnableUnits.Plan("own-units", host.Node, host.OwnUnits) : null,
             .. host.Member is { } member ? DataOnNewHost.MoveAside(member) : [],
@@ -194,6 +213,12 @@ public static class SiteRestorePlan
         ];
         return steps.OfType<DrPlanStep>();
     }
+
+    // A replica that was built from a backup has the pg_hba.conf of that day.
+    private static DrPlanStep?[] EditData(HostToRebuild host, INode primary, string run) =>
+        ReplaceAddresses.InData(host.Node, host.Server!.DataDirectory, host.Move, run, primary) is { } edit
+            ? [edit, ReloadServices.Plan(host.Node, [], hasPostgres: true, run)]
+            : [];
 
     private static FenceUnit Fence(INode node, string unit, string run) => FenceUnit.Plan(
         node,

@@ -11,12 +11,19 @@ namespace ZabbixDR.Engine.Recovery.Site;
 /// <param name="Archives">For each node, the absolute path of its configuration archive on this machine.</param>
 public sealed record SiteRestoreRequest(IReadOnlyDictionary<string, string> Archives) : RecoveryRequest
 {
+    /// <summary>Whether a rule of pg_hba for the network of an old address gets a copy for the new one.</summary>
+    public bool AdmitNewAddress { get; init; }
+
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         SiteRestorePlan.MakeAsync(deployment, this, run, cancellation);
 
     internal override PlanOutline Outline(DrPlan plan) => new(
-        "files and data that the new hosts have: they are moved aside", PlanOutline.NoDowntime, PlanOutline.NoRollback)
+        "files and data that the new hosts have: they are moved aside",
+        plan.Steps.Any(step => step is ReloadServices { InterruptsZabbix: true })
+            ? "one restart of each surviving Zabbix server, to read the new addresses; PostgreSQL keeps running"
+            : PlanOutline.NoDowntime,
+        PlanOutline.NoRollback)
     {
         Phases =
         [

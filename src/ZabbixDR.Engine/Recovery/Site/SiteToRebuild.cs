@@ -43,6 +43,8 @@ internal sealed record SiteToRebuild(IReadOnlyList<HostToRebuild> Hosts)
     /// </summary>
     public PgBackRestBackup? UnfitBackup { get; init; }
 
+    public SiteMove Move { get; init; } = SiteMove.None;
+
     /// <summary>Refuses a rebuild that cannot succeed.</summary>
     /// <exception cref="DrException">Those of <see cref="SiteRestorePlan"/>.</exception>
     public static SiteToRebuild Of(DeploymentSession deployment, DeploymentState state, SiteFacts facts)
@@ -63,6 +65,7 @@ internal sealed record SiteToRebuild(IReadOnlyList<HostToRebuild> Hosts)
         var site = new SiteToRebuild(facts.Hosts)
         {
             Archives = facts.Archives,
+            Move = facts.Move,
             Primary = primary is null ? null : deployment.Nodes.Get(primary.Name),
             DatabaseSize = facts.DatabaseSize,
             IsSynchronous = patroni?.SynchronousMode is not (null or PatroniSynchronousMode.Off),
@@ -102,7 +105,13 @@ internal sealed record SiteToRebuild(IReadOnlyList<HostToRebuild> Hosts)
 
     private SiteToRebuild WithEtcd(DeploymentState state, SiteFacts facts)
     {
-        var (voters, members) = (state.EtcdVoters(), state.RequireEtcdMembers());
+        // A member with a name of its own is known by its address, which the topology may no longer have.
+        var voters = state.EtcdVoters();
+        var members = state.RequireEtcdMembers().Select(member => member with
+        {
+            Node = Hosts.FirstOrDefault(host => host.Member is { } own && own.Config.Name == member.Name
+                && host.Move.Change.Moves.Count > 0)?.Node.Name ?? member.Node,
+        }).ToList();
         JoiningVersion.Require(facts.EtcdVersions, voters);
         var lost = members.Where(member => Hosts.Any(host => host.Member?.Node.Name == (member.Node ?? ""))).ToList();
         var healthy = voters.Where(voter => voter.State == EtcdEndpointState.Healthy)

@@ -11,7 +11,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <summary>Rebuilds the whole deployment on new hosts, when nothing but backups is left.</summary>
 /// <remarks>
 /// <para>Use it when all nodes are lost. You need the backup repository, one archive of Backup-DrConfiguration, the
-/// topology file and its secrets. Give the new hosts the names and addresses of the old ones, install the same
+/// topology file and its secrets. Give the new hosts the names of the old ones, install the same
 /// packages, mount the repository, and let the management host log in: known_hosts needs the new host keys.</para>
 /// <para>It works in two runs, and asks before each one: pgBackRest can read the repository only when the first has
 /// restored the configuration files. -WhatIf shows the next one of them, and changes nothing. how-it-works.md explains
@@ -22,6 +22,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Each run has a journal, and holds the deployment's lock. If one is interrupted or fails, resume it with
 /// Resume-DrRun. If it was the first one, run this command again afterwards. Until the second run starts them, the
 /// services stay off, also after a reboot.</para>
+/// <para>If a host has a new address, change it in the topology file first. The command replaces the old one in the
+/// settings of the services, and -WhatIf shows each line. It refuses if a certificate or a network in pg_hba does not
+/// fit the new address (NewAddressNotAccepted), or if the old host still answers (OldHostAnswers).</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-DrCluster -WhatIf</code>
@@ -96,6 +99,13 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
     [Parameter]
     public SwitchParameter StopAtWalGap { get; set; }
 
+    /// <summary>
+    /// For hosts at new addresses: copies each rule of pg_hba that admitted an old address by its network, for the new
+    /// address alone. Without it, the command names these rules and changes nothing.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter AdmitNewAddress { get; set; }
+
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
@@ -103,6 +113,7 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
         {
             Repository = Repository,
             StopAtWalGap = StopAtWalGap,
+            AdmitNewAddress = AdmitNewAddress,
         };
         ClusterRestorePlan.Check(Deployment, request);
         UndeleteRequest? undelete = null;
@@ -113,7 +124,7 @@ public sealed class RestoreDrClusterCommand : RunCmdlet
         }
 
         var archives = await FindArchivesAsync(ArchivePath, Deployment.Nodes.All, cancellation);
-        var hostFiles = new HostFilesRequest(ArchiveOfNodes.ByNode(archives));
+        var hostFiles = new HostFilesRequest(ArchiveOfNodes.ByNode(archives)) { AdmitNewAddress = AdmitNewAddress };
         var files = await HostFilesPlan.MakeAsync(Deployment, hostFiles, cancellation);
         WarnOfWhatIsLeft(files);
         if (files.Steps.Count > 0 && !await RunPlanAsync(files, details: null, cancellation))

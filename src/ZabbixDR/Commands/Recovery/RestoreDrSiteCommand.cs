@@ -9,7 +9,7 @@ namespace ZabbixDR.Commands.Recovery;
 
 /// <summary>Rebuilds a lost site, or single nodes, on new hosts while the others serve.</summary>
 /// <remarks>
-/// <para>Use it when hosts are permanently lost. Give the new hosts the names and addresses of the old ones, install
+/// <para>Use it when hosts are permanently lost. Give the new hosts the names of the old ones, install
 /// the same packages, and let the management host log in: known_hosts needs the new host keys. Configure nothing.
 /// -WhatIf shows the whole plan with its commands and changes nothing.</para>
 /// <para>Before it changes anything, it checks these points and refuses if one of them fails:</para>
@@ -28,6 +28,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// fails.</para>
 /// <para>The run has a journal, and it holds the deployment's lock. If it is interrupted or fails, resume it with
 /// Resume-DrRun. It has no undo: the old hosts are gone.</para>
+/// <para>If a host has a new address, change it in the topology file first. The command replaces the old one in the
+/// settings of the services, and -WhatIf shows each line. It refuses if a certificate or a network in pg_hba does not
+/// fit the new address (NewAddressNotAccepted), or if the old host still answers (OldHostAnswers).</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-DrSite A -WhatIf</code>
@@ -44,6 +47,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// <example>
 /// <code>Restore-DrSite -Node pg-siteB</code>
 /// <para>Rebuilds one lost database host, with its configuration from the newest archive.</para>
+/// </example>
+/// <example>
+/// <code>Restore-DrSite A -AdmitNewAddress -WhatIf</code>
+/// <para>Shows the lines that change if the topology file has moved site A into another network.</para>
 /// </example>
 /// <seealso cref="InvokeDrFailoverCommand"/>
 /// <seealso cref="InvokeDrSwitchbackCommand"/>
@@ -78,6 +85,13 @@ public sealed class RestoreDrSiteCommand : RunCmdlet
     [ValidateNotNullOrEmpty]
     public string? ArchivePath { get; set; }
 
+    /// <summary>
+    /// For hosts at new addresses: copies each rule of pg_hba that admitted an old address by its network, for the new
+    /// address alone. Without it, the command names these rules and changes nothing.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter AdmitNewAddress { get; set; }
+
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
@@ -86,7 +100,7 @@ public sealed class RestoreDrSiteCommand : RunCmdlet
             : SiteRestorePlan.NodesOf(Deployment, Site);
         var nodes = chosen.Distinct().ToList();
         var archives = await FindArchivesAsync(ArchivePath, nodes, cancellation);
-        var request = new SiteRestoreRequest(ArchiveOfNodes.ByNode(archives));
+        var request = new SiteRestoreRequest(ArchiveOfNodes.ByNode(archives)) { AdmitNewAddress = AdmitNewAddress };
         var plan = await SiteRestorePlan.MakeAsync(Deployment, request, cancellation);
         WarnOfWhatIsLeft(plan);
         await RunPlanAsync(plan, details: null, cancellation);

@@ -7,6 +7,7 @@ using ZabbixDR.Engine.Recovery.EtcdRestore;
 using ZabbixDR.Engine.Recovery.Everything;
 using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Recovery.Site;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 
 namespace ZabbixDR.Pipeline.Cmdlets;
 
@@ -50,6 +51,11 @@ internal static class TasksAfterRun
             && await PendingRestarts.DescribeAsync(deployment, cancellation) is { } pending)
         {
             yield return pending;
+        }
+
+        if (plan.Request is not HostFilesRequest && RebuildNotices.AfterMove(plan) is { } afterMove)
+        {
+            yield return afterMove;
         }
 
         switch (plan.Request)

@@ -93,13 +93,13 @@ public sealed class ReferenceSearchTests
             ],
             Below(files));
         Assert.DoesNotContain("/etc/passwd", files);
-        Assert.Equal(
-            ["bin", "issued", "live", "logs", "pg", "state"], Below(node.References!.Folders.Select(one => one.Path)));
-        Assert.Equal(["timescaledb", "pg_cron"], node.References.Libraries);
-        var obstacle = RestorablePaths.ObstacleOn(here.Nodes.Get("pg-a"), here.Topology, node.References);
+        Assert.Equal(["bin", "issued", "live", "logs", "pg", "pg/data", "state"], Below(node.Layout!.Paths));
+        Assert.Equal(["timescaledb", "pg_cron"], node.References!.Libraries);
+        var obstacle = RestorablePaths.ObstacleOn(here.Nodes.Get("pg-a"), here.Topology, node);
         Assert.All(files, path => Assert.Null(obstacle(path)));
 
-        var shared = node.References with { Folders = [new($"{home}/bin", "root", "staff", "2775")] };
+        NeededFolder ofStaff = new($"{home}/bin", "root", "staff", "2775");
+        var shared = node with { References = node.References with { Folders = [ofStaff] } };
         Assert.False(RestorablePaths.Covers(here.Topology, here.Nodes.All[0], shared)($"{home}/bin/vip.env"));
         Assert.Contains($"{home}/etc/patroni.yml", node.References.WithOrigins([$"{home}/bin/vip.env"]));
 

@@ -107,6 +107,8 @@ internal sealed record SampleFiles : IArchivedFiles
     public async Task<NodeSettings[]> ArchivedAsync(DrTopology topology, params IEnumerable<string> nodes) =>
         Array.ConvertAll(await OnHostsAsync(topology, nodes), node => node with { Archive = "/archives/old.tar.gz" });
 
+    public string Resolve(string path) => path;
+
     public Task<string?> ReadAsync(string path, CancellationToken cancellation) =>
         Task.FromResult(Texts.TryGetValue(path, out var text) ? Edit(text) : null);
 

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Recovery.Steps.Addresses;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 
@@ -9,4 +10,10 @@ internal sealed record ArchivedNode(ArchiveToRestore Archive, ManifestNode Files
 {
     /// <summary>The paths at which the host's own files stay, because they correct those of the archive.</summary>
     public IReadOnlyList<string> Kept { get; init; } = [];
+
+    /// <summary>The addresses that have changed since the archive, and what that means for its files.</summary>
+    public HostMove Move { get; init; } = HostMove.None;
+
+    /// <summary>The folders of the layout that a rebuild creates, with all that the archive has in them.</summary>
+    public IReadOnlyList<string> Created { get; init; } = [];
 }

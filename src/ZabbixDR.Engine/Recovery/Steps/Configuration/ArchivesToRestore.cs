@@ -1,4 +1,5 @@
 using System.Globalization;
+using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Deployment;
 
@@ -13,6 +14,9 @@ internal sealed record ArchivesToRestore(
     /// <summary>The PostgreSQL servers that the archives have and the topology lacks.</summary>
     public IReadOnlyList<string> UnlistedServers { get; init; } = [];
 
+    public IReadOnlyDictionary<ArchiveToRestore, ConfigurationManifest> Manifests { get; init; } =
+        new Dictionary<ArchiveToRestore, ConfigurationManifest>();
+
     /// <summary>Reads all archives completely before anything is restored from them.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="paths">The path of the archive for each node.</param>
@@ -25,11 +29,13 @@ internal sealed record ArchivesToRestore(
     {
         var nodes = new Dictionary<string, ArchivedNode>(StringComparer.Ordinal);
         var observed = new List<DrObservation>();
+        var manifests = new Dictionary<ArchiveToRestore, ConfigurationManifest>();
         var servers = new List<string>();
         foreach (var group in paths.GroupBy(one => one.Value, one => one.Key))
         {
             var (archive, manifest) = await ArchiveToRestore.CheckAsync(deployment, group.Key, cancellation)
                 .ConfigureAwait(false);
+            manifests[archive] = manifest;
             archive.RequireKnownNodes(manifest, group);
             servers.AddRange(
                 manifest.Nodes.Where(one => one.Roles.Contains(NodeRole.Postgres)).Select(one => one.Name));
@@ -48,6 +54,7 @@ internal sealed record ArchivesToRestore(
 
         return new ArchivesToRestore(nodes, observed)
         {
+            Manifests = manifests,
             UnlistedServers = [.. servers.Except(deployment.Topology.Nodes.Select(node => node.Name))],
         };
     }

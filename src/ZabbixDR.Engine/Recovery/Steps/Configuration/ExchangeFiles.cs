@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Runs;
@@ -9,7 +10,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 /// </summary>
 internal abstract record ExchangeFiles : NodeStep
 {
-    private const string Units = "/etc/systemd/system/";
+    private const string Units = "/systemd/system/";
     private const string Relabel = "restorecon -RF";
     private const string Reload = "systemctl daemon-reload";
 
@@ -25,7 +26,7 @@ internal abstract record ExchangeFiles : NodeStep
             done
         fi
         [ -z "$reload" ] || {{Reload}}
-        mark "$mark"
+        [ -z "$mark" ] || mark "$mark"
         """;
 
     private static readonly string s_put = NodeScript.Read("put-files.sh");
@@ -90,10 +91,27 @@ internal abstract record ExchangeFiles : NodeStep
             await Changed.RunAsync(SelinuxStore.Load, cancellation).ConfigureAwait(false);
         }
 
-        var reload = ChangesUnits([.. Folders.SelectMany(folder => folder.Paths)]) ? "yes" : "";
-        string[] paths = [.. Folders.SelectMany(folder => folder.Entries)];
-        var after = AsOwner.Script(After, [Mark, reload, .. paths]) with { TimeLimit = Limit, Title = What };
-        await Changed.RunAsync(after, cancellation).ConfigureAwait(false);
+        var reload = ChangesUnits([.. Folders.SelectMany(folder => folder.Paths)]);
+        var entries = Folders.SelectMany(
+            folder => folder.Entries.Count() < FolderToRestore.MostNamed ? folder.Entries : [folder.Folder]);
+        await FinishAsync(Changed, entries, Mark, reload, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Gives exchanged files their SELinux labels, lets systemd read its units, and writes a mark.</summary>
+    internal static async Task FinishAsync(
+        IChangingNode node, IEnumerable<string> paths, string mark, bool reload, CancellationToken cancellation)
+    {
+        var batches = PathBatches.Of(paths).DefaultIfEmpty([]).ToList();
+        foreach (var batch in batches)
+        {
+            var isLast = batch == batches[^1];
+            var after = AsOwner.Script(After, [isLast ? mark : "", isLast && reload ? "yes" : "", .. batch]) with
+            {
+                TimeLimit = Limit,
+                Title = "a script that labels the new files and reloads systemd",
+            };
+            await node.RunAsync(after, cancellation).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Tells the user which services still use the other files.</summary>
@@ -116,6 +134,6 @@ internal abstract record ExchangeFiles : NodeStep
         }
     }
 
-    private static bool ChangesUnits(IEnumerable<string> paths) =>
-        paths.Any(path => path.StartsWith(Units, StringComparison.Ordinal));
+    internal static bool ChangesUnits(IEnumerable<string> paths) =>
+        paths.Any(path => path.Contains(Units, StringComparison.Ordinal));
 }

@@ -62,10 +62,10 @@ internal sealed class FolderStreams : IAsyncDisposable
     private async Task SortAsync(
         ArchiveReader archive, string node, IReadOnlyList<FolderToRestore> folders, CancellationToken cancellation)
     {
-        var places = folders.Zip(_streams)
-            .SelectMany(pair => pair.First.Paths.Select(path => (path, Stream: pair.Second)))
-            .ToDictionary(place => place.path, place => place.Stream, StringComparer.Ordinal);
         var entries = archive.Manifest.Nodes.First(one => one.Name == node).Entries;
+        var places = folders.Zip(_streams)
+            .SelectMany(pair => pair.First.PathsIn(entries).Select(path => (path, Stream: pair.Second)))
+            .ToDictionary(place => place.path, place => place.Stream, StringComparer.Ordinal);
         var names = EntryDifference.ByContent(entries, places.Keys.ToHashSet(StringComparer.Ordinal));
         await foreach (var (from, entry, member) in archive.ReadEntriesAsync(cancellation).ConfigureAwait(false))
         {

@@ -1,5 +1,8 @@
 using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Compare;
+using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Configuration.Paths;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
@@ -13,8 +16,38 @@ namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 /// <param name="Paths">The paths from the archive, each folder before its content.</param>
 internal sealed record FolderToRestore(string Folder, string Base, IReadOnlyList<string> Paths)
 {
+    /// <summary>The most paths that a plan names. The journal has the plan, and is copied to the nodes.</summary>
+    public const int MostNamed = 2000;
+
+    /// <summary>
+    /// If there are too many paths to name: their positions in the manifest, as pairs of start and count. Else null.
+    /// </summary>
+    public IReadOnlyList<int>? Ranges { get; init; }
+
     /// <summary>The paths that get a new entry in the folder itself.</summary>
     public IEnumerable<string> Entries => Paths.Where(path => AsOwner.FolderOf(path) == Folder);
+
+    /// <summary>All paths, also those that are not named.</summary>
+    public IEnumerable<string> PathsIn(IReadOnlyList<ManifestEntry> manifest) =>
+        Ranges?.Chunk(2).SelectMany(range => manifest.Skip(range[0]).Take(range[1])).Select(one => one.Path) ?? Paths;
+
+    /// <summary>The same for a plan. Of very many paths, it names only the topmost ones.</summary>
+    public FolderToRestore Abridged(IReadOnlyList<ManifestEntry> manifest)
+    {
+        if (Paths.Count <= MostNamed)
+        {
+            return this;
+        }
+
+        var (paths, ranges) = (Paths.ToHashSet(StringComparer.Ordinal), new List<int>());
+        foreach (var index in Enumerable.Range(0, manifest.Count).Where(index => paths.Contains(manifest[index].Path)))
+        {
+            ranges.AddRange(ranges is [.., var start, var count] && start + count == index ? [] : [index, 0]);
+            ranges[^1]++;
+        }
+
+        return this with { Paths = [.. Paths.OrderBy(Depth).Take(MostNamed)], Ranges = ranges };
+    }
 
     /// <summary>The work folder of a run.</summary>
     public string Work(string run)
@@ -31,11 +64,13 @@ internal sealed record FolderToRestore(string Folder, string Base, IReadOnlyList
     /// <param name="archived">What the archive has of the node.</param>
     /// <param name="live">What the node has.</param>
     /// <param name="isCovered">Whether a backup covers a path. What is above such paths is never changed.</param>
+    /// <param name="mounts">The mount points. Nothing can be renamed into one from above.</param>
     public static IReadOnlyList<FolderToRestore> Sort(
         IEnumerable<string> paths,
         IReadOnlyDictionary<string, ManifestEntry> archived,
         IReadOnlyDictionary<string, ManifestEntry> live,
-        Func<string, bool> isCovered)
+        Func<string, bool> isCovered,
+        IReadOnlyList<MountPoint>? mounts = null)
     {
         var folders = new Dictionary<(string Folder, string Base), SortedSet<string>>();
         foreach (var path in paths)
@@ -48,7 +83,9 @@ internal sealed record FolderToRestore(string Folder, string Base, IReadOnlyList
                 folder = AsOwner.FolderOf(folder);
             }
 
-            var place = (folder, BaseOf(folder, IsFolder(path, archived) && IsFolder(path, live), live));
+            var isForAttributes = IsFolder(path, archived) && IsFolder(path, live);
+            var isMount = mounts?.Any(mount => mount.Path == folder) is true;
+            var place = (folder, isMount ? folder : BaseOf(folder, isForAttributes, live));
             folders.TryAdd(place, new SortedSet<string>(StringComparer.Ordinal));
             folders[place].UnionWith(together.Where(archived.ContainsKey));
         }
@@ -56,15 +93,31 @@ internal sealed record FolderToRestore(string Folder, string Base, IReadOnlyList
         return
         [
             .. from folder in folders
-               orderby folder.Key.Folder.Count(letter => letter == '/') descending, folder.Key
+               orderby Depth(folder.Key.Folder) descending, folder.Key
                select new FolderToRestore(folder.Key.Folder, folder.Key.Base, [.. folder.Value]),
+        ];
+    }
+
+    /// <summary>Sorts files that exist on a node into their folders.</summary>
+    /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
+    public static async Task<IReadOnlyList<FolderToRestore>> ForFilesAsync(
+        INode node, IReadOnlyList<string> paths, CancellationToken cancellation)
+    {
+        var live = await LiveConfiguration.StatAsync(node, paths.SelectMany(UnixPath.Ancestors), cancellation)
+            .ConfigureAwait(false);
+        var mounts = await MountPoint.ReadAsync(node, cancellation).ConfigureAwait(false);
+        return
+        [
+            .. from files in paths.GroupBy(AsOwner.FolderOf)
+               let isMount = mounts.Any(mount => mount.Path == files.Key)
+               select new FolderToRestore(files.Key, isMount ? files.Key : BaseOf(files.Key, false, live), [.. files]),
         ];
     }
 
     // Root must not change the attributes of a folder that another account could exchange for a link meanwhile.
     private static string BaseOf(string folder, bool isForAttributes, IReadOnlyDictionary<string, ManifestEntry> live)
     {
-        static bool IsRoots(ManifestEntry? entry) => entry is null or { Owner: "root" };
+        static bool IsRoots(ManifestEntry? entry) => entry is null || (entry.Owner == "root" && !entry.IsShared());
         // semodule replaces the whole store when it builds a policy.
         if (SelinuxStore.Contains(folder) && !isForAttributes)
         {
@@ -72,10 +125,12 @@ internal sealed record FolderToRestore(string Folder, string Base, IReadOnlyList
         }
 
         var above = AsOwner.FolderOf(folder);
-        return isForAttributes || IsRoots(live.GetValueOrDefault(folder)) || !IsRoots(live.GetValueOrDefault(above))
-            ? folder
-            : above;
+        var isAboveRoots = IsRoots(live.GetValueOrDefault(above))
+            && UnixPath.Ancestors(above).All(path => live.GetValueOrDefault(path) is null or { Owner: "root" });
+        return isForAttributes || IsRoots(live.GetValueOrDefault(folder)) || !isAboveRoots ? folder : above;
     }
+
+    private static int Depth(string path) => path.TrimEnd('/').Count(letter => letter == '/');
 
     private static bool IsFolder(string path, IReadOnlyDictionary<string, ManifestEntry> entries) =>
         entries.GetValueOrDefault(path)?.Type == ManifestEntryType.Directory;

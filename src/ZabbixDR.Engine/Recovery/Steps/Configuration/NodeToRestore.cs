@@ -1,10 +1,11 @@
 using System.Globalization;
-using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Compare;
+using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 
@@ -29,6 +30,15 @@ internal sealed record NodeToRestore(
 
     /// <summary>The folders that the node's services and jobs need.</summary>
     public IReadOnlyList<NeededFolder> Needed { get; init; } = [];
+
+    /// <summary>All entries of the node, in the order of its archive.</summary>
+    public IReadOnlyList<ManifestEntry> Entries { get; init; } = [];
+
+    /// <summary>What a step may take in addition: each folder costs a command, and each file a write to disk.</summary>
+    public TimeSpan TimeForMany => TimeSpan.FromMinutes((Folders.Count / 100 * 5) + (Paths.Count / 5000));
+
+    /// <summary>The folders as a step stores them.</summary>
+    public IReadOnlyList<FolderToRestore> StoredFolders => [.. Folders.Select(folder => folder.Abridged(Entries))];
 
     /// <summary>Whether the whole host is rebuilt.</summary>
     public bool IsRebuilt { get; init; }
@@ -76,20 +86,22 @@ internal sealed record NodeToRestore(
         }
 
         var references = archived.Files.References;
-        var obstacle = RestorablePaths.ObstacleOn(node, deployment.Topology, references);
+        var obstacle = RestorablePaths.ObstacleOn(node, deployment.Topology, archived.Files, archived.Created);
         if (wanted.Find(entry => obstacle(entry.Path) is not null) is { } outside)
         {
             throw ConfigurationPathNotCovered(node, outside.Path, obstacle(outside.Path)!);
         }
 
-        var source = ConfigurationSource.Of(node, deployment.Topology, includeHostKeys: true).With(references);
-        var live = await new LiveSource(source).ListAsync(cancellation).ConfigureAwait(false);
+        var live = await ReadLiveAsync(node, archived.Files, wanted, cancellation).ConfigureAwait(false);
         var different = wanted.Where(entry => live.GetValueOrDefault(entry.Path) is not { } now
             || EntryDifference.Between(entry, now).Count > 0).Select(entry => entry.Path)
             .Where(path => !EntryDifference.IsWrittenByPatroni(path, live));
         var needed = (references?.Folders ?? []).Where(folder => NodeReferences.Permits(folder.Path)).ToList();
-        var known = await WithAsync(node, live, needed, cancellation).ConfigureAwait(false);
-        var folders = FolderToRestore.Sort(different, entries, known, path => obstacle(path) is null);
+
+        // The needed folders exist by the time that the files are written.
+        var known = EntryDifference.ByPath(needed.Select(one => one.ToEntry()).Concat(live.Values));
+        var mounts = await MountPoint.ReadAsync(node, cancellation).ConfigureAwait(false);
+        var folders = FolderToRestore.Sort(different, entries, known, path => obstacle(path) is null, mounts);
         if (folders.Count == 0)
         {
             return null;
@@ -104,21 +116,32 @@ internal sealed record NodeToRestore(
         {
             Stopped = [.. services.Except(running).Select(service => service.Unit)],
             Needed = needed,
+            Entries = archived.Files.Entries,
         };
     }
 
-    // They exist by the time that the files are written. Nothing can be renamed from above into a mount point.
-    private static async Task<Dictionary<string, ManifestEntry>> WithAsync(
-        INode node,
-        IReadOnlyDictionary<string, ManifestEntry> live,
-        List<NeededFolder> folders,
-        CancellationToken cancellation)
+    private static async Task<Dictionary<string, ManifestEntry>> ReadLiveAsync(
+        INode node, ManifestNode archived, List<ManifestEntry> wanted, CancellationToken cancellation)
     {
-        var list = new ObservingCommand("findmnt", "--list", "--noheadings", "--output=TARGET");
-        var mounts = folders.Count == 0 ? [] : (await node.RunAsync(list, cancellation).ConfigureAwait(false)).Lines;
-        var made = folders.ExceptBy(mounts, one => one.Path).Select(one => new ManifestEntry(
-            one.Path, ManifestEntryType.Directory, 0, one.Mode, one.Owner, one.Group, 0, 0, default, null, null));
-        return EntryDifference.ByPath(made.Concat(live.Values));
+        var content = archived.ContentEntries().Select(entry => entry.Path).ToHashSet(StringComparer.Ordinal);
+        var paths = wanted.ConvertAll(entry => entry.Path);
+        var above = paths.SelectMany(UnixPath.Ancestors).Distinct().ToList();
+        var ofPatroni =
+            paths.Where(path => UnixPath.Name(path) is "postgresql.conf" || UnixPath.Extension(path) is ".backup")
+            .Select(path => $"{AsOwner.FolderOf(path)}/postgresql.base.conf");
+        var live = await LiveConfiguration.StatAsync(node, [.. above, .. paths, .. ofPatroni], cancellation)
+            .ConfigureAwait(false);
+
+        // A link in the place of an archived folder is replaced, so what is behind it does not count. A link further up
+        // is the host's own layout, and is followed.
+        var links = above.Where(path => live.GetValueOrDefault(path)?.Target is not null).ToLookup(content.Contains);
+        foreach (var path in links[false])
+        {
+            live[path] = live[path] with { Type = ManifestEntryType.Directory, Owner = "root", Mode = "0755" };
+        }
+
+        var replaced = links[true].ToHashSet(StringComparer.Ordinal);
+        return EntryDifference.ByPath(live.Values.Where(one => !UnixPath.Ancestors(one.Path).Any(replaced.Contains)));
     }
 
     // tar would use the numbers of the old host instead, which may belong to other accounts on a new one.

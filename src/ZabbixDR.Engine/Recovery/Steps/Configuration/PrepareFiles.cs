@@ -58,10 +58,10 @@ internal sealed record PrepareFiles : NodeStep
         Idempotent = true,
         Proof = $"{node.Node.Name} has the mark that is written last.",
         Undo = "Not needed: no program reads these folders. Undo-DrRun removes the files.",
-        TimeLimit = TimeSpan.FromMinutes(5) + TimeSpan.FromSeconds(node.Size >> 20),
+        TimeLimit = TimeSpan.FromMinutes(5) + TimeSpan.FromSeconds(node.Size >> 20) + node.TimeForMany,
         Run = run,
         Archive = node.Archive,
-        Folders = node.Folders,
+        Folders = node.StoredFolders,
         Needed = node.FoldersToMake.Any() ? [.. node.FoldersToMake] : null,
         MayChangeOwner = node.IsRebuilt,
     };
@@ -79,7 +79,8 @@ internal sealed record PrepareFiles : NodeStep
             await MakeFoldersAsync(messages, cancellation).ConfigureAwait(false);
             foreach (var (folder, stream) in Folders.Zip(sorted.Streams))
             {
-                await SendAsync(folder, stream, messages, cancellation).ConfigureAwait(false);
+                await SendAsync(Changed, folder, Run, stream, (TimeLimit, MayChangeOwner), messages, cancellation)
+                    .ConfigureAwait(false);
             }
         }
 
@@ -118,30 +119,34 @@ internal sealed record PrepareFiles : NodeStep
         }
     }
 
-    private async Task SendAsync(
+    /// <summary>Unpacks a tar stream into the work folder of a run.</summary>
+    internal static async Task SendAsync(
+        IChangingNode node,
         FolderToRestore folder,
-        FileStream stream,
+        string run,
+        Stream stream,
+        (TimeSpan TimeLimit, bool MayChangeOwner) rules,
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
         stream.Position = 0;
-        var command = Receive(folder, Run, stream) with { TimeLimit = TimeLimit };
+        var command = Receive(folder, run, stream) with { TimeLimit = rules.TimeLimit };
         try
         {
-            await Changed.RunAsync(command, cancellation).ConfigureAwait(false);
+            await node.RunAsync(command, cancellation).ConfigureAwait(false);
         }
         catch (DrException failure) when (
             failure.ProgramError.Contains("Cannot change ownership", StringComparison.Ordinal))
         {
-            if (!MayChangeOwner)
+            if (!rules.MayChangeOwner)
             {
-                throw ConfigurationOwnerRefused(folder.Folder, failure);
+                throw ConfigurationOwnerRefused(node.Name, folder.Folder, failure);
             }
 
             stream.Position = 0;
-            command = Receive(folder, Run, stream, "--no-same-owner") with { TimeLimit = TimeLimit };
-            await Changed.RunAsync(command, cancellation).ConfigureAwait(false);
-            var text = $"The files in {folder.Folder} on {Node} get the owner of that folder: root writes nothing "
+            command = Receive(folder, run, stream, "--no-same-owner") with { TimeLimit = rules.TimeLimit };
+            await node.RunAsync(command, cancellation).ConfigureAwait(false);
+            var text = $"The files in {folder.Folder} on {node.Name} get the owner of that folder: root writes nothing "
                 + "there. Compare-DrConfiguration shows their old owners.";
             messages?.Report(new OperationMessage(IsWarning: true, text));
         }
@@ -168,9 +173,10 @@ internal sealed record PrepareFiles : NodeStep
         "Put that file there, on the management host. The plan shows its SHA-256.");
 
     /// <error>A folder belongs to another account than its files, so root does not write there.</error>
-    private DrException ConfigurationOwnerRefused(string folder, DrException failure) => DrException.Of(
+    private static DrException ConfigurationOwnerRefused(
+        string node, string folder, DrException failure) => DrException.Of(
         DrErrorKind.Permission,
-        Node,
+        node,
         $"Writing files for {folder}",
         $"the folder belongs to another account than the files, and root writes nothing there ({failure.Finding})",
         $"Give the folder to root while you restore (chown root {folder}), or leave these files out with -Path.",

@@ -26,16 +26,20 @@ internal sealed record PutFilesInPlace : ExchangeFiles
         Why = "Each file is swapped with one rename: a program reads the old one or the new one, never a part.",
         Commands =
         [
-            .. node.Paths.Select(path => $"(replace) {path}"),
+            .. node.StoredFolders.SelectMany(folder => folder.Paths).Order(StringComparer.Ordinal)
+                .Select(path => $"(replace) {path}"),
+            .. from folder in node.Folders
+               where folder.Paths.Count > FolderToRestore.MostNamed
+               select $"(replace) {folder.Paths.Count - FolderToRestore.MostNamed} more below {folder.Folder}",
             .. CommandsAfter(node.Paths),
         ],
         Destructive = true,
         Idempotent = true,
         Proof = "No prepared file is left, and the mark that is written last exists.",
         Undo = $"Undo-DrRun puts the old files back. They are in {Places(node.Folders, run, "old")}.",
-        TimeLimit = Limit,
+        TimeLimit = Limit + node.TimeForMany,
         Run = run,
-        Folders = node.Folders,
+        Folders = node.StoredFolders,
         LeftToRestart = [.. node.LeftToRestart],
         Stopped = node.Stopped,
     };

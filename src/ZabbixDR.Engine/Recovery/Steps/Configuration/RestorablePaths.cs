@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Nodes;
@@ -9,30 +10,47 @@ namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
 internal static class RestorablePaths
 {
     /// <summary>Tells whether a path may be restored on a node: whether a backup covers it.</summary>
-    public static Func<string, bool> Covers(DrTopology topology, INode node, NodeReferences? references = null)
+    public static Func<string, bool> Covers(DrTopology topology, INode node, ManifestNode? archived = null)
     {
-        var obstacle = ObstacleOn(node, topology, references);
+        var obstacle = ObstacleOn(node, topology, archived);
         return path => obstacle(path) is null;
     }
 
     /// <summary>Tells why a path may not be restored on a node; null if it may.</summary>
-    public static Func<string, string?> ObstacleOn(INode node, DrTopology topology, NodeReferences? references = null)
+    /// <param name="node">The node.</param>
+    /// <param name="topology">The topology.</param>
+    /// <param name="archived">The node in its archive.</param>
+    /// <param name="created">The folders that the restore creates, so that nobody else can write in them yet.</param>
+    public static Func<string, string?> ObstacleOn(
+        INode node, DrTopology topology, ManifestNode? archived = null, IEnumerable<string>? created = null)
     {
         const string Disks = "/etc/fstab";
-        var source = ConfigurationSource.Of(node, topology, includeHostKeys: true).With(references);
-        var covered = new PathPatterns(source.Paths.Select(path => path.Path));
+        var source = ConfigurationSource.Of(node, topology, includeHostKeys: true).With(archived?.References);
+        var covered = new PathPatterns([.. source.Paths.Select(path => path.Path), .. OtherRoots(archived)]);
         var excluded = new PathPatterns(source.Excluded);
-        var shared = new PathPatterns((references?.Folders ?? [])
-            .Where(folder => folder.IsShared() && NodeReferences.Permits(folder.Path)).Select(folder => folder.Path));
+        var layout = (archived?.LayoutEntries() ?? []).ToDictionary(entry => entry.Path);
+        var shared = new PathPatterns(
+            (archived?.References?.Folders ?? []).Select(folder => folder.ToEntry()).Concat(layout.Values)
+                .Where(folder => folder.IsShared() && NodeReferences.Permits(folder.Path))
+                .Select(folder => folder.Path));
+        var fresh = new PathPatterns(created ?? []);
         return path => path switch
         {
             // A rebuilt host has other disks, and does not start with the old list of them.
             Disks => "it lists the disks of the old host",
             _ when excluded.Include(path) => "configuration.exclude has it",
-            _ when shared.Include(path) => "several accounts may write in its folder, and root changes nothing there",
+            _ when layout.ContainsKey(path) => null,
+            _ when shared.Include(path) && !fresh.Include(path) =>
+                "several accounts may write in its folder, and root changes nothing there",
             _ when covered.Include(path) => null,
             _ => "Backup-DrConfiguration does not read this path: a link pointed there, "
                 + "or somebody changed the archive",
         };
     }
+
+    // What lay behind a link, or was included at the time. Under /usr that may be a package, which must stay whole.
+    private static IEnumerable<string> OtherRoots(ManifestNode? archived) =>
+        PathProbe.TopMost(archived?.References is null ? [] : [.. archived.ContentEntries().Select(one => one.Path)])
+            .Where(NodeReferences.Permits)
+            .Where(path => !UnixPath.IsIn(path, "/usr") || UnixPath.IsIn(path, "/usr/local"));
 }

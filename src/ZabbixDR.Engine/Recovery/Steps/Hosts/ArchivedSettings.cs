@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
@@ -77,7 +78,8 @@ internal static class ArchivedSettings
         foreach (var (name, files) in stale.Select(one => (one.Node!, one.Files)))
         {
             var node = deployment.Nodes.Get(name);
-            var found = await Task.WhenAll(files.Select(path => NodeFiles.StatAsync(node, path, cancellation)))
+            var places = files.Select(new PathTree(nodes[name].Files.Entries).Resolve);
+            var found = await Task.WhenAll(places.Select(path => NodeFiles.StatAsync(node, path, cancellation)))
                 .ConfigureAwait(false);
             var present = files.Where((_, index) => found[index] is not null).ToList();
             if (present.Count == 0)

@@ -1,11 +1,12 @@
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Configuration.Paths;
-using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
@@ -13,6 +14,8 @@ namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 /// <summary>Compares what is installed on a new host with what the restored configuration will need.</summary>
 internal static partial class HostSoftware
 {
+    private const string Service = "service";
+
     private static readonly string s_script = NodeScript.Read("missing-programs.sh");
 
     /// <summary>Adds to a host what it lacks, and which units of the old host it can start.</summary>
@@ -34,40 +37,41 @@ internal static partial class HostSoftware
         var vital = host.Units.Concat(units.Services.Intersect([CompanionService.PoolerUnit(deployment.Topology)]));
         var files = new RestoredFiles(deployment.Configuration, archived, host.Node);
         units = await WithoutJobsAsync(units, old, files, cancellation).ConfigureAwait(false);
-        var needed = await ProgramsOfAsync(host.Node, vital, files, cancellation).ConfigureAwait(false);
-        if (host.Node.Definition.Roles.Contains(NodeRole.Postgres))
-        {
-            needed.AddRange([$"program {host.Paths.PostgresBinDirectory}/postgres", "program pgbackrest"]);
-            needed.AddRange((libraries ?? old?.References?.Libraries ?? []).Select(name => $"library {name}"));
-
-            // An archive that followed no references has Patroni's file, and not the folder that it names.
-            var patroni = old is { References: null } && files.Paths.Contains(host.Paths.PatroniConfigFile)
-                ? await files.ReadAsync(host.Paths.PatroniConfigFile, cancellation).ConfigureAwait(false)
-                : null;
-            needed.AddRange(ConfigDir().Matches(patroni ?? "").Select(match => match.Groups[1].Value.TrimEnd('/'))
-                .Where(folder => folder != host.Paths.PostgresDataDirectory)
-                .Where(folder => !files.Paths.Contains($"{folder}/postgresql.conf"))
-                .Select(folder => $"config_dir {folder}"));
-        }
-
-        var useful = units.Services.Where(unit => !OldUnits.IsWritten(old, unit)).Select(unit => $"service {unit}")
-            .Concat((old?.References?.Programs ?? []).Select(path => $"program {path}"));
-        var missing = await MissingAsync(host.Node, host.Paths.PostgresBinDirectory, needed.Union(useful), cancellation)
-            .ConfigureAwait(false);
+        var layout = await LayoutToRestore.ReadAsync(host.Node, old, cancellation).ConfigureAwait(false);
+        List<HostNeed> needs =
+        [
+            .. await ProgramsOfAsync(host.Node, vital, files, cancellation).ConfigureAwait(false),
+            .. await OfServerAsync(host, old, files, cancellation).ConfigureAwait(false),
+            .. (host.Node.Definition.Roles.Contains(NodeRole.Postgres) ? libraries ?? [] : [])
+                .Select(name => new HostNeed(HostNeed.Library, name, IsRequired: true)),
+            .. units.Services.Where(unit => !OldUnits.IsWritten(old, unit))
+                .Select(unit => new HostNeed(Service, unit, false)),
+            .. HostNeed.Of(old).Where(need => need.Kind != HostNeed.Library
+                    || (libraries is null && host.Node.Definition.Roles.Contains(NodeRole.Postgres)))
+                .SelectMany(need => WithMountUnits(need, units.Own, files)),
+        ];
+        var missing = await FindMissingAsync(host, needs, layout.Links, files, cancellation).ConfigureAwait(false);
+        var required = missing.FindAll(need => need.IsRequired);
+        var optional = missing.Except(required).Select(need => $"{need}").ToList();
         var now = await NodeFacts.ReadAsync(host.Node, cancellation).ConfigureAwait(false);
         var ofServer = host.Node.Definition.Roles.Contains(NodeRole.Postgres) ? old?.Facts?.Packages : null;
         return host with
         {
-            Missing = [.. missing.Intersect(needed).Select(name => $"the {name}"), .. host.Missing],
+            Missing = [.. required.Select(need => $"the {need}"), .. host.Missing],
+            LacksOnlyAccounts =
+                host.Missing.Count == 0 && required.TrueForAll(need => need.Kind is HostNeed.User or HostNeed.Group),
+            Optional = optional,
+            Layout = layout,
+            Move = archived?.Move ?? host.Move,
             OwnUnits = units.Own,
-            Services = [.. units.Services.Where(unit => !missing.Contains($"service {unit}"))],
+            Services = [.. units.Services.Except(missing.Where(one => one.Kind == Service).Select(one => one.Name))],
             ArchivedFiles =
                 [.. (old?.Entries ?? []).Where(one => one.Type == ManifestEntryType.File).Select(one => one.Path)],
             Enabled = now.EnabledUnits,
-            Unowned = [.. UnownedOf(old, now)],
+            Unowned = [.. UnownedOf(old, missing)],
             Differences =
             [
-                .. missing.Except(needed),
+                .. optional,
                 .. PackagesOf(old?.Facts).Except(PackagesOf(now)),
                 .. CollationLibraries.Lost(ofServer ?? [], now.Packages),
                 .. units.Others.Except(now.EnabledUnits).Select(unit => $"{unit} enabled"),
@@ -80,12 +84,18 @@ internal static partial class HostSoftware
     public static async Task<IReadOnlyList<string>> MissingAsync(
         INode node, string? postgresPrograms, IEnumerable<string> wanted, CancellationToken cancellation)
     {
-        var look = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", postgresPrograms ?? "", .. wanted])
+        var missing = new List<string>();
+        foreach (var batch in PathBatches.Of(wanted))
         {
-            User = "root",
-            Title = "a script that looks for missing packages",
-        };
-        return (await node.RunAsync(look, cancellation).ConfigureAwait(false)).Lines;
+            var look = new ObservingCommand("sh", ["-c", s_script, "zabbixdr", postgresPrograms ?? "", .. batch])
+            {
+                User = "root",
+                Title = "a script that looks for missing packages",
+            };
+            missing.AddRange((await node.RunAsync(look, cancellation).ConfigureAwait(false)).Lines);
+        }
+
+        return missing;
     }
 
     /// <summary>The packages and programs of a host that a deployment needs, each with its version.</summary>
@@ -109,37 +119,88 @@ internal static partial class HostSoftware
         return units with { Services = [.. units.Services.Except(jobs)], Others = [.. units.Others, .. jobs] };
     }
 
-    private static IEnumerable<string> UnownedOf(ManifestNode? old, NodeFacts now)
+    // The links are not there yet, so each path is looked for behind them.
+    private static async Task<List<HostNeed>> FindMissingAsync(
+        NewHost host, List<HostNeed> needs, PathTree links, RestoredFiles files, CancellationToken cancellation)
     {
-        static IEnumerable<string> Names(IEnumerable<string>? lines) => (lines ?? []).Select(one => one.Split(':')[0]);
+        var restored = files.Paths.ToHashSet(StringComparer.Ordinal);
+        var wanted = HostNeed.Merge(needs.Select(need => need with { Name = links.Resolve(need.Name) }))
+            .Where(need => !restored.Contains(need.Name)).ToList();
+        var programs = links.Resolve(host.Paths.PostgresBinDirectory ?? "");
+        var missing = await MissingAsync(host.Node, programs, wanted.Select(Question), cancellation)
+            .ConfigureAwait(false);
+        return
+        [
+            .. wanted.Where(need => missing.Contains(Question(need)))
+                .DistinctBy(need => need.Kind == HostNeed.File ? $"{HostNeed.Program} {need.Name}" : Question(need)),
+        ];
 
-        var users = Names(old?.Facts?.Users).Except(Names(now.Users)).ToList();
-        var groups = Names(old?.Facts?.Groups).Except(Names(now.Groups)).ToList();
-        var named = new PathPatterns(
-            (old?.References?.Paths ?? []).Select(one => one.Path).Where(NodeReferences.Permits));
-        return (old?.Entries ?? []).Where(entry => users.Contains(entry.Owner) || groups.Contains(entry.Group))
-            .Select(entry => entry.Path).Where(named.Include);
+        static string Question(HostNeed need) => $"{need.Kind} {need.Name}";
     }
 
-    private static async Task<List<string>> ProgramsOfAsync(
+    // The run starts a mount unit after the files are restored. That would hide those below it, so it must come first.
+    private static IEnumerable<HostNeed> WithMountUnits(HostNeed need, IReadOnlyList<string> units, RestoredFiles files)
+    {
+        var mounted = units.Where(unit => UnixPath.Extension(unit) is ".mount" or ".automount")
+            .Select(unit => $"/{UnixPath.Stem(unit)}".Replace('-', '/').Replace(@"\x", "%", StringComparison.Ordinal))
+            .Select(Uri.UnescapeDataString);
+        if (need.Kind != HostNeed.Mount || !mounted.Contains(need.Name))
+        {
+            return [need];
+        }
+
+        var isLocal = !new MountPoint(need.Name, need.Detail ?? "").IsRemote;
+        return isLocal && files.Paths.Any(path => UnixPath.IsIn(path, need.Name))
+            ? [need with { IsRequired = true }]
+            : [];
+    }
+
+    private static IEnumerable<string> UnownedOf(ManifestNode? old, List<HostNeed> missing) =>
+        from entry in old?.Entries ?? []
+        where missing.Exists(need => (need.Kind, need.Name) == (HostNeed.User, entry.Owner)
+            || (need.Kind, need.Name) == (HostNeed.Group, entry.Group))
+        select entry.Path;
+
+    private static async Task<List<HostNeed>> ProgramsOfAsync(
         INode node, IEnumerable<string> units, RestoredFiles files, CancellationToken cancellation)
     {
-        var needed = new List<string>();
+        var needed = new List<HostNeed>();
         foreach (var unit in units)
         {
             var definition = await UnitDefinition.ReadAsync(
                 node, unit, files.Paths, path => files.ReadAsync(path, cancellation), cancellation)
                 .ConfigureAwait(false);
-            needed.AddRange(definition.Command.Count == 0
-                ? [$"service {unit}"]
-                : definition.Command.Take(1).Except(files.Paths).Select(program => $"program {program}"));
+            needed.Add(definition.Command is [var program, ..]
+                ? new(HostNeed.Program, program, IsRequired: true)
+                : new(Service, unit, IsRequired: true));
         }
 
         return needed;
     }
 
-    [GeneratedRegex("""^ +config_dir: *['"]?(/[\w./-]+)""", RegexOptions.Multiline)]
-    private static partial Regex ConfigDir();
+    private static async Task<IEnumerable<HostNeed>> OfServerAsync(
+        NewHost host, ManifestNode? old, RestoredFiles files, CancellationToken cancellation)
+    {
+        if (!host.Node.Definition.Roles.Contains(NodeRole.Postgres))
+        {
+            return [];
+        }
+
+        // The comparison of the settings reports a file that cannot be read.
+        var source = new SettingsSource(host.Node, host.Paths, files, cancellation);
+        var (patroni, _) = await DrException
+            .TryAsync(async () => (await source.PatroniAsync().ConfigureAwait(false)).Found).ConfigureAwait(false);
+        string?[] programs = [host.Paths.PostgresBinDirectory, Folder("bin_dir")];
+
+        // An archive that followed no references has Patroni's file, and not the folder that it names.
+        var lacksSettings = old is { References: null } && Folder("config_dir") is { } settings
+            && settings != host.Paths.PostgresDataDirectory && !files.Paths.Contains($"{settings}/postgresql.conf");
+        return programs.OfType<string>().Select(folder => $"{folder}/postgres").Append("pgbackrest")
+            .Select(program => new HostNeed(HostNeed.Program, program, IsRequired: true))
+            .Concat(lacksSettings ? [new("config_dir", Folder("config_dir")!, IsRequired: true)] : []);
+
+        string? Folder(string key) => patroni?.Text("postgresql", key) is ['/', ..] path ? path.TrimEnd('/') : null;
+    }
 
     [GeneratedRegex(@"^\s*Type\s*=\s*oneshot", RegexOptions.Multiline)]
     private static partial Regex OneShot();

@@ -1,12 +1,12 @@
 using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Compare;
-using ZabbixDR.Engine.Configuration.Paths;
+using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -55,6 +55,10 @@ internal sealed record HostToRebuild(INode Node)
     /// <summary>What the old host had and the rebuild does not bring back.</summary>
     public IReadOnlyList<string> Left { get; init; } = [];
 
+    public IReadOnlyList<LayoutEntry> Layout { get; init; } = [];
+
+    public HostMove Move { get; init; } = HostMove.None;
+
     /// <summary>The services to rebuild.</summary>
     public IReadOnlyList<string> Units =>
         [.. new[] { Member?.Unit, Server?.Unit, ZabbixUnit }.OfType<string>()];
@@ -89,6 +93,10 @@ internal sealed record HostToRebuild(INode Node)
             return null;
         }
 
+        // Beside a service that works, the pooler and the layout may be in use.
+        var isBare = new[] { hasMember, server is not null, hasZabbix }.Count(isLost => isLost) == host.Units.Count;
+        host = host with { Layout = host.Layout with { IsInUse = !isBare } };
+        server = server is null ? null : BehindLinks(server, host);
         var files = await FindFilesAsync(deployment, archived, host, cancellation).ConfigureAwait(false);
         var hasOldData = server is not null
             && await server.RequireFillableAsync(database!.Size, cancellation).ConfigureAwait(false);
@@ -105,13 +113,13 @@ internal sealed record HostToRebuild(INode Node)
                 ? await FindZabbixAsync(source, host, reports, cancellation).ConfigureAwait(false)
                 : null,
             OwnUnits = host.OwnUnits,
+            Move = archived.Move,
+            Layout = host.Layout.Expected,
             Left = await FindLeftAsync(deployment, archived, host, cancellation).ConfigureAwait(false),
         };
 
-        // Beside a service that works, the pooler may be in use.
-        var isBare = rebuilt.Units.Count == host.Units.Count;
         List<string> others = [.. isBare ? host.Services : host.Services.Except(host.Enabled)];
-        return files is null && rebuilt.Units.Count == 0 ? null : rebuilt with
+        return files is null && rebuilt.Units.Count + archived.Move.Edits.Count == 0 ? null : rebuilt with
         {
             Files = files?.WithStart([.. rebuilt.Units, .. others]),
             Services = others,
@@ -126,6 +134,7 @@ internal sealed record HostToRebuild(INode Node)
         ArchivedNode archived, NewHost host,
         CancellationToken cancellation)
     {
+        archived = archived with { Created = host.Layout.Missing(host.Layout.Restored) };
         var restored = new RestoredFiles(deployment.Configuration, archived, host.Node);
         var paths = EntryDifference.ByPath(archived.Files.Entries).Keys.Where(Restores(deployment, archived, host))
             .Where(path => !restored.IsKept(path)).Select(path => SafeText.Of(path)).ToHashSet(StringComparer.Ordinal);
@@ -142,13 +151,14 @@ internal sealed record HostToRebuild(INode Node)
         var isRestored = Restores(deployment, archived, host);
         var left = archived.Files.Entries.Where(entry => entry.Type == ManifestEntryType.File)
             .Where(entry => !isRestored(entry.Path)).ToList();
-        var source = new ConfigurationSource(
-            host.Node, "root", [.. left.Select(entry => new ConfigurationPath(entry.Path, Optional: true, ""))], []);
-        var live = await new LiveSource(source).ListAsync(cancellation).ConfigureAwait(false);
+        var live = await LiveConfiguration.StatAsync(host.Node, left.Select(entry => entry.Path), cancellation)
+            .ConfigureAwait(false);
         var different = left.Where(entry => live.GetValueOrDefault(entry.Path)?.Sha256 != entry.Sha256);
         var keys = (archived.Files.References?.KeysLeftOut ?? [])
             .Select(path => $"{path} (a private key: only an encrypted archive has it)");
-        return [.. host.Differences, .. different.Select(entry => $"{entry.Path} (in the archive)"), .. keys];
+        var files = NameList.Of(different.Select(entry => $"{entry.Path} (in the archive)"), 50);
+        var layout = host.Layout.Left.Select(LayoutEntry.Of).Select(entry => $"{entry.Path} as {entry.Shape}");
+        return [.. host.Differences.Concat(layout).Append(files).Where(text => text.Length > 0), .. keys];
     }
 
     /// <summary>Reads a member whose unit and settings are not in place yet: those of the archive count.</summary>
@@ -163,9 +173,23 @@ internal sealed record HostToRebuild(INode Node)
 
     private static Func<string, bool> Restores(DeploymentSession deployment, ArchivedNode archived, NewHost host)
     {
-        var isCovered = RestorablePaths.Covers(deployment.Topology, host.Node, archived.Files.References);
-        return path => isCovered(path) && !path.StartsWith(SshServer, StringComparison.Ordinal)
-            && !host.Unowned.Any(left => $"{path}/".StartsWith($"{left}/", StringComparison.Ordinal));
+        var (layout, made) = (host.Layout, host.Layout.Restored.ToList());
+        var obstacle = RestorablePaths.ObstacleOn(host.Node, deployment.Topology, archived.Files, layout.Missing(made));
+        var staying = (archived.Files.Layout?.Paths ?? []).Except(made.Select(entry => entry.Path))
+            .Concat(host.Unowned).ToHashSet();
+        var absent = host.Unowned.Where(path => layout.Live[path] is null).Concat(layout.Missing(layout.Left))
+            .ToHashSet();
+        return path => obstacle(path) is null && !path.StartsWith(SshServer, StringComparison.Ordinal)
+            && !staying.Contains(path) && !UnixPath.Ancestors(path).Any(absent.Contains);
+    }
+
+    // The steps work in the directory that the path will lead to once the links are restored.
+    private static ServerToRecover BehindLinks(ServerToRecover server, NewHost host)
+    {
+        var future = new PathTree([.. host.Layout.Live.Entries, .. host.Layout.Links.Entries]);
+        var (passed, real) = future.Walk(host.Paths.PostgresDataDirectory!);
+        var changes = passed.Any(entry => entry.Target != host.Layout.Live[entry.Path]?.Target);
+        return changes && real is not null ? server with { DataDirectory = real } : server;
     }
 
     // A server that is starting may belong to the cluster. Its data must not be moved then.

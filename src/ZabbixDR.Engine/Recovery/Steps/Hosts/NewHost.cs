@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
@@ -41,6 +42,16 @@ internal sealed record NewHost(INode Node, NodePaths Paths, IReadOnlyList<string
 
     /// <summary>The named paths of the archive whose owner or group this host lacks. They are left out.</summary>
     public IReadOnlyList<string> Unowned { get; init; } = [];
+
+    public LayoutToRestore Layout { get; init; } = LayoutToRestore.None;
+
+    public HostMove Move { get; init; } = HostMove.None;
+
+    /// <summary>Whether all that is missing are users and groups.</summary>
+    public bool LacksOnlyAccounts { get; init; }
+
+    /// <summary>What it lacks of the needs that do not stop a rebuild.</summary>
+    public IReadOnlyList<string> Optional { get; init; } = [];
 
     /// <summary>The units that are enabled already.</summary>
     public IReadOnlyList<string> Enabled { get; init; } = [];

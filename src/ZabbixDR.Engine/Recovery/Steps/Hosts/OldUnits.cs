@@ -35,7 +35,8 @@ internal sealed record OldUnits(IReadOnlyList<string> Own, IReadOnlyList<string>
 
     /// <summary>Whether the archive has the file of a unit.</summary>
     public static bool IsWritten(ManifestNode? old, string unit) =>
-        new[] { unit, CompanionService.FileOf(unit) }.Any(name => Has(old, $"/etc/systemd/system/{name}"));
+        new[] { unit, CompanionService.FileOf(unit) }
+            .Any(name => Has(old, $"/etc/systemd/system/{name}") || Has(old, $"/usr/lib/systemd/system/{name}"));
 
     private static bool Has(ManifestNode? old, string path) => old?.Entries.Any(entry => entry.Path == path) is true;
 }

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
+using ZabbixDR.Engine.Recovery.Steps.Addresses;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 
@@ -17,6 +18,9 @@ public static class RebuildNotices
            where fact.Name.EndsWith(Ending, StringComparison.Ordinal)
            select $"The old {fact.Name[..^Ending.Length]} had what the rebuild does not bring back: {fact.Value}.",
         .. from fact in plan.Observed
+           where fact.Name == AddressRules.Unchanged
+           select $"These files name an old address, and the rebuild does not change them: {fact.Value}.",
+        .. from fact in plan.Observed
            where fact.Name == Differs
            select $"The archive or the topology file is out of date: {fact.Value}. Correct that after this run.",
         .. from fact in plan.Observed
@@ -24,6 +28,14 @@ public static class RebuildNotices
            select $"The archive has the server {fact.Value}, and the topology file does not. Unless it was retired, "
                + "add it first: if it has survived, its data is newer than the backups.",
     ];
+
+    /// <summary>What is left to do after a rebuild at new addresses; null after any other run.</summary>
+    public static string? AfterMove(DrPlan plan) =>
+        plan.Steps.OfType<ReplaceAddresses>().FirstOrDefault() is null
+            ? null
+            : "The backups still have the old addresses. Run Backup-DrConfiguration, Invoke-PgBackRestBackup and "
+                + "Save-EtcdSnapshot. Then correct DNS, the agents, proxies and load balancers that are not nodes, and "
+                + "the interfaces of these hosts in Zabbix.";
 
     /// <summary>A server that was added since the topology cannot be told from one removed since the archive.</summary>
     internal static IEnumerable<DrObservation> OfUnlisted(IEnumerable<string> servers) =>

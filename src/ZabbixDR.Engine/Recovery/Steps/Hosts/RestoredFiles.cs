@@ -2,6 +2,7 @@ using System.Text;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Compare;
+using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Observation.Drift;
@@ -12,11 +13,11 @@ namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 /// <summary>The files that a host will have after the restore: those of the archive, and else its own.</summary>
 internal sealed class RestoredFiles(ConfigurationArchives archives, ArchivedNode? archived, INode node) : IArchivedFiles
 {
-    private const int MostLinks = 40;
     private const int SmallSize = 64 * 1024;
     private const int MostFiles = 512;
 
     private readonly Dictionary<string, ManifestEntry> _entries = EntryDifference.ByPath(archived?.Files.Entries ?? []);
+    private readonly PathTree _tree = new(archived?.Files.Entries ?? []);
     private IReadOnlyDictionary<string, byte[]> _contents = new Dictionary<string, byte[]>();
 
     /// <summary>The paths of the archive's files and links.</summary>
@@ -30,7 +31,8 @@ internal sealed class RestoredFiles(ConfigurationArchives archives, ArchivedNode
         path = Resolve(path);
         if (_entries.GetValueOrDefault(path)?.Type != ManifestEntryType.File || IsKept(path))
         {
-            return await NodeFiles.ReadTextAsync(node, path, cancellation).ConfigureAwait(false);
+            var own = await NodeFiles.ReadTextAsync(node, path, cancellation).ConfigureAwait(false);
+            return own is null ? null : Edited(path, Encoding.UTF8.GetBytes(own));
         }
 
         // Each reading unpacks the archive from its start, so one reading takes the small files along.
@@ -43,13 +45,14 @@ internal sealed class RestoredFiles(ConfigurationArchives archives, ArchivedNode
             _contents = contents = await source.ReadAsync(paths, cancellation).ConfigureAwait(false);
         }
 
-        return Encoding.UTF8.GetString(contents[path]);
+        return Edited(path, contents[path]);
     }
 
     /// <summary>The names of the files in a folder; null if the path is not a folder.</summary>
     /// <exception cref="DrException">Those of <see cref="NodeFiles"/>.</exception>
     public async Task<IReadOnlyList<string>?> ListAsync(string folder, CancellationToken cancellation)
     {
+        folder = Resolve(folder);
         var names = Paths.Where(path => AsOwner.FolderOf(path) == folder).Select(path => UnixPath.Name(path));
         var isFolder = names.Any() || _entries.GetValueOrDefault(folder)?.Type == ManifestEntryType.Directory
             || await NodeFiles.StatAsync(node, folder, cancellation).ConfigureAwait(false)
@@ -58,15 +61,13 @@ internal sealed class RestoredFiles(ConfigurationArchives archives, ArchivedNode
     }
 
     /// <summary>Whether the host's own file stays at a path: one that was kept, or the target of its link.</summary>
-    public bool IsKept(string path) => archived?.Kept.Any(kept => kept == path || Resolve(kept) == path) is true;
+    public bool IsKept(string path) =>
+        archived?.Kept.Concat(archived.Move.InPlace).Any(kept => kept == path || Resolve(kept) == path) is true;
 
-    private string Resolve(string path)
-    {
-        for (var links = 0; links < MostLinks && _entries.GetValueOrDefault(path)?.Target is { } target; links++)
-        {
-            path = UnixPath.Resolve(target, AsOwner.FolderOf(path));
-        }
+    public string Resolve(string path) => _tree.Resolve(path);
 
-        return path;
-    }
+    private string Edited(string path, byte[] content) => Encoding.UTF8.GetString(
+        archived?.Move.Edits.Any(edit => edit.Path == path) is true
+            ? archived.Move.Change.Apply(path, content)
+            : content);
 }

@@ -17,7 +17,9 @@ internal static class SiteErrors
         var unready = hosts.Where(host => host.Missing.Count > 0).ToList();
         if (unready.Count > 0)
         {
-            throw HostsNotPrepared(unready, archived);
+            throw unready.TrueForAll(host => host.LacksOnlyAccounts)
+                ? ConfigurationOwnersMissing(unready, OptionalOf(hosts))
+                : HostsNotPrepared(unready, archived, OptionalOf(hosts));
         }
     }
 
@@ -36,9 +38,9 @@ internal static class SiteErrors
 
     /// <error>A new host cannot be used yet: it does not answer, or lacks packages.</error>
     private static DrException HostsNotPrepared(
-        List<NewHost> hosts, IReadOnlyDictionary<string, ArchivedNode>? archived)
+        List<NewHost> hosts, IReadOnlyDictionary<string, ArchivedNode>? archived, string optional)
     {
-        var found = hosts.Select(host => $"{host.Node.Name} lacks {string.Join(", ", host.Missing)}");
+        var found = hosts.Select(Lacks);
         var packages = hosts.Select(host => (host.Node.Name, Packages: PackagesOf(archived?[host.Node.Name].Files)))
             .Where(host => host.Packages.Length > 0)
             .Select(host => $" The old {host.Name} had {host.Packages}.");
@@ -50,8 +52,25 @@ internal static class SiteErrors
             hosts[0].Node.Name,
             Tried,
             string.Join("; ", found),
-            $"Nothing was changed. Install the packages, and run the command again.{folder}{string.Concat(packages)}");
+            $"Nothing was changed. Install the packages, provide the rest, and run the command again.{folder}"
+                + $"{optional}{string.Concat(packages)}");
     }
+
+    /// <error>Users or groups that own the archived files do not exist on the node.</error>
+    private static DrException ConfigurationOwnersMissing(List<NewHost> hosts, string optional) => DrException.Of(
+        DrErrorKind.Precondition,
+        hosts[0].Node.Name,
+        Tried,
+        string.Join("; ", hosts.Select(Lacks)),
+        "Nothing was changed. Install the packages that create them, or create them with groupadd and useradd. The "
+            + $"numbers are those of the old host, and need not be the same.{optional}");
+
+    private static string Lacks(NewHost host) => $"{host.Node.Name} lacks {string.Join(", ", host.Missing)}";
+
+    private static string OptionalOf(IEnumerable<NewHost> hosts) => string.Concat(
+        from host in hosts
+        where host.Optional.Count > 0
+        select $" Also missing on {host.Node.Name}, but not required: {string.Join(", ", host.Optional)}.");
 
     private static string PackagesOf(ManifestNode? node) => string.Join(", ", HostSoftware.PackagesOf(node?.Facts));
 }

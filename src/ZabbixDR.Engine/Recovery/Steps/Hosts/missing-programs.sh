@@ -18,6 +18,10 @@ for wanted; do
         service\ *) [ "$(systemctl show --property=LoadState --value -- "$name")" != not-found ] ;;
         program\ *) command -v "$name" >/dev/null ;;
         config_dir\ *) [ -d "$name" ] ;;
+        file\ *) [ -e "$name" ] ;;
+        user\ *) getent passwd -- "$name" >/dev/null ;;
+        group\ *) getent group -- "$name" >/dev/null ;;
+        mount\ *) findmnt --list --noheadings --output=TARGET | grep -qxF -- "$name" ;;
         library\ *) has_library "$name" ;;
-    esac || echo "$wanted"
+    esac || printf '%s\n' "$wanted"
 done

@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using Etcdserverpb;
+using Google.Protobuf;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Nodes;
@@ -77,6 +79,17 @@ internal sealed record ConfigurationToKeep(string Source, string Json)
     public static Task<string?> ReadAsync(
         DeploymentSession deployment, string member, CancellationToken cancellation) => deployment.Etcd.WithAsync(
         member, etcd => EtcdKeys.ReadAsync(etcd, Key(deployment), linearizable: true, cancellation), cancellation);
+
+    public static Task WriteAsync(
+        DeploymentSession deployment, string member, string json, CancellationToken cancellation)
+    {
+        var key = Key(deployment);
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(json) };
+        return deployment.Etcd.WithAsync(
+            member,
+            etcd => etcd.KeysAsync($"Writing {key}", (keys, options) => keys.PutAsync(put, options), cancellation),
+            cancellation);
+    }
 
     private static ConfigurationToKeep? Of(string source, string? json) =>
         json is not null && DynamicConfiguration.Normalize(json) is { } normal

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Configuration.References;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd.Config;
@@ -12,10 +13,12 @@ using ZabbixDR.Engine.Topology;
 namespace ZabbixDR.Engine.Recovery.Everything;
 
 /// <summary>
-/// Tries what a rebuild asks of the backups, while the old hosts are still there. What it asks of the new hosts cannot
-/// be known yet.
+/// Shows, while the old hosts are still there, that a rebuild accepts the archives, and that these have each link,
+/// folder and file that the services use and nothing else brings back.
 /// </summary>
-internal static class AssumedRebuild
+/// <param name="Archives">The paths of the archives.</param>
+/// <param name="Gaps">For each node, what has changed since its archive.</param>
+internal sealed record RebuildEvidence(IReadOnlyList<string> Archives, IReadOnlyList<ArchiveGaps> Gaps)
 {
     /// <summary>Tries the archives of all nodes, and finds the backup that Restore-DrCluster would restore.</summary>
     /// <exception cref="DrException">Those of <see cref="TryAsync"/> and of the search for a backup.</exception>
@@ -31,11 +34,10 @@ internal static class AssumedRebuild
     /// <param name="deployment">The deployment.</param>
     /// <param name="lost">The nodes that are assumed to be lost. With all of them, etcd is founded again.</param>
     /// <param name="cancellation">Cancels the operation.</param>
-    /// <returns>The paths of the archives.</returns>
     /// <exception cref="DrException">
     /// Those of <see cref="ArchivesToRestore"/>, <see cref="EtcdMemberConfig"/> and <see cref="ClusterRestorePlan"/>.
     /// </exception>
-    public static async Task<IReadOnlyList<string>> TryAsync(
+    public static async Task<RebuildEvidence> TryAsync(
         DeploymentSession deployment, IReadOnlyList<INode> lost, CancellationToken cancellation)
     {
         var chosen = await deployment.Configuration.FindNewestAsync(lost, cancellation).ConfigureAwait(false);
@@ -49,7 +51,15 @@ internal static class AssumedRebuild
         }
 
         await RequireAgreementsAsync(deployment, archives, cancellation).ConfigureAwait(false);
-        return [.. chosen.Select(archive => archive.Path)];
+        var gaps = await Task.WhenAll(lost.Select(FindGapsAsync)).ConfigureAwait(false);
+        return Array.FindAll(gaps, one => one.Missing.Count > 0) is [_, ..] incomplete
+            ? throw ConfigurationArchiveLacksPaths(incomplete)
+            : new RebuildEvidence([.. chosen.Select(archive => archive.Path)], gaps);
+
+        Task<ArchiveGaps> FindGapsAsync(INode node) => SharedReads.ReadAsync(
+            (typeof(ArchiveGaps), node.Name),
+            stop => ArchiveGaps.FindAsync(node, deployment.Topology, archives.Nodes[node.Name].Files, stop),
+            cancellation);
 
         async Task ReadMemberAsync(INode node)
         {
@@ -60,6 +70,14 @@ internal static class AssumedRebuild
                 .ConfigureAwait(false);
         }
     }
+
+    /// <error>The services use links, folders or files that the configuration archive does not have.</error>
+    private static DrException ConfigurationArchiveLacksPaths(ArchiveGaps[] gaps) => DrException.Of(
+        DrErrorKind.Precondition,
+        gaps[0].Node,
+        "Comparing the archive with the paths that the services use",
+        string.Join("; ", gaps.Select(one => $"a rebuilt {one.Node} would lack {NameList.Of(one.Missing, 8)}")),
+        "Run Backup-DrConfiguration.");
 
     // Each host still runs, so its own files show what has changed since the archive.
     private static async Task RequireAgreementsAsync(

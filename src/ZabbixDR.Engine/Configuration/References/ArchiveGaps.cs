@@ -1,0 +1,44 @@
+using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Layout;
+using ZabbixDR.Engine.Nodes;
+
+namespace ZabbixDR.Engine.Configuration.References;
+
+/// <summary>Where an archive differs from the paths that a node's services use now.</summary>
+/// <param name="Node">The name of the node.</param>
+/// <param name="Missing">The components that would not come back on a new host.</param>
+/// <param name="Changed">Those that would come back as they were at the time of the archive.</param>
+internal sealed record ArchiveGaps(string Node, IReadOnlyList<string> Missing, IReadOnlyList<string> Changed)
+{
+    /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
+    public static async Task<ArchiveGaps> FindAsync(
+        INode node, DrTopology topology, ManifestNode archived, CancellationToken cancellation)
+    {
+        var search = new ReferenceSearch(ConfigurationSource.Of(node, topology, includeHostKeys: false), topology);
+        await search.RunForServicesAsync(cancellation).ConfigureAwait(false);
+        var usage = search.Usage;
+        var tree =
+            new PathTree([.. (archived.References?.Folders ?? []).Select(one => one.ToEntry()), .. archived.Entries]);
+        var used = usage.Paths.Where(one => one.Found.Mention.Use is not (PathUse.Key or PathUse.Passwords)).ToList();
+
+        // A renewed certificate may have a new file behind its link. The archive's link and file still work together.
+        var absent = used.Where(one => !one.IsInScript && tree[tree.Resolve(one.Found.Mention.Path)] is null)
+            .SelectMany(one => usage.PartsOf(one.Found)).DistinctBy(entry => entry.Path)
+            .Where(entry => tree[entry.Path] is null && !usage.Data.Contains(entry.Path)).ToList();
+        var folders = absent.Where(entry => entry.Type == ManifestEntryType.Directory).Select(entry => entry.Path);
+        await usage.Inspector.FindAsync([.. ReferenceOrigins.As(PathUse.Package, folders)], cancellation)
+            .ConfigureAwait(false);
+        absent.RemoveAll(entry => usage.Inspector.Packages.ContainsKey(entry.Path));
+
+        var changed = used.SelectMany(one => usage.PartsOf(one.Found)).DistinctBy(entry => entry.Path)
+            .Select(entry => tree[entry.Path] is { } old ? LayoutEntry.Of(old).DifferenceTo(entry) : null);
+        return new ArchiveGaps(node.Name, [.. absent.Select(Describe)], [.. changed.OfType<string>()]);
+    }
+
+    private static string Describe(ManifestEntry entry) => SafeText.Of(entry.Type switch
+    {
+        ManifestEntryType.SymbolicLink => $"the link {entry.Path}",
+        ManifestEntryType.Directory => $"the folder {entry.Path}",
+        _ => $"the file {entry.Path}",
+    });
+}

@@ -1,0 +1,118 @@
+using System.Diagnostics;
+using ZabbixDR.Engine.Configuration;
+using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.References;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
+using ZabbixDR.Engine.Tests.Configuration;
+using ZabbixDR.Engine.Tests.Nodes;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Tests.Recovery.Steps.Hosts;
+
+/// <summary>Backs up a tree on this machine, and rebuilds it with the commands that a run sends.</summary>
+internal sealed class LocalRebuild : IAsyncDisposable
+{
+    private const string Run = "20260314T024512Z-abcd";
+
+    // References to /tmp are not followed.
+    private readonly LocalConfiguration _here = new("/var/cache");
+
+    private ArchivedNode _archived = null!;
+
+    /// <param name="included">Paths for configuration.include, below <see cref="Root"/>.</param>
+    public LocalRebuild(params string[] included)
+    {
+        Root = Directory.CreateDirectory($"{Path.GetDirectoryName(_here.Folder)}/host").FullName;
+        Session = LocalConfiguration.Open(_here.Topology with
+        {
+            Nodes = [_here.Topology.Nodes[0]],
+            Configuration =
+                _here.Topology.Configuration! with { Include = [.. included.Select(one => $"{Root}/{one}")] },
+        });
+    }
+
+    /// <summary>The folder that stands for the host's disk.</summary>
+    public string Root { get; }
+
+    public DeploymentSession Session { get; }
+
+    public ManifestNode Archived => _archived.Files;
+
+    private INode Node => Session.Nodes.All[0];
+
+    /// <summary>Writes Patroni's file. An @ stands for the root.</summary>
+    public void Configure(string text) => _here.Write("patroni.yml", text.Replace("@", Root));
+
+    public async Task BackUpAsync()
+    {
+        var archives = Session.Configuration;
+        var outcome = await BackUpConfiguration.RunAsync(archives, archives.Directory(), false, 1, null, default);
+        Assert.True(outcome.Failures.Count == 0, string.Concat(outcome.Failures.Select(failure => failure.Message)));
+        var (archive, manifest) = await ArchiveToRestore.CheckAsync(Session, outcome.Backup!.Path, default);
+        _archived = new ArchivedNode(archive, manifest.Nodes[0]);
+    }
+
+    public Task<ArchiveGaps> GapsAsync() => ArchiveGaps.FindAsync(Node, Session.Topology, Archived, default);
+
+    /// <returns>The step that wrote the files, and what the rebuild names as not brought back.</returns>
+    public async Task<(PrepareFiles? Step, string Left)> RebuildAsync(bool isInUse = false)
+    {
+        var host = new NewHost(Node, new NodePaths(Session.Topology, PlatformLayout.Debian), [])
+        {
+            Layout = await LayoutToRestore.ReadAsync(Node, Archived, default) with { IsInUse = isInUse },
+        };
+        var left = string.Join(", ", await HostToRebuild.FindLeftAsync(Session, _archived, host, default));
+
+        // This machine may have no systemd to ask for the services that use the files.
+        await using var withoutServices = LocalConfiguration.Open(Session.Topology with { Patroni = null });
+        var files = await HostToRebuild.FindFilesAsync(withoutServices, _archived, host, default);
+        var step = files is null ? null : PrepareFiles.Plan(files, Run);
+        await PutAsync(step?.Folders ?? []);
+        return (step, left.Replace(Root, "@"));
+    }
+
+    /// <summary>Each entry with its type, mode, owner and target, and the hash of each file.</summary>
+    public Task<string> FindAsync() => ShellAsync("""
+        find . -name '.zabbixdr*' -prune -o -printf '%p %y %m %u:%g %l\n' -type f -exec md5sum {} + | sort
+        """);
+
+    public async Task<string> ShellAsync(string script)
+    {
+        var start = new ProcessStartInfo("sh", ["-ec", $"exec 2>&1; umask 022; {script.Replace("@", Root)}"])
+        {
+            WorkingDirectory = Root,
+            RedirectStandardOutput = true,
+        };
+        using var process = Process.Start(start)!;
+        var output = await process.StandardOutput.ReadToEndAsync();
+        await process.WaitForExitAsync();
+        Assert.True(process.ExitCode == 0, output);
+        return output.Replace(Root, "@");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Session.DisposeAsync();
+        await _here.DisposeAsync();
+    }
+
+    private async Task PutAsync(IReadOnlyList<FolderToRestore> folders)
+    {
+        await using var reader = (await _archived.Archive.OpenAsync(Session, default))!;
+        await using var streams =
+            await FolderStreams.ReadAsync(reader, Session.Configuration.Directory(), Node.Name, folders, default);
+        await using var node = LocalNode.Here();
+        foreach (var (folder, stream) in folders.Zip(streams.Streams))
+        {
+            await PrepareFiles.SendAsync(node, folder, Run, stream, (TimeSpan.FromMinutes(10), true), null, default);
+        }
+
+        foreach (var folder in folders)
+        {
+            await node.RunAsync(ExchangeFiles.Put(folder, Run, "new", "old"), default);
+        }
+    }
+}
