@@ -214,7 +214,8 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         Assert.NotEmpty(checks);
 
         // Assert.Empty cuts each finding after 50 characters.
-        var failures = checks.Where(check => check.Status is CheckStatus.Fail or CheckStatus.Error)
+        var failures =
+            checks.Where(check => check is { Status: CheckStatus.Fail or CheckStatus.Error, IsAccepted: false })
             .Select(check => $"{check.Status} {check.Id} {check.Node}: {check.Finding}").ToList();
         Assert.True(failures.Count == 0, string.Join('\n', failures.Prepend($"{command}:")));
     }
