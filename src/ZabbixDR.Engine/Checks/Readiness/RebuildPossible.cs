@@ -7,7 +7,9 @@ namespace ZabbixDR.Engine.Checks.Readiness;
 internal sealed class RebuildPossible : Check<Fact<RebuildEvidence>>
 {
     private const string Expected = "Restore-DrSite and Restore-DrCluster accept the configuration archives";
-    private const string Remedy = "Run Backup-DrConfiguration. A rebuild would bring back the earlier layout.";
+    private const string BackUp = "Run Backup-DrConfiguration. A rebuild would bring back the earlier layout.";
+    private const string KeepFiles = "The services use these files. Remove them from configuration.exclude, or add "
+        + "them to configuration.include. Or keep them elsewhere for the new hosts, and accept this finding.";
 
     public override string Id => "recovery.rebuild";
 
@@ -33,10 +35,14 @@ internal sealed class RebuildPossible : Check<Fact<RebuildEvidence>>
         }
 
         var archives = string.Join(", ", evidence.Archives.Select(Path.GetFileName));
-        var changes = evidence.Gaps.SelectMany(one => one.Changed.Take(3), (one, text) => $"on {one.Node}, {text}");
-        return string.Join("; ", changes) is [_, ..] finding
-            ? [Verdict.Warn(null, Expected, archives, $"the layout has changed since the archive: {finding}", Remedy)]
-            : [Verdict.Pass(null, Expected, archives)];
+        var changes = evidence.Gaps.SelectMany(one => one.FirstChanges);
+        var leftOut = evidence.Gaps.SelectMany(one => one.LeftOut).Distinct();
+        return (string.Join("; ", changes), NameList.Of(leftOut, 8)) switch
+        {
+            ("", "") => [Verdict.Pass(null, Expected, archives)],
+            ("", var files) => [Verdict.Warn(null, Expected, archives, $"no archive has {files}", KeepFiles)],
+            var (found, _) => [Verdict.Warn(null, Expected, archives, $"the layout has changed: {found}", BackUp)],
+        };
     }
 
     protected override async Task<Fact<RebuildEvidence>> ReadAsync(

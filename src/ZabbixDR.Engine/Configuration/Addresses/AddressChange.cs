@@ -65,9 +65,10 @@ internal sealed partial record AddressChange(IReadOnlyList<AddressMove> Moves, b
         }
     }
 
-    /// <summary>Whether a text has an old address outside its comments.</summary>
+    /// <summary>Whether a text has an old address, or a network only for that, outside its comments.</summary>
     public bool IsNamedIn(string text) => text.Split('\n').Where(line => !Comment().IsMatch(line))
-        .SelectMany(line => Words().Matches(line)).Any(word => Moves.Any(move => move.IsOld(word.Value)));
+        .SelectMany(line => Words().Matches(line)).Any(word => Moves.Any(move => move.IsOld(word.Value)))
+        || OtherNetworks(text).Any();
 
     /// <summary>
     /// The rules that admitted an old address by its network, and that nothing replaces for the new one.
@@ -78,6 +79,17 @@ internal sealed partial record AddressChange(IReadOnlyList<AddressMove> Moves, b
         return rules.Where(rule => !rule.Rejects)
             .SelectMany(rule => LeftOut(rule, rules), (rule, move) => (rule, move));
     }
+
+    /// <summary>The networks outside such rules that have an old address and not the new one, or that may.</summary>
+    public IEnumerable<string> OtherNetworks(string text) =>
+        from line in text.Split('\n')
+        where !Comment().IsMatch(line) && HbaRule.In(line) is null
+        from network in Network().Matches(Replace(line))
+        let rule = HbaRule.In($"host all all {network.Value} trust")
+        where Moves.Any(move => rule is null
+            ? network.Value == "samenet" && move.IsClient
+            : !rule.IsForOneHost && rule.Contains(move.Old) && !rule.Contains(move.New))
+        select network.Value;
 
     // The first rule that matches counts. So a later one helps only if no reject comes before it.
     private IEnumerable<AddressMove> LeftOut(HbaRule rule, List<HbaRule> all) => Moves
@@ -149,6 +161,9 @@ internal sealed partial record AddressChange(IReadOnlyList<AddressMove> Moves, b
         @"(?<![\w.:-])(?>[\da-fA-F]{0,4}(?::[\da-fA-F]{0,4}){2,7})(?![\w.])"
         + @"|(?<![\w.-]|[^/]/)(?>[\w-]+(?:\.[\w-]+)+)(?!=https?:)")]
     private static partial Regex Words();
+
+    [GeneratedRegex(@"(?<![\w.:])[\da-fA-F.:]+/\d+|\bsamenet\b")]
+    private static partial Regex Network();
 
     [GeneratedRegex(@"^\s*(#|;|//)")]
     private static partial Regex Comment();

@@ -31,6 +31,18 @@ internal sealed record AddressMove(string Owner, string Old, string New, bool Is
             .Select(pair => new AddressMove(node.Name, pair.Old!, pair.New!, isClient))];
     }
 
+    /// <summary>
+    /// Pairs the virtual addresses. One that another site still has, or a change to that of another site, is no move:
+    /// the edit would take a working address away from that site.
+    /// </summary>
+    public static IEnumerable<AddressMove> OfSites(
+        IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> now) =>
+        from old in before
+        join current in now on old.Key equals current.Key
+        where HostAddresses.IpOf(old.Value) is not null
+        where !now.Values.Contains(old.Value) && !before.Values.Contains(current.Value)
+        select new AddressMove(old.Key, old.Value, current.Value, IsClient: false);
+
     /// <summary>Whether a text is the old address, in any notation.</summary>
     public bool IsOld(string text) => string.Equals(text, Old, StringComparison.OrdinalIgnoreCase)
         || (IsV6(Old) && HostAddresses.IpOf(text)?.Equals(HostAddresses.IpOf(Old)) is true);

@@ -39,10 +39,9 @@ internal sealed partial record HostAddresses(
                 case ["all", .. var addresses]:
                     all.AddRange(addresses);
                     break;
-                case [_, var name, "inet" or "inet6", var address, var prefix, ..]:
+                case [_, var name, "inet" or "inet6", var address, ..]:
                     all.Add(address);
-                    _ = prefix is "32" or "128" || Virtual().IsMatch(name)
-                        || interfaces.TryAdd($"{name} {words[2]}", address);
+                    _ = Virtual().IsMatch(name) || interfaces.TryAdd($"{name} {words[2]}", address);
                     break;
             }
         }
@@ -70,6 +69,6 @@ internal sealed partial record HostAddresses(
     /// <summary>Whether what was read from a manifest has all its parts.</summary>
     public bool IsWhole() => this is { Interfaces: not null, All: not null };
 
-    [GeneratedRegex("^(lo$|docker|br-|virbr|veth|cni|podman|flannel|vrrp)")]
+    [GeneratedRegex("^(lo$|dummy|docker|br-[0-9a-f]{12}|virbr|veth|cni|podman|flannel|vrrp)")]
     private static partial Regex Virtual();
 }

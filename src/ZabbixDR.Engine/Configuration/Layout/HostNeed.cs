@@ -18,6 +18,9 @@ internal sealed record HostNeed(string Kind, string Name, bool IsRequired, strin
     public const string File = "file";
     public const string Library = "library";
 
+    /// <summary>The detail of a file that is excluded, or too large.</summary>
+    public const string NotArchived = "in no archive";
+
     /// <summary>All that an archive of any format knows of a node's needs.</summary>
     public static IReadOnlyList<HostNeed> Of(ManifestNode? node)
     {
@@ -48,6 +51,9 @@ internal sealed record HostNeed(string Kind, string Name, bool IsRequired, strin
         .. needs.GroupBy(need => (need.Kind, need.Name))
             .Select(same => same.First() with { IsRequired = same.Any(need => need.IsRequired) }),
     ];
+
+    public bool Owns(ManifestEntry entry) =>
+        (Kind, Name) == (User, entry.Owner) || (Kind, Name) == (Group, entry.Group);
 
     public override string ToString() => SafeText.Of(Detail is null ? $"{Kind} {Name}" : $"{Kind} {Name} ({Detail})");
 }

@@ -10,6 +10,11 @@ namespace ZabbixDR.Engine.Configuration.References;
 /// <param name="Changed">Those that would come back as they were at the time of the archive.</param>
 internal sealed record ArchiveGaps(string Node, IReadOnlyList<string> Missing, IReadOnlyList<string> Changed)
 {
+    /// <summary>The files that the services read and that no archive would have.</summary>
+    public IReadOnlyList<string> LeftOut { get; init; } = [];
+
+    public IEnumerable<string> FirstChanges => Changed.Take(3).Select(change => $"on {Node}, {change}");
+
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<ArchiveGaps> FindAsync(
         INode node, DrTopology topology, ManifestNode archived, CancellationToken cancellation)
@@ -32,7 +37,15 @@ internal sealed record ArchiveGaps(string Node, IReadOnlyList<string> Missing, I
 
         var changed = used.SelectMany(one => usage.PartsOf(one.Found)).DistinctBy(entry => entry.Path)
             .Select(entry => tree[entry.Path] is { } old ? LayoutEntry.Of(old).DifferenceTo(entry) : null);
-        return new ArchiveGaps(node.Name, [.. absent.Select(Describe)], [.. changed.OfType<string>()]);
+        return new ArchiveGaps(node.Name, [.. absent.Select(Describe)], [.. changed.OfType<string>()])
+        {
+            LeftOut =
+            [
+                .. from need in usage.Needs()
+                   where need.Detail == HostNeed.NotArchived && tree[tree.Resolve(need.Name)] is null
+                   select SafeText.Of(need.Name),
+            ],
+        };
     }
 
     private static string Describe(ManifestEntry entry) => SafeText.Of(entry.Type switch

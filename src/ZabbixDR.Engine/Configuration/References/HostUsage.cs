@@ -103,6 +103,7 @@ internal sealed class HostUsage(
         { Kind: FoundKind.Program or FoundKind.Script, Mention: var named } => new(
             HostNeed.Program, named.Path, isRunning && used.User == PathUser.Role && named.Use != PathUse.Loaded),
         { Mention.Use: PathUse.Command } => null,
-        var found => new(HostNeed.File, found.Mention.Path, false, "in no archive"),
+        { Mention.Use: PathUse.Loaded } found => new(HostNeed.File, found.Real, false, "a library of no package"),
+        var found => new(HostNeed.File, found.Mention.Path, false, HostNeed.NotArchived),
     };
 }

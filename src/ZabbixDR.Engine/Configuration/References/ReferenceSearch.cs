@@ -336,7 +336,7 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
                 && !_covered.Include(path));
         if (isLeftOut && user == PathUser.Role && mention.Use == PathUse.Setting)
         {
-            Usage.OtherNeeds.Add(new HostNeed(HostNeed.File, mention.Path, IsRequired: false, "in no archive"));
+            Usage.OtherNeeds.Add(new HostNeed(HostNeed.File, mention.Path, IsRequired: false, HostNeed.NotArchived));
         }
 
         return !isLeftOut && !NodeReferences.IsOfHost(path) && !Usage.IsRepository(path);

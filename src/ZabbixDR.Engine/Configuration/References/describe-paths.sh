@@ -54,7 +54,7 @@ packages() {
     elif command -v rpm >/dev/null; then
         xargs -rd '\n' rpm --query --file --queryformat '[%{=NAME}: %{FILENAMES}\n]'
     else
-        sed 's/^/system: /'
+        sed -n '\,^/usr/local/,d; s,^/usr/,unknown: &,p'
     fi 2>/dev/null
 }
 

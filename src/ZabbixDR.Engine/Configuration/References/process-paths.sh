@@ -12,6 +12,8 @@ describe() {
 systemctl show --property=ControlGroup -- "$@" 2>/dev/null | sed -n 's/^ControlGroup=\(..*\)/\1/p' |
     while read -r group; do
         echo "unit ${group##*/}"
+        systemctl show --property=SupplementaryGroups --value -- "${group##*/}" | xargs -r getent group |
+            awk -F : '{ print "group", $3, $1 }'
         cat "/sys/fs/cgroup$group/cgroup.procs" "/sys/fs/cgroup/systemd$group/cgroup.procs" | while read -r pid; do
             read -r status <"/proc/$pid/stat" && read -r name <"/proc/$pid/comm" || continue
             parent=${status##*) ? } parent=${parent%% *}

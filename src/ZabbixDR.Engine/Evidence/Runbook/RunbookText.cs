@@ -71,7 +71,7 @@ internal sealed partial record RunbookText(IReadOnlyList<(string Name, string Te
         Line("\n## What a new host needs\n\nNo backup brings these back. The list is from the newest archive.\n");
         foreach (var same in facts.Hosts.GroupBy(host => NeedsOf(host.Archived), host => host.Node.Name))
         {
-            Line($"- **{Escape(string.Join(", ", same))}:** {Escape(same.Key)}");
+            Line($"- **{Escape(string.Join(", ", same))}:**{same.Key}");
         }
 
         const string Rules = "How to type the commands";
@@ -88,11 +88,17 @@ internal sealed partial record RunbookText(IReadOnlyList<(string Name, string Te
     {
         if (node?.Facts is not { } facts)
         {
-            return "not known. Run Backup-DrConfiguration, and export the runbook again.";
+            return " not known. Run Backup-DrConfiguration, and export the runbook again.";
         }
 
-        var needs = HostNeed.Of(node).Select(need => $"{need}").Order(StringComparer.Ordinal);
-        return string.Join(", ", [facts.System, .. HostSoftware.PackagesOf(facts), .. needs]);
+        var needs = HostNeed.Of(node).ToLookup(need => need.IsRequired, need => $"{need}");
+        return $" {Escape(facts.System)}" + Item("Packages", HostSoftware.PackagesOf(facts))
+            + Item("Required", needs[true]) + Item("Also in use", needs[false]);
+
+        static string Item(string title, IEnumerable<string> things) =>
+            string.Join(", ", things.Order(StringComparer.Ordinal)) is [_, ..] list
+                ? $"\n  - {title}: {Escape(list)}"
+                : "";
     }
 
     // Only the places of secrets are known here, never the secrets.

@@ -52,8 +52,8 @@ internal sealed record RebuildEvidence(IReadOnlyList<string> Archives, IReadOnly
 
         await RequireAgreementsAsync(deployment, archives, cancellation).ConfigureAwait(false);
         var gaps = await Task.WhenAll(lost.Select(FindGapsAsync)).ConfigureAwait(false);
-        return Array.FindAll(gaps, one => one.Missing.Count > 0) is [_, ..] incomplete
-            ? throw ConfigurationArchiveLacksPaths(incomplete)
+        return Array.Exists(gaps, one => one.Missing.Count > 0)
+            ? throw ConfigurationArchiveLacksPaths(gaps)
             : new RebuildEvidence([.. chosen.Select(archive => archive.Path)], gaps);
 
         Task<ArchiveGaps> FindGapsAsync(INode node) => SharedReads.ReadAsync(
@@ -74,9 +74,13 @@ internal sealed record RebuildEvidence(IReadOnlyList<string> Archives, IReadOnly
     /// <error>The services use links, folders or files that the configuration archive does not have.</error>
     private static DrException ConfigurationArchiveLacksPaths(ArchiveGaps[] gaps) => DrException.Of(
         DrErrorKind.Precondition,
-        gaps[0].Node,
+        gaps.First(one => one.Missing.Count > 0).Node,
         "Comparing the archive with the paths that the services use",
-        string.Join("; ", gaps.Select(one => $"a rebuilt {one.Node} would lack {NameList.Of(one.Missing, 8)}")),
+        string.Join(
+            "; ",
+            gaps.Where(one => one.Missing.Count > 0)
+                .Select(one => $"a rebuilt {one.Node} would lack {NameList.Of(one.Missing, 8)}")
+                .Concat(gaps.SelectMany(one => one.FirstChanges))),
         "Run Backup-DrConfiguration.");
 
     // Each host still runs, so its own files show what has changed since the archive.

@@ -23,6 +23,9 @@ internal sealed record ReloadServices : NodeStep
     /// <summary>Whether PostgreSQL runs there, and reloads too.</summary>
     public bool HasPostgres { get; init; }
 
+    /// <summary>The files that a reload of Patroni does not put into effect.</summary>
+    public IReadOnlyList<string> ReadAtNextStart { get; init; } = [];
+
     public bool Restarts { get; init; }
 
     /// <summary>Whether the Zabbix server is among the restarted units.</summary>
@@ -86,7 +89,9 @@ internal sealed record ReloadServices : NodeStep
             commands.Add(("PostgreSQL", reload with { User = Deployment.Topology.Postgres!.User }));
         }
 
-        var failures = new List<string>();
+        var failures = ReadAtNextStart
+            .Select(path => $"Patroni takes etcd's addresses from {path} only at its start, so restart it when you can")
+            .ToList();
         foreach (var (name, command) in commands)
         {
             try

@@ -1,14 +1,11 @@
 using ZabbixDR.Engine.Configuration.Addresses;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Recovery.Steps.Addresses;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
-using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Topology;
 
@@ -24,12 +21,6 @@ internal sealed record SiteMove(IReadOnlyList<SurvivingHost> Survivors, HostMove
     public static SiteMove None { get; } = new([], HostMove.None);
 
     private IReadOnlyList<string> Voters { get; init; } = [];
-
-    /// <summary>
-    /// Where hosts swap their addresses, a second run would swap them back on the survivors. So the mark of that edit
-    /// is named after the archives and the moves, and not after the run. Null in other cases.
-    /// </summary>
-    private string? Mark { get; init; }
 
     /// <exception cref="DrException">
     /// <c>NewAddressUnusable</c>, <c>OldHostAnswers</c>, and those of the nodes.
@@ -47,49 +38,45 @@ internal sealed record SiteMove(IReadOnlyList<SurvivingHost> Survivors, HostMove
             .. lost.SelectMany(host => host.Move.Change.Moves.Where(move => move.Owner == host.Node.Name
                 || deployment.Nodes.All.All(node => node.Name != move.Owner))).DistinctBy(move => move.Old),
         ];
-        if (moves.Count == 0)
+        var change = new AddressChange(moves, lost.Any(host => host.Move.Change.Admits));
+        var earlier = EarlierMoves.Read(deployment, archives);
+        if (moves.Count == 0 && others.TrueForAll(node => ChangeOn(node.Name).Moves.Count == 0))
         {
             return None;
         }
 
         RequireDistinct(moves, others, archives);
         await AddressRules.RequireOldHostsOffAsync(deployment, moves, cancellation).ConfigureAwait(false);
-        var change = new AddressChange(moves, lost.Any(host => host.Move.Change.Admits));
-        var identity = string.Join(' ', archives.Manifests.Keys.Select(one => one.Sha256)) + string.Join(' ', moves);
-        var mark = change.ReusesAddresses()
-            ? $"{RunJournals.NodeFolder}/addresses-{DynamicConfiguration.Digest(identity)}"
-            : null;
         var survivors = await Task.WhenAll(others.Select(ReadHostAsync)).ConfigureAwait(false);
         var voters = state.EtcdVoters().Select(voter => voter.Name).ToList();
         var json = voters.Count > 0 && deployment.Topology is { Patroni: not null, Postgres: not null }
-            && !survivors.Contains(null)
             ? await ConfigurationToKeep.ReadAsync(deployment, voters[0], cancellation).ConfigureAwait(false)
             : null;
-        var dynamic = new HostMove(change)
+        var dynamic = new HostMove(ChangeOn(null))
             .With([("Patroni's dynamic configuration", AddressChange.LinesOf(json ?? "{}"))]);
-        return new SiteMove([.. survivors.OfType<SurvivingHost>()], dynamic) { Voters = voters, Mark = mark };
+        return new SiteMove(survivors, dynamic) { Voters = voters };
 
-        async Task<SurvivingHost?> ReadHostAsync(INode node)
+        AddressChange ChangeOn(string? node) =>
+            earlier.For(node, change, owner => lost.Any(host => host.Node.Name == owner));
+
+        async Task<SurvivingHost> ReadHostAsync(INode node)
         {
             var archived = archives.Manifests.Where(one => one.Value.Find(node.Name) is not null)
                 .Select(one => new ArchivedNode(one.Key, one.Value.Find(node.Name)!)).FirstOrDefault();
             try
             {
-                if (mark is not null
-                    && await NodeFiles.StatAsync(node, mark, cancellation).ConfigureAwait(false) is not null)
-                {
-                    return null;
-                }
-
-                var host = await SurvivingHost.ReadAsync(deployment, node, archived, change, cancellation)
+                var host = await SurvivingHost.ReadAsync(deployment, node, archived, ChangeOn(node.Name), cancellation)
                     .ConfigureAwait(false);
                 var isServer = node.Definition.Roles.Contains(NodeRole.Postgres);
-                return host with { HasPostgres = isServer && state.Server(node.Name).Postgres.Failure is null };
+                return host with
+                {
+                    Units = [.. host.Units.Union(earlier.Pending(node.Name))],
+                    HasPostgres = isServer && state.Server(node.Name).Postgres.Failure is null,
+                };
             }
             catch (DrException failure) when (failure.Kind == DrErrorKind.Unreachable)
             {
-                return new SurvivingHost(
-                    node, new HostMove(change) { Others = ["all settings (the host does not answer)"] });
+                return new(node, new HostMove(change) { Others = ["all settings (the host does not answer)"] });
             }
         }
     }
@@ -106,10 +93,9 @@ internal sealed record SiteMove(IReadOnlyList<SurvivingHost> Survivors, HostMove
             : null,
         .. PlanSteps.InParallel(Survivors.SelectMany(host => new DrPlanStep?[]
         {
-            ReplaceAddresses.Plan(host.Node, host.Move, run) is { } edit
-                ? edit with { Mark = Mark ?? edit.Mark }
-                : null,
-            ReloadServices.Plan(host.Node, [.. host.Units.Except(OfZabbix(topology, host))], host.HasPostgres, run),
+            ReplaceAddresses.Plan(host.Node, host.Move, run),
+            ReloadServices.Plan(host.Node, [.. host.Units.Except(OfZabbix(topology, host))], host.HasPostgres, run)
+                is { } reload ? reload with { ReadAtNextStart = host.ReadAtNextStart } : null,
         })),
     ];
 

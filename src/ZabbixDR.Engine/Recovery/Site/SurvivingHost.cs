@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Addresses;
 using ZabbixDR.Engine.Configuration.Archive;
@@ -15,7 +16,7 @@ namespace ZabbixDR.Engine.Recovery.Site;
 /// <summary>
 /// A host that is not rebuilt, with the settings in which it names the old addresses of those that are.
 /// </summary>
-internal sealed record SurvivingHost(INode Node, HostMove Move)
+internal sealed partial record SurvivingHost(INode Node, HostMove Move)
 {
     // HAProxy looks names up when it reads its settings, so it must reload also if only a name's address is new.
     private const string HaProxy = "/etc/haproxy/haproxy.cfg";
@@ -25,6 +26,9 @@ internal sealed record SurvivingHost(INode Node, HostMove Move)
 
     /// <summary>Whether PostgreSQL runs there and must do so too.</summary>
     public bool HasPostgres { get; init; }
+
+    /// <summary>The edited files whose new addresses Patroni takes only at its next start.</summary>
+    public IReadOnlyList<string> ReadAtNextStart { get; init; } = [];
 
     /// <param name="deployment">The deployment.</param>
     /// <param name="node">The node.</param>
@@ -71,15 +75,26 @@ internal sealed record SurvivingHost(INode Node, HostMove Move)
             from used in usage.Paths
             from path in edited
             where UnixPath.IsIn(path, used.Found.Real)
-            select used.Found.Mention.Path + path[used.Found.Real.Length..];
+            let mention = used.Found.Mention
+            from name in new[] { mention.Path + path[used.Found.Real.Length..], mention.File }
+            where name != mention.File || path == used.Found.Real
+            select name;
         var services = await ServiceToRestart.FindAsync(deployment, node, [.. edited, .. named, HaProxy], cancellation)
             .ConfigureAwait(false);
+
+        // At a reload, Patroni reads no variables. And behind proxies, it never learns etcd's members (dcs/etcd.py).
+        var unread = move.Edits.Select(edit => edit.Path)
+            .Where(path => ReadAtStart().IsMatch(Encoding.UTF8.GetString(files[path])));
 
         // etcd takes its peers from its own data, and reads initial-cluster only without that.
         return new SurvivingHost(node, move)
         {
+            ReadAtNextStart = [.. unread],
             Units = [.. services.Where(one => one is { IsStopped: false, Kind: not ServiceKind.Etcd })
                 .Select(one => one.Unit)],
         };
     }
+
+    [GeneratedRegex(@"^[^#\n]*(PATRONI_ETCD3?_\w+=|use_proxies: *(true|yes|on))", RegexOptions.Multiline)]
+    private static partial Regex ReadAtStart();
 }

@@ -31,7 +31,8 @@ internal static class StepDurations
     private static IEnumerable<TimeSpan> Counting(IEnumerable<JournalLine> ends) =>
         ends.GroupBy(end => end.Status == DrStepStatus.Done, end => end.Elapsed!.Value).MaxBy(done => done.Key)!;
 
-    private static IEnumerable<RunHistory> Known(ILineFiles journals)
+    /// <summary>The runs in the journals of this user that can be read.</summary>
+    public static IEnumerable<RunHistory> Known(ILineFiles journals)
     {
         try
         {

@@ -36,8 +36,17 @@ public sealed class AddressMoveTests
         Assert.Equal(("10.0.0.1", "10.0.0.1"), (host.Main, Assert.Single(host.Interfaces).Value));
     }
 
+    [Theory]
+    [InlineData("10.2.0.200", "10.9.0.200", 1)]
+    [InlineData("10.1.0.200", "10.9.0.200", 0)]
+    [InlineData("10.2.0.200", "10.2.0.200", 0)]
+    public void A_virtual_address_does_not_move_from_or_to_that_of_another_site(string ofB, string ofA, int count) =>
+        Assert.Equal(count, AddressMove.OfSites(Sites("10.1.0.200", ofB), Sites(ofA, ofB)).Count());
+
+    private static Dictionary<string, string> Sites(string ofA, string ofB) => new() { ["A"] = ofA, ["B"] = ofB };
+
     private static HostAddresses Host(string text) => HostAddresses.Parse([
         $"ssh 10.5.0.5 40000 {text.Split(' ')[1]} 22",
-        .. text.Split(' ').Skip(1).Select((address, at) => $"{at}: eth{at}    inet {address}/24 scope global"),
+        .. text.Split(' ').Skip(1).Select((address, at) => $"{at}: eth{at}    inet {address}/32 scope global"),
     ]);
 }

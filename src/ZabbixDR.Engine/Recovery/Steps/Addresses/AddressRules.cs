@@ -40,6 +40,7 @@ internal static class AddressRules
         [
             .. from host in hosts
                from one in host.Move.Unadmitted
+               where Blocks(hosts, one.File, one.Rule)
                group (host.Node, one.File, one.Address) by one.Rule into same
                select $"the rule '{same.Key}' does not admit {List(same.Select(one => one.Address))} "
                    + $"({List(same.Select(one => one.File))} on {List(same.Select(one => one.Node))})",
@@ -99,11 +100,20 @@ internal static class AddressRules
     private static IEnumerable<AddressMove> MovesOf(IEnumerable<(string Node, HostMove Move)> hosts) =>
         hosts.SelectMany(host => host.Move.Change.Moves);
 
-    private static string OthersOf(IEnumerable<(string Node, HostMove Move)> hosts) => string.Join(
+    // Where the services use names, a rebuild at another address may need no edit at all. A script that does this must
+    // not fail for a rule of other clients, or for one in Patroni's section bootstrap.
+    private static bool Blocks(IEnumerable<(string Node, HostMove Move)> hosts, string file, string rule) =>
+        hosts.Any(host => host.Move.IsAdvertised) || (file.Contains("pg_hba.conf", StringComparison.Ordinal)
+            && rule.Contains(" replication ", StringComparison.Ordinal));
+
+    private static string OthersOf(IReadOnlyList<(string Node, HostMove Move)> hosts) => string.Join(
         "; ",
-        hosts.Where(host => host.Move.Others.Count > 0)
-            .GroupBy(host => NameList.Of(host.Move.Others, 50), host => host.Node)
-            .Select(same => SafeText.Of($"{same.Key} on {List(same)}")));
+        from host in hosts
+        let rules = host.Move.Unadmitted.Where(one => !Blocks(hosts, one.File, one.Rule))
+        let files = NameList.Of(host.Move.Others.Union(rules.Select(one => $"{one.File} ('{one.Rule}')")), 50)
+        where files.Length > 0
+        group host.Node by files into same
+        select SafeText.Of($"{same.Key} on {List(same)}"));
 
     private static string List(IEnumerable<string> names) => string.Join(", ", names.Distinct());
 
@@ -116,7 +126,7 @@ internal static class AddressRules
             certificates.Count == 0 ? null : "Put a new certificate and its key at these paths on each new host, as "
                 + "root. The rebuild gives them the owners and modes of the old ones.",
             rules.Count == 0 ? null : "-AdmitNewAddress adds a copy of each such rule for the new address alone.",
-            others.Length == 0 ? null : $"These files name an old address too, and are yours to correct: {others}.",
+            others.Length == 0 ? null : $"These files name an old address or network too, and stay so: {others}.",
         ];
         var found = SafeText.Of(string.Join("; ", certificates.Concat(rules)));
         return DrException.Of(

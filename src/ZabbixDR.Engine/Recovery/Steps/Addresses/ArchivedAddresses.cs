@@ -93,7 +93,8 @@ internal static partial class ArchivedAddresses
             DataLines = [.. data.Edits.SelectMany(edit => edit.Lines)],
             Unadmitted = [.. move.Unadmitted, .. data.Unadmitted],
             InPlace = done,
-            Others = [.. Others(files, settings, change)],
+            IsAdvertised = isVerified,
+            Others = [.. move.Others, .. Others(files, settings, change)],
         };
         var certificates = new NewCertificates(PemOf(files), PemOf(own));
         foreach (var path in PemOf(files).Keys)
@@ -127,8 +128,9 @@ internal static partial class ArchivedAddresses
 
         // Without its key, a certificate is only a copy that some service trusts.
         var addresses = string.Join(" and ", unfit.Select(one => one.New).Distinct());
+        var fault = certificates.Fault(path, own);
         return isVerified && own.Count > 0 && certificates.KeysOf(path) is [var key, ..]
-            ? move with { UnfitCertificates = [.. move.UnfitCertificates, $"{path} (key {key})"] }
+            ? move with { UnfitCertificates = [.. move.UnfitCertificates, $"{path} (key {key}{fault})"] }
             : move with { Others = [.. move.Others, $"{path} (a certificate that is not for {addresses})"] };
     }
 

@@ -7,6 +7,9 @@ internal sealed record HostMove(AddressChange Change)
 {
     public static HostMove None { get; } = new(AddressChange.None);
 
+    /// <summary>Whether the host is reached by an IP address, and not by a name that stays.</summary>
+    public bool IsAdvertised { get; init; }
+
     /// <summary>The settings that change, each with its lines as a plan shows them.</summary>
     public IReadOnlyList<(string Path, IReadOnlyList<string> Lines)> Edits { get; init; } = [];
 
@@ -38,6 +41,13 @@ internal sealed record HostMove(AddressChange Change)
                let lines = Change.Describe(file.Path, file.Text).ToList()
                where lines.Count > 0
                select (file.Path, (IReadOnlyList<string>)lines),
+        ],
+        Others =
+        [
+            .. Others,
+            .. from file in files
+               from network in Change.OtherNetworks(file.Text).Distinct()
+               select $"{file.Path} (the network {network})",
         ],
         Unadmitted =
         [

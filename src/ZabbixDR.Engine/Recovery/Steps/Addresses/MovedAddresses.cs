@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using ZabbixDR.Engine.Configuration.Addresses;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Deployment;
@@ -30,12 +31,12 @@ internal static class MovedAddresses
                 join node in deployment.Nodes.All on old.Name equals node.Name
                 select OfNodeAsync(deployment, new(archive, old), archives.Nodes.ContainsKey(node.Name), cancellation))
                 .ConfigureAwait(false);
-            var ofSites =
-                from old in manifest.SiteAddresses ?? sites
-                where HostAddresses.IpOf(old.Value) is not null
-                    && sites.GetValueOrDefault(old.Key, old.Value) != old.Value
-                select new AddressMove(old.Key, old.Value, sites[old.Key], IsClient: false);
-            own[archive] = [.. ofNodes.SelectMany(moves => moves), .. ofSites];
+            var before = manifest.SiteAddresses ?? sites;
+
+            // An address that several nodes advertise is a virtual one, also if the topology does not name it.
+            var ofHosts = ofNodes.SelectMany(moves => moves).GroupBy(move => move.Old)
+                .Where(same => same.Count() == 1 && !before.Values.Contains(same.Key)).Select(same => same.First());
+            own[archive] = [.. ofHosts, .. AddressMove.OfSites(before, sites)];
         }
 
         // A later archive lacks a node that was lost by then, but the files of the others still have its old address.
@@ -54,7 +55,7 @@ internal static class MovedAddresses
     {
         var (old, node) = (archived.Files, deployment.Nodes.Get(archived.Files.Name));
         var isUnchanged = old.Address == node.Definition.Address && HostAddresses.IpOf(old.Address) is not null;
-        if (!isRestored && (isUnchanged || old.Address is null))
+        if (!isRestored && isUnchanged)
         {
             return [];
         }
@@ -66,21 +67,41 @@ internal static class MovedAddresses
             throw failure;
         }
 
-        if (old.Address is not null)
+        var before = old.Facts?.Addresses;
+        var moves = AddressMove.Of(node.Definition, old.Address, before, now);
+        if (now is null || (before is not null && (moves.Count == 0 || before.All.Count == 1)))
         {
-            return AddressMove.Of(node.Definition, old.Address, old.Facts?.Addresses, now);
+            return moves;
         }
 
-        // Format 1 has no address, but the services advertise theirs. One in front of NAT is that of the topology.
-        var advertised = await AdvertisedAsync(deployment, archived, node, cancellation).ConfigureAwait(false);
-        return advertised.Where(address => address != node.Definition.Address).Distinct().SelectMany(address =>
-            AddressMove.Of(node.Definition, null, new(address, new Dictionary<string, string>(), []), now));
+        // The services may use a further address of an interface, and format 1 has only what they advertise.
+        var advertised = (await AdvertisedAsync(deployment, archived, node, cancellation).ConfigureAwait(false))
+            .Except(moves.Select(move => move.Old)).Where(address => before?.Has(address) is not false).ToList();
+        var hasStayed = before is null && (advertised.Count == 0 || advertised.Exists(now.Has)
+            || advertised.Intersect(await ResolveAsync(node.Definition.Address, cancellation).ConfigureAwait(false))
+                .Any());
+        return moves.Concat((hasStayed ? [] : advertised).SelectMany(address =>
+            AddressMove.Of(node.Definition, null, new(address, new Dictionary<string, string>(), []), now)));
+    }
+
+    // An address in front of NAT is on no interface, but the topology leads to it.
+    private static async Task<IEnumerable<string>> ResolveAsync(string host, CancellationToken cancellation)
+    {
+        try
+        {
+            return (await Dns.GetHostAddressesAsync(host, cancellation).ConfigureAwait(false)).Select(one => $"{one}");
+        }
+        catch (Exception error) when (error is SocketException or ArgumentException)
+        {
+            // It may be a Host of ssh_config.
+            return [];
+        }
     }
 
     private static async Task<IEnumerable<string>> AdvertisedAsync(
         DeploymentSession deployment, ArchivedNode archived, INode node, CancellationToken cancellation)
     {
-        if (!archived.Files.Read)
+        if (archived.Files is { Read: false } or { IsGuessed: true })
         {
             return [];
         }

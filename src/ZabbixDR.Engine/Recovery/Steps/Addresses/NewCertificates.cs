@@ -18,7 +18,9 @@ internal sealed class NewCertificates(
     /// <summary>The files with the key of an archived certificate. Of several copies, only the nearest count.</summary>
     public List<string> KeysOf(string path) =>
     [
-        .. archived.Keys.Where(key => Matches(archived[path], archived[key]))
+        .. archived.Keys.Where(key => Matches(archived[path], archived[key])
+                || (IsEncrypted(archived[key])
+                    && UnixPath.Stem(key).StartsWith(UnixPath.Stem(path), StringComparison.Ordinal)))
             .GroupBy(key => key.AsSpan().CommonPrefixLength(path)).MaxBy(keys => keys.Key)?.ToList() ?? [],
     ];
 
@@ -30,10 +32,21 @@ internal sealed class NewCertificates(
             return null;
         }
 
-        // A certificate may have been issued for the old key.
-        var keys = KeysOf(path).FindAll(key => !Matches(certificate, archived[key]));
-        return keys.TrueForAll(key => Matches(certificate, onHost.GetValueOrDefault(key, ""))) ? [path, .. keys] : null;
+        // A certificate may have been issued for the old key. Whether it fits a key with a passphrase is not known.
+        var keys = KeysOf(path).FindAll(key =>
+            IsEncrypted(archived[key]) ? onHost.ContainsKey(key) : !Matches(certificate, archived[key]));
+        var texts = keys.Select(key => onHost.GetValueOrDefault(key, ""));
+        return texts.All(key => IsEncrypted(key) || Matches(certificate, key)) ? [path, .. keys] : null;
     }
+
+    /// <summary>Why the host's own certificate is no replacement; empty if it has none.</summary>
+    public string Fault(string path, IEnumerable<AddressMove> moves) => onHost.GetValueOrDefault(path) switch
+    {
+        null => "",
+        var own when moves.All(move => Names(own, move.New)) =>
+            ", which is missing or is not that of the new certificate",
+        _ => "; the certificate on the new host does not name it either",
+    };
 
     private static bool Names(string pem, string address) => Try(() =>
     {
@@ -48,6 +61,8 @@ internal sealed class NewCertificates(
             using var pair = X509Certificate2.CreateFromPem(certificate, key);
             return pair.HasPrivateKey;
         });
+
+    private static bool IsEncrypted(string key) => key.Contains("ENCRYPTED", StringComparison.Ordinal);
 
     private static bool Try(Func<bool> test)
     {

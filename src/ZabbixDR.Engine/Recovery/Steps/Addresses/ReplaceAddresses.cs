@@ -32,12 +32,11 @@ internal sealed record ReplaceAddresses : NodeStep
     /// <summary>The primary, from which Patroni may have copied that directory with the edits in it.</summary>
     public string? Primary { get; init; }
 
-    /// <summary>The file that is written last.</summary>
-    public required string Mark { get; init; }
+    private string Mark => $"{RunJournals.NodeFolder}/{Run}.{Id}";
 
     private string Work => $"{Run}-{Id}";
 
-    private string Prepared => $"{RunJournals.NodeFolder}/{Run}.{Id}.prepared";
+    private string Prepared => $"{Mark}.prepared";
 
     /// <summary>Plans the step; null if no file changes.</summary>
     public static ReplaceAddresses? Plan(INode node, HostMove move, string run) =>
@@ -110,7 +109,6 @@ internal sealed record ReplaceAddresses : NodeStep
         TimeLimit = TimeSpan.FromMinutes(10),
         Run = run,
         Change = change,
-        Mark = $"{RunJournals.NodeFolder}/{run}.{id}",
     };
 
     private async Task PrepareAsync(

@@ -8,6 +8,7 @@ using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 
@@ -37,7 +38,9 @@ internal static partial class HostSoftware
         var vital = host.Units.Concat(units.Services.Intersect([CompanionService.PoolerUnit(deployment.Topology)]));
         var files = new RestoredFiles(deployment.Configuration, archived, host.Node);
         units = await WithoutJobsAsync(units, old, files, cancellation).ConfigureAwait(false);
-        var layout = await LayoutToRestore.ReadAsync(host.Node, old, cancellation).ConfigureAwait(false);
+        var repositories = (deployment.Topology.PgBackRest?.Repositories ?? []).Where(one => one.Type.IsFileSystem())
+            .Select(one => one.Path);
+        var layout = await LayoutToRestore.ReadAsync(host.Node, old, repositories, cancellation).ConfigureAwait(false);
         List<HostNeed> needs =
         [
             .. await ProgramsOfAsync(host.Node, vital, files, cancellation).ConfigureAwait(false),
@@ -51,15 +54,16 @@ internal static partial class HostSoftware
                 .SelectMany(need => WithMountUnits(need, units.Own, files)),
         ];
         var missing = await FindMissingAsync(host, needs, layout.Links, files, cancellation).ConfigureAwait(false);
-        var required = missing.FindAll(need => need.IsRequired);
+        var required = missing.FindAll(need => need.IsRequired && !layout.WorksWithout(need));
+        List<string> others = [.. layout.Blocked, .. host.Missing];
         var optional = missing.Except(required).Select(need => $"{need}").ToList();
         var now = await NodeFacts.ReadAsync(host.Node, cancellation).ConfigureAwait(false);
         var ofServer = host.Node.Definition.Roles.Contains(NodeRole.Postgres) ? old?.Facts?.Packages : null;
         return host with
         {
-            Missing = [.. required.Select(need => $"the {need}"), .. host.Missing],
+            Missing = [.. required.Select(need => $"the {need}"), .. others],
             LacksOnlyAccounts =
-                host.Missing.Count == 0 && required.TrueForAll(need => need.Kind is HostNeed.User or HostNeed.Group),
+                others.Count == 0 && required.TrueForAll(need => need.Kind is HostNeed.User or HostNeed.Group),
             Optional = optional,
             Layout = layout,
             Move = archived?.Move ?? host.Move,
@@ -68,7 +72,8 @@ internal static partial class HostSoftware
             ArchivedFiles =
                 [.. (old?.Entries ?? []).Where(one => one.Type == ManifestEntryType.File).Select(one => one.Path)],
             Enabled = now.EnabledUnits,
-            Unowned = [.. UnownedOf(old, missing)],
+            Unowned =
+                [.. from entry in old?.Entries ?? [] where missing.Exists(one => one.Owns(entry)) select entry.Path],
             Differences =
             [
                 .. optional,
@@ -154,12 +159,6 @@ internal static partial class HostSoftware
             ? [need with { IsRequired = true }]
             : [];
     }
-
-    private static IEnumerable<string> UnownedOf(ManifestNode? old, List<HostNeed> missing) =>
-        from entry in old?.Entries ?? []
-        where missing.Exists(need => (need.Kind, need.Name) == (HostNeed.User, entry.Owner)
-            || (need.Kind, need.Name) == (HostNeed.Group, entry.Group))
-        select entry.Path;
 
     private static async Task<List<HostNeed>> ProgramsOfAsync(
         INode node, IEnumerable<string> units, RestoredFiles files, CancellationToken cancellation)

@@ -36,12 +36,23 @@ internal sealed record LayoutToRestore(
     public IReadOnlyList<LayoutEntry> Expected =>
         [.. (Archived?.LayoutEntries() ?? []).Select(LayoutEntry.Of), .. Archived?.Layout?.DataLinks ?? []];
 
+    /// <summary>The links that lead to settings, and in whose place the host has a folder with backups.</summary>
+    public IEnumerable<string> Blocked =>
+        from link in Left
+        where WithBackups.Contains(link.Path) && Live[link.Path]!.Target is null
+        let behind = new PathTree(Archived!.Entries).Resolve(link.Path)
+        where Archived!.Layout!.Settings.Any(path => UnixPath.IsIn(path, behind))
+        select SafeText.Of(
+            $"the link {link.Path} to {link.Target} (move the backups in that folder, and make the link)");
+
+    private IReadOnlyList<string> WithBackups { get; init; } = [];
+
     private IEnumerable<ManifestEntry> Different => (Archived?.LayoutEntries() ?? []).Where(
         entry => LayoutEntry.Of(entry).DifferenceTo(Live[entry.Path]) is not null);
 
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<LayoutToRestore> ReadAsync(
-        INode node, ManifestNode? archived, CancellationToken cancellation)
+        INode node, ManifestNode? archived, IEnumerable<string> repositories, CancellationToken cancellation)
     {
         if (archived?.LayoutEntries().ToList() is not [_, ..] layout)
         {
@@ -65,7 +76,29 @@ internal sealed record LayoutToRestore(
             immovable.AddRange(isEmpty ? [] : [path]);
         }
 
-        return new LayoutToRestore(archived, new PathTree([.. targets.Values, .. live.Values]), immovable, mounts);
+        var tree = new PathTree([.. targets.Values, .. live.Values]);
+        var withBackups = new List<string>();
+        foreach (var repository in repositories)
+        {
+            var passed = tree.Walk(repository).Passed.Select(entry => entry.Path).Intersect(occupied).Except(immovable)
+                .ToList();
+            var list = new ObservingCommand("ls", "--", $"{repository}/") { User = "root", AcceptedExitCodes = [0, 2] };
+            if (passed.Count > 0 && await node.RunAsync(list, cancellation).ConfigureAwait(false) is { Output: not "" })
+            {
+                withBackups.AddRange(passed);
+            }
+        }
+
+        return new(archived, tree, [.. immovable, .. withBackups], mounts) { WithBackups = withBackups };
+    }
+
+    /// <summary>Whether an account only owned folders on the way to others, and the host has these already.</summary>
+    public bool WorksWithout(HostNeed account)
+    {
+        var entries = Archived?.Entries ?? [];
+        var owned = entries.Where(account.Owns).ToList();
+        return owned.Count > 0 && owned.TrueForAll(folder => Live[folder.Path] is not null
+            && entries.Any(entry => AsOwner.FolderOf(entry.Path) == folder.Path));
     }
 
     /// <summary>The folders among some entries that the host lacks.</summary>

@@ -19,7 +19,7 @@ public static class RebuildNotices
            select $"The old {fact.Name[..^Ending.Length]} had what the rebuild does not bring back: {fact.Value}.",
         .. from fact in plan.Observed
            where fact.Name == AddressRules.Unchanged
-           select $"These files name an old address, and the rebuild does not change them: {fact.Value}.",
+           select $"These files name an old address or network, which the rebuild does not change: {fact.Value}.",
         .. from fact in plan.Observed
            where fact.Name == Differs
            select $"The archive or the topology file is out of date: {fact.Value}. Correct that after this run.",

@@ -69,8 +69,10 @@ internal static class SiteErrors
 
     private static string OptionalOf(IEnumerable<NewHost> hosts) => string.Concat(
         from host in hosts
-        where host.Optional.Count > 0
-        select $" Also missing on {host.Node.Name}, but not required: {string.Join(", ", host.Optional)}.");
+        let certificates = host.Move.UnfitCertificates.Select(files => $"a certificate for its new address at {files}")
+        let missing = string.Join(", ", host.Optional.Concat(certificates))
+        where missing.Length > 0
+        select $" {host.Node.Name} also lacks: {missing}.");
 
     private static string PackagesOf(ManifestNode? node) => string.Join(", ", HostSoftware.PackagesOf(node?.Facts));
 }

@@ -26,6 +26,11 @@ public sealed class NewCertificatesTests
         Assert.Null(Replacement(new(renewed) { [Key] = archived[Key] }));
         Assert.Null(Replacement(new(renewed) { [Certificate] = "-----BEGIN CERTIFICATE-----" }));
 
+        var encryption = new PbeParameters(PbeEncryptionAlgorithm.Aes128Cbc, HashAlgorithmName.SHA256, 1);
+        archived[Key] = oldKey.ExportEncryptedPkcs8PrivateKeyPem("phrase", encryption);
+        renewed[Key] = newKey.ExportEncryptedPkcs8PrivateKeyPem("phrase", encryption);
+        Assert.Equal([Certificate, Key], Replacement(renewed));
+
         List<string>? Replacement(Dictionary<string, string> onHost) =>
             new NewCertificates(archived, onHost).Replacement(Certificate, s_moves);
     }
@@ -36,10 +41,24 @@ public sealed class NewCertificatesTests
         var move = new HostMove(new(s_moves, Admits: false)) { UnfitCertificates = [Certificate], Others = ["/etc/fw"] }
             .With([("/pg_hba.conf", "host all all 10.0.0.0/24 ldap ldapbindpasswd=hunter2")]);
 
-        var error = Assert.Throws<DrException>(() => AddressRules.Require([("a", move)]));
+        var error = Assert.Throws<DrException>(() => AddressRules.Require([("a", move with { IsAdvertised = true })]));
 
         Assert.Equal("NewAddressNotAccepted", error.Id);
         Assert.Matches("a.crt.*'host all all 10.0.0.0/24 ldap' does not admit 10.9.0.7.*/etc/fw on a", error.Message);
+    }
+
+    [Fact]
+    public void Where_the_services_use_names_a_network_for_other_clients_is_only_listed()
+    {
+        var move = new HostMove(new(s_moves, Admits: false))
+            .With(
+                [("/pg_hba.conf", "host all dba 10.0.0.0/24 ldap"), ("/agent.conf", "Server=10.0.0.0/16,10.0.0.0/8")]);
+
+        AddressRules.Require([("a", move)]);
+
+        Assert.Equal(
+            "/agent.conf (the network 10.0.0.0/16), /pg_hba.conf ('host all dba 10.0.0.0/24 ldap') on a",
+            AddressRules.Observed([("a", move)]).Last().Value);
     }
 
     private static Dictionary<string, string> Files(string address, ECDsa key)

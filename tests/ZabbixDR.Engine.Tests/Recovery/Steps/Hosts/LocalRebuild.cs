@@ -58,11 +58,12 @@ internal sealed class LocalRebuild : IAsyncDisposable
     public Task<ArchiveGaps> GapsAsync() => ArchiveGaps.FindAsync(Node, Session.Topology, Archived, default);
 
     /// <returns>The step that wrote the files, and what the rebuild names as not brought back.</returns>
-    public async Task<(PrepareFiles? Step, string Left)> RebuildAsync(bool isInUse = false)
+    public async Task<(PrepareFiles? Step, string Left)> RebuildAsync(bool isInUse = false, string repository = "none")
     {
+        var layout = await LayoutToRestore.ReadAsync(Node, Archived, [$"{Root}/{repository}"], default);
         var host = new NewHost(Node, new NodePaths(Session.Topology, PlatformLayout.Debian), [])
         {
-            Layout = await LayoutToRestore.ReadAsync(Node, Archived, default) with { IsInUse = isInUse },
+            Layout = layout with { IsInUse = isInUse },
         };
         var left = string.Join(", ", await HostToRebuild.FindLeftAsync(Session, _archived, host, default));
 

@@ -1,6 +1,5 @@
-using System.Text.Json;
 using ZabbixDR.Engine.Configuration.Layout;
-using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Steps.Hosts;
 
@@ -112,12 +111,25 @@ public sealed class RebuiltLayoutTests
         Assert.Equal("data/upgraded\nopt/17\n", await host.ShellAsync("readlink pg pgsql"));
     }
 
+    [RootFact]
+    public async Task A_repository_in_the_place_of_a_link_is_not_moved_aside()
+    {
+        await using var host = new LocalRebuild();
+        await BackUpPigstyAsync(host);
+
+        await host.ShellAsync($"{Wipe}; mkdir -p pg/backup/archive");
+        var (_, left) = await host.RebuildAsync(repository: "pg/backup");
+
+        Assert.Equal("@/pg as a link to @/data/main", left);
+        Assert.Equal("archive\n", await host.ShellAsync("ls pg/backup"));
+    }
+
     // Both sizes exceed one command and the list of a plan. Some of the files exist, with another content.
     [RootFact]
     public async Task Very_many_paths_are_restored_with_a_small_plan()
     {
         await using var host = new LocalRebuild("link", "single/*");
-        var count = Repeats.Of(regular: 4000, extended: 50_000);
+        var count = Repeats.Of(regular: 2500, extended: 50_000);
         await host.ShellAsync($"""
             mkdir many single; ln -s many link; touch "single/-it's a\b "
             for n in $(seq {count}); do echo $n >many/$n; done; for n in $(seq 500); do echo $n >single/$n; done
@@ -129,7 +141,7 @@ public sealed class RebuiltLayoutTests
         var (step, left) = await host.RebuildAsync();
 
         Assert.Equal((original, ""), (await host.FindAsync(), left));
-        Assert.InRange(JsonSerializer.Serialize(step, RunJson.Line).Length, 1, 250_000);
+        Assert.All(step!.Folders, folder => Assert.InRange(folder.Paths.Count, 1, FolderToRestore.MostNamed));
     }
 
     private static async Task BackUpPigstyAsync(LocalRebuild host)

@@ -1,0 +1,26 @@
+using System.Text.Json.Nodes;
+using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Layout;
+
+namespace ZabbixDR.Engine.Tests.Configuration.Archive;
+
+/// <summary>
+/// manifest-2.json is what Backup-DrConfiguration wrote for one server of the colocated lab, without most entries
+/// under /etc and most packages. Never edit it.
+/// </summary>
+public sealed class ManifestFormatTests
+{
+    [Fact]
+    public async Task A_manifest_of_format_2_is_read_with_every_value()
+    {
+        var path = Path.Combine(AppContext.BaseDirectory, "Configuration", "Archive", "Recorded", "manifest-2.json");
+        var stored = await File.ReadAllBytesAsync(path);
+
+        var manifest = await ManifestJson.ReadAsync(new MemoryStream(stored), default);
+
+        var node = Assert.Single(manifest.Nodes);
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(stored), JsonNode.Parse(ManifestJson.Write(manifest))));
+        Assert.Equal("/data/postgres/zabbix-cluster-17/data", new PathTree(node.LayoutEntries()).Resolve("/pg/data"));
+        Assert.Contains(new HostNeed("program", "/usr/local/bin/etcd", IsRequired: true), HostNeed.Of(node));
+    }
+}
