@@ -9,6 +9,8 @@ internal sealed record LayoutEntry(string Path, string Shape)
 {
     public static LayoutEntry Of(ManifestEntry entry) => new(entry.Path, ShapeOf(entry));
 
+    public bool IsLink() => Shape.StartsWith("a link ", StringComparison.Ordinal);
+
     /// <summary>How a host differs from it; null if it does not.</summary>
     public string? DifferenceTo(ManifestEntry? found) =>
         ShapeOf(found) == Shape ? null : SafeText.Of($"{Path} was {Shape}, and is {ShapeOf(found)}");

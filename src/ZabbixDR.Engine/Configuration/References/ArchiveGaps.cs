@@ -27,7 +27,8 @@ internal sealed record ArchiveGaps(string Node, IReadOnlyList<string> Missing, I
         var used = usage.Paths.Where(one => one.Found.Mention.Use is not (PathUse.Key or PathUse.Passwords)).ToList();
 
         // A renewed certificate may have a new file behind its link. The archive's link and file still work together.
-        var absent = used.Where(one => !one.IsInScript && tree[tree.Resolve(one.Found.Mention.Path)] is null)
+        var absent = used.Where(one => !one.IsInScript || usage.IsArchived(one.Found.Real))
+            .Where(one => tree[tree.Resolve(one.Found.Mention.Path)] is null)
             .SelectMany(one => usage.PartsOf(one.Found)).DistinctBy(entry => entry.Path)
             .Where(entry => tree[entry.Path] is null && !usage.Data.Contains(entry.Path)).ToList();
         var folders = absent.Where(entry => entry.Type == ManifestEntryType.Directory).Select(entry => entry.Path);

@@ -102,7 +102,7 @@ internal sealed class HostUsage(
             new(HostNeed.File, found.Mention.Path, false, $"package {inspector.Packages[found.Real]}"),
         { Kind: FoundKind.Program or FoundKind.Script, Mention: var named } => new(
             HostNeed.Program, named.Path, isRunning && used.User == PathUser.Role && named.Use != PathUse.Loaded),
-        { Mention.Use: PathUse.Command } => null,
+        { Mention.Use: PathUse.Command } found => new(HostNeed.File, found.Real, false, $"of {found.Mention.File}"),
         { Mention.Use: PathUse.Loaded } found => new(HostNeed.File, found.Real, false, "a library of no package"),
         var found => new(HostNeed.File, found.Mention.Path, false, HostNeed.NotArchived),
     };

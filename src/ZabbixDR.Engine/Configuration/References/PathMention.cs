@@ -38,9 +38,12 @@ internal sealed partial record PathMention(string Path, PathUse Use, string File
 
             // Patroni starts this program there.
             path += name is "bin_dir" or "PATRONI_POSTGRESQL_BIN_DIR" ? "/postgres" : "";
-            var use = SearchPath().IsMatch(line) && name is "PATH" or "bin" or "sbin"
-                ? PathUse.Links
-                : UseOf(name, path) ?? usual;
+            var use = name switch
+            {
+                "PATH" or "bin" or "sbin" when SearchPath().IsMatch(line) => PathUse.Links,
+                _ when Sourcing().IsMatch(line[..match.Index]) => PathUse.Sourced,
+                _ => UseOf(name, path) ?? usual,
+            };
             var hasWildcard = path.Contains('*', StringComparison.Ordinal);
             if (use == PathUse.Include || !hasWildcard)
             {
@@ -87,6 +90,9 @@ internal sealed partial record PathMention(string Path, PathUse Use, string File
     // A repository may be on storage that hangs, and a folder made for it would hide a missing mount.
     [GeneratedRegex(@"(repo|pg)\d*[-_]path$", Options)]
     private static partial Regex Storage();
+
+    [GeneratedRegex("""(^|[;&|({'"]|\b(then|do|else)\s)\s*(\.|source)\s+['"]?$""")]
+    private static partial Regex Sourcing();
 
     [GeneratedRegex(@"\bPATH=")]
     private static partial Regex SearchPath();

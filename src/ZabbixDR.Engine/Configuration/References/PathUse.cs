@@ -12,6 +12,9 @@ internal enum PathUse
     /// <summary>A script or command line has it. It may be a program, a setting or data.</summary>
     Command,
 
+    /// <summary>A shell script reads its commands, with "." or "source".</summary>
+    Sourced,
+
     /// <summary>A program writes there. Only the folder is needed.</summary>
     Output,
 

@@ -222,7 +222,7 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
             case (FoundKind.Script, _) when UnixPath.Name(found.Real) is "patroni" or "patronictl":
                 _programs.Add(found.Mention.Path);
                 return false;
-            case (FoundKind.Script, _):
+            case (FoundKind.Script, _) or (_, PathUse.Sourced):
                 _scripts.Add(found.Real);
                 return found.Size <= Largest && Archive(found);
             default:

@@ -53,7 +53,8 @@ internal static class TasksAfterRun
             yield return pending;
         }
 
-        if (plan.Request is not HostFilesRequest && RebuildNotices.AfterMove(plan) is { } afterMove)
+        var afterMove = plan.Request is HostFilesRequest ? null : RebuildNotices.AfterMove(plan);
+        if (afterMove is not null)
         {
             yield return afterMove;
         }
@@ -71,7 +72,9 @@ internal static class TasksAfterRun
             case SiteRestoreRequest:
                 await foreach (var check in CheckRun.ReadinessAsync(deployment, cancellation))
                 {
-                    if (check is { Status: CheckStatus.Fail or CheckStatus.Error, IsAccepted: false })
+                    // The task above has asked for a new archive already.
+                    if (check is { Status: CheckStatus.Fail or CheckStatus.Error, IsAccepted: false }
+                        && (afterMove is null || check.Id != "recovery.rebuild"))
                     {
                         yield return
                             $"Not ready for the next disaster ({check.Id}): {check.Finding}. {check.Remediation}";

@@ -74,7 +74,7 @@ public sealed class ReferenceSearchTests
         Directory.CreateDirectory($"{home}/live");
         File.CreateSymbolicLink($"{home}/live/rest.crt", here.Write($"{home}/issued/1.crt", "x"));
         here.Write("../bin/start.sh", $". {home}/bin/vip.env\ncat {home}/state/count >>{home}/logs/start\n");
-        here.Write("../bin/vip.env", $"AGAIN={home}/bin/start.sh");
+        here.Write("../bin/vip.env", $"AGAIN={home}/bin/start.sh; . {here.Write($"{home}/bin/shared", "A=1")}");
         here.Write("../state/count", "1");
         here.Write("../logs/start", "x");
         here.Write("../conf/postgresql.base.conf", "shared_preload_libraries = 'old'");
@@ -88,11 +88,12 @@ public sealed class ReferenceSearchTests
         var files = node.Entries.Where(entry => entry.Type != ManifestEntryType.Directory).Select(entry => entry.Path);
         Assert.Equal(
             [
-                "bin/start.sh", "bin/vip.env", "conf/postgresql.base.conf", "conf/postgresql.conf", "etc/patroni.yml",
-                "issued/1.crt", "live/rest.crt", "pg/our key",
+                "bin/shared", "bin/start.sh", "bin/vip.env", "conf/postgresql.base.conf", "conf/postgresql.conf",
+                "etc/patroni.yml", "issued/1.crt", "live/rest.crt", "pg/our key",
             ],
             Below(files));
         Assert.DoesNotContain("/etc/passwd", files);
+        Assert.Contains(node.Layout!.Needs, need => need.Name == $"{home}/state/count");
         Assert.Equal(["bin", "issued", "live", "logs", "pg", "pg/data", "state"], Below(node.Layout!.Paths));
         Assert.Equal(["timescaledb", "pg_cron"], node.References!.Libraries);
         var obstacle = RestorablePaths.ObstacleOn(here.Nodes.Get("pg-a"), here.Topology, node);

@@ -28,6 +28,12 @@ internal sealed record VerifyLayout : NodeStep
         Layout = layout,
     };
 
+    // The link is a part of the data, and both programs make a folder of it by default.
+    public override string? Caution() => Layout.Any(entry => UnixPath.Name(entry.Path) == "pg_wal" && entry.IsLink())
+        ? "pg_wal was a link on the old host. It comes back as a folder on the disk of the data, unless pgBackRest has "
+            + "link-all=y and Patroni's basebackup has waldir. To move it afterwards, stop Patroni on that host first."
+        : null;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var live = await LiveConfiguration.StatAsync(Seen, Layout.Select(entry => entry.Path), cancellation)
