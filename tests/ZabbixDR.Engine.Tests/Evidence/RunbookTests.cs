@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Evidence.Runbook;
 using ZabbixDR.Engine.Nodes;
@@ -60,6 +61,23 @@ public sealed partial class RunbookTests
             Assert.Matches($@"\| \w.+ \| \[{index + 1}\. .+\]\({page.Name}\.md\) \|", pages[0].Text);
         });
         Assert.Contains("(etcd-data-lost.md) (section 5)", pages[2].Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_cover_lists_what_a_new_host_needs_or_says_that_this_is_not_known()
+    {
+        var facts = Facts("Rocky");
+        var archived = new ManifestNode("any", "A", [], true, [], [], [], [])
+        {
+            Facts = new NodeFacts("any", "Rocky Linux 9", [], ["patroni 4.0.6 noarch"], [], []),
+            Layout = new([], [], [new("user", "dba", true, "543"), new("mount", "/data", false, "xfs")], [], []),
+        };
+        facts = facts with { Hosts = [facts.Hosts[0] with { Archived = archived }, .. facts.Hosts.Skip(1)] };
+
+        var cover = RunbookText.Of(facts, DateTimeOffset.UnixEpoch).Pages[0].Text;
+
+        Assert.Contains("patroni 4.0.6\n  - Required: user dba (543)\n  - Also in use: mount /data (xfs)\n", cover);
+        Assert.Contains("not known. Run Backup-DrConfiguration", cover);
     }
 
     [Fact]
