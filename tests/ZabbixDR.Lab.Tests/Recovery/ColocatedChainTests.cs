@@ -100,7 +100,11 @@ public sealed class ColocatedChainTests(LabFixture fixture) : RecoveryChain(fixt
         await Lab.WaitHealthyAsync();
         RequireSame(layout, await Hosts.LayoutAsync());
         var settings = await Hosts.SettingsAsync();
-        RequireNone("Old addresses", settings.Where(line => _moves.Any(move => move.ApplyTo(line) != line)));
+
+        // A promoted server keeps this line without using it. Patroni writes it anew before the server follows again.
+        var unused = $"{await Lab.LeaderAsync()} /pg/data/postgresql.conf: primary_conninfo";
+        var inUse = settings.Where(line => !line.StartsWith(unused, StringComparison.Ordinal));
+        RequireNone("Old addresses", inUse.Where(line => _moves.Any(move => move.ApplyTo(line) != line)));
         var address = Lab.Plan.FirstServer.Address;
         Assert.Contains(settings, line => line.Contains("dynamic:") && line.Contains($"postgres@{address}"));
         Assert.Contains(settings, line => line.Contains("member:") && line.Contains($"https://{address}:2380"));

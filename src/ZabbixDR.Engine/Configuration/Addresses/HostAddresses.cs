@@ -62,7 +62,10 @@ internal sealed partial record HostAddresses(
         let frontend = site.Frontend?.IdnHost
         from one in new[] { (Use: "database", site.Database?.Address), (Use: "frontend", Address: frontend) }
         where IpOf(one.Address) is not null && topology.Nodes.All(node => node.Address != one.Address)
-        select ($"the {one.Use} of site {site.Name}", one.Address!)).ToDictionary();
+        select (NameOf(one.Use, site.Name), one.Address!)).ToDictionary();
+
+    /// <summary>Archives store this name of a virtual address.</summary>
+    public static string NameOf(string use, string site) => $"the {use} of site {site}";
 
     public bool Has(string address) => IpOf(address) is { } wanted && All.Any(one => wanted.Equals(IpOf(one)));
 

@@ -97,6 +97,11 @@ public sealed class ResetPatroniMemberCommand : DeploymentCmdlet
             WriteWarning($"Only {member} has {wal}. The rebuild deletes that.");
         }
 
+        if (await WalLink.FindWarningAsync(Deployment.Topology, reset.Node, cancellation) is { } link)
+        {
+            WriteWarning(link);
+        }
+
         if (AskToChange(reset.Member.Name, "Delete the data of the replica and rebuild it") is not { } permit)
         {
             return;

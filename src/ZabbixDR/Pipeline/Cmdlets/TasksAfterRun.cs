@@ -70,6 +70,7 @@ internal static class TasksAfterRun
                 yield return "This run was only a part of Restore-DrCluster. Run that command again for the rest.";
                 break;
             case SiteRestoreRequest:
+            case ClusterRestoreRequest when afterMove is not null:
                 await foreach (var check in CheckRun.ReadinessAsync(deployment, cancellation))
                 {
                     // The task above has asked for a new archive already.

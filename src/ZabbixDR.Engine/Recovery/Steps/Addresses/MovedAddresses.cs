@@ -31,7 +31,9 @@ internal static class MovedAddresses
                 join node in deployment.Nodes.All on old.Name equals node.Name
                 select OfNodeAsync(deployment, new(archive, old), archives.Nodes.ContainsKey(node.Name), cancellation))
                 .ConfigureAwait(false);
-            var before = manifest.SiteAddresses ?? sites;
+            var before = manifest.SiteAddresses
+                ?? await InferSitesAsync(deployment, archives, [.. ofNodes.SelectMany(moves => moves)], cancellation)
+                    .ConfigureAwait(false);
 
             // An address that several nodes advertise is a virtual one, also if the topology does not name it.
             var ofHosts = ofNodes.SelectMany(moves => moves).GroupBy(move => move.Old)
@@ -84,6 +86,30 @@ internal static class MovedAddresses
             AddressMove.Of(node.Definition, null, new(address, new Dictionary<string, string>(), []), now)));
     }
 
+    // Format 1 has no virtual addresses. A moved Zabbix server's DBHost was that of its site, unless a node had it.
+    private static async Task<Dictionary<string, string>> InferSitesAsync(
+        DeploymentSession deployment, ArchivesToRestore archives, List<AddressMove> moves,
+        CancellationToken cancellation)
+    {
+        var (topology, sites) = (deployment.Topology, HostAddresses.OfSites(deployment.Topology));
+        var known = sites.Values.Concat(topology.Nodes.Select(node => node.Address)).ToList();
+        var moved = moves.Where(move => !known.Contains(move.Old)).Select(move => move.Owner)
+            .Intersect(archives.Nodes.Keys).ToList();
+        known.AddRange(moves.Select(move => move.Old));
+        foreach (var node in moved.Select(deployment.Nodes.Get))
+        {
+            var files = new RestoredFiles(deployment.Configuration, archives.Nodes[node.Name], node);
+            var host = await OfZabbixAsync(topology, node, files, "DBHost", cancellation).ConfigureAwait(false);
+            var name = HostAddresses.NameOf("database", node.Definition.Site);
+            if (IsRemote(host) && !known.Contains(host!) && sites.ContainsKey(name))
+            {
+                sites[name] = host!;
+            }
+        }
+
+        return sites;
+    }
+
     // An address in front of NAT is on no interface, but the topology leads to it.
     private static async Task<IEnumerable<string>> ResolveAsync(string host, CancellationToken cancellation)
     {
@@ -110,18 +136,26 @@ internal static class MovedAddresses
         var settings = await ReadNodeSettings
             .RunAsync(deployment.Topology, node, files, deployment.Secrets, cancellation)
             .ConfigureAwait(false);
-        var found = settings.Settings.Where(one => one.Subject == Agreement.Addresses).Select(one => one.Value)
-            .ToList();
-        if (node.Definition.Roles.Contains(NodeRole.ZabbixServer))
+        var zabbix = await OfZabbixAsync(deployment.Topology, node, files, "NodeAddress", cancellation)
+            .ConfigureAwait(false);
+        return settings.Settings.Where(one => one.Subject == Agreement.Addresses).Select(one => one.Value)
+            .Append(zabbix).OfType<string>().Where(IsRemote);
+    }
+
+    // The host in a setting of the Zabbix server; null if the node has none, or if the setting is a list.
+    private static async Task<string?> OfZabbixAsync(
+        DrTopology topology, INode node, RestoredFiles files, string setting, CancellationToken cancellation)
+    {
+        if (!node.Definition.Roles.Contains(NodeRole.ZabbixServer))
         {
-            var paths = new NodePaths(
-                deployment.Topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
-            var zabbix = await new SettingsSource(node, paths, files, cancellation).ZabbixAsync().ConfigureAwait(false);
-            var endpoint = $"tcp://{zabbix?.Startup["NodeAddress"]}";
-            found.Add(Uri.TryCreate(endpoint, UriKind.Absolute, out var url) ? url.IdnHost : null);
+            return null;
         }
 
-        return found.OfType<string>()
-            .Where(one => HostAddresses.IpOf(one) is { } address && !IPAddress.IsLoopback(address));
+        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
+        var zabbix = await new SettingsSource(node, paths, files, cancellation).ZabbixAsync().ConfigureAwait(false);
+        return Uri.TryCreate($"tcp://{zabbix?.Startup[setting]}", UriKind.Absolute, out var url) ? url.IdnHost : null;
     }
+
+    private static bool IsRemote(string? host) =>
+        HostAddresses.IpOf(host) is { } address && !IPAddress.IsLoopback(address);
 }

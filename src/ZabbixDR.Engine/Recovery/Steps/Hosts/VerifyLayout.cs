@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Configuration.Compare;
 using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Nodes;
@@ -28,11 +29,8 @@ internal sealed record VerifyLayout : NodeStep
         Layout = layout,
     };
 
-    // The link is a part of the data, and both programs make a folder of it by default.
-    public override string? Caution() => Layout.Any(entry => UnixPath.Name(entry.Path) == "pg_wal" && entry.IsLink())
-        ? "pg_wal was a link on the old host. It comes back as a folder on the disk of the data, unless pgBackRest has "
-            + "link-all=y and Patroni's basebackup has waldir. To move it afterwards, stop Patroni on that host first."
-        : null;
+    public override string? Caution() =>
+        Layout.Any(entry => UnixPath.Name(entry.Path) == "pg_wal" && entry.IsLink()) ? WalLink.Warning(Node!) : null;
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {

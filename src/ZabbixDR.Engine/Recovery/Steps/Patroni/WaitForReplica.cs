@@ -139,6 +139,7 @@ internal sealed record WaitForReplica : NodeStep
         var patroni = _isRebuilt
             ? throw StandbyStillDiverged(evidence)
             : await RunNodes.ChangePatroniAsync(Node!, cancellation).ConfigureAwait(false);
+        var ofLink = await WalLink.FindWarningAsync(Deployment.Topology, Seen, cancellation).ConfigureAwait(false);
         try
         {
             // Without force, Patroni refuses while it rewinds.
@@ -153,7 +154,7 @@ internal sealed record WaitForReplica : NodeStep
         diverged.Reset();
         var why = obstacle ?? "Patroni's log there says why";
         messages?.Report(new OperationMessage(
-            IsWarning: true, $"Rebuilding {Node}: {evidence}, and Patroni cannot rewind it ({why})."));
+            IsWarning: true, $"Rebuilding {Node}: {evidence}, and Patroni cannot rewind it ({why}). {ofLink}".Trim()));
     }
 
     private async Task<string?> FindObstacleAsync(CancellationToken cancellation)
