@@ -15,9 +15,11 @@ systemctl show --property=ControlGroup -- "$@" 2>/dev/null | sed -n 's/^ControlG
         systemctl show --property=SupplementaryGroups --value -- "${group##*/}" | xargs -r getent group |
             awk -F : '{ print "group", $3, $1 }'
         cat "/sys/fs/cgroup$group/cgroup.procs" "/sys/fs/cgroup/systemd$group/cgroup.procs" | while read -r pid; do
-            read -r status <"/proc/$pid/stat" && read -r name <"/proc/$pid/comm" || continue
+            read -r status <"/proc/$pid/stat" || continue
+            read -r name <"/proc/$pid/comm" || continue
             parent=${status##*) ? } parent=${parent%% *}
-            read -r above <"/proc/$parent/comm" && [ "$name" != "$above" ] || continue
+            read -r above <"/proc/$parent/comm" || continue
+            [ "$name" != "$above" ] || continue
             case $parent/$name in
                 1/pgbackrest) ;;
                 1/* | */etcd | */patroni | */postgres | */postmaster | */pgbouncer | */zabbix_server) describe "$pid" ;;

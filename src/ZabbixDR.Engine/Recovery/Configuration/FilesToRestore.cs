@@ -50,7 +50,11 @@ public sealed record FilesToRestore(
                 node => node.Name,
                 node => RestorablePaths.ObstacleOn(node, deployment.Topology, manifest.Find(node.Name)),
                 StringComparer.Ordinal);
-            var chosen = outcome.Differences.Where(IsChosen).ToLookup(one => obstacles[one.Node](one.Path));
+            var named = nodes.ToDictionary(
+                node => node.Name, node => Paths.Select(path => path.In(manifest.Find(node.Name))).ToList());
+            var chosen = outcome.Differences.Where(IsChosen)
+                .Where(one => Paths.Count == 0 || named[one.Node].Exists(selects => selects(one.Path)))
+                .ToLookup(one => obstacles[one.Node](one.Path));
             found.AddRange(chosen[null]);
             failures.AddRange(outcome.Failures);
             failures.AddRange(
@@ -71,8 +75,7 @@ public sealed record FilesToRestore(
         return new ConfigurationComparisonOutcome(found, failures);
 
         bool IsChosen(DrConfigurationDifference one) => one.Change != DrConfigurationChange.Removed
-            && (differences.Count == 0 || differences.Contains((one.Node, one.Path)))
-            && (Paths.Count == 0 || Paths.Any(path => path.Selects(one.Path)));
+            && (differences.Count == 0 || differences.Contains((one.Node, one.Path)));
     }
 
     /// <summary>The error if it is not clear from which archive to restore.</summary>

@@ -1,7 +1,9 @@
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 
 namespace ZabbixDR.Engine.Recovery.Configuration;
@@ -27,7 +29,7 @@ public sealed record NamedPath(string Name, Func<string, bool> Selects)
         {
             var manifest = await own.ReadManifestAsync(archive.Path, cancellation).ConfigureAwait(false);
             archived.AddRange(archive.Nodes.SelectMany(node => PathsIn(manifest, node)));
-            without.AddRange(archive.Nodes.Where(node => !PathsIn(manifest, node).Any(Selects)));
+            without.AddRange(archive.Nodes.Where(node => !Has(manifest, node)));
         }
 
         if (without.Count == 0)
@@ -37,7 +39,7 @@ public sealed record NamedPath(string Name, Func<string, bool> Selects)
 
         var meant = archived.Find(IsTypedLike);
         var hint = meant is null ? "" : $" Did you mean {meant}?";
-        var isElsewhere = archived.Exists(path => Selects(path));
+        var isElsewhere = without.Count < archives.Sum(archive => archive.Nodes.Count);
         if (!isElsewhere && !without.Exists(node => RestorablePaths.Covers(own.Topology, node)(Name)))
         {
             return ConfigurationPathNotCovered(hint);
@@ -47,7 +49,7 @@ public sealed record NamedPath(string Name, Func<string, bool> Selects)
         var directory = Path.GetDirectoryName(archives[0].Path)!;
         await foreach (var (file, manifest, _) in own.ReadAllAsync(directory, cancellation).ConfigureAwait(false))
         {
-            if (manifest is not null && without.Find(node => PathsIn(manifest, node).Any(Selects)) is { } node)
+            if (manifest is not null && without.Find(node => Has(manifest, node)) is { } node)
             {
                 var used = archives.First(archive => archive.Nodes.Contains(node));
                 return ConfigurationPathNotArchived(
@@ -59,6 +61,18 @@ public sealed record NamedPath(string Name, Func<string, bool> Selects)
             ? null
             : ConfigurationPathNotArchived(null, archives, $"No other archive there has it.{hint}");
     }
+
+    /// <summary>Whether it selects a path of an archive, which has each file at its place behind the links.</summary>
+    internal Func<string, bool> In(ManifestNode? node)
+    {
+        var wildcard = Name.AsSpan().IndexOfAny('*', '?', '[');
+        var named = wildcard < 0 ? Name : AsOwner.FolderOf(Name[..wildcard]);
+        var real = new PathTree(node?.Entries ?? []).Resolve(named);
+        return path => Selects(path) || (UnixPath.IsIn(path, real) && Selects(named + path[real.Length..]));
+    }
+
+    private bool Has(ConfigurationManifest manifest, INode node) =>
+        PathsIn(manifest, node).Any(In(manifest.Find(node.Name)));
 
     private static IEnumerable<string> PathsIn(ConfigurationManifest manifest, INode node) =>
         (manifest.Find(node.Name)?.Entries ?? []).Select(entry => entry.Path);

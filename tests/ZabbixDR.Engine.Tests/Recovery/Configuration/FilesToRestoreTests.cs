@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Recovery.Configuration;
 using ZabbixDR.Engine.Tests.Configuration;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
+using ZabbixDR.Engine.Tests.Recovery.Steps.Hosts;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Configuration;
 
@@ -35,6 +36,22 @@ public sealed class FilesToRestoreTests
         damaged = await Assert.ThrowsAsync<DrException>(
             () => session.Configuration.FindNewestAsync(session.Nodes.All, CancellationToken.None));
         Assert.EndsWith($"-ArchivePath {older.Path}", damaged.Remedy, StringComparison.Ordinal);
+    }
+
+    [RootFact]
+    public async Task A_file_can_be_named_through_an_archived_link()
+    {
+        await using var host = new LocalRebuild("link/a.conf");
+        await host.ShellAsync("mkdir real; ln -s real link; echo old >real/a.conf");
+        await host.BackUpAsync();
+        await host.ShellAsync("echo new >real/a.conf");
+        var name = $"{host.Root}/link/a.conf";
+        var archives = await host.Session.Configuration.FindNewestAsync(host.Session.Nodes.All, default);
+
+        var found = await new FilesToRestore([], [new(name, name.Equals)]).FindAsync(host.Session, archives, default);
+
+        Assert.Empty(found.Failures);
+        Assert.Equal($"{host.Root}/real/a.conf", Assert.Single(found.Differences).Path);
     }
 
     [Theory]
