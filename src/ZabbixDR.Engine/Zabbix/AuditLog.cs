@@ -6,9 +6,9 @@ using ZabbixDR.Engine.Nodes;
 namespace ZabbixDR.Engine.Zabbix;
 
 /// <summary>
-/// Reads Zabbix's audit log, with the transaction of each entry: Zabbix writes an entry in the transaction that makes
-/// the change. The query runs with the privileges of the table's owner, in a transaction that is rolled back. Every
-/// member throws the errors of <see cref="INode"/>.
+/// Reads Zabbix's audit log, with the transaction that wrote each entry. Except in low-level discovery, that one also
+/// makes the change. The query runs with the privileges of the table's owner, in a transaction that is rolled back.
+/// Every member throws the errors of <see cref="INode"/>.
 /// </summary>
 /// <param name="primary">The node of the primary. A standby cannot create the function that drops privileges.</param>
 /// <param name="server">The connection settings.</param>
@@ -16,6 +16,7 @@ namespace ZabbixDR.Engine.Zabbix;
 internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSchema schema)
 {
     private const string Deletions = "resourcetype IN (4, 30) AND action = 2";
+    private const string ServerDeletions = "action = 2 AND ip = ''";
     private static readonly string s_script = EmbeddedText.Read("read-audit-log.sql");
 
     // An entry has the time of another host's clock, and its transaction may commit much later.
@@ -31,6 +32,24 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
     {
         return ReadAsync(Between(first, last), $"ARRAY[{string.Join(',', transactions)}]", cancellation);
     }
+
+    /// <summary>
+    /// Reads the entries around a period that may match wildcard patterns, with all changes of LLD rules and all
+    /// deletions by the server.
+    /// </summary>
+    public Task<AuditEntries> OfPatternsAsync(
+        IEnumerable<string> names, IEnumerable<string> users, DateTimeOffset first, DateTimeOffset last,
+        CancellationToken cancellation)
+    {
+        var wanted = $"({MayMatch("resourcename", names)}) AND ({MayMatch("username", users)}) "
+            + $"OR resourcetype = {ZabbixAuditResource.LldRule:D} AND action = 1 OR {ServerDeletions}";
+        return ReadAsync($"{Between(first, last)} AND ({wanted})", "NULL", cancellation);
+    }
+
+    /// <summary>Reads what the Zabbix server has deleted around a period.</summary>
+    public Task<AuditEntries> OfServerDeletionsAsync(
+        DateTimeOffset first, DateTimeOffset last, CancellationToken cancellation) =>
+        ReadAsync($"{Between(first, last)} AND {ServerDeletions}", "NULL", cancellation);
 
     /// <summary>Reads the deletions of hosts and templates, oldest first.</summary>
     /// <param name="prefixes">Their technical names begin with one of these, in any case.</param>
@@ -78,6 +97,14 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
     private static IEnumerable<DetailedAuditEntry> WithDetails(IEnumerable<string> lines) =>
         lines.Where(line => line.StartsWith('{')).Select(line => new DetailedAuditEntry(
             Parse(line), $"{JsonSerializer.Deserialize<JsonElement>(line).GetProperty("Details")}"));
+
+    // Beyond ASCII, PostgreSQL and PowerShell may differ in the case of a letter. So only the plain start counts.
+    private static string MayMatch(string column, IEnumerable<string> patterns) => string.Join(
+        " OR ",
+        patterns.DefaultIfEmpty("*")
+            .Select(pattern => pattern.TakeWhile(one => char.IsAsciiLetterOrDigit(one) || one is '-' or '_' or '.'))
+            .Select(start => SqlText.Literal(string.Concat(start).ToUpperInvariant()))
+            .Select(start => $"starts_with(upper({column} COLLATE \"C\"), {start})"));
 
     private static string Between(DateTimeOffset first, DateTimeOffset last) => string.Create(
         CultureInfo.InvariantCulture,

@@ -18,6 +18,16 @@ internal sealed class OwnerQuery(INode primary, PostgresSettings server, ZabbixS
 
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
 
+    /// <summary>Runs a query for one column of text, as the owner of the table of hosts.</summary>
+    public Task<IReadOnlyList<string>> SelectAsync(string query, CancellationToken cancellation) => RunAsync(
+        "the search in Zabbix's tables",
+        $"""
+        SELECT {SqlText.Literal(query)} AS query, relowner::regrole AS owner
+        FROM pg_class WHERE oid = format('%I.hosts', :'schema')::regclass \gset
+
+        """,
+        cancellation);
+
     /// <summary>Runs a query, and returns its lines.</summary>
     /// <param name="title">Its purpose, for messages.</param>
     /// <param name="preparation">A script that sets psql's variables <c>query</c> and <c>owner</c>.</param>

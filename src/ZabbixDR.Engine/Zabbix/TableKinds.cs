@@ -38,6 +38,14 @@ internal static partial class TableKinds
     /// <summary>Whether it is never restored: values, events, logs, logins, queues, and what is calculated.</summary>
     public static bool IsUnsearched(string table) => UnsearchedName().IsMatch(table);
 
+    /// <summary>Whether it has what users set up, and not only what Zabbix notes by itself.</summary>
+    public static bool IsConfiguration(string table) => !IsUnsearched(table) && !Expires(table)
+        && !NotedName().IsMatch(table);
+
+    /// <summary>Whether Zabbix updates its rows by itself. describe-schema.sql has the columns.</summary>
+    public static bool HasState(string table) => table is "triggers" or "hosts" or "interface" or "users" or "token"
+        or "services" or "report" or "drules" or "httptest" or "config" or "settings" or "host_inventory";
+
     /// <summary>Whether it has history or trends.</summary>
     public static bool HasValues(string table) => table is "history" or "history_uint" or "history_str"
         or "history_text" or "history_log" or "history_bin" or "history_json" or "trends" or "trends_uint";
@@ -59,6 +67,9 @@ internal static partial class TableKinds
         || table is "alerts" or "acknowledges" or "event_recovery" or "event_symptom" or "event_tag" or "problem_tag";
 
     private static bool IsOfTask(string table) => table.StartsWith("task_", StringComparison.Ordinal);
+
+    [GeneratedRegex(Recorded + "|_discovery$|^(profiles|dhosts)$")]
+    private static partial Regex NotedName();
 
     [GeneratedRegex(Unsearched)]
     private static partial Regex UnsearchedName();

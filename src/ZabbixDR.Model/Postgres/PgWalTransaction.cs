@@ -37,7 +37,7 @@ public sealed partial record PgWalTransaction
     /// <summary>The routine work that it looks like.</summary>
     public PgHousekeeping Housekeeping { get; init; }
 
-    /// <summary>The entries that it wrote to Zabbix's audit log.</summary>
+    /// <summary>Its entries in Zabbix's audit log.</summary>
     public IReadOnlyList<ZabbixAuditEntry> Audit { get => field.Listed(); init; } = [];
 
     /// <summary>The Zabbix user who made the change; null if the audit log has no entry.</summary>

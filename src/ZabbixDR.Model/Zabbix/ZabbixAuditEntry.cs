@@ -28,7 +28,8 @@ public sealed record ZabbixAuditEntry
     public required string RecordSet { get; init; }
 
     /// <summary>
-    /// The number of the transaction that wrote the entry; null in a compressed chunk, which does not keep it.
+    /// The number of the transaction that wrote the entry; null in a compressed chunk, which does not keep it. For a
+    /// deletion by low-level discovery, which is logged later, that of the deletion.
     /// </summary>
     public uint? Xid { get; init; }
 

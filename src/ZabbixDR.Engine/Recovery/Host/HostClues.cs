@@ -71,15 +71,8 @@ internal sealed class HostClues(INode primary, PostgresSettings server, ZabbixSc
 
     private async Task<IReadOnlyList<string>> ReadAsync(string query, CancellationToken cancellation)
     {
-        var preparation =
-            $"""
-            SELECT {SqlText.Literal($"SELECT to_json(name)::text FROM ({query}) found")} AS query,
-                relowner::regrole AS owner
-            FROM pg_class WHERE oid = format('%I.hosts', :'schema')::regclass \gset
-
-            """;
         var lines = await new OwnerQuery(primary, server, schema)
-            .RunAsync("the search in Zabbix's tables", preparation, cancellation).ConfigureAwait(false);
+            .SelectAsync($"SELECT to_json(name)::text FROM ({query}) found", cancellation).ConfigureAwait(false);
         return
         [
             .. lines.Where(line => line.StartsWith('"'))

@@ -17,8 +17,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// others. They come in the order of the WAL, in which a recovery replays them. Changes of a subtransaction count for
 /// its transaction, unless they were rolled back.</para>
 /// <para>Zabbix's audit log adds the user and the names: "Admin deleted 50 hosts: web01, web02, web03, …". -Name and
-/// -User search in it. A warning says if the log is off or has no entry for a deletion. Zabbix does not log the link
-/// between a host and a template, so an unlinked template has no name, and may have no user.</para>
+/// -User search in it first, and then read only the WAL around its entries. They cannot find a change without an entry.
+/// Use -Table for that: hostmacro for a host's macro that was changed through the API, and hosts_templates for an
+/// unlinked template. A warning says if the log is off.</para>
 /// <para>The work of Zabbix's housekeeper, the compression of chunks and the retention of chunks and partitions are
 /// marked, and -ExcludeHousekeeping leaves them out. The WAL does not say who made a change: a partition that was
 /// dropped by hand is marked as retention too. Chunks and partitions count for their parent table.</para>
@@ -34,7 +35,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// is true and its counts may be too low. An earlier -After shows all of it.</para>
 /// <para>The command changes no data. It needs the privileges of profile Operate. It fetches the segments one by one,
 /// at low priority, into a folder in /var/tmp of the node, and removes the folder at the end, also after Ctrl+C. It
-/// reads all WAL before it returns anything, because a restore may follow in the pipeline. Give the shortest time range
+/// reads the WAL before it returns anything, because a restore may follow in the pipeline. Give the shortest time range
 /// that you can.</para>
 /// </remarks>
 /// <example>
@@ -92,8 +93,7 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
     /// no name any more.
     /// </summary>
     [Parameter, Alias("Relation")]
-    [SupportsWildcards]
-    [ValidateNotNullOrEmpty]
+    [SupportsWildcards, ValidateNotNullOrEmpty]
     public string[]? Table { get; set; }
 
     /// <summary>
@@ -109,6 +109,13 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
     /// </summary>
     [Parameter, SupportsWildcards, ValidateNotNullOrEmpty]
     public string[]? User { get; set; }
+
+    /// <summary>
+    /// With -Name or -User, returns the change of an LLD rule together with the later deletions by discovery whose
+    /// names fit its item or host prototypes, on any host. Either of them may match. Implies -All.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter IncludeDiscovery { get; set; }
 
     /// <summary>Leaves out the transactions that are marked as housekeeper, compression or retention.</summary>
     [Parameter]
@@ -141,8 +148,7 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
     public string? Node { get; set; }
 
     /// <summary>Number of the repository, 1 to 256. Default: the one that has most of the WAL.</summary>
-    [Parameter]
-    [ValidateRange(1, 256)]
+    [Parameter, ValidateRange(1, 256)]
     public int? Repository { get; set; }
 
     /// <summary>Timeline whose WAL is read. Default: the newest.</summary>
@@ -171,11 +177,14 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
         var before = Before is null ? now : TargetTime.ParseOrAge(Before, TimeZone, now);
         var search = new TransactionSearch(TargetTime.ParseOrAge(After, TimeZone, now), before)
         {
-            All = All,
+            All = All || IncludeDiscovery,
+            IncludeDiscovery = IncludeDiscovery,
             ArchiveWal = ArchiveWal,
             Table = NameFilter.Matcher(Table),
             Name = NameFilter.Matcher(Name),
             User = NameFilter.Matcher(User),
+            NamePatterns = Name ?? [],
+            UserPatterns = User ?? [],
             ExcludeHousekeeping = ExcludeHousekeeping,
             MinimumRows = MinimumRows,
             Node = Node,

@@ -1,5 +1,3 @@
-using ZabbixDR.Engine.Cluster;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
@@ -7,54 +5,9 @@ namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 /// <summary>Adds the entries of Zabbix's audit log to transactions, and says where the log cannot help.</summary>
 internal static class AuditedTransactions
 {
-    private const string Instead = "Search by -Table instead of -Name and -User.";
+    public const string Instead = "Search by -Table instead of -Name and -User.";
     private static readonly TimeSpan s_beforeCommit = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_clockDifference = TimeSpan.FromSeconds(2);
-
-    /// <summary>Reads the log on the primary. A failure is a warning.</summary>
-    public static async Task<IReadOnlyList<PgWalTransaction>> ReadAsync(
-        DeploymentSession deployment,
-        ZabbixSchema schema,
-        ZabbixTables tables,
-        IReadOnlyList<PgWalTransaction> transactions,
-        IProgress<OperationMessage>? messages,
-        CancellationToken cancellation)
-    {
-        var server = deployment.Topology.Postgres!;
-        var asked = transactions.Where(one => one.Housekeeping == PgHousekeeping.None
-            && one.Changes.Any(change => tables.NameOf(change) is not null)).ToList();
-        if (asked.Count == 0)
-        {
-            return transactions;
-        }
-
-        var (audited, failure) = await DrException.TryAsync(AddAsync).ConfigureAwait(false);
-        if (failure is not null)
-        {
-            Warn($"Zabbix's audit log cannot be read, so users and names are unknown. {Instead} {failure.Message}");
-        }
-
-        return audited ?? transactions;
-
-        async Task<IReadOnlyList<PgWalTransaction>> AddAsync()
-        {
-            var (primary, timeline, _, _) = await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
-            var log = await new AuditLog(primary, server, schema).OfTransactionsAsync(
-                asked.Where(one => MayHaveLogged(one, tables)).Select(one => one.Xid),
-                asked.Min(one => one.Time),
-                asked.Max(one => one.Time),
-                cancellation).ConfigureAwait(false);
-            var joined = Join(transactions, log.Entries, tables, timeline);
-            if (Warning(joined, log.IsOff, tables) is { } warning)
-            {
-                Warn(warning);
-            }
-
-            return joined;
-        }
-
-        void Warn(string text) => messages?.Report(new OperationMessage(IsWarning: true, text));
-    }
 
     /// <summary>Gives each transaction its entries.</summary>
     /// <param name="transactions">The transactions.</param>
@@ -102,7 +55,29 @@ internal static class AuditedTransactions
                 + $"the change was made with SQL. Transactions without user and names: {silent}. {Instead}";
     }
 
-    private static bool MayHaveLogged(PgWalTransaction transaction, ZabbixTables tables) =>
+    /// <summary>What a search by name or user may have missed; null if the WAL shows nothing of that kind.</summary>
+    /// <param name="transactions">The transactions, with their entries.</param>
+    /// <param name="isWhole">Whether all WAL of the period was read.</param>
+    /// <param name="tables">Zabbix's tables.</param>
+    internal static string? LeftOut(IEnumerable<PgWalTransaction> transactions, bool isWhole, ZabbixTables tables)
+    {
+        var unlogged = transactions.Where(one => one is { Audit: [], Housekeeping: PgHousekeeping.None })
+            .Select(one => (one.Xid, Table: one.Changes.Select(ConfigurationOf).OfType<string>().FirstOrDefault()))
+            .Where(one => one.Table is not null).Select(one => $"{one.Xid} ({one.Table})").Reverse().ToList();
+        var seen = unlogged.Count == 0 ? "" : $" Left out, at least: {NameList.Of(unlogged, most: 5)}.";
+        return isWhole && unlogged.Count == 0
+            ? null
+            : "Changes without an entry in Zabbix's audit log need a search without -Name and -User, such as "
+                + $"-Table hostmacro -All.{seen}";
+
+        string? ConfigurationOf(PgRelationChange change) =>
+            tables.NameOf(change) is { } table && TableKinds.IsConfiguration(table)
+                && (change.Inserted + change.Deleted > 0 || !TableKinds.HasState(table))
+                ? table
+                : null;
+    }
+
+    internal static bool MayHaveLogged(PgWalTransaction transaction, ZabbixTables tables) =>
         transaction.Housekeeping == PgHousekeeping.None && (transaction.IsPartial || tables.Logged(transaction) > 0);
 
     private static bool IsAtCommit(List<ZabbixAuditEntry> entries, PgWalTransaction transaction)

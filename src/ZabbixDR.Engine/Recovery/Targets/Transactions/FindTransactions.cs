@@ -67,38 +67,13 @@ public static class FindTransactions
             : null;
         var names = await RelationNames.OpenAsync(postgres, read.Node!, older, messages, cancellation)
             .ConfigureAwait(false);
-        var gaps = new SpanGaps(search, wal, messages);
         var fetch = deployment.PgBackRest.FetchSegmentCommand(node, wal.Repository);
-        var total = (double)wal.Stretches.Sum(stretch => stretch.Count);
-        var done = 0L;
-        var lines = new List<WalDumpLine>();
-        for (var index = 0; index < wal.Stretches.Count && !gaps.IsBehind; index++)
-        {
-            var stretch = wal.Stretches[index];
-            var command = WalDumpScript.Command(stretch, search, bin, fetch, settings.User);
-            await foreach (var line in LinesAsync(node, command, cancellation).ConfigureAwait(false))
-            {
-                switch (WalDumpLine.Read(line))
-                {
-                    case WalDumpLine.Progressed { Segments: var count }:
-                        var segment = wal.Name(stretch.First + count - 1);
-                        progress?.Report(new OperationProgress($"reading {segment}", (done + count) / total));
-                        break;
-                    case WalDumpLine.Complained complaint:
-                        gaps.Unreadable(complaint);
-                        break;
-                    case WalDumpLine.Ended ended:
-                        gaps.Seen(index, ended);
-                        break;
-                    case var other:
-                        lines.Add(other);
-                        break;
-                }
-            }
-
-            done += stretch.Count;
-        }
-
+        var audit = search.IsWalOnly
+            ? null
+            : await OpenAuditAsync(deployment, read.Node!, search, messages, cancellation).ConfigureAwait(false);
+        var gaps = new SpanGaps(search, wal, messages);
+        var (all, isWhole) = await new ReadTransactions(search, wal, names, gaps, Dump, progress)
+            .RunAsync(audit, needsEnd: !isComplete, cancellation).ConfigureAwait(false);
         if (!gaps.IsBehind && !isComplete)
         {
             var (status, _) = await DrException.TryAsync(() => postgres.GetStatusAsync(read.Node!, cancellation))
@@ -106,37 +81,23 @@ public static class FindTransactions
             gaps.NotArchived(status, read.Node!.Name);
         }
 
-        progress?.Report(new OperationProgress("reading the catalog and Zabbix's audit log"));
-        var all = await NameAsync(lines, wal.Path.Timeline, names, cancellation).ConfigureAwait(false);
-        return await SelectAsync(deployment, read.Node!, search, all, messages, cancellation).ConfigureAwait(false);
-    }
-
-    // Only at the end: a later transaction can show whose partition an earlier one changed.
-    private static async Task<IReadOnlyList<PgWalTransaction>> NameAsync(
-        List<WalDumpLine> lines, int timeline, RelationNames names, CancellationToken cancellation)
-    {
-        var parents = new PartitionParents(names);
-        await parents.LearnAsync(lines, cancellation).ConfigureAwait(false);
-        var all = new List<PgWalTransaction>();
-        foreach (var found in lines.OfType<WalDumpLine.Found>())
+        progress?.Report(new OperationProgress("reading Zabbix's audit log"));
+        if (audit is not null)
         {
-            all.Add(await TransactionReport.MakeAsync(found.Transaction, timeline, names, parents, cancellation)
-                .ConfigureAwait(false));
+            return await audit.SelectAsync(all, isWhole, cancellation).ConfigureAwait(false);
         }
 
-        return all;
-    }
-
-    private static async Task<IReadOnlyList<PgWalTransaction>> SelectAsync(
-        DeploymentSession deployment, INode node, TransactionSearch search, IReadOnlyList<PgWalTransaction> all,
-        IProgress<OperationMessage>? messages, CancellationToken cancellation)
-    {
         var filter = new TransactionFilter(search);
-        if (search.IsWalOnly)
-        {
-            return filter.ByChanges(all, messages);
-        }
+        return filter.ByAudit(filter.ByChanges(all, messages), null);
 
+        IAsyncEnumerable<string> Dump(WalStretch stretch, TransactionSearch part) =>
+            LinesAsync(node, WalDumpScript.Command(stretch, part, bin, fetch, settings.User), cancellation);
+    }
+
+    private static async Task<AuditSearch?> OpenAuditAsync(
+        DeploymentSession deployment, INode node, TransactionSearch search, IProgress<OperationMessage>? messages,
+        CancellationToken cancellation)
+    {
         var (schema, failure) = await DrException.TryAsync(() => FindSchemaAsync(deployment, node, cancellation))
             .ConfigureAwait(false);
         if (schema is null)
@@ -144,14 +105,10 @@ public static class FindTransactions
             var warning = "Zabbix's tables were not found, so users, names and the housekeeper's transactions are "
                 + $"unknown. {failure?.Message}";
             messages?.Report(new OperationMessage(IsWarning: true, warning.TrimEnd()));
-            return filter.ByAudit(filter.ByChanges(all, messages), null);
+            return null;
         }
 
-        var tables = new ZabbixTables(deployment.Topology.Postgres!.Database, SafeText.Of(schema.Name));
-        var changed = filter.ByChanges(ZabbixHousekeeper.Mark(all, tables), messages);
-        var audited = await AuditedTransactions.ReadAsync(deployment, schema, tables, changed, messages, cancellation)
-            .ConfigureAwait(false);
-        return filter.ByAudit(audited, tables);
+        return new AuditSearch(deployment, schema, search, messages);
     }
 
     private static async Task<ZabbixSchema?> FindSchemaAsync(

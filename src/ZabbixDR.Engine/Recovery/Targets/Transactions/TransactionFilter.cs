@@ -27,9 +27,11 @@ internal sealed class TransactionFilter(TransactionSearch search)
     /// <summary>Selects by what the audit log says, and describes each transaction.</summary>
     /// <param name="audited">The transactions, with their entries.</param>
     /// <param name="tables">Zabbix's tables; null if they are unknown.</param>
-    public IReadOnlyList<PgWalTransaction> ByAudit(IEnumerable<PgWalTransaction> audited, ZabbixTables? tables) =>
+    /// <param name="isSought">Selects entries; null for those that the search matches.</param>
+    public IReadOnlyList<PgWalTransaction> ByAudit(
+        IEnumerable<PgWalTransaction> audited, ZabbixTables? tables, Func<ZabbixAuditEntry, bool>? isSought = null) =>
     [
-        .. audited.Where(one => (search.Name is null && search.User is null) || one.Audit.Any(IsAsked))
+        .. audited.Where(one => !search.IsByAudit || one.Audit.Any(isSought ?? search.Matches))
             .Select(one => one with
             {
                 Changes =
@@ -53,9 +55,6 @@ internal sealed class TransactionFilter(TransactionSearch search)
         return search.Table is { } isAsked
             && (isAsked(change.File) || names.Any(name => isAsked(name) || isAsked(name.Split('.', 2)[^1])));
     }
-
-    private bool IsAsked(ZabbixAuditEntry entry) =>
-        search.Name?.Invoke(entry.Name) != false && search.User?.Invoke(entry.User) != false;
 
     // A few hosts mean more than the thousands of rows that went with them.
     private static bool IsHosts(PgRelationChange change, ZabbixTables? tables) =>

@@ -23,6 +23,21 @@ public sealed record TransactionSearch(DateTimeOffset After, DateTimeOffset Befo
     /// <summary>Selects transactions by the user in Zabbix's audit log; null for all.</summary>
     public Func<string, bool>? User { get; init; }
 
+    /// <summary>The wildcard patterns behind <see cref="Name"/>, which narrow the query of the audit log.</summary>
+    public IReadOnlyList<string> NamePatterns { get; init; } = [];
+
+    /// <summary>The same for <see cref="User"/>.</summary>
+    public IReadOnlyList<string> UserPatterns { get; init; } = [];
+
+    /// <summary>Whether the change of an LLD rule and the deletions after it select each other.</summary>
+    public bool IncludeDiscovery { get; init; }
+
+    /// <summary>Whether only transactions with an entry in the audit log can match.</summary>
+    internal bool IsByAudit => Name is not null || User is not null;
+
+    /// <summary>Whether the dump tells each commit up to its very end, and the running transactions.</summary>
+    internal bool IsExcerpt { get; init; }
+
     /// <summary>Whether to leave out housekeeping, compression and retention.</summary>
     public bool ExcludeHousekeeping { get; init; }
 
@@ -51,4 +66,7 @@ public sealed record TransactionSearch(DateTimeOffset After, DateTimeOffset Befo
 
     /// <summary>The time limit for reading the WAL. The duration grows with the amount of WAL.</summary>
     public TimeSpan TimeLimit { get; init; } = TimeSpan.FromHours(1);
+
+    internal bool Matches(ZabbixAuditEntry entry) =>
+        Name?.Invoke(entry.Name) != false && User?.Invoke(entry.User) != false;
 }

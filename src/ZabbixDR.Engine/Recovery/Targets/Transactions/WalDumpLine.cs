@@ -17,6 +17,7 @@ internal abstract record WalDumpLine
             ["P", var count] => new Progressed(Number(count)),
             ["W", var segment, var text] => new Complained(segment, text.Trim()),
             ["E", var done, var first, var newest] => new Ended(done == "1", OptionalTime(first), OptionalTime(newest)),
+            ["R", var next, var oldest] => new Running(Oid(next), Oid(oldest)),
             ["I", var database, var child, var parent] => new Inherits(Oid(database), Oid(child), Oid(parent)),
             ["K", var xid, var files, var oids, var links, var types] => new Regrouped(
                 Oid(xid),
@@ -79,6 +80,11 @@ internal abstract record WalDumpLine
     internal sealed record Regrouped(
         uint Xid, IReadOnlyList<RelationFile> Files, IReadOnlyList<uint> Relations, long Links, long Types)
         : WalDumpLine;
+
+    /// <summary>What the records of running transactions tell about an excerpt of the WAL.</summary>
+    /// <param name="Next">Transactions from this number on began after the start of the excerpt.</param>
+    /// <param name="Oldest">Transactions below this number ended before its end.</param>
+    internal sealed record Running(uint Next, uint Oldest) : WalDumpLine;
 
     /// <summary>A transaction.</summary>
     internal sealed record Found(DumpedTransaction Transaction) : WalDumpLine;

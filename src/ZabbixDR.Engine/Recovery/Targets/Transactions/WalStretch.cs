@@ -15,6 +15,13 @@ internal sealed record WalStretch(int Timeline, long SegmentSize, IReadOnlyList<
     /// <summary>How many segments there are.</summary>
     public long Count => Last - First + 1;
 
+    /// <summary>The rest of the stretch, from one of its segments on.</summary>
+    public WalStretch From(long first) => this with
+    {
+        Ranges =
+            [.. Ranges.Where(one => one.Last >= first).Select(one => one with { First = Math.Max(first, one.First) })],
+    };
+
     /// <summary>Consecutive segments of one timeline.</summary>
     internal sealed record Range(int Timeline, long First, long Last);
 }

@@ -18,6 +18,9 @@ internal sealed record WalToRead(
     // The tolerated difference between the clocks of the primary and the storage.
     private static readonly TimeSpan s_clockDifference = TimeSpan.FromMinutes(1);
 
+    /// <summary>When each segment of the stretches was archived, in their order.</summary>
+    public IReadOnlyList<DateTimeOffset> Archived { get; init; } = [];
+
     /// <summary>The number of segments that are missing between the stretches.</summary>
     public long Missing => Stretches.Count == 0
         ? 0
@@ -57,8 +60,11 @@ internal sealed record WalToRead(
             return new WalToRead(content.Repository, path, size, [], BeginsThere: present.Count == 0);
         }
 
-        var stretches = Split(path.Timeline, size, present[Math.Max(0, first - 1)..]);
-        return new WalToRead(content.Repository, path, size, stretches, BeginsThere: first == 0);
+        var needed = present[Math.Max(0, first - 1)..];
+        return new WalToRead(content.Repository, path, size, Split(path.Timeline, size, needed), first == 0)
+        {
+            Archived = [.. needed.Select(segment => archive.Segments[segment].Time)],
+        };
     }
 
     /// <summary>

@@ -18,13 +18,16 @@ internal static partial class ZabbixWords
         var discovered = DiscoveredHosts(transaction.Audit);
         var groups = transaction.Audit.GroupBy(entry => Rank(entry, discovered)).OrderBy(group => group.Key)
             .Select((group, index) =>
-                (Entries: group.ToList(), Index: index, IsAsked: group.Any(one => isAsked(one.Name))))
+                (Entries: group.ToList(), Index: index, IsAsked: group.Any(IsNamed)))
             .ToList();
         var shown = groups.Where(group => group.Index < MostParts || group.IsAsked).Select(group => Describe(
             group.Entries, discovered.Contains(group.Entries[0]), group.Index == 0 || group.IsAsked, isAsked)).ToList();
         string?[] parts = [Unlinking(transaction, tables), .. shown, shown.Count < groups.Count ? "…" : null];
         var text = string.Join("; ", parts.OfType<string>());
         return text.Length == 0 ? null : $"{transaction.User ?? "somebody"} {text}";
+
+        // An import changes many kinds of objects, and the template says most about it.
+        bool IsNamed(ZabbixAuditEntry entry) => isAsked(entry.Name) || entry.Resource == ZabbixAuditResource.Template;
     }
 
     /// <summary>

@@ -135,6 +135,7 @@ function read(line,  manager, xid, text, operation, file) {
     operation = substr(text, 1, index(text " ", " ") - 1)
     if (manager == "Stand" || manager == "XLOG ") {
         if (operation == "RUNNING_XACTS" && next_xid == "" && match(text, /nextXid [0-9]+/)) next_xid = substr(text, RSTART + 8, RLENGTH - 8) + 0
+        if (operation == "RUNNING_XACTS" && match(text, /oldestRunningXid [0-9]+/)) running_xid = substr(text, RSTART + 17, RLENGTH - 17) + 0
         if (operation == "FPI" && xid && (file = relation(text)) in fresh) filled[file] = 1
         return
     }
@@ -188,5 +189,6 @@ BEGIN {
             fflush()
         }
     }
+    if (excerpt && running_xid != "") print "R", next_xid, running_xid
     print "E", done + 0, first, newest
 }

@@ -134,6 +134,64 @@ public sealed class ZabbixTransactionTests
         Assert.Equal(expected, string.Concat(marks));
     }
 
+    [Fact]
+    public void The_entries_of_discovery_go_to_the_earlier_transactions_that_deleted_as_many_objects()
+    {
+        ZabbixAuditEntry[] entries =
+        [
+            Lost(ZabbixAuditResource.Item, "a", 10), Lost(ZabbixAuditResource.Trigger, "b", 10),
+            Lost(ZabbixAuditResource.Host, "c", 10), Lost(ZabbixAuditResource.Item, "d", 11),
+        ];
+        var discovery = new DiscoveryDeletions(s_tables);
+
+        var joined = discovery.Join(
+            [
+                Transaction(4, -900, "items:1 item_discovery:1"), Transaction(5, 0, "items:1"),
+                Transaction(6, 0, "items:2 item_discovery:2"), Transaction(7, 0, "items:1 item_discovery:1 triggers:1"),
+                Transaction(8, 0, "items:1 item_discovery:1"), Transaction(9, 0, "hosts:1 host_discovery:1"),
+                Transaction(10, 0, "auditlog:-3") with { Audit = entries[..3] },
+            ],
+            entries);
+
+        Assert.Equal(
+            ["", "", "", "ab", "d", "c", ""], joined.Select(one => string.Concat(one.Audit.Select(own => own.Name))));
+        Assert.Null(discovery.Doubt(joined));
+        Assert.EndsWith("swapped: 7, 8.", discovery.Doubt([joined[3]]), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Queues", "Queue (b),Queue (c)")]
+    [InlineData("Queue (b)", "Queue (c),Queues")]
+    [InlineData("Queue (old)", "")]
+    [InlineData("Disk a", "")]
+    public void The_change_of_a_rule_belongs_to_later_deletions_that_fit_its_prototypes(string name, string related)
+    {
+        ZabbixAuditEntry[] entries =
+        [
+            Lost(ZabbixAuditResource.Item, "Queue (old)", 5) with { Time = s_start.AddSeconds(-1) },
+            Entry(ZabbixAuditResource.LldRule, "Queues", 1) with { Action = ZabbixAuditAction.Update },
+            Lost(ZabbixAuditResource.Item, "Queue (b)", 7), Lost(ZabbixAuditResource.Item, "Queue (c)", 7),
+            Lost(ZabbixAuditResource.Item, "Disk a", 8),
+        ];
+
+        var found = DiscoveryRuleChanges.Related(
+            s_search with { Name = one => one == name }, entries, [new(1, ZabbixAuditResource.Item, "Queue ({#Q})")]);
+
+        Assert.Equal(related, string.Join(',', found.Select(entry => entry.Name).Order(StringComparer.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("hostmacro:1", true, "-All. Left out, at least: 7 (hostmacro).")]
+    [InlineData("history:-9 triggers:0 item_rtdata:0 profiles:-1", true, null)]
+    [InlineData("history:-9", false, "-All.")]
+    public void A_search_by_user_says_what_it_may_have_missed(string changes, bool isWhole, string? end) =>
+        Assert.Equal(
+            end,
+            AuditedTransactions.LeftOut([Transaction(7, 0, changes)], isWhole, s_tables)?.Split("hostmacro ")[1]);
+
+    private static ZabbixAuditEntry Lost(ZabbixAuditResource resource, string name, uint xid) =>
+        Entry(resource, name, xid) with { User = "System", Address = "", Xid = xid, RecordSet = $"set{xid}" };
+
     // A change is table:deleted. A negative number stands for inserted rows.
     private static PgWalTransaction Transaction(uint xid, int second, string changes) => new()
     {

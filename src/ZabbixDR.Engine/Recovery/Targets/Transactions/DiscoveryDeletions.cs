@@ -1,0 +1,102 @@
+namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
+
+/// <summary>Gives the deletions of low-level discovery their entries of the audit log.</summary>
+/// <remarks>
+/// The server commits each kind of lost resource by itself, and logs them all when it has processed the rule (lld.c and
+/// lld_common.c in src/zabbix_server/lld). The WAL has no ids of deleted rows. So the entries go to the first earlier
+/// transaction without entries that deleted as many discovered objects.
+/// </remarks>
+/// <param name="tables">Zabbix's tables.</param>
+internal sealed class DiscoveryDeletions(ZabbixTables tables)
+{
+    /// <summary>The user under which the Zabbix server logs.</summary>
+    public const string Server = "System";
+
+    /// <summary>The longest time between a deletion and its entries.</summary>
+    public static readonly TimeSpan LongestDelay = TimeSpan.FromMinutes(2);
+
+    // An object takes those of the later kinds along.
+    private static readonly Kind[] s_kinds =
+    [
+        new(ZabbixAuditResource.Host, "hosts", "host_discovery"),
+        new(ZabbixAuditResource.Item, "items", "item_discovery"),
+        new(ZabbixAuditResource.Trigger, "triggers", "trigger_discovery"),
+        new(ZabbixAuditResource.Graph, "graphs", "graph_discovery"),
+        new(ZabbixAuditResource.HostGroup, "hstgrp", "group_discovery"),
+    ];
+
+    private readonly List<uint[]> _rivals = [];
+
+    public static bool IsOfServer(ZabbixAuditEntry entry) =>
+        entry is { User: Server, Address: "", Action: ZabbixAuditAction.Delete };
+
+    /// <summary>Whether a transaction deleted discovered objects, and logged nothing itself.</summary>
+    public bool IsUnlogged(PgWalTransaction transaction) => KindOf(transaction) is not null;
+
+    /// <summary>Moves the server's entries to the transactions that deleted their objects.</summary>
+    public IReadOnlyList<PgWalTransaction> Join(
+        IReadOnlyList<PgWalTransaction> transactions, IEnumerable<ZabbixAuditEntry> entries)
+    {
+        var open = transactions.Where(IsUnlogged).ToList();
+        var placed = transactions.Where(one => one.Deleted > 0).SelectMany(one => one.Audit).ToHashSet();
+        var moves = entries.Where(entry => IsOfServer(entry) && !placed.Contains(entry))
+            .GroupBy(entry => entry.RecordSet).OrderBy(set => set.First().Time).ThenBy(set => set.First().Xid)
+            .SelectMany(set => Assign([.. set], open)).ToList();
+        var moved = moves.Select(move => move.Entry).ToHashSet();
+        var gained = moves.ToLookup(move => move.Xid, move => move.Entry with { Xid = move.Xid });
+        return
+        [
+            .. transactions.Select(one =>
+                one with { Audit = [.. one.Audit.Where(entry => !moved.Contains(entry)), .. gained[one.Xid]] }),
+        ];
+    }
+
+    /// <summary>The warning if the names of a result may be those of a transaction that is left out.</summary>
+    public string? Doubt(IEnumerable<PgWalTransaction> results)
+    {
+        var shown = results.Select(one => one.Xid).ToHashSet();
+        var doubtful = _rivals.Where(same => shown.Overlaps(same) && !shown.IsSupersetOf(same))
+            .SelectMany(same => same).Distinct().Select(xid => $"{xid}").ToList();
+        return doubtful.Count == 0
+            ? null
+            : "These transactions deleted equally many discovered objects at the same time, so their names may be "
+                + $"swapped: {NameList.Of(doubtful, most: 10)}.";
+    }
+
+    private List<(uint Xid, ZabbixAuditEntry Entry)> Assign(List<ZabbixAuditEntry> set, List<PgWalTransaction> open)
+    {
+        var deleters = new List<PgWalTransaction>();
+        var moves = new List<(uint Xid, ZabbixAuditEntry Entry)>();
+        foreach (var kind in s_kinds)
+        {
+            var own = set.FindAll(entry => entry.Resource == kind.Resource);
+            var left = own.Count - deleters.Sum(one => tables.Deleted(one, kind.Table));
+            var fitting = open.FindAll(one =>
+                Precedes(one, set[0]) && tables.Deleted(one, kind.Table) == left && KindOf(one) == kind);
+            if (fitting is [var first, ..])
+            {
+                deleters.Add(first);
+                open.RemoveAll(one => one.Xid == first.Xid);
+                _rivals.Add([.. fitting.Select(one => one.Xid)]);
+            }
+
+            moves.AddRange(deleters.Where(one => tables.Deleted(one, kind.Table) > 0)
+                .SelectMany(one => own.Select(entry => (one.Xid, entry))));
+        }
+
+        return moves;
+    }
+
+    // An entry in a compressed chunk has only its time, in whole seconds.
+    private static bool Precedes(PgWalTransaction transaction, ZabbixAuditEntry entry) =>
+        (entry.Time - transaction.Time).Duration() <= LongestDelay && (entry.Xid is { } xid
+            ? unchecked((int)(xid - transaction.Xid)) > 0
+            : transaction.Time <= entry.Time.AddSeconds(2));
+
+    private Kind? KindOf(PgWalTransaction transaction) => transaction.Deleted > 0 && tables.Logged(transaction) == 0
+        ? Array.Find(s_kinds, kind =>
+            tables.Deleted(transaction, kind.Table) > 0 && tables.Deleted(transaction, kind.Links) > 0)
+        : null;
+
+    private sealed record Kind(ZabbixAuditResource Resource, string Table, string Links);
+}
