@@ -136,6 +136,23 @@ public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<Plain
                 "SELECT string_agg(objectid || ':' || operation, ' ' ORDER BY objectid) FROM changelog"));
     }
 
+    [Theory]
+    [InlineData("7.0", "tablename, value, housekeeperid BETWEEN 8 AND nextid FROM housekeeper, ids "
+        + "WHERE tablename IN ('events', 'history_uint')", "events|103|t events|203|t history_uint|103|t")]
+    [InlineData("8.0", "object, objectid FROM housekeeper", "0|103 1|203")]
+    public async Task The_housekeeper_gets_tasks_for_what_an_undo_removes(string version, string query, string tasks)
+    {
+        var change = await SampleChange.MakeAsync(
+            postgres,
+            version,
+            "INSERT INTO items (itemid, hostid, key_) VALUES (103, 11, 'new'); INSERT INTO triggers VALUES (203)",
+            "INSERT INTO ids VALUES ('housekeeper', 'housekeeperid', 7)");
+
+        await change.UndoAsync();
+
+        Assert.Equal(tasks, (await change.QueryAsync($"SELECT {query} ORDER BY 1, 2")).Replace('\n', ' '));
+    }
+
     [Fact]
     public async Task Rows_from_before_an_upgrade_of_Zabbix_are_refused()
     {
@@ -297,9 +314,9 @@ public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<Plain
     [InlineData("UPDATE hosts SET name = 'a' WHERE hostid = 11", "UPDATE hosts SET name = 'b' WHERE hostid = 11",
         "host web01 (name)")]
     [InlineData("DELETE FROM host_tag; INSERT INTO host_tag VALUES (2, 11, 'rack', '8')",
-        "UPDATE host_tag SET value = '9'", "host_tag rack (value)")]
+        "UPDATE host_tag SET value = '9'", "host_tag rack of host web01 (value)")]
     [InlineData("DELETE FROM host_tag; INSERT INTO host_tag VALUES (2, 11, 'rack', '8')",
-        "DELETE FROM host_tag", "host_tag rack (replaced)")]
+        "DELETE FROM host_tag", "host_tag rack of host web01 (replaced)")]
     public async Task A_field_that_was_changed_again_is_named_and_only_force_overwrites_it(
         string statements, string later, string conflict)
     {

@@ -17,6 +17,7 @@ internal sealed record ChangeTransaction(ZabbixChange Change, MemoryStream NewRo
     private static readonly string s_pairRows = EmbeddedText.Read("pair-rows.sql");
     private static readonly string s_findConflicts = EmbeddedText.Read("find-conflicts.sql");
     private static readonly string s_revertRows = OwnerFunctions.ReadWith("revert-rows.sql");
+    private static readonly string s_addTasks = EmbeddedText.Read("add-tasks.sql");
     private static readonly string s_logUndo = OwnerFunctions.ReadWith("log-undo.sql");
 
     /// <summary>
@@ -55,7 +56,7 @@ internal sealed record ChangeTransaction(ZabbixChange Change, MemoryStream NewRo
         }
 
         var result = await work.WriteAsync(cancellation).ConfigureAwait(false);
-        await work.Transaction.SendAsync(CreateEntries() + s_logUndo, cancellation).ConfigureAwait(false);
+        await work.Transaction.SendAsync(s_addTasks + CreateEntries() + s_logUndo, cancellation).ConfigureAwait(false);
         string[] notes = (result.Rows, conflicts.Count) switch
         {
             (0, _) => [$"Transaction {Change.Xid} is undone already. Nothing was changed."],

@@ -19,6 +19,14 @@ CREATE FUNCTION pg_temp.label(relname text, content jsonb) RETURNS text LANGUAGE
             content->>'host', nullif(content->>'name', ''), content->>'macro', content->>'tag'))
 $$;
 
+-- Many hosts have the same macro, tag or item.
+CREATE TEMP VIEW owners AS SELECT hostid, host, status FROM :"schema".hosts;
+CREATE FUNCTION pg_temp.full_label(relname text, content jsonb) RETURNS text LANGUAGE sql STABLE AS $$
+    SELECT concat_ws(' of ', pg_temp.label(relname, content), (
+        SELECT pg_temp.label('hosts', to_jsonb(owners.*)) FROM pg_temp.owners
+        WHERE relname <> 'hosts' AND hostid = substring(content->>'hostid', '^[0-9]{1,18}$')::bigint))
+$$;
+
 CREATE TEMP TABLE present ON COMMIT DROP AS
 SELECT relname, key, NULL::jsonb AS content FROM old_keys WHERE id IN (SELECT id FROM changes)
 UNION ALL SELECT relname, key, NULL FROM inserted;
@@ -33,7 +41,7 @@ FROM tables JOIN primary_keys USING (relname) WHERE relname IN (SELECT relname F
 -- The columns that do not have their old value.
 CREATE TEMP TABLE fields ON COMMIT DROP AS
 SELECT id, deleted.relname, key, name, deleted.content->name AS old, present.content->name <> new AS is_conflict,
-    pg_temp.label(deleted.relname, present.content) AS label
+    pg_temp.full_label(deleted.relname, present.content) AS label
 FROM changes JOIN chosen USING (id) JOIN deleted USING (id) JOIN old_keys USING (id, relname)
     JOIN present USING (relname, key)
 WHERE present.content->name <> deleted.content->name;
@@ -51,12 +59,13 @@ WHERE present.content IS NULL AND inserted.content->columns[1] <> 'null';
 SELECT to_json(conflict) FROM (
     SELECT format('%s (%s)', label, string_agg(name, ', ' ORDER BY name)) FROM fields
     WHERE is_conflict AND format('%s.%s', relname, name) !~ :'derived' GROUP BY id, label
-    UNION SELECT format('%s (%s)', pg_temp.label(relname, present.content), string_agg(new.key, ', ' ORDER BY new.key))
+    UNION SELECT format(
+        '%s (%s)', pg_temp.full_label(relname, present.content), string_agg(new.key, ', ' ORDER BY new.key))
     FROM inserted JOIN present USING (relname, key), jsonb_each(inserted.content) new
     WHERE new.value <> present.content->new.key
         AND format('%s.%s', relname, new.key) !~ ALL (ARRAY[:'runtime', :'derived'])
     GROUP BY relname, inserted.key, present.content
-    UNION SELECT format('%s (replaced)', pg_temp.label(relname, content))
+    UNION SELECT format('%s (replaced)', pg_temp.full_label(relname, content))
     FROM missing JOIN keys ON child = relname AND kind = 'cascade'
     WHERE (relname, columns[1], content->columns[1]) IN (TABLE replaced)
 ) conflicts (conflict) ORDER BY conflict;
