@@ -43,6 +43,8 @@ public sealed class QuestionTests
 
         Assert.Equal(Rows, lines.Count);
         Assert.Contains("Undoes:   user1 deleted 5 hosts: web-server.example.org, …", lines);
+        var text = string.Join(' ', lines.Select(line => line.Trim()));
+        Assert.Contains("and one restart of Zabbix at the end", text, StringComparison.Ordinal);
         var shown = lines.Count(line => line.Contains(" deleted ", StringComparison.Ordinal));
         Assert.Contains($"          and {changes.Length - shown} more: see Details", lines);
         Assert.Empty(s_essentials.Except(lines.Select(line => line.Split(' ')[0])));

@@ -34,8 +34,12 @@ internal static class PointInTimeOutline
     };
 
     /// <summary>The end of the downtime.</summary>
-    public static string Until(PointInTimeRequest request) =>
-        request.LeaveZabbixStopped ? "until you start Zabbix" : "until Zabbix is active again";
+    public static string Until(PointInTimeRequest request) => request switch
+    {
+        { LeaveZabbixStopped: true } => "until you start Zabbix",
+        { KeepHistory: true } => "until Zabbix is active again, and one restart of Zabbix at the end",
+        _ => "until Zabbix is active again",
+    };
 
     /// <summary>The step after which the recovered data serves.</summary>
     public static DrPlanStep? ServiceIsUp(DrPlan plan) =>
