@@ -255,7 +255,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         // awk ends where the records end. cat takes the rest, so that pgBackRest can write all of it.
         var script = "repository=$1 wanted=$2 program=$3; shift 3; "
             + $"for segment; do {fetch} --repo=\"$repository\" archive-get \"$segment\" /dev/stdout || break; done"
-            + " | { od -An -v -tx8 -w8 | awk -v wanted=\"$wanted\" \"$program\"; "
+            + " | { nice od -An -v -tx8 -w8 | nice awk -v wanted=\"$wanted\" \"$program\"; "
             + "found=$?; cat >/dev/null; exit $found; }";
         return new ObservingCommand("sh", ["-c", script, "sh", $"{repository}", wanted.Text, s_findInWal, .. segments])
         {

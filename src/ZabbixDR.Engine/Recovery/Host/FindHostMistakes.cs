@@ -52,12 +52,16 @@ internal sealed class FindHostMistakes(
 
             var missing = RequireFree(
                 hosts, matches.Where(entry => entry.Xid == last.Xid && IsSameRequest(entry, last)));
-            var transaction = last.Xid ?? await wal.FindDeletionAsync(last.Time, cancellation).ConfigureAwait(false)
+            var transaction = await wal.TransactionOfAsync(last, cancellation).ConfigureAwait(false)
+                ?? await wal.FindDeletionAsync(last.Time, cancellation).ConfigureAwait(false)
                 ?? throw HostErrors.DeletionUnplaced(primary, last.Name, last.Time);
             found.Add((transaction, last.Time, name, missing));
         }
 
         await RequirePossibleAsync([.. found.SelectMany(one => one.Hosts)], cancellation).ConfigureAwait(false);
+        var others = deletions.Where(entry => !hosts.Has(entry) && names.Any(name => name.Matches(entry.Name)))
+            .Select(entry => entry.Name).Except(found.SelectMany(one => one.Hosts).Select(entry => entry.Name));
+        WarnOfOthers([.. others.Except(hosts.Names)]);
         return
         [
             .. found.GroupBy(one => one.Transaction).OrderByDescending(same => same.First().Time).Select(same =>
@@ -91,6 +95,45 @@ internal sealed class FindHostMistakes(
         var what = names.Count == 0 ? "" : $" of {HostMistake.List(names.Select(name => name.Text))}";
         var action = missing.Length > 0 ? BringBack(missing) : $"Undo the deletion or unlinking{what} in Zabbix";
         return new HostMistake(transaction, deletions is [var first, ..] ? first.Time : null, names, action);
+    }
+
+    /// <summary>Refuses if another host has the name of a deleted one that is not back yet.</summary>
+    /// <exception cref="DrException"><c>HostNameTaken</c>, <c>VisibleNameTaken</c>.</exception>
+    public async Task RequireFreeNamesAsync(ZabbixAuditEntry[] deletions, CancellationToken cancellation)
+    {
+        if (deletions.Length == 0)
+        {
+            return;
+        }
+
+        var hosts = await ReadHostsAsync(cancellation).ConfigureAwait(false);
+        var missing = Array.FindAll(deletions, entry => !hosts.Has(entry));
+        if (missing.Select(entry => entry.Name).Where(hosts.Names.Contains).ToList() is [_, ..] taken)
+        {
+            throw HostErrors.HostNameTaken(primary, HostMistake.List(taken));
+        }
+
+        await RequireVisibleNamesAsync(missing, cancellation).ConfigureAwait(false);
+    }
+
+    private async Task RequireVisibleNamesAsync(ZabbixAuditEntry[] hosts, CancellationToken cancellation)
+    {
+        var taken = await _clues.TakenNamesAsync(hosts.Select(host => host.ResourceId ?? 0), cancellation)
+            .ConfigureAwait(false);
+        if (taken.Count > 0)
+        {
+            throw HostErrors.VisibleNameTaken(primary, HostMistake.List(taken));
+        }
+    }
+
+    private void WarnOfOthers(List<string> names)
+    {
+        if (names.Count > 0)
+        {
+            var warning = "A wildcard takes only the last deletion. These match too, and stay deleted: "
+                + $"{HostMistake.List(names)}. To bring them back, name them, or repeat the command.";
+            messages?.Report(new OperationMessage(IsWarning: true, warning));
+        }
     }
 
     private static string BringBack(IEnumerable<ZabbixAuditEntry> hosts) =>
@@ -133,12 +176,7 @@ internal sealed class FindHostMistakes(
             return;
         }
 
-        var taken = await _clues.TakenNamesAsync(hosts.Select(host => host.ResourceId ?? 0), cancellation)
-            .ConfigureAwait(false);
-        if (taken.Count > 0)
-        {
-            throw HostErrors.VisibleNameTaken(primary, HostMistake.List(taken));
-        }
+        await RequireVisibleNamesAsync(hosts, cancellation).ConfigureAwait(false);
 
         // The log does not tell which proxy a host had.
         var proxies = await _clues.DeletedProxiesAsync(hosts.Min(host => host.Time), cancellation)

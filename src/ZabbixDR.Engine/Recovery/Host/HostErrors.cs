@@ -8,6 +8,11 @@ internal static class HostErrors
     private const string FindUnlinking =
         "Find-PgRecoveryTarget -After (Get-Date).AddDays(-2) -Table hosts_templates";
 
+    // An agent registers again within minutes, which is sooner than a copy is made.
+    private const string StopRegistration =
+        "If autoregistration or discovery has created it, disable that action or rule before, until the old host is "
+        + "back.";
+
     /// <error>Zabbix's audit log has no deletion of this host.</error>
     public static DrException DeletionUnknown(INode primary, string host) => DrException.Of(
         DrErrorKind.NotFound,
@@ -36,8 +41,17 @@ internal static class HostErrors
         primary.Name,
         $"Finding the deletion of host {host}",
         $"there is a host with the name {taken}",
-        "If it is a new one, rename it first. To undo an unlinking of the past 24 hours, name the template, once the "
-            + $"WAL is archived. For an earlier one, give -TargetXid: {FindUnlinking} shows it. Nothing was changed.");
+        $"If it is a new one, rename it first. {StopRegistration} To undo an unlinking of the past 24 hours, name the "
+            + $"template, once the WAL is archived. For an earlier one, give -TargetXid: {FindUnlinking} shows it. "
+            + "Nothing was changed.");
+
+    /// <error>Another host has the technical name of a host that an undo would bring back.</error>
+    public static DrException HostNameTaken(INode primary, string names) => DrException.Of(
+        DrErrorKind.Precondition,
+        primary.Name,
+        "Checking the names of the deleted hosts",
+        $"there is a new host with the name {names}",
+        $"Rename or delete it, and try again. {StopRegistration} Nothing was changed.");
 
     /// <error>Another host has the visible name of a deleted host.</error>
     public static DrException VisibleNameTaken(INode primary, string names) => DrException.Of(

@@ -64,17 +64,37 @@ internal sealed class HostsInWal(
             return false;
         }
 
-        var search = new TransactionSearch(time.AddSeconds(-1), time.AddSeconds(1))
-        {
-            All = true,
-            Timeline = path.Timeline,
-        };
-        var (found, _) = await DrException.TryAsync(() => ReadAsync(search, null, cancellation)).ConfigureAwait(false);
+        var found = await FindAsync(transaction, time, path.Timeline, cancellation).ConfigureAwait(false);
 
         // A file without a name may have been one of the two tables.
-        return found?.Find(one => one.Xid == transaction) is { IsPartial: false } own
+        return found is { IsPartial: false } own
             && Deleted(own, "hosts") + Deleted(own, "hosts_templates") == 0
             && !own.Changes.Any(change => change.Deleted > 0 && change.Relation == change.File);
+    }
+
+    /// <summary>Finds a transaction that was committed at about a time; null if the WAL does not tell.</summary>
+    public async Task<PgWalTransaction?> FindAsync(
+        uint transaction, DateTimeOffset time, int? timeline, CancellationToken cancellation)
+    {
+        var search = new TransactionSearch(time.AddSeconds(-5), time.AddSeconds(5)) { All = true, Timeline = timeline };
+        var (found, _) = await DrException.TryAsync(() => ReadAsync(search, null, cancellation)).ConfigureAwait(false);
+        return found?.Find(one => one.Xid == transaction);
+    }
+
+    /// <summary>The transaction that deleted the host of an entry. Low-level discovery logs in a later one.</summary>
+    public async Task<uint?> TransactionOfAsync(ZabbixAuditEntry deletion, CancellationToken cancellation)
+    {
+        if (!DiscoveryDeletions.IsOfServer(deletion))
+        {
+            return deletion.Xid;
+        }
+
+        var search = new TransactionSearch(
+            deletion.Time - DiscoveryDeletions.LongestDelay, deletion.Time + DiscoveryDeletions.LongestDelay);
+        var (found, _) = await DrException
+            .TryAsync(() => FindTransactions.RunAsync(deployment, search, progress, null, cancellation))
+            .ConfigureAwait(false);
+        return found?.FirstOrDefault(one => one.Audit.Contains(deletion with { Xid = one.Xid }))?.Xid ?? deletion.Xid;
     }
 
     // "Unlink and clear" also deletes hosts, but only host prototypes and what they have discovered.

@@ -20,7 +20,7 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
     /// <summary>
     /// Searches from the newest WAL backwards, because the change to undo is usually recent. If the time of the
     /// transaction is known, it searches from there forwards first. The node reads each segment completely, which takes
-    /// about 2 s for 16 MiB.
+    /// about 2 s for 16 MiB. If the position of the commit is known, it reads only that segment.
     /// </summary>
     /// <param name="path">The windows that may be used.</param>
     /// <param name="cancellation">Cancels the search.</param>
@@ -98,7 +98,9 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
         var (_, archive, span) = SpanOf(window);
         var sets = span.Backups.Where(set => window.Sets.Contains(set.Label)).ToList();
         var first = Math.Max(archive.NeededBy(sets[0])!.Value.Last.Number, from.Position / archive.SegmentSize);
-        foreach (var number in InOrder(first, span.Last.Number, search.Near - s_clockDifference, ArchivedAt))
+        var numbers = InOrder(first, span.Last.Number, search.Near - s_clockDifference, ArchivedAt);
+        var known = search.Commit?.Position / archive.SegmentSize;
+        foreach (var number in numbers.Where(number => known is null || number == known))
         {
             var answer = await ReadAsync(number).ConfigureAwait(false);
             if (PositionIn(answer) is not { } lsn || lsn < from)

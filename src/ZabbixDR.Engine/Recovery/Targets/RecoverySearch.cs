@@ -10,6 +10,9 @@ internal sealed record RecoverySearch(RecoveryTarget Target, string? Set, int? R
     /// <summary>The time of a transaction, roughly; null if unknown. The search in the WAL begins there.</summary>
     public DateTimeOffset? Near { get; init; }
 
+    /// <summary>The position of that transaction's commit, if a search has found it already.</summary>
+    public PgLsn? Commit { get; init; }
+
     /// <summary>Whether the latest state may be the one before a WAL gap.</summary>
     public bool StopsAtGap { get; init; }
 

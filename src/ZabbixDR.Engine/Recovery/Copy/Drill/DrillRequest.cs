@@ -12,6 +12,9 @@ public sealed record DrillRequest
     /// <summary>The time of a target that is a transaction, roughly; null if unknown.</summary>
     public DateTimeOffset? Near { get; init; }
 
+    /// <summary>The position of that transaction's commit, if a search has found it already.</summary>
+    public PgLsn? Commit { get; init; }
+
     /// <summary>
     /// The label of the backup set; null for the last set that reaches the target, or for a random one.
     /// </summary>

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Recovery.Targets.Transactions;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Zabbix;
 
@@ -18,9 +19,11 @@ public sealed class UndoChange
     private readonly ZabbixChange _change;
     private readonly RunDrill _before;
     private readonly RunDrill _after;
+    private readonly TimeSpan _preparation;
 
-    private UndoChange(ZabbixWriter writer, ZabbixChange change, RunDrill before, RunDrill after) =>
-        (_writer, _change, _before, _after) = (writer, change, before, after);
+    private UndoChange(
+        ZabbixWriter writer, ZabbixChange change, RunDrill before, RunDrill after, TimeSpan preparation) =>
+        (_writer, _change, _before, _after, _preparation) = (writer, change, before, after, preparation);
 
     /// <summary>The question before it.</summary>
     public UserQuestion Question
@@ -49,12 +52,14 @@ public sealed class UndoChange
     /// <summary>Finds the transactions, and verifies that a node can make their copies. Changes nothing.</summary>
     /// <returns>An undo for each transaction, the newest first.</returns>
     /// <exception cref="DrException">
-    /// <c>ChangeOnlyCreates</c>, <c>ChangeWithoutConfiguration</c>, and those of <see cref="ZabbixWriter"/>.
+    /// <c>ChangeOnlyCreates</c>, <c>ChangeWithoutConfiguration</c>, <c>HostNameTaken</c>, <c>VisibleNameTaken</c>,
+    /// and those of <see cref="ZabbixWriter"/>.
     /// </exception>
     public static async Task<IReadOnlyList<UndoChange>> PrepareAsync(
         DeploymentSession deployment, IReadOnlyList<ChangeTarget> targets, DrillRequest copy,
         IProgress<OperationProgress>? progress, IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        var clock = ElapsedTimer.StartNew();
         progress?.Report(new OperationProgress("Reading Zabbix's audit log"));
         var writer = await ZabbixWriter.FindAsync(deployment, cancellation).ConfigureAwait(false);
         await writer.RequireSafeAsync(cancellation).ConfigureAwait(false);
@@ -78,20 +83,25 @@ public sealed class UndoChange
 
             progress?.Report(new OperationProgress($"Finding transaction {target.Xid} in the archive"));
             var time = target.Found?.Time ?? change.Entries.Select(one => (DateTimeOffset?)one.Entry.Time).Max();
-            var request = copy with { Timeline = target.Timeline };
+            var request = copy with { Timeline = target.Timeline, Commit = target.Found?.Lsn };
             var before = await PrepareCopyAsync(isBefore: true).ConfigureAwait(false);
             var after = await PrepareCopyAsync(isBefore: false).ConfigureAwait(false);
-            undos.Add((new UndoChange(writer, change, before, after), target.Found?.Lsn ?? before.Script.Path.At));
+            undos.Add((new UndoChange(writer, change, before, after, clock.Elapsed), before.Script.Path.At));
+            clock.Restart();
 
             Task<RunDrill> PrepareCopyAsync(bool isBefore) =>
                 reads.Start(() => writer.PrepareCopyAsync(request, target.Xid, time, isBefore, cancellation));
         }
 
-        return
-        [
-            .. undos.OrderByDescending(one => one.Commit).ThenByDescending(one => one.Undo._change.Xid)
-                .Select(one => one.Undo),
-        ];
+        var ordered = undos.OrderByDescending(one => one.Commit).ThenByDescending(one => one.Undo._change.Xid)
+            .Select(one => one.Undo).ToList();
+
+        // The undo of a newer change may free a name. From there on, only the transaction itself can tell.
+        var deletions = ordered.Select(undo => undo._change).TakeWhile(change => !change.MayHaveTakenName)
+            .SelectMany(change => change.DeletedHosts);
+        await new FindHostMistakes(writer.Primary, writer.Server, writer.Schema, WalOf(writer), messages)
+            .RequireFreeNamesAsync([.. deletions], cancellation).ConfigureAwait(false);
+        return ordered;
     }
 
     /// <summary>Undoes it. All of it is undone afterwards, or nothing has changed.</summary>
@@ -123,7 +133,7 @@ public sealed class UndoChange
             Set = drill.Set,
             Node = _writer.Primary.Name,
             CopyNode = drill.Node,
-            Elapsed = clock.Elapsed,
+            Elapsed = _preparation + clock.Elapsed,
         };
 
         async Task<MemoryStream> ReadAsync(DatabaseCopy database)
@@ -146,19 +156,28 @@ public sealed class UndoChange
         var found = target.Found?.Audit.Select(entry => new DetailedAuditEntry(entry, "")) ?? [];
         List<DetailedAuditEntry> entries = [.. logged.Count > 0 ? logged : found];
         var change = new ZabbixChange(target.Xid, entries);
+
+        // Low-level discovery logs in a transaction of its own. Only the WAL tells that from the server's other work.
+        var dumped = target.Found is null && change.Entries is [{ Entry.User: DiscoveryDeletions.Server } first, ..]
+            ? await WalOf(writer).FindAsync(target.Xid, first.Entry.Time, null, cancellation).ConfigureAwait(false)
+            : target.Found;
         return change switch
         {
+            _ when dumped is not null && HasOnlyRecords(dumped) => null,
             { OnlyCreated: { } what } => throw ChangeErrors.ChangeOnlyCreates(target.Xid, what),
             { Entries: [] } when entries.Count > 0 || (target.Found is { } own && HasNoConfiguration(own)) => null,
             _ => change,
         };
     }
 
-    // Most transactions of a running server are of this kind, and two copies would tell no more.
     private static bool HasNoConfiguration(PgWalTransaction transaction) => transaction.IsDestructive
-        || transaction.Housekeeping != PgHousekeeping.None
-        || (!transaction.IsPartial
-            && transaction.Changes.All(change => TableKinds.IsUnsearched(change.Table.Split('.')[^1])));
+        || transaction.Housekeeping != PgHousekeeping.None;
+
+    // Most transactions of a running server are of this kind, and two copies would tell no more.
+    private static bool HasOnlyRecords(PgWalTransaction transaction) => !transaction.IsPartial
+        && transaction.Changes.All(change => TableKinds.IsUnsearched(change.Table.Split('.')[^1]));
+
+    private static HostsInWal WalOf(ZabbixWriter writer) => new(writer.Deployment, writer.Schema.Name, null, null);
 }
 
 /// <summary>A transaction to undo.</summary>

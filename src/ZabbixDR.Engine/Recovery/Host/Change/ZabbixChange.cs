@@ -28,6 +28,14 @@ internal sealed record ZabbixChange
         ? $"it only created {string.Join("; ", Groups.Where(one => one.All(IsAdded)).Take(MostLines).Select(Objects))}"
         : null;
 
+    /// <summary>The entries of the hosts and templates that it deleted.</summary>
+    public IEnumerable<ZabbixAuditEntry> DeletedHosts =>
+        Entries.Where(IsOfHost).Select(one => one.Entry).Where(entry => entry.Action == ZabbixAuditAction.Delete);
+
+    /// <summary>Whether it may have added or renamed a host or template.</summary>
+    public bool MayHaveTakenName => Entries.Count == 0
+        || Entries.Where(IsOfHost).Any(one => IsAdded(one) || Fields(one).Any(set => set.Name is "host" or "name"));
+
     /// <summary>What the undo does, such as "enable 3 hosts: web01, web02, web03".</summary>
     public IReadOnlyList<string> Actions
     {
@@ -64,6 +72,9 @@ internal sealed record ZabbixChange
                 .OrderBy(group => group.Key.Rank);
         }
     }
+
+    private static bool IsOfHost(DetailedAuditEntry one) =>
+        one.Entry.Resource is ZabbixAuditResource.Host or ZabbixAuditResource.Template;
 
     private static bool IsAdded(DetailedAuditEntry one) => one.Entry.Action == ZabbixAuditAction.Add;
 
