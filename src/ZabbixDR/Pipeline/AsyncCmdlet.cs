@@ -32,6 +32,9 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
     /// <summary>True if the command works on the whole cluster. It then accepts at most one pipeline object.</summary>
     protected virtual bool TakesOneInput => false;
 
+    /// <summary>The warning for an empty pipeline, where silence could pass for success; null for none.</summary>
+    protected virtual string? EmptyPipelineWarning => null;
+
     /// <summary>Runs at the very end, also after a failure and after Ctrl+C.</summary>
     protected virtual Task CleanAsync() => Task.CompletedTask;
 
@@ -66,6 +69,10 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
         if (_inputs > 0)
         {
             RunEnd();
+        }
+        else if (EmptyPipelineWarning is { } warning)
+        {
+            WriteWarning(warning);
         }
 
         // Fail also if there was no question: otherwise a schedule would work for a week and then fail.

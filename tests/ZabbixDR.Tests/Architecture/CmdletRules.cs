@@ -71,6 +71,7 @@ internal sealed class CmdletRules
                 attribute => attribute.AttributeType.Name is "TargetNameAttribute" or "MomentAttribute")
         select $"{type.Name}.{property.Name} has no [TargetName]";
 
+    // Only Zabbix's database knows the names of deleted hosts.
     public IEnumerable<string> NamesThatDoNotComplete() =>
         from type in _code.PublicTypes
         from property in type.Properties
@@ -80,6 +81,7 @@ internal sealed class CmdletRules
             && (attributes.Contains("TargetNameAttribute")
                 || property.Name is "TimeZone" or "BackupSet" or "Label" or "Node" or "Id")
             && property.Name != "Topology"
+            && (type.Name, property.Name) is not ("RestoreZabbixHostCommand", "InputObject")
             && !attributes.Contains("ArgumentCompleterAttribute")
         select $"{type.Name}.{property.Name} has no [ArgumentCompleter]";
 

@@ -56,6 +56,12 @@ public sealed class RestoreZabbixHistoryCommand : DeploymentCmdlet
     [Deserialized(typeof(PgKeptData))]
     public PgKeptData? InputObject { get; set; }
 
+    /// <summary>Result of Restore-PgPointInTime. It stands for the data that this recovery kept.</summary>
+    [Parameter(ValueFromPipeline = true)]
+    [ValidateNotNull]
+    [Deserialized(typeof(PgPointInTimeRestore))]
+    public PgPointInTimeRestore? Recovery { get; set; }
+
     /// <summary>
     /// Items to leave out, as /HOST/KEY. An asterisk stands for any text. If a pattern matches no item of the kept
     /// data, nothing is written.
@@ -91,7 +97,8 @@ public sealed class RestoreZabbixHistoryCommand : DeploymentCmdlet
     {
         DateTimeOffset? after = After is null ? null : TargetTime.Parse(After, TimeZone);
         _kept ??= (await KeptPgData.ListAsync(Deployment, Deployment.Nodes.All, cancellation)).Kept;
-        var asked = InputObject ?? RestoreHistory.Only(_kept);
+        var asked = InputObject ?? RestoreHistory.Only(
+            _kept.Where(one => Recovery is null || (one.Node, one.Path) == (Recovery.Node, Recovery.KeptData)));
         var data = _kept.FirstOrDefault(one => one.Node == asked.Node && one.Path == asked.Path)
             ?? throw KeptPgData.KeptDataUnknown(asked.Node, asked.Path);
         var restore = await RestoreHistory.PrepareAsync(Deployment, data, after, ExcludeItem, !NoRestart, cancellation);

@@ -65,16 +65,23 @@ namespace ZabbixDR.Commands.Recovery;
 [OutputType(typeof(ZabbixHostRestore))]
 public sealed class RestoreZabbixHostCommand : DeploymentCmdlet
 {
+    private readonly List<string> _names = [];
+    private bool _hasTransaction;
+
     /// <summary>
     /// Technical names of hosts or templates. A name with wildcards stands for its matches in the last deletion that
-    /// has any. With -TargetXid, the default is all that the transaction deleted or unlinked.
+    /// has any, and a warning names the others. With -TargetXid, the default is all that the transaction deleted or
+    /// unlinked.
     /// </summary>
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "Name")]
     [Parameter(Position = 0, ParameterSetName = "Xid")]
-    [Form(TextForm.OneLine)]
-    [SupportsWildcards]
-    [ValidateNotNullOrEmpty]
+    [Form(TextForm.OneLine), SupportsWildcards, ValidateNotNullOrEmpty]
     public string[] Name { get; set; } = [];
+
+    /// <summary>A name from the pipeline. All piped names count together, as in -Name.</summary>
+    [Parameter(Mandatory = true, ParameterSetName = "Piped", ValueFromPipeline = true)]
+    [TargetName(TargetKind.ZabbixHost, LeavesOthers = true), Form(TextForm.OneLine)]
+    public string? InputObject { get; set; }
 
     /// <summary>Number of the transaction that deleted the hosts or unlinked the template, 3 or higher.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Xid", ValueFromPipelineByPropertyName = true)]
@@ -87,6 +94,11 @@ public sealed class RestoreZabbixHostCommand : DeploymentCmdlet
     [Parameter(ParameterSetName = "Xid", ValueFromPipelineByPropertyName = true)]
     [ValidateRange(1, int.MaxValue)]
     public int? TargetTimeline { get; set; }
+
+    /// <summary>Position of its commit, as Find-PgRecoveryTarget returns it. Default: the WAL is searched.</summary>
+    [Parameter(ParameterSetName = "Xid", ValueFromPipelineByPropertyName = true)]
+    [Form(TextForm.WalPosition)]
+    public string? Lsn { get; set; }
 
     /// <summary>
     /// Node on which the copy is made. Default: the first suitable one: scratch nodes, then standbys, then the primary.
@@ -114,20 +126,31 @@ public sealed class RestoreZabbixHostCommand : DeploymentCmdlet
     public TimeSpan Timeout { get; set; } = DrillRequest.DefaultTimeLimit;
 
     /// <inheritdoc/>
-    protected override bool TakesOneInput => true;
+    protected override bool TakesOneInput => _hasTransaction |= TargetXid != 0;
 
     /// <inheritdoc/>
-    protected override async Task ProcessAsync(CancellationToken cancellation)
+    protected override string EmptyPipelineWarning => "The pipeline is empty, so no host was restored.";
+
+    /// <inheritdoc/>
+    protected override Task ProcessAsync(CancellationToken cancellation)
+    {
+        _names.AddRange(InputObject is null ? Name : [InputObject]);
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
+    protected override async Task EndAsync(CancellationToken cancellation)
     {
         var copy = new DrillRequest
         {
             Timeline = TargetTimeline,
+            Commit = Lsn is null ? null : PgLsn.Parse(Lsn),
             Node = Node,
             Directory = Directory,
             Processes = Processes,
             TimeLimit = Timeout,
         };
-        var request = new HostRequest([.. Name.Select(Parse)], TargetXid == 0 ? null : TargetXid, copy);
+        var request = new HostRequest([.. _names.Select(Parse)], TargetXid == 0 ? null : TargetXid, copy);
         foreach (var restore in await PrepareAsync(request, cancellation))
         {
             if (AskToChange(restore.Question) is { } permit)

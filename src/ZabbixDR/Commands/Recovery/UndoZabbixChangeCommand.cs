@@ -99,6 +99,11 @@ public sealed class UndoZabbixChangeCommand : DeploymentCmdlet
     public TimeSpan Timeout { get; set; } = DrillRequest.DefaultTimeLimit;
 
     /// <inheritdoc/>
+    protected override string EmptyPipelineWarning =>
+        "The pipeline has no transaction, so nothing was undone. Find-PgRecoveryTarget lists updates only with -All, "
+        + "and the last minutes only with -ArchiveWal.";
+
+    /// <inheritdoc/>
     protected override Task ProcessAsync(CancellationToken cancellation)
     {
         _targets.AddRange(Transaction.Select(one => new ChangeTarget(one.Xid, one.TargetTimeline, one)));

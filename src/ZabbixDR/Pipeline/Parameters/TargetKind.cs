@@ -52,4 +52,7 @@ public enum TargetKind
 
     /// <summary>A readiness check.</summary>
     Check,
+
+    /// <summary>A host or template of Zabbix.</summary>
+    ZabbixHost,
 }

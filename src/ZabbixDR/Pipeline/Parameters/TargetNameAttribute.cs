@@ -39,6 +39,7 @@ public sealed class TargetNameAttribute : ArgumentTransformationAttribute
         [TargetKind.BackupSet] =
             ("a backup set", ["PgBackRestBackup.Label", "PgRecoveryTarget.Set", "PgRestoreDrill.Set"]),
         [TargetKind.ZabbixNode] = ("a node of Zabbix's cluster", [.. s_nodes, "ZabbixHaNode.Name"]),
+        [TargetKind.ZabbixHost] = ("a Zabbix host", []),
         [TargetKind.Loss] = ("a site, a link or a node", [.. s_nodes, "DrSurvival.Lost"]),
         [TargetKind.Site] = ("a site", ["DrSurvival.Lost"]),
         [TargetKind.Topology] = ("a topology file", ["DrDeployment.Path", "DrTopology.Path"]),

@@ -67,6 +67,15 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         var calls = await OnServersAsync($"rm {Wrapper}; cat {Log}");
         planned.Require();
         Assert.Single(calls, call => call.Contains("repo-ls archive/", StringComparison.Ordinal));
+        var earlier = await QueryAsync($"SELECT pg_walfile_name('{found[0].Lsn}'::pg_lsn - 16777216)");
+        Assert.DoesNotContain(calls, call => call.EndsWith($"{earlier} /dev/stdout", StringComparison.Ordinal));
+
+        var wildcard = fixture.Session.Run("'once0*', 'once02' | Restore-ZabbixHost -WhatIf").Require();
+        var newcomer = await _frontend.CreateHostsAsync("once01");
+        var taken = fixture.Session.Run("param($one) $one | Undo-ZabbixChange -WhatIf", found[0]);
+        await _frontend.DeleteAsync("host", newcomer);
+        Assert.Contains(wildcard.Warnings, text => text.Contains("stay deleted: once01.", StringComparison.Ordinal));
+        Assert.StartsWith("HostNameTaken,", taken.SingleError.FullyQualifiedErrorId, StringComparison.Ordinal);
 
         async Task<string[]> OnServersAsync(string script)
         {
@@ -88,6 +97,47 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
             [undone, restored],
             run => Assert.StartsWith(
                 "ZabbixVersionUnknown,", run.SingleError.FullyQualifiedErrorId, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    [Trait(TestRun.GenerationTrait, "reference")]
+    public async Task What_discovery_deleted_is_found_by_name_with_the_change_of_its_rule_and_comes_back()
+    {
+        const string Data = """[{"{#Q}":"a"},{"{#Q}":"b"},{"{#Q}":"c"}]""";
+        const string Items = "FROM items WHERE key_ ~ '^queue' AND flags = 4";
+        var rule = await CreateQueueRuleAsync();
+        await Trapper.SendAsync(Lab, "lld01", "queues", Data);
+        await WaitForAsync("SELECT count(*) = 3 FROM auditlog WHERE resourcename ~ '^vm-.$'");
+        var ids = await QueryAsync($"SELECT itemid {Items} ORDER BY 1");
+        var since = $"{DateTimeOffset.UtcNow:O}";
+        await _frontend.AskAsync(
+            "discoveryrule.update",
+            $$"""{"filter":{"evaltype":0,"conditions":[{"macro":"{#Q}","value":"a"}]},"itemid":"{{rule}}"}""");
+        await Trapper.SendAsync(Lab, "lld01", "queues", Data);
+        await WaitForAsync("SELECT count(*) = 1 FROM auditlog WHERE action = 2 AND resourcename = 'Queue b'");
+        var logger = await QueryAsync("SELECT xmin FROM auditlog WHERE action = 2 AND resourcename = 'Queue b'");
+
+        var deletion = fixture.Session.Run($"Find-PgRecoveryTarget '{since}' -Name 'Queue b' -ArchiveWal").Require();
+        var all = fixture.Session.Run($"Find-PgRecoveryTarget '{since}' -Name Queues -IncludeDiscovery").Require();
+        var refused = fixture.Session.Run($"Undo-ZabbixChange {logger} -WhatIf").SingleError;
+        fixture.Session.Run("Restore-ZabbixHost vm-b -WhatIf").Require();
+
+        var found = all.As<PgWalTransaction>();
+        Assert.Equal(
+            [
+                "Admin updated 2 LLD rules: Queues; in template Broker", "System deleted 2 items: Queue b, Queue c",
+                "System deleted 2 hosts: vm-b, vm-c",
+            ],
+            found.Select(one => one.Activity));
+        Assert.Contains(
+            fixture.Session.Shown, text => text.Contains($"transaction {found[2].Xid},", StringComparison.Ordinal));
+        Assert.Equal(found[1].Xid, Assert.Single(deletion.As<PgWalTransaction>()).Xid);
+        Assert.Contains(deletion.Warnings, text => text.Contains("-IncludeDiscovery", StringComparison.Ordinal));
+        Assert.StartsWith("ChangeWithoutConfiguration,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
+        fixture.Session.Run($"param($one) $one | {Undo}", found[1]).Require();
+        Assert.Equal(ids, await QueryAsync($"SELECT itemid {Items} ORDER BY 1"));
+        await Lab.ResetAsync();
     }
 
     [Fact]
@@ -176,6 +226,25 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         Assert.All(made, change => Assert.NotEmpty(change.Item2));
         random.Shuffle(made);
         return made;
+    }
+
+    private async Task<string> CreateQueueRuleAsync()
+    {
+        var template = await _frontend.CreateAsync("template", """{"host":"Broker","groups":[{"groupid":"1"}]}""");
+        var rule = await _frontend.CreateAsync(
+            "discoveryrule",
+            $$"""{"hostid":"{{template}}","name":"Queues","key_":"queues","type":2,"lifetime_type":2}""");
+        await _frontend.CreateAsync(
+            "itemprototype",
+            $$"""
+            {"hostid":"{{template}}","ruleid":"{{rule}}","name":"Queue {#Q}","key_":"queue[{#Q}]","type":2,
+            "value_type":3}
+            """);
+        await _frontend.CreateAsync(
+            "hostprototype", $$"""{"ruleid":"{{rule}}","host":"vm-{#Q}","groupLinks":[{"groupid":"2"}]}""");
+        await _frontend.CreateAsync(
+            "host", $$"""{"host":"lld01","groups":[{"groupid":"2"}],"templates":[{"templateid":"{{template}}"}]}""");
+        return rule;
     }
 
     private Task WaitForValueAsync(string item)

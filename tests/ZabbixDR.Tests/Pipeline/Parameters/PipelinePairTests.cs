@@ -68,6 +68,8 @@ public sealed partial class PipelinePairTests
     [Theory]
     [InlineData("Undo-ZabbixChange web01", "Find-PgRecoveryTarget -After 1d -Name 'web01'")]
     [InlineData("Undo-ZabbixChange -Xid 5, 'web 02'", "Find-PgRecoveryTarget -After 1d -Name 'web 02'")]
+    [InlineData("'web01', 'web02' | Restore-ZabbixHost -WhatIf", "not connected")]
+    [InlineData("[pscustomobject]@{ Xid = 5 }, [pscustomobject]@{ Xid = 6 } | Restore-ZabbixHost", "several objects")]
     [InlineData("Undo-ZabbixChange '48112' -WhatIf", "not connected")]
     [InlineData("Test-PgRecoveryTarget -TargetTime ([ZabbixDR.PgBackRestBackup]@{})", "PgBackRestBackup is not a time")]
     [InlineData("[pscustomobject]@{ Node = 'a' } | Test-DrConfigurationBackup", "mandatory")]
@@ -81,6 +83,18 @@ public sealed partial class PipelinePairTests
         using var session = ModuleSession.Open();
 
         Assert.Contains(said, $"{session.Run(script).SingleError}", StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Undo-ZabbixChange", "nothing was undone")]
+    [InlineData("Restore-ZabbixHost", "no host was restored")]
+    public void An_empty_search_does_not_pass_for_a_restore(string command, string said)
+    {
+        using var session = ModuleSession.Open();
+
+        var run = session.Run($"@() | {command} -Confirm:$false").Require();
+
+        Assert.Contains(said, Assert.Single(run.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
