@@ -30,13 +30,14 @@ if (args is ["--help"] or ["-h"])
     Console.WriteLine("""
         Measures the figures of docs/benchmarks.md. Run as root. snapshot, snapshot-status and info need the lab's
         root tree (ZabbixDR.Lab up, once), and import needs no lab. readiness, report, first-command, configuration,
-        recovery, history, undo, failover, site, cluster and ssh need a lab that is up: default, or the one that
-        ZABBIXDR_LAB names. history, undo, failover, site and cluster reset it.
+        recovery, history, undo, search, failover, site, cluster and ssh need a lab that is up: default, or the one that
+        ZABBIXDR_LAB names. history, undo, search, failover, site and cluster reset it.
 
           --only A[,B]     those only; all by default
           --rounds N       how many pairs of runs; 5 by default, and one before that is thrown away
           --gib N          recovery: how much the database is made to grow first; not at all by default
           --rows N         history: how many values are carried, and a tenth of them; 10000000 by default
+          --wal N          search: how many MB of WAL are searched, and a tenth of them; 2000 by default
           --xfs            recovery: the data is moved to XFS first, which has reflinks
         """);
     return 0;
@@ -46,6 +47,7 @@ var only = Option("--only")?.Split(',');
 var pairs = int.Parse(Option("--rounds") ?? "5", CultureInfo.InvariantCulture);
 var gibibytes = int.Parse(Option("--gib") ?? "0", CultureInfo.InvariantCulture);
 var rows = int.Parse(Option("--rows") ?? "10000000", CultureInfo.InvariantCulture);
+var wal = int.Parse(Option("--wal") ?? "2000", CultureInfo.InvariantCulture);
 var onXfs = args.Contains("--xfs");
 var good = true;
 foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
@@ -60,6 +62,7 @@ foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
     ("recovery", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new DataDeleted(lab, gibibytes, onXfs))),
     ("history", rounds => HistoryBenchmark.RunAsync(rounds, rows)),
     ("undo", UndoBenchmark.RunAsync),
+    ("search", rounds => SearchBenchmark.RunAsync(rounds, wal)),
     ("failover", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new QuorumLost(lab))),
     ("site", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new SiteReplaced(lab))),
     ("cluster", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new EverythingLost(lab))),
