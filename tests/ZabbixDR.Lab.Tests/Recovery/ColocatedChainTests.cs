@@ -108,7 +108,8 @@ public sealed class ColocatedChainTests(LabFixture fixture) : RecoveryChain(fixt
         var address = Lab.Plan.FirstServer.Address;
         Assert.Contains(settings, line => line.Contains("dynamic:") && line.Contains($"postgres@{address}"));
         Assert.Contains(settings, line => line.Contains("member:") && line.Contains($"https://{address}:2380"));
-        Run("Backup-DrConfiguration");
+        // As the rebuild advises.
+        Run("Backup-DrConfiguration; Invoke-PgBackRestBackup Diff; Save-EtcdSnapshot");
         RequireNoFailure("Test-DrReadiness");
     }
 

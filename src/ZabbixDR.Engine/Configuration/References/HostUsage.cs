@@ -94,8 +94,8 @@ internal sealed class HostUsage(
     // A loaded file has the version in its path, such as python3.11. Only the name by which it is started is required.
     private HostNeed? NeedOf(UsedPath used, bool isRunning) => used.Found switch
     {
-        { Kind: FoundKind.Folder } or { Mention.Use: not (PathUse.Setting or PathUse.Include or PathUse.Command
-            or PathUse.Loaded) } => null,
+        { Kind: FoundKind.Folder } => null,
+        { Mention.Use: not (PathUse.Setting or PathUse.Include or PathUse.Command or PathUse.Loaded) } => null,
         var found when IsArchived(found.Real) || IsData(found.Real) => null,
         { Kind: FoundKind.Packaged, Mention.Use: PathUse.Loaded } => null,
         { Kind: FoundKind.Packaged } found =>
