@@ -49,7 +49,7 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
     public async Task<NodeReferences> RunAsync(CancellationToken cancellation)
     {
         await FollowServicesAsync(cancellation).ConfigureAwait(false);
-        var others = ReferenceOrigins.OfOthers(source, topology).Concat(Siblings())
+        var others = ReferenceOrigins.OfOthers(source, topology).Concat(ImpliedPaths.Siblings(Usage))
             .Concat(await FindJobsAsync(cancellation).ConfigureAwait(false));
         await FollowAsync([.. others], PathUser.Other, cancellation).ConfigureAwait(false);
         return Result();
@@ -115,7 +115,11 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
             var texts = found.Where(Take).Select(one => one.Real).Where(_read.Add).ToList();
             var lines = await ReadAsync(texts, cancellation).ConfigureAwait(false);
             _lines.AddRange(lines);
-            mentions = [.. found.SelectMany(Implied), .. lines.SelectMany(one => MentionsIn(one.File, one.Line))];
+            mentions =
+            [
+                .. found.SelectMany(one => ImpliedPaths.By(one, topology)),
+                .. lines.SelectMany(one => MentionsIn(one.File, one.Line)),
+            ];
         }
     }
 
@@ -125,23 +129,6 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
         "" => [new(file, UnixPath.Extension(file) == ".d" ? PathUse.Include : PathUse.Setting, file)],
         _ => PathMention.In(file, line, IsScript(file)),
     };
-
-    // The operator's other scripts lie beside a callback, and a folder behind a link such as /pg has a fixed structure.
-    private IEnumerable<PathMention> Siblings()
-    {
-        var vital = Usage.Paths.Where(one => one.IsVital).Select(one => one.Found)
-            .Where(one => Usage.IsArchived(one.Real) || Usage.Data.Contains(one.Real)).ToList();
-        var linked =
-            from one in vital
-            from link in one.Passed.Where(entry => entry.Target is not null && Usage.IsPart(entry))
-            let folder = Usage.Inspector.Tree.Resolve(link.Path)
-            where folder != one.Real && NodeReferences.Permits(link.Path)
-            select (Folder: folder, one.Real);
-        return vital.Where(one => one.Kind == FoundKind.Script)
-            .Select(one => (Folder: AsOwner.FolderOf(one.Real), one.Real))
-            .Concat(linked).Where(one => NodeReferences.Permits(one.Folder) && !Usage.IsArchived(one.Folder))
-            .Select(one => new PathMention($"{one.Folder}/*", PathUse.Sibling, one.Real));
-    }
 
     // Patroni may use ~/.pgpass as its own file, and then rewrites it for each leader. No service needs the key of a
     // CA, and whoever has it can pose as any of them. So only an encrypted archive gets it. Returns the keys left out.
@@ -253,35 +240,6 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
         }
 
         return true;
-    }
-
-    // What a program reads without being told.
-    private IEnumerable<PathMention> Implied(FoundPath found)
-    {
-        if (found.Mention.Use == PathUse.Data)
-        {
-            // Patroni writes the settings in effect there, also those of its dynamic configuration.
-            (string Name, PathUse Use)[] parts =
-            [
-                ("postgresql*.conf", PathUse.Source), ("pg_hba.conf", PathUse.Source),
-                ("patroni.dynamic.json", PathUse.Source), ("*/", PathUse.Output), ("pg_tblspc/*", PathUse.Output),
-            ];
-            return parts.Select(part => new PathMention($"{found.Real}/{part.Name}", part.Use, found.Real));
-        }
-
-        if (found.Mention.Use != PathUse.Key && UnixPath.Extension(found.Place) is ".crt" or ".pem" or ".cer")
-        {
-            var stem = found.Place[..found.Place.LastIndexOf('.')];
-            return new[] { $"{stem}.key", $"{stem}-key.pem" }
-                .Select(path => new PathMention(path, PathUse.Key, found.Place));
-        }
-
-        return
-            from service in CompanionService.Of(topology)
-            where service.Link == found.Mention.File
-            let unit = $"/etc/systemd/system/{UnixPath.Name(found.Real)}"
-            from path in new[] { service.Settings, unit, $"{unit}.d" }.OfType<string>()
-            select new PathMention(path, PathUse.Include, found.Real);
     }
 
     private async Task<IEnumerable<PathMention>> FindJobsAsync(CancellationToken cancellation)
