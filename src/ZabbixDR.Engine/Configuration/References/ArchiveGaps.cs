@@ -38,12 +38,13 @@ internal sealed record ArchiveGaps(string Node, IReadOnlyList<string> Missing, I
 
         var changed = used.SelectMany(one => usage.PartsOf(one.Found)).DistinctBy(entry => entry.Path)
             .Select(entry => tree[entry.Path] is { } old ? LayoutEntry.Of(old).DifferenceTo(entry) : null);
+        var content = new PathTree(archived.ContentEntries());
         return new ArchiveGaps(node.Name, [.. absent.Select(Describe)], [.. changed.OfType<string>()])
         {
             LeftOut =
             [
                 .. from need in usage.Needs()
-                   where need.Detail == HostNeed.NotArchived && tree[tree.Resolve(need.Name)] is null
+                   where need.Detail == HostNeed.NotArchived && content[tree.Resolve(need.Name)] is null
                    select SafeText.Of(need.Name),
             ],
         };

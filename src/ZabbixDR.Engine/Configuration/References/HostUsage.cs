@@ -25,7 +25,7 @@ internal sealed class HostUsage(
     /// <summary>The files and folders that the archive gets with their content.</summary>
     public HashSet<string> Archived { get; } = [];
 
-    /// <summary>The needs that follow from no found path: accounts of processes, and excluded files.</summary>
+    /// <summary>The accounts of processes, and the paths that are excluded or too large.</summary>
     public List<HostNeed> OtherNeeds { get; } = [];
 
     /// <summary>The files and folders that the services read as settings.</summary>
@@ -83,7 +83,8 @@ internal sealed class HostUsage(
         var loaded = ofServices.Where(one => one.Found.Mention.Use == PathUse.Loaded).Select(one => one.Found.Real)
             .ToHashSet();
         return HostNeed.Merge([
-            .. OtherNeeds,
+            // The data directory may be excluded, and pgBackRest restores it all the same.
+            .. OtherNeeds.Where(need => !IsData(inspector.Tree.Resolve(need.Name))),
             .. ofServices.Where(one => one.IsVital).SelectMany(one => PartsOf(one.Found))
                 .SelectMany(entry => HostNeed.OwnersOf(entry, isRequired: true)),
             .. reached.OfType<MountPoint>().Select(one => new HostNeed(HostNeed.Mount, one.Path, false, one.Type)),

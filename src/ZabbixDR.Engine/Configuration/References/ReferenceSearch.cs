@@ -174,6 +174,7 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
             if ((await source.Node.RunAsync(du, cancellation).ConfigureAwait(false)).Output.Length > 0)
             {
                 found.RemoveAll(one => one.Real == folder);
+                Usage.OtherNeeds.Add(new HostNeed(HostNeed.File, folder, IsRequired: false, HostNeed.NotArchived));
                 Gaps.Add($"{folder} is named in the configuration and is larger than {ByteSize.ToText(LargestFolder)}: "
                     + "add it to configuration.include or configuration.exclude");
             }

@@ -55,7 +55,13 @@ internal sealed class LocalRebuild : IAsyncDisposable
         _archived = new ArchivedNode(archive, manifest.Nodes[0]);
     }
 
-    public Task<ArchiveGaps> GapsAsync() => ArchiveGaps.FindAsync(Node, Session.Topology, Archived, default);
+    /// <param name="excluded">Further paths for configuration.exclude, below <see cref="Root"/>.</param>
+    public Task<ArchiveGaps> GapsAsync(params string[] excluded)
+    {
+        var settings = Session.Topology.Configuration!;
+        settings = settings with { Exclude = [.. settings.Exclude, .. excluded.Select(path => $"{Root}/{path}")] };
+        return ArchiveGaps.FindAsync(Node, Session.Topology with { Configuration = settings }, Archived, default);
+    }
 
     /// <returns>The step that wrote the files, and what the rebuild names as not brought back.</returns>
     public async Task<(PrepareFiles? Step, string Left)> RebuildAsync(bool isInUse = false, string repository = "none")

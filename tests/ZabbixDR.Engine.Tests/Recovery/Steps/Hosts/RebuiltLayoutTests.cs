@@ -86,6 +86,18 @@ public sealed class RebuiltLayoutTests
     }
 
     [RootFact]
+    public async Task A_folder_of_settings_that_is_too_large_is_named_and_an_excluded_data_directory_is_not()
+    {
+        await using var host = new LocalRebuild();
+        await BackUpPigstyAsync(host);
+
+        await host.ShellAsync("truncate -s 65M pg/tmp/large");
+        host.Configure($"{PigstySettings}\ninclude_dir: @/pg/tmp\nPGDATA: @/pg/data");
+
+        Assert.Equal([$"{host.Root}/data/main/tmp"], (await host.GapsAsync("pg/data")).LeftOut);
+    }
+
+    [RootFact]
     public async Task The_new_hosts_own_link_and_its_own_programs_stay_and_are_named()
     {
         await using var host = new LocalRebuild();
