@@ -19,9 +19,9 @@ internal sealed record RunbookFacts(DrTopology Topology, IReadOnlyList<RunbookHo
             (node, stop) => RunbookHost.ReadAsync(topology, node, stop), NodeFanOut.DefaultThrottleLimit, cancellation);
         await foreach (var (node, host, failure) in asked.ConfigureAwait(false))
         {
-            var (archived, _) = await DrException.TryAsync(() => ReadArchivedAsync(node)).ConfigureAwait(false);
+            var (archived, unread) = await DrException.TryAsync(() => ReadArchivedAsync(node)).ConfigureAwait(false);
             var known = host ?? new RunbookHost(node.Definition, null) { Failure = failure?.Message };
-            hosts[node.Name] = known with { Archived = archived };
+            hosts[node.Name] = known with { Archived = archived, ArchiveFailure = unread?.Message };
         }
 
         return new RunbookFacts(topology, [.. topology.Nodes.Select(node => hosts[node.Name])]);

@@ -31,6 +31,9 @@ internal sealed record RunbookHost(DrTopologyNode Node, NodePaths? Paths)
     /// <summary>The host in its newest configuration archive; null if none can be read.</summary>
     public ManifestNode? Archived { get; init; }
 
+    /// <summary>Why no archive of it can be read; null if one can.</summary>
+    public string? ArchiveFailure { get; init; }
+
     /// <summary>Why it could not be read; null if it was.</summary>
     public string? Failure { get; init; }
 

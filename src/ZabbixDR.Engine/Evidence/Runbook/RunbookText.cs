@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Runs;
@@ -69,7 +68,7 @@ internal sealed partial record RunbookText(IReadOnlyList<(string Name, string Te
         }
 
         Line("\n## What a new host needs\n\nNo backup brings these back. The list is from the newest archive.\n");
-        foreach (var same in facts.Hosts.GroupBy(host => NeedsOf(host.Archived), host => host.Node.Name))
+        foreach (var same in facts.Hosts.GroupBy(NeedsOf, host => host.Node.Name))
         {
             Line($"- **{Escape(string.Join(", ", same))}:**{same.Key}");
         }
@@ -84,11 +83,12 @@ internal sealed partial record RunbookText(IReadOnlyList<(string Name, string Te
         void Line(string line) => text.Append(line).Append('\n');
     }
 
-    private static string NeedsOf(ManifestNode? node)
+    private static string NeedsOf(RunbookHost host)
     {
-        if (node?.Facts is not { } facts)
+        if (host.Archived is not { Facts: { } facts } node)
         {
-            return " not known. Run Backup-DrConfiguration, and export the runbook again.";
+            var why = Escape(host.ArchiveFailure ?? "Run Backup-DrConfiguration.");
+            return $" not known. {why} Then export the runbook again.";
         }
 
         var needs = HostNeed.Of(node).ToLookup(need => need.IsRequired, need => $"{need}");

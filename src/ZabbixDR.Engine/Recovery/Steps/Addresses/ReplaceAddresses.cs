@@ -123,6 +123,12 @@ internal sealed record ReplaceAddresses : NodeStep
                 var named = TarHeader.Rename(TarHeader.Resize(header, content.Length), Node + path);
                 await TarMember.WriteAsync(tar, named, edited, cancellation).ConfigureAwait(false);
             }
+            else if (Supplied.FirstOrDefault(file => file.Path == path) is { } file)
+            {
+                var text = $"{path} on {Node} has changed since the plan was made, so it keeps its owner and mode. "
+                    + $"The old file had {file.Owner}:{file.Group} {file.Mode}.";
+                messages?.Report(new OperationMessage(IsWarning: true, SafeText.Of(text)));
+            }
         }
 
         if (tar.Length > 0)
