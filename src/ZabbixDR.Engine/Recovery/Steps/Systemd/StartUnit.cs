@@ -34,13 +34,8 @@ internal sealed record StartUnit : NodeStep
         return new StepState(report.IsUp, $"{Unit} is {report.ActiveState}");
     }
 
-    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
-    {
-        // systemd does not start a unit that has failed too often, until its counter is reset.
-        var reset = AsRoot("systemctl", "reset-failed", Unit) with { AcceptedExitCodes = [0, 1] };
-        await Changed.RunAsync(reset, cancellation).ConfigureAwait(false);
-        await Changed.RunAsync(Start(Unit), cancellation).ConfigureAwait(false);
-    }
+    public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
+        StartAgainAsync(Unit, cancellation);
 
     private static ChangingCommand Start(string unit) => AsRoot("systemctl", "start", "--no-block", unit);
 }
