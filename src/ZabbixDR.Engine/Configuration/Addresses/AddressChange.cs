@@ -169,7 +169,8 @@ internal sealed partial record AddressChange(IReadOnlyList<AddressMove> Moves, b
     private static partial Regex Comment();
 
     [GeneratedRegex(
-        """(^\s*(name|Hostname|HANodeName)|(ETCD_|PATRONI_|--)name|password|passwd|secret|PSKIdentity)["'\]]*(\s*[=:]\s*|\s+)[^\s,@]*$""",
+        """(^\s*(name|Hostname|HANodeName)|(ETCD_|PATRONI_|--)name|password|passwd|secret|PSKIdentity)"""
+        + """["'\]]*(\s*[=:]\s*|\s+)[^\s,@]*$""",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex NoAddress();
 }

@@ -62,7 +62,7 @@ internal sealed class HostUsage(
         return parts.Where(entry => needsFolders || links.Exists(link => UnixPath.IsIn(link.Path, entry.Path)));
     }
 
-    /// <summary>Whether neither the system, a package, the data nor other storage brings an entry.</summary>
+    /// <summary>Whether an entry must come from the archive, because nothing else brings it back.</summary>
     public bool IsPart(ManifestEntry entry) => IsArchived(entry.Path) || (NodeReferences.PermitsAlone(entry)
         && !inspector.Packages.ContainsKey(entry.Path)
         && !_excluded.Include(entry.Path)

@@ -282,7 +282,8 @@ internal sealed partial class ReferenceSearch(ConfigurationSource source, DrTopo
         return lines;
     }
 
-    // An excluded data directory still has the settings in effect. Another excluded setting is the new host's to have.
+    // An excluded data directory still has the settings in effect. Any other excluded file that a role
+    // reads is noted as a need of the new host.
     private bool Follows(PathMention mention, string path, PathUser user)
     {
         if (mention.Use is PathUse.Data or PathUse.Links || Usage.IsData(path))

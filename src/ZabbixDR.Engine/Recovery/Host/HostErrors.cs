@@ -10,8 +10,8 @@ internal static class HostErrors
 
     // An agent registers again within minutes, which is sooner than a copy is made.
     private const string StopRegistration =
-        "If autoregistration or discovery has created it, disable that action or rule before, until the old host is "
-        + "back.";
+        "If autoregistration or discovery has created it, disable that action or rule first. Enable it again when "
+        + "the old host is back.";
 
     /// <error>Zabbix's audit log has no deletion of this host.</error>
     public static DrException DeletionUnknown(INode primary, string host) => DrException.Of(

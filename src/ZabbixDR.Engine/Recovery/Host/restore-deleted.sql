@@ -16,7 +16,7 @@ SELECT content->>'host' AS host, content->>'name' AS name, content->>'status' IN
 FROM missing WHERE relname = 'hosts' AND (content->>'flags')::int & 2 = 0;
 SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''%%'', %L; END', problem)) FROM (
     SELECT format('There is a new host with the name %s. Rename it, and try again. If autoregistration or discovery '
-        || 'has created it, disable that action or rule before.', host)
+        || 'has created it, disable that action or rule first.', host)
     FROM back JOIN :"schema".hosts now USING (host) WHERE now.flags & 2 = 0 AND (now.status IN (5, 6)) = is_proxy
     UNION ALL SELECT format('There is a new host with the visible name %s. Rename it, and try again.', name)
     FROM back JOIN :"schema".hosts now USING (name) WHERE now.flags & 2 = 0 AND NOT is_proxy
