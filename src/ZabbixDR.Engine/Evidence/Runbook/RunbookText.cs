@@ -67,7 +67,8 @@ internal sealed partial record RunbookText(IReadOnlyList<(string Name, string Te
             Line($"- **{Escape(thing)}:** {Escape(place)}");
         }
 
-        Line("\n## What a new host needs\n\nNo backup brings these back. The list is from the newest archive.\n");
+        Line("\n## What a new host needs\n\nNo backup brings these back. The list is from the newest archive. "
+            + "The programs of a host's own services are always required.\n");
         foreach (var same in facts.Hosts.GroupBy(NeedsOf, host => host.Node.Name))
         {
             Line($"- **{Escape(string.Join(", ", same))}:**{same.Key}");
