@@ -117,7 +117,10 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
             var check = Check("schedule.diff-backup", leader);
             Assert.Equal(CheckStatus.Fail, check.Status);
             Assert.Contains(failed.Message!, check.Finding, StringComparison.Ordinal);
-            Assert.Equal(failed, Assert.Single(Run("Get-DrStatus -Timeout 30s").As<DrStatus>()[0].FailedJobs));
+
+            // The management host is the developer's machine, which may have jobs of another lab.
+            var failedJobs = Run("Get-DrStatus -Timeout 30s").As<DrStatus>()[0].FailedJobs;
+            Assert.Equal(failed, Assert.Single(failedJobs, job => Lab.Hosts.Any(host => host.Name == job.Node)));
             Assert.Contains(Run($"Install-DrSchedule {leader} -WhatIf").Warnings, IsObstacle);
         }
 
