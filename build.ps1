@@ -5,7 +5,7 @@
 .PARAMETER Task
     Build:   compile everything and stage the module into out/ZabbixDR.
     Package: make what users install, in out/package.
-    Test:    all tests but the extended suite, on two fresh labs. Needs root.
+    Test:    all tests but the extended suite, on three fresh labs. Needs root.
     Demo:    the lab, and a first backup on it.
     Clean:   everything that a build made.
 .PARAMETER Unit

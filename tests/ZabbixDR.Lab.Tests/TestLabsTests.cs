@@ -75,6 +75,35 @@ public sealed class TestLabsTests
         Assert.False(pile.HasWorkFor(Generation.Default));
     }
 
+    [Fact]
+    public void Each_extended_class_is_in_exactly_one_part_in_whatever_order_the_methods_are_found()
+    {
+        var methods = TestMethod.In(GetType().Assembly);
+
+        var shares = Enumerable.Range(1, 4).Select(number => new TestPart(number, 4).ShareOf(methods)).ToList();
+
+        Assert.Equal(methods.Count(method => method.IsExtended), shares.Sum(share => share.Count));
+        Assert.Distinct(shares.SelectMany(share => share.Select(method => method.FullClass).Distinct()));
+        Assert.True(shares[1].SetEquals(new TestPart(2, 4).ShareOf(methods.Reverse())));
+    }
+
+    [Fact]
+    public void Parts_are_even_in_minutes_and_not_in_classes()
+    {
+        var slow = new TestMethod("Slow.Test", IsExtended: true) { Minutes = 20 };
+        var quick = Enumerable.Range(0, 20).Select(number => new TestMethod($"Quick{number}.Test", IsExtended: true));
+
+        Assert.Equal(slow, Assert.Single(TestPart.Parse("1/2").ShareOf(quick.Append(slow))));
+    }
+
+    [Theory]
+    [InlineData("0/4")]
+    [InlineData("5/4")]
+    [InlineData("2")]
+    [InlineData("1/2000000000")]
+    public void A_part_that_does_not_exist_is_refused(string text) =>
+        Assert.Throws<LabException>(() => TestPart.Parse(text));
+
     private static List<string[]> TakeAll(ExtendedPile pile, Generation lab)
     {
         List<string[]> batches = [];

@@ -41,16 +41,20 @@ internal static class CommandLine
             Kill(), Start(), ReplaceCommand.Create(Name), Certify(),
             Cut(), Heal(), Delay(), Hang(), Resume(), StartEdge(),
             StorageCommands.S3(Name), StorageCommands.Nfs(Name),
-            Exec(), Logs(), Shell(), DemoRun(), Test(), Chaos(), MatrixCommand.Create(Name),
+            Exec(), Logs(), Shell(), DemoRun(), TestCommand.Create(GenerationName, NamedGeneration, TestLab),
+            Chaos(), MatrixCommand.Create(Name),
             CaptureCommand.Create(TestLab), DelayProcess(), Session(),
         };
         root.Options.Add(Name);
         Examples.ShowIn(root);
         try
         {
+            var parsed = root.Parse(args);
+            CheckMachine(parsed);
+
             // After a signal, the library ends the process within 2 s. On a busy machine that is too short to end the
             // test processes, which have sessions of their own and would live on.
-            return await root.Parse(args).InvokeAsync(new InvocationConfiguration
+            return await parsed.InvokeAsync(new InvocationConfiguration
             {
                 EnableDefaultExceptionHandler = false,
                 ProcessTerminationTimeout = TimeSpan.FromMinutes(1),
@@ -66,6 +70,15 @@ internal static class CommandLine
             await Console.Error.WriteLineAsync("stopped");
             return 130;
         }
+    }
+
+    // Help and usage errors work on any machine. Only a command that has passed this check starts a hidden one.
+    private static void CheckMachine(ParseResult parsed)
+    {
+        var command = parsed.CommandResult.Command;
+        if (command.Hidden || parsed.Action != command.Action) return;
+        if (parsed.GetValue(TestCommand.UnitOnly)) MachineCheck.Here.RequireLinux();
+        else MachineCheck.Here.RequireLabSupport();
     }
 
     private static Command Up()
@@ -263,57 +276,6 @@ internal static class CommandLine
         };
         command.SetAction(
             (parsed, cancellation) => Demo.RunAsync(PlanOf(parsed), parsed.GetValue(script), cancellation));
-        return command;
-    }
-
-    private static Command Test()
-    {
-        var unit = new Option<bool>("--unit") { Description = "Only the tests that need no lab and no root." };
-        var all = new Option<bool>("--all") { Description = "The extended suite too. With labs it takes hours." };
-        var exhaustive = new Option<bool>("--exhaustive")
-        {
-            Description = "As --all, with 10,000 seeds for each simulation and a kill after every line of a journal.",
-        };
-        var filter = new Option<string?>("--filter")
-        {
-            Description = "Only these xunit tests, as dotnet test takes it.",
-        };
-        var resume = new Option<bool>("--resume")
-        {
-            Description = "Keeps TestResults, and runs only the suites and extended classes that have not passed "
-                + "there with the same options, commit and work tree.",
-        };
-        var byCertificate = new Option<bool>("--etcd-certificate")
-        {
-            Description = "The lab's tests speak to etcd with root's client certificate; "
-                + "by default they log in by password.",
-        };
-        var command = new Command(
-            "test",
-            "Builds everything and runs all tests but the extended suite, those of the lab on three fresh labs "
-                + "named test, test2 and test3 (or --name). Without --generation, the second is the reference "
-                + "deployment. With --all, test3 begins as a colocated lab. "
-                + "With --generation colocated, only the tests of that generation run.")
-        {
-            unit, all, exhaustive, resume, filter, GenerationName, byCertificate,
-        };
-        command.Validators.Add(given =>
-        {
-            if (given.GetValue(resume) && given.GetValue(filter) is not null)
-                given.AddError("--resume chooses the tests itself. Leave out --filter or --resume.");
-        });
-        command.SetAction((parsed, cancellation) =>
-        {
-            var size = parsed.GetValue(all) ? TestSize.Extended : TestSize.Regular;
-            var options = new TestOptions(
-                TestLab(parsed),
-                NamedGeneration(parsed),
-                parsed.GetValue(byCertificate),
-                parsed.GetValue(unit),
-                parsed.GetValue(exhaustive) ? TestSize.Exhaustive : size,
-                parsed.GetValue(filter)).ForItsGeneration();
-            return TestRun.RunAsync(options with { Resume = parsed.GetValue(resume) }, cancellation);
-        });
         return command;
     }
 

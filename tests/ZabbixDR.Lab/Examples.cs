@@ -33,7 +33,7 @@ internal static class Examples
         ["test"] =
         [
             "test", "test --unit", "test --filter FullyQualifiedName~Snapshot", "test --all",
-            "test --generation colocated",
+            "test --all --part 2/4", "test --unit --coverage", "test --generation colocated",
         ],
         ["chaos"] = ["chaos --seed 7", "chaos --seed 7 --failures 0 --faults 3"],
         ["matrix"] = ["matrix", "matrix --cell 'etcd/*'", "matrix --sample 3 --seed 7 --report wrong.md"],

@@ -11,6 +11,8 @@ internal static class Lifecycle
     /// </summary>
     public static async Task<TwoSiteLab> UpAsync(LabPlan plan, Phases phases, CancellationToken cancellation)
     {
+        MachineCheck.Here.RequireLabSupport();
+        MachineCheck.Here.RequireDiskSpace(plan);
         using var held = LabLock.TakeOrRefuse($"lab-{plan.Name}");
         DemandOwn(plan.Name);
         await Prerequisites.EnsureAsync(phases, cancellation);

@@ -4,24 +4,28 @@ namespace ZabbixDR.Lab;
 internal static class Repository
 {
     private const string Solution = "ZabbixDR.sln";
+    private const string NoAnalyzers = "-p:RunAnalyzers=false";
 
-    private static readonly TimeSpan BuildLimit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan BuildLimit = TimeSpan.FromMinutes(30);
 
     public static string Root { get; } = Find();
 
     /// <summary>The staged module, as a user would import it.</summary>
     public static string StagedModule => In("out/ZabbixDR/ZabbixDR.psd1");
 
+    public static bool IsInCi => Environment.GetEnvironmentVariable("CI") == "true";
+
     public static string In(string path) => Path.Combine(Root, path);
 
     public static Task StageModuleAsync(CancellationToken cancellation) =>
         BuildAsync(cancellation, In("src/ZabbixDR"), "-t:Stage");
 
-    public static Task BuildSolutionAsync(CancellationToken cancellation) => BuildAsync(cancellation, In(Solution));
+    // The analyzers would compile again what the demo has built without them. In CI, each build has had them.
+    public static Task BuildSolutionAsync(CancellationToken cancellation) =>
+        IsInCi ? BuildAsync(cancellation, In(Solution)) : BuildAsync(cancellation, In(Solution), NoAnalyzers);
 
-    /// <summary>The analyzers take most of a build's time. The next build with them compiles again.</summary>
-    public static Task BuildWithoutAnalyzersAsync(string project, CancellationToken cancellation) =>
-        BuildAsync(cancellation, project, "-p:RunAnalyzers=false");
+    public static Task BuildProjectAsync(string project, CancellationToken cancellation) =>
+        BuildAsync(cancellation, project);
 
     private static async Task BuildAsync(CancellationToken cancellation, params IReadOnlyList<string> arguments) =>
         await new ExternalCommand(

@@ -108,7 +108,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
         Assert.Contains("Pass", await TypeAsync(Check), StringComparison.Ordinal);
     }
 
-    [PowerShellFact]
+    [ProgramFact("micromamba", "pwsh")]
     [Trait("Category", "Campaign")]
     public async Task A_repository_that_hangs_hides_no_other_and_the_advice_leads_to_a_new_one()
     {
@@ -137,7 +137,7 @@ public sealed class DeadStorageTests(LabFixture fixture, ITestOutputHelper outpu
         await AdviceAsync("Everything runs");
     }
 
-    [PowerShellFact]
+    [ProgramFact("micromamba", "pwsh")]
     [Trait("Category", "Campaign")]
     public async Task A_repository_that_hangs_keeps_neither_WAL_nor_backups_from_another_and_misses_no_WAL()
     {

@@ -10,7 +10,7 @@ public sealed class MajorUpgradeTests(LabFixture fixture, ITestOutputHelper outp
     private const string UpgradeStanza = "Initialize-PgBackRestStanza -Upgrade";
     private const string Drill = "Invoke-PgRestoreDrill -Immediate";
 
-    [PowerShellFact]
+    [ProgramFact("micromamba", "pwsh")]
     public async Task After_a_second_attempt_the_advice_leads_to_readiness_and_each_kind_of_target_is_reached()
     {
         await ConnectAsync(Lab.TopologyFile);

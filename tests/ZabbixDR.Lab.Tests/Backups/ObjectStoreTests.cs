@@ -14,7 +14,7 @@ public sealed class ObjectStoreTests(LabFixture fixture, ITestOutputHelper outpu
     // Only the configuration archive brings it to a new host.
     private const string CaFile = "/etc/ssl/s3-ca.pem";
 
-    [PowerShellFact]
+    [ProgramFact("micromamba", "pwsh")]
     public async Task Every_archived_row_comes_back_after_all_objects_of_a_locked_bucket_were_deleted()
     {
         await UseAsync(LabS3.LockedBucket);
@@ -41,7 +41,7 @@ public sealed class ObjectStoreTests(LabFixture fixture, ITestOutputHelper outpu
         });
     }
 
-    [PowerShellFact]
+    [ProgramFact("micromamba", "pwsh")]
     public async Task A_failover_gets_past_a_store_that_refuses_connections()
     {
         await UseAsync(LabS3.Bucket);
@@ -50,7 +50,7 @@ public sealed class ObjectStoreTests(LabFixture fixture, ITestOutputHelper outpu
         await LoseSiteWithStorageAsync(() => Lab.StopS3Async());
     }
 
-    [PowerShellFact]
+    [ProgramFact("micromamba", "pwsh")]
     public async Task A_failover_gets_past_a_store_that_hangs()
     {
         await UseAsync(LabS3.Bucket);

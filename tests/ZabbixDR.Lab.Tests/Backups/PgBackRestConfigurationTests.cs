@@ -106,7 +106,7 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
         File.Delete(secret);
     }
 
-    [Fact]
+    [ProgramFact("micromamba")]
     public async Task A_key_that_the_object_store_refuses_is_refused_here_too_though_forced()
     {
         await fixture.Lab.StartS3Async();
@@ -212,7 +212,7 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
         }
     }
 
-    [Fact]
+    [ProgramFact("micromamba")]
     [Trait("Category", "Campaign")]
     public async Task A_second_repository_in_S3_gets_its_stanza_its_WAL_and_a_backup_and_the_first_stays()
     {
@@ -270,7 +270,7 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
         }
     }
 
-    [Fact]
+    [ProgramFact("micromamba")]
     [Trait("Category", "Campaign")]
     public async Task With_S3_down_every_command_ends_in_the_time_that_the_caller_set()
     {

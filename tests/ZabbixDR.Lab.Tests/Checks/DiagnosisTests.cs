@@ -95,7 +95,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
         Assert.All(findings, finding => Assert.Contains(said, finding.Finding, StringComparison.OrdinalIgnoreCase));
     }
 
-    [Fact]
+    [ProgramFact("micromamba")]
     [Trait("Category", "Campaign")]
     public async Task What_a_store_has_against_a_node_is_told_by_its_cause()
     {
@@ -217,7 +217,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
     }
 
     // pgbackrest info asks a store that is away again and again, some 50 s.
-    [Fact]
+    [ProgramFact("micromamba")]
     [Trait("Category", "Campaign")]
     public async Task A_stanza_that_cannot_be_read_names_the_store_that_it_follows_from()
     {
@@ -234,7 +234,7 @@ public sealed class DiagnosisTests(LabFixture fixture)
         Assert.Equal("s3.unreachable", fault.CausedBy);
     }
 
-    [Fact]
+    [ProgramFact("micromamba")]
     [Trait("Category", "Campaign")]
     public async Task A_clock_that_is_far_from_the_stores_is_told()
     {

@@ -13,7 +13,7 @@ public sealed class SecondYearChainTests(LabFixture fixture) : RecoveryChain(fix
     private const string A = "pg-siteA";
     private const string B = "pg-siteB";
 
-    [Fact]
+    [ProgramFact("micromamba")]
     public async Task Each_recovery_after_a_change_is_right_or_refused_with_advice_that_leads_there()
     {
         await AdoptAsync();

@@ -106,7 +106,7 @@ public sealed class CanaryExtendedTests(LabFixture fixture) : IAsyncLifetime, ID
     }
 
     // Only the Patroni of a plain lab accepts any password.
-    [Fact]
+    [ProgramFact("micromamba", "pwsh")]
     [Trait(TestRun.GenerationTrait, "plain")]
     public async Task No_secret_is_seen_while_everything_is_done_that_can_be()
     {

@@ -5,10 +5,13 @@ namespace ZabbixDR.Lab;
 
 /// <summary>
 /// A line for each phase of long work, with its seconds; on a terminal the line lives while the phase runs.
+/// A log gets a line each minute instead.
 /// </summary>
 internal sealed class Phases(TextWriter output)
 {
     private static readonly TimeSpan Refresh = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan FirstInLog = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan RefreshInLog = TimeSpan.FromMinutes(1);
 
     private readonly Stopwatch _total = Stopwatch.StartNew();
     private readonly List<string> _running = [];
@@ -25,7 +28,7 @@ internal sealed class Phases(TextWriter output)
         var clock = Stopwatch.StartNew();
         lock (output) _running.Add(title);
         using var timer = new Timer(
-            _ => ShowLive(title, clock), null, _live ? TimeSpan.Zero : Timeout.InfiniteTimeSpan, Refresh);
+            _ => ShowLive(title, clock), null, _live ? TimeSpan.Zero : FirstInLog, _live ? Refresh : RefreshInLog);
         var note = "  failed";
         try
         {
@@ -55,7 +58,8 @@ internal sealed class Phases(TextWriter output)
     {
         lock (output)
         {
-            if (_running.LastOrDefault() == title) Write(Line(title, clock, ""), lasting: false);
+            if (_running.LastOrDefault() == title)
+                Write(Line(title, clock, _live ? "" : "  so far"), lasting: !_live);
         }
     }
 

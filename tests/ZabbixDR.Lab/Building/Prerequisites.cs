@@ -13,6 +13,7 @@ internal static class Prerequisites
         ("sysctl", "procps", "lets its router forward"),
         ("nsenter", "util-linux", "enters its namespaces"),
         ("ssh-keygen", "openssh-client", "makes the hosts' and the operator's keys"),
+        (DebianArchive.Keyring, "debian-archive-keyring", "verifies the hosts' packages"),
     ];
 
     private static readonly (string Program, string Package, string Reason)[] InstalledForS3 =
@@ -39,6 +40,8 @@ internal static class Prerequisites
     private static readonly TimeSpan AptLimit = TimeSpan.FromMinutes(5);
 
     private static string Unpacked => Path.Combine(LabHome.Tools, "root");
+
+    private static string Downloads => Path.Combine(LabHome.Tools, "packages");
 
     public static string Nspawn => FindOnPath("systemd-nspawn") ?? Path.Combine(Unpacked, "usr/bin/systemd-nspawn");
 
@@ -97,6 +100,8 @@ internal static class Prerequisites
     /// <summary>What only the test of the report needs.</summary>
     public static async Task EnsureBrowserAsync(Phases phases, CancellationToken cancellation)
     {
+        // Ubuntu has Chromium only as a snap. Without a browser, the test is skipped.
+        if (Distribution.Here.Id != "debian") return;
         using var held = await LabLock.TakeAsync("prerequisites", AptLimit, cancellation);
         await InstallAsync([("chromium", "chromium", "shows the report")], phases, cancellation);
     }
@@ -118,7 +123,10 @@ internal static class Prerequisites
         if (Directory.Exists(folder)) return folder;
         await phases.RunAsync("unpacking Debian 12's services (not installed)", async () =>
         {
-            await UnpackAsync(OlderPackages, folder + ".part", cancellation);
+            await (Distribution.Here is ("debian", "12")
+                ? DownloadAsync(OlderPackages, cancellation)
+                : DebianArchive.DownloadAsync("bookworm", OlderPackages, Downloads, cancellation));
+            await UnpackDownloadsAsync(folder + ".part", cancellation);
             await Files.RemoveAsync($"{folder}.part/usr/lib/postgresql/15/lib/bitcode", cancellation);
             await Files.RemoveAsync($"{folder}.part/usr/share/zabbix-server-pgsql", cancellation);
             Directory.Move(folder + ".part", folder);
@@ -128,8 +136,6 @@ internal static class Prerequisites
 
     public static async Task EnsureAsync(Phases phases, CancellationToken cancellation)
     {
-        if (!Environment.IsPrivilegedProcess)
-            throw new LabException("the lab makes namespaces, mounts and cgroups: run it as root");
         await Cgroup.EnsureMountedAsync(cancellation);
         using var held = await LabLock.TakeAsync("prerequisites", AptLimit, cancellation);
         await InstallAsync(Installed, phases, cancellation);
@@ -144,9 +150,11 @@ internal static class Prerequisites
         }
 
         if (File.Exists(Nspawn) && File.Exists(Debootstrap)) return;
-        await phases.RunAsync(
-            "unpacking debootstrap and systemd-nspawn (not installed)",
-            () => UnpackAsync(UnpackedPackages, Unpacked, cancellation));
+        await phases.RunAsync("unpacking debootstrap and systemd-nspawn (not installed)", async () =>
+        {
+            await DownloadAsync(UnpackedPackages, cancellation);
+            await UnpackDownloadsAsync(Unpacked, cancellation);
+        });
     }
 
     private static async Task InstallAsync(
@@ -161,28 +169,28 @@ internal static class Prerequisites
         }
     }
 
-    private static async Task UnpackAsync(string[] names, string folder, CancellationToken cancellation)
+    private static async Task DownloadAsync(string[] names, CancellationToken cancellation)
     {
-        var packages = Path.Combine(LabHome.Tools, "packages");
-        foreach (var fresh in new[] { packages, folder })
-        {
-            await Files.RemoveAsync(fresh, cancellation);
-            Directory.CreateDirectory(fresh);
-        }
-
+        await Files.RemoveAsync(Downloads, cancellation);
+        Directory.CreateDirectory(Downloads);
         await AptAsync(cancellation, ["apt-get", "-qq", "-o", "APT::Sandbox::User=root", "download", .. names]);
-        foreach (var package in Directory.EnumerateFiles(packages, "*.deb"))
+    }
+
+    private static async Task UnpackDownloadsAsync(string folder, CancellationToken cancellation)
+    {
+        await Files.RemoveAsync(folder, cancellation);
+        Directory.CreateDirectory(folder);
+        foreach (var package in Directory.EnumerateFiles(Downloads, "*.deb"))
             await new ExternalCommand("dpkg-deb", "--extract", package, folder).RunCheckedAsync(cancellation);
     }
 
     /// <summary>Runs apt, and once more after an update: a new machine has no package lists.</summary>
     private static async Task AptAsync(CancellationToken cancellation, params IReadOnlyList<string> argv)
     {
-        var packages = Path.Combine(LabHome.Tools, "packages");
         var apt = new ExternalCommand(argv)
         {
             Limit = AptLimit,
-            WorkingDirectory = Directory.Exists(packages) ? packages : null,
+            WorkingDirectory = Directory.Exists(Downloads) ? Downloads : null,
             Variables = new Dictionary<string, string> { ["DEBIAN_FRONTEND"] = "noninteractive" },
         };
         if ((await apt.RunAsync(cancellation)).Succeeded) return;
@@ -190,6 +198,7 @@ internal static class Prerequisites
         await apt.RunCheckedAsync(cancellation);
     }
 
+    /// <summary>The file of a program; null if there is none. A full path is taken as it is.</summary>
     public static string? FindOnPath(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
         .Select(folder => Path.Combine(folder, program))
         .FirstOrDefault(File.Exists);

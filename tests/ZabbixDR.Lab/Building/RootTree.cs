@@ -90,7 +90,7 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
         await LoggedAsync("debootstrap", new ExternalCommand(
             "unshare", "--mount", "--", Prerequisites.Debootstrap, "--variant=minbase", $"--cache-dir={Archives}",
             $"--include={string.Join(',', Generation.BasePackages)}",
-            generation.Release, tree, await ArchiveAsync(cancellation), script)
+            generation.Release, tree, await DebianArchive.FindAsync(cancellation), script)
         {
             Variables = new Dictionary<string, string> { ["DEBOOTSTRAP_DIR"] = Prerequisites.DebootstrapFolder },
         });
@@ -194,25 +194,6 @@ internal sealed class RootTree(Generation generation, string tree, CancellationT
         await File.WriteAllTextAsync(
             $"{LabHome.Tree(generation)}.{name}.log", outcome.Output + outcome.Error, cancellation);
         outcome.OrThrow();
-    }
-
-    /// <summary>The Debian archive that this machine's own apt is set up for.</summary>
-    public static async Task<string> ArchiveAsync(CancellationToken cancellation)
-    {
-        var indexes = new ExternalCommand(
-            "apt-get", "indextargets", "--format", "$(LABEL) $(REPO_URI)", "Created-By: Packages");
-        var known = await indexes.RunCheckedAsync(cancellation);
-        if (known.Output.Length == 0)
-        {
-            await new ExternalCommand("apt-get", "-qq", "update") { Limit = Limit }.RunCheckedAsync(cancellation);
-            known = await indexes.RunCheckedAsync(cancellation);
-        }
-
-        return known.Output.Split('\n')
-            .Select(line => line.Split(' ')).FirstOrDefault(fields => fields[0] == "Debian")?[1]
-            ?? throw new LabException(
-                "this machine's apt has no Debian archive among its sources, "
-                    + "so there is none to build a root tree from");
     }
 
     /// <summary>How this machine's apt reaches its archive: proxies, retries, date checks.</summary>

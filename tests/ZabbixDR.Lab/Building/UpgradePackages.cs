@@ -5,16 +5,8 @@ internal static class UpgradePackages
 {
     public const int PostgresVersion = 18;
 
-    private const string Download =
-        """
-        mkdir -p "$1/lists/partial" "$1/packages"
-        cd "$1/packages"
-        echo "deb $2 forky main" >../sources.list
-        set -- -qq -o "Dir::Etc::SourceList=$1/sources.list" -o Dir::Etc::SourceParts=/dev/null -o "Dir::Cache=$1" \
-            -o "Dir::State::Lists=$1/lists" -o Dir::State::Status=/dev/null -o APT::Sandbox::User=root
-        apt-get "$@" update
-        apt-get "$@" download base-files libc6 libc-bin libc-gconv-modules-extra libc-l10n locales
-        """;
+    private static readonly string[] s_ofNextRelease =
+        ["base-files", "libc6", "libc-bin", "libc-gconv-modules-extra", "libc-l10n", "locales"];
 
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(20);
 
@@ -36,11 +28,10 @@ internal static class UpgradePackages
         }
 
         if (Directory.Exists(NextRelease)) return;
-        var (part, archive) = ($"{NextRelease}.part", await RootTree.ArchiveAsync(cancellation));
-        var download = new ExternalCommand("sh", "-ec", Download, "sh", part, archive) { Limit = s_limit };
-        await Files.RemoveAsync(part, cancellation);
-        await phases.RunAsync("fetching glibc of Debian's next release", () => download.RunCheckedAsync(cancellation));
-        Directory.Move(Path.Combine(part, "packages"), NextRelease);
-        await Files.RemoveAsync(part, cancellation);
+        var part = $"{NextRelease}.part";
+        await phases.RunAsync(
+            "fetching glibc of Debian's next release",
+            () => DebianArchive.DownloadAsync("forky", s_ofNextRelease, part, cancellation));
+        Directory.Move(part, NextRelease);
     }
 }

@@ -20,6 +20,10 @@ internal static class Demo
     public static async Task<int> RunAsync(LabPlan plan, string? script, CancellationToken cancellation)
     {
         if (script is not null && !File.Exists(script)) throw new LabException($"no script {script}");
+        MachineCheck.Here.RequireDiskSpace(plan);
+        Console.WriteLine($"Building the module, and starting a lab of {plan.Hosts.Count} hosts in {LabHome.Root}.");
+        if (!Directory.Exists(LabHome.Saved(plan)))
+            Console.WriteLine("The first start downloads and installs the hosts' packages, which takes some minutes.");
         var phases = Phases.OnConsole();
         var staging = phases.RunAsync(
             "module built and staged into out/ZabbixDR", () => Repository.StageModuleAsync(cancellation));

@@ -26,6 +26,22 @@ internal sealed record TestOptions(
     /// <summary>Whether the suites and extended classes that have passed before are not run again.</summary>
     public bool Resume { get; init; }
 
+    /// <summary>The share of the extended suite that runs, in place of all tests; else null.</summary>
+    public TestPart? Part { get; init; }
+
+    public bool Coverage { get; init; }
+
+    /// <summary>Why these options do not go together; null if they do.</summary>
+    public string? Conflict => this switch
+    {
+        { Part: not null, Size: TestSize.Regular } => "--part divides the extended suite: add --all",
+        { Part: not null, Filter: not null } =>
+            "--part chooses the tests itself: leave out --filter and --generation colocated",
+        { Coverage: true } and not { UnitOnly: true, Size: TestSize.Regular, Resume: false } =>
+            "--coverage needs --unit, without --all, --exhaustive and --resume",
+        _ => null,
+    };
+
     /// <summary>The labs that share the regular suites. A few tests are not worth a second one.</summary>
     public (string Name, Generation Generation)[] Labs => this switch
     {
@@ -52,7 +68,10 @@ internal sealed record TestOptions(
     /// <summary>Names the options that decide what a result shows. A run resumes only its own kind.</summary>
     public string Kind => Filter is not null
         ? "filtered"
-        : $"{Size}{(UnitOnly ? "-unit" : "")}{(ByCertificate ? "-certificate" : "")}-{Generation?.Name ?? "default"}";
+        : $"{Size}{(UnitOnly ? "-unit" : "")}{(ByCertificate ? "-certificate" : "")}-{Generation?.Name ?? "default"}"
+            + PartSuffix;
+
+    private string PartSuffix => Part is null ? "" : $"-part{Part.Number}of{Part.Count}";
 
     private (string Name, Generation Generation) Lab(string number, Generation usual) =>
         (LabName + number, Generation ?? usual);

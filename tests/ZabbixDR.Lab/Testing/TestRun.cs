@@ -24,13 +24,16 @@ internal sealed class TestRun
     private readonly XunitSuite[] _labSuites;
     private readonly PesterSuite _pester;
     private readonly KeptResults _kept;
+    private readonly Lazy<HashSet<TestMethod>?> _share;
 
     private TestRun(TestOptions options, SuiteProcess process, KeptResults kept, CancellationToken cancellation)
     {
         (_options, _kept, _cancellation) = (options, kept, cancellation);
-        _unitSuites = [new("ZabbixDR.Engine.Tests", process), new("ZabbixDR.Tests", process)];
+        _unitSuites = [new("ZabbixDR.Engine.Tests", process, options.Coverage), new("ZabbixDR.Tests", process)];
         _labSuites = [new("ZabbixDR.Lab.Tests", process), new("ZabbixDR.Engine.Lab.Tests", process)];
         _pester = new PesterSuite(process);
+        XunitSuite[] built = options.UnitOnly ? _unitSuites : [.. _unitSuites, .. _labSuites];
+        _share = new(() => options.Part?.ShareOf(built.SelectMany(suite => suite.Methods)));
     }
 
     private (string Name, Generation Generation)[] Labs => _options.Labs;
@@ -40,11 +43,14 @@ internal sealed class TestRun
 
     private bool HasExtended => _options.Size != TestSize.Regular;
 
+    private bool HasRegular => _options.Part is null;
+
     // The extended suite takes hours. It runs a few classes at a time, so that each result is kept as it comes.
     private bool IsExtendedByClass => HasExtended && _options.Filter is null;
 
     public static async Task<int> RunAsync(TestOptions options, CancellationToken cancellation)
     {
+        if (!options.UnitOnly) MachineCheck.Here.RequireDiskSpace([.. options.Labs.Select(PlanOf)]);
         var process = new SuiteProcess(options, cancellation);
         return await new TestRun(options, process, await process.OpenResultsAsync(), cancellation).RunAsync();
     }
@@ -52,6 +58,7 @@ internal sealed class TestRun
     private async Task<int> RunAsync()
     {
         if (_kept.HasDiscarded) _phases.Say("the earlier results are not of this commit and work tree: all tests run");
+        Console.WriteLine("Building, then testing. The output of each suite goes to TestResults/.");
         ShortLivedRuntime.SetForChildren();
         HostMachine.SkipSyncs();
         HostMachine.CoalesceTimers();
@@ -75,6 +82,7 @@ internal sealed class TestRun
         await BuildAsync(engine);
         await Task.WhenAll(RunUnitAsync(engine), TestModuleAsync());
         await RunExtendedUnitsAsync();
+        if (_options.Coverage) ReportCoverage(engine);
 
         // Its build stages the module.
         async Task TestModuleAsync()
@@ -84,7 +92,13 @@ internal sealed class TestRun
         }
 
         Task BuildAsync(XunitSuite suite) => _phases.RunAsync(
-            $"{suite.Name} built", () => Repository.BuildWithoutAnalyzersAsync(suite.Project, _cancellation));
+            $"{suite.Name} built", () => Repository.BuildProjectAsync(suite.Project, _cancellation));
+    }
+
+    private void ReportCoverage(XunitSuite suite)
+    {
+        if (CoverageReport.Collect(SuiteProcess.ResultsFolder) is { } report) Console.WriteLine($"\n{report}");
+        else _parts.Enqueue(SuiteResult.Broken(suite.Name, TimeSpan.Zero, "coverlet wrote no report"));
     }
 
     private async Task RunWithLabsAsync()
@@ -92,11 +106,13 @@ internal sealed class TestRun
         // A new machine fetches packages for minutes, so that goes on during the build, which also stages the module.
         using var failed = CancellationTokenSource.CreateLinkedTokenSource(_cancellation);
         var built = _phases.RunAsync("solution built", () => Repository.BuildSolutionAsync(failed.Token));
+        var unsaved = Labs.Where(lab => !Directory.Exists(LabHome.Saved(PlanOf(lab))))
+            .DistinctBy(lab => lab.Generation.Name).ToList();
         List<Task<TwoSiteLab?>> coming = [];
         try
         {
             await FetchAsync();
-            coming.AddRange(Labs.Skip(1).Select(lab => FreshLabAsync(lab.Name, lab.Generation, failed.Token)));
+            coming.AddRange(unsaved.Select(lab => FreshLabAsync(lab.Name, lab.Generation, failed.Token)));
             await built;
         }
         catch (LabException)
@@ -106,10 +122,14 @@ internal sealed class TestRun
             throw;
         }
 
-        coming.Insert(0, FreshLabAsync(Labs[0].Name, Labs[0].Generation, _cancellation));
-        await Task.WhenAll(_unitSuites.Select(RunUnitAsync));
+        // The build and the unit tests use all processors, and even an idle lab takes a share of them. So a lab
+        // that only has to boot waits for the end of the first suite.
+        var units = _unitSuites.Select(RunUnitAsync).ToList();
+        await Task.WhenAny(units);
+        coming.AddRange(Labs.Except(unsaved).Select(lab => FreshLabAsync(lab.Name, lab.Generation, _cancellation)));
+        await Task.WhenAll(units);
 
-        var labSuites = _labSuites.Where(suite => !TryKeep(suite)).ToList();
+        var labSuites = _labSuites.Where(suite => HasRegular && !TryKeep(suite)).ToList();
         var once = new ConcurrentQueue<Func<TwoSiteLab, Task>>([RunPesterAsync]);
         var pile = PileOf(_labSuites, [.. AllLabs.Select(lab => lab.Generation)], method => !IsForFourthLab(method));
         Task[] runs = [.. coming.Select(RunOnLabAsync), RunOnThirdLabAsync(pile)];
@@ -132,14 +152,15 @@ internal sealed class TestRun
     private async Task FetchAsync()
     {
         await Prerequisites.EnsureAsync(_phases, _cancellation);
-        await Prerequisites.EnsureS3Async(_phases, _cancellation);
+        var hasMicromamba = Prerequisites.FindOnPath("micromamba") is not null;
+        if (hasMicromamba) await Prerequisites.EnsureS3Async(_phases, _cancellation);
         await Prerequisites.EnsureEdgeAsync(_phases, _cancellation);
         await Prerequisites.EnsureBrowserAsync(_phases, _cancellation);
         await Prerequisites.EnsureOlderProgramsAsync(_phases, _cancellation);
         if (!HasExtended || _options.Generation is { IsColocated: true }) return;
         await Prerequisites.EnsureNfsAsync(_phases, _cancellation);
         await Prerequisites.EnsureXfsAsync(_phases, _cancellation);
-        await UpgradePackages.EnsureAsync(_phases, _cancellation);
+        if (hasMicromamba) await UpgradePackages.EnsureAsync(_phases, _cancellation);
     }
 
     private async Task RunOnThirdLabAsync(ExtendedPile pile)
@@ -178,11 +199,12 @@ internal sealed class TestRun
 
     private async Task RunPesterAsync(TwoSiteLab? lab)
     {
-        if (_options.Filter is not null || TryKeep(_kept.Find(PesterSuite.Name))) return;
+        if (_options.Filter is not null || !HasRegular || TryKeep(_kept.Find(PesterSuite.Name))) return;
         Add(await _phases.RunAsync(Title(PesterSuite.Name, lab), () => _pester.RunAsync(lab)));
     }
 
-    private Task RunUnitAsync(XunitSuite suite) => TryKeep(suite) ? Task.CompletedTask : RunAsync(suite, lab: null);
+    private Task RunUnitAsync(XunitSuite suite) =>
+        !HasRegular || TryKeep(suite) ? Task.CompletedTask : RunAsync(suite, lab: null);
 
     private async Task RunAsync(XunitSuite suite, TwoSiteLab? lab)
     {
@@ -191,8 +213,7 @@ internal sealed class TestRun
         if (!HasExtended || IsExtendedByClass) conditions.Add($"Category!={TestMethod.ExtendedCategory}");
         var title = Title(suite.Name, lab);
         var result = await _phases.RunAsync(title, () => suite.RunAsync(title, lab, conditions, lab is not null));
-        if (lab is not null && Environment.GetEnvironmentVariable("CI") == "true")
-            result = await RetryAsync(suite, result, lab);
+        if (lab is not null && Repository.IsInCi) result = await RetryAsync(suite, result, lab);
         Add(result);
     }
 
@@ -216,8 +237,10 @@ internal sealed class TestRun
         where IsExtendedByClass
         from method in suite.Methods
         where method.IsExtended && isWanted(method) && labs.Any(lab => ExtendedPile.Takes(lab, method.Generation))
-        where !TryKeep(_kept.Find(suite.Name, [method]))
+        where IsInPart(method) && !TryKeep(_kept.Find(suite.Name, [method]))
         select (suite.Name, method));
+
+    private bool IsInPart(TestMethod method) => _share.Value?.Contains(method) ?? true;
 
     private Task RunExtendedUnitsAsync() => RunExtendedAsync(PileOf(_unitSuites, [null], _ => true), lab: null);
 
@@ -276,14 +299,15 @@ internal sealed class TestRun
         ? SuiteResult.LeftOutWhole(suite.Name, "needs a lab, and so test without --unit")
         : Joined(suite.Name).Against(suite.Methods, WhyLeftOut);
 
-    private SuiteResult AccountForPester() => _options.Filter is null
+    private SuiteResult AccountForPester() => _options.Filter is null && HasRegular
         ? Joined(PesterSuite.Name)
-        : SuiteResult.LeftOutWhole(PesterSuite.Name, "a filter selects xunit tests only");
+        : SuiteResult.LeftOutWhole(PesterSuite.Name, "a filter or a part selects xunit tests only");
 
     private SuiteResult Joined(string suite) => SuiteResult.Of(suite, [.. _parts.Where(part => part.Name == suite)]);
 
     private string? WhyLeftOut(TestMethod method)
     {
+        if (!IsInPart(method)) return LeftOutTest.OtherPart;
         if (method.IsExtended && !HasExtended) return LeftOutTest.Extended;
         if (method.Generation is { } only && AllLabs.All(lab => ExtendedPile.TraitOf(lab.Generation) != only))
             return LeftOutTest.OtherGeneration;
@@ -297,6 +321,8 @@ internal sealed class TestRun
         var own => Generation.All.Select(ExtendedPile.TraitOf).Except([ExtendedPile.TraitOf(own)])
             .Select(other => $"{GenerationTrait}!={other}"),
     };
+
+    private static LabPlan PlanOf((string Name, Generation Generation) lab) => new(lab.Name, lab.Generation, "B");
 
     private static string Title(string what, TwoSiteLab? lab) => lab is null ? what : $"{what} on {lab.Plan.Name}";
 }

@@ -5,7 +5,7 @@ using System.Xml.Linq;
 namespace ZabbixDR.Lab;
 
 /// <summary>A project of xunit tests, after its build.</summary>
-internal sealed class XunitSuite(string name, SuiteProcess process)
+internal sealed class XunitSuite(string name, SuiteProcess process, bool withCoverage = false)
 {
     private IReadOnlyList<TestMethod>? _methods;
 
@@ -30,9 +30,14 @@ internal sealed class XunitSuite(string name, SuiteProcess process)
         string[] filter = conditions.Count == 0
             ? []
             : ["--filter", string.Join('&', conditions.Select(condition => $"({condition})"))];
+
+        // Only the project knows where coverlet's collector is.
+        string[] subject = withCoverage
+            ? [Project, "--no-build", "--collect", CoverageReport.Collector]
+            : [AssemblyFile];
         string[] test =
         [
-            "dotnet", "test", AssemblyFile, "--nologo", "--results-directory", SuiteProcess.ResultsFolder,
+            "dotnet", "test", .. subject, "--nologo", "--results-directory", SuiteProcess.ResultsFolder,
             "--logger", $"trx;LogFileName={Path.GetFileName(trx)}", .. filter,
         ];
         try

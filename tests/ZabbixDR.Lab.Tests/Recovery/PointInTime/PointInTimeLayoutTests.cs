@@ -78,7 +78,7 @@ public sealed class PointInTimeLayoutTests(LabFixture fixture) : PointInTimeGrou
         }
     }
 
-    [Fact]
+    [ProgramFact("micromamba")]
     public async Task A_backup_in_an_object_store_is_recovered_while_the_service_runs()
     {
         await using var kept = await NodeFileKept.OfAsync(Lab, "/etc/pgbackrest/pgbackrest.conf", s_servers);
