@@ -24,7 +24,7 @@ public sealed record ReadinessSettings
     /// <summary>Maximum age of the record that Publish-DrReadiness leaves on the nodes.</summary>
     public TimeSpan? MaxRecordAge { get; init; }
 
-    /// <summary>Minimum remaining validity of etcd's certificates.</summary>
+    /// <summary>Minimum remaining validity of the certificates of all services.</summary>
     public TimeSpan? MinCertificateValidity { get; init; }
 
     /// <summary>Maximum difference between the clock of a node and the clock of this machine.</summary>

@@ -12,7 +12,8 @@ namespace ZabbixDR.Commands.Checks;
 /// Each check returns an object with a stable id, the expected and the actual value, and what to do. The recovery.*
 /// checks make the plans of Restore-PgPointInTime, Restore-EtcdSnapshot and Invoke-DrFailover: what these commands
 /// would refuse is a Fail here.</para>
-/// <para>The deployment is recoverable if no result is Fail or Error. Finding gives the reason:</para>
+/// <para>The deployment is ready if no result is Fail or Error, and no Warn counts as a failure. By default, a Warn
+/// about a backup job or about failsafe mode does. Finding gives the reason:</para>
 /// <list type="bullet">
 /// <item>Pass: nothing to do.</item>
 /// <item>Warn: a recovery would work, but it may take longer, lose more or need manual work.</item>

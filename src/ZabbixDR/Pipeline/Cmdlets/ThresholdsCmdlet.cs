@@ -46,7 +46,7 @@ public abstract class ThresholdsCmdlet : DeploymentCmdlet
     [Duration]
     public TimeSpan MaxDrillAge { get; set; } = CheckThresholds.DefaultDrillAge;
 
-    /// <summary>Minimum remaining validity of etcd's certificates. Default: 14 days.</summary>
+    /// <summary>Minimum remaining validity of the certificates of all services. Default: 14 days.</summary>
     [Parameter]
     [Duration]
     public TimeSpan MinCertificateValidity { get; set; } = CheckThresholds.DefaultCertificateValidity;
