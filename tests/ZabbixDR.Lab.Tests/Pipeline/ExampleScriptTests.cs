@@ -95,6 +95,33 @@ public sealed class ExampleScriptTests(LabFixture fixture, ITestOutputHelper out
         }
     }
 
+    [Fact]
+    public async Task The_runbook_in_README_brings_back_a_deleted_host()
+    {
+        var readme = await File.ReadAllTextAsync(Repository.In("README.md"));
+        var block = readme.Split("```powershell\nConnect-DrDeployment ./zabbixdr.yaml\n")[1].Split("```")[0];
+        var paragraphs = block.Trim().Split("\n\n");
+        var frontend = new FrontendApi(Lab);
+        using var session = ModuleSession.Open(Lab.TopologyFile);
+        try
+        {
+            await frontend.StartAsync();
+            var hosts = await frontend.CreateHostsAsync("web01");
+            session.Run("$global:PSDefaultParameterValues['*:Confirm'] = $false").Require();
+            session.Run(paragraphs[0]).Require();
+            await frontend.DeleteAsync("host", hosts);
+
+            session.Run(paragraphs[1]).Require();
+
+            const string Query = "SELECT hostid FROM hosts WHERE host = 'web01'";
+            Assert.Equal(hosts[0], await Lab.QueryAsync(await Lab.LeaderAsync(), "zabbix", Query));
+        }
+        finally
+        {
+            await Lab.ResetAsync();
+        }
+    }
+
     private string NewestSet() =>
         fixture.Session.Run("Get-PgBackRestBackup -Latest").Require().As<PgBackRestBackup>().Single().Label;
 
