@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Files;
@@ -62,6 +63,9 @@ public sealed class DeploymentSession : IAsyncDisposable
 
     /// <summary>Reads the secrets that the topology refers to.</summary>
     internal SecretReader Secrets => _access.Secrets;
+
+    /// <summary>Where the commit of a transaction was last seen. A search in the WAL looks there first.</summary>
+    public ConcurrentDictionary<uint, PgLsn> SeenCommits { get; } = new();
 
     /// <summary>The nodes.</summary>
     public NodeSet Nodes { get; }

@@ -32,6 +32,9 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
     /// <summary>True if the command works on the whole cluster. It then accepts at most one pipeline object.</summary>
     protected virtual bool TakesOneInput => false;
 
+    /// <summary>The last object from the pipeline, with the properties that no parameter takes.</summary>
+    internal PSObject? Piped { get; set; }
+
     /// <summary>The warning for an empty pipeline, where silence could pass for success; null for none.</summary>
     protected virtual string? EmptyPipelineWarning => null;
 

@@ -135,9 +135,29 @@ public static class RecoveryJudge
 
     private static async Task<RecoveryVerdict> FindInWalAsync(
         DeploymentSession deployment, RecoverySearch search, RecoveryWindows windows, ChooseRecoveryPath path,
-        PrimaryNode? archiving, CancellationToken cancellation) =>
-        await new FindInWal(deployment, search, windows).RunAsync(path, cancellation).ConfigureAwait(false)
-            ?? (archiving is null ? path.NotInWal() : path.SearchAgain());
+        PrimaryNode? archiving, CancellationToken cancellation)
+    {
+        uint? xid = search.Target.Kind == RecoveryTargetKind.Xid
+            ? uint.Parse(search.Target.Value!, CultureInfo.InvariantCulture)
+            : null;
+
+        // A plan and its steps ask for the same commit. After a recovery, another transaction can have its number.
+        // So the position at which it was seen is only tried first, and never decides between timelines.
+        var verdict = search is { Commit: null, Timeline: not null }
+            && xid is not null && deployment.SeenCommits.TryGetValue(xid.Value, out var seen)
+            ? await FindAsync(search with { Commit = seen }).ConfigureAwait(false)
+            : null;
+        verdict ??= await FindAsync(search).ConfigureAwait(false);
+        if (xid is not null && verdict?.Path?.At is { } commit)
+        {
+            deployment.SeenCommits[xid.Value] = commit;
+        }
+
+        return verdict ?? (archiving is null ? path.NotInWal() : path.SearchAgain());
+
+        Task<RecoveryVerdict?> FindAsync(RecoverySearch one) =>
+            new FindInWal(deployment, one, windows).RunAsync(path, cancellation);
+    }
 
     /// <summary>Describes what a recovery loses, for the first line of its plan.</summary>
     internal static async Task<RecoveryLoss> LossAsync(

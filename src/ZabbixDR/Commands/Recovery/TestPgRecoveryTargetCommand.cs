@@ -90,6 +90,11 @@ public sealed class TestPgRecoveryTargetCommand : RecoveryTargetCmdlet
     protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
         var (target, set, repository, timeline) = GivenPoint();
+        if (Transaction is not null)
+        {
+            Deployment.SeenCommits[Transaction.Xid] = Transaction.Lsn;
+        }
+
         var windows = await ReadRecoveryWindows.RunAsync(Deployment, repository, set, Timeout, cancellation);
         foreach (var failure in windows.Failures)
         {

@@ -150,6 +150,13 @@ public abstract class RecoveryTargetCmdlet : RunCmdlet
     private protected RecoveryPoint GivenPoint()
     {
         var point = RecoveryPoint.Of(Target ?? InputObject?.BaseObject) ?? new(GivenTarget());
+        if (Piped?.ModelType() == typeof(PgWalTransaction)
+            && LanguagePrimitives.TryConvertTo(Piped.Properties["Xid"]?.Value, out uint xid)
+            && LanguagePrimitives.TryConvertTo($"{Piped.Properties["Lsn"]?.Value}", out PgLsn commit))
+        {
+            Deployment.SeenCommits[xid] = commit;
+        }
+
         return new(
             point.Target, BackupSet ?? point.Set, Repository ?? point.Repository, TargetTimeline ?? point.Timeline);
     }

@@ -49,6 +49,7 @@ internal sealed class PipelineGuardAttribute : ArgumentTransformationAttribute
         if (piped is null || _parameters.Any(parameter => parameter.Takes(piped, engineIntrinsics)))
         {
             _hasPassedAny |= piped is not null;
+            _cmdlet.Piped = piped;
             throw PipedObject.Declined("The object is for another parameter.");
         }
 
