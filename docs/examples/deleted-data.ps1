@@ -25,7 +25,7 @@ param(
 $ErrorActionPreference = 'Stop'
 Connect-DrDeployment $Topology
 
-# -ArchiveWal makes the last minute visible too. A dropped table has no name any more, so every drop matches.
+# -ArchiveWal makes the last minute visible too. A dropped table may have no name any more, so every drop matches.
 $search = @{ After = $After; ExcludeHousekeeping = $true; ArchiveWal = $true }
 $found = if ($Name) { Find-PgRecoveryTarget @search -Name $Name }
 elseif ($NewName) { Find-PgRecoveryTarget @search -Table $Table }

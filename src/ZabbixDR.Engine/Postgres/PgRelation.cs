@@ -12,6 +12,8 @@ namespace ZabbixDR.Engine.Postgres;
 /// <param name="Name">Its name.</param>
 internal sealed record PgRelation(uint Oid, uint Tablespace, uint FileNode, char Kind, string Schema, string Name)
 {
+    public uint SchemaOid { get; init; }
+
     /// <summary>The table that it is a partition, a chunk or a child of; 0 for none.</summary>
     public uint Parent { get; init; }
 

@@ -18,7 +18,8 @@ internal static class RelationCatalog
                (SELECT count(*) FROM pg_index WHERE indrelid = relation.oid AND relkind = 'p')::int,
                relation.oid IN (
                    SELECT attrelid FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid
-                   WHERE typname = 'compressed_data')
+                   WHERE typname = 'compressed_data'),
+               relnamespace::bigint
         FROM pg_class relation JOIN pg_namespace space ON space.oid = relnamespace
             JOIN pg_database ON datname = current_database()
             LEFT JOIN pg_inherits ON inhrelid = relation.oid AND inhseqno = 1 AND relkind IN ('r', 'p')
@@ -91,6 +92,7 @@ internal static class RelationCatalog
         IsParent = row.GetBoolean(7),
         PartitionedIndexes = row.GetInt32(8),
         IsCompressed = row.GetBoolean(9),
+        SchemaOid = (uint)row.GetInt64(10),
     };
 
     /// <summary>A hypertable, and the id of the one that has its compressed rows.</summary>

@@ -6,7 +6,7 @@ namespace ZabbixDR;
 public sealed record PgRelationChange
 {
     /// <summary>
-    /// The name with its schema, such as <c>public.hosts</c>. If the catalogue no longer has the relation, its
+    /// The name with its schema, such as <c>public.hosts</c>. If neither the catalogue nor the WAL has it, its
     /// <see cref="File"/>. A dropped table is several of these: its own file, and those of its indexes and its TOAST
     /// table.
     /// </summary>

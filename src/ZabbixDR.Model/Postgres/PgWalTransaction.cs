@@ -107,9 +107,15 @@ public sealed partial record PgWalTransaction
         return isDropped && !hasRows && change.Relation == change.File ? $"{change.Fate}" : change.File;
     }
 
-    private static string Describe(IGrouping<string, PgRelationChange> alike)
+    private string Describe(IGrouping<string, PgRelationChange> alike)
     {
         var first = alike.First();
+        if (alike.Key == nameof(PgRelationFate.Dropped)
+            && Changes.Any(one => one is { Fate: PgRelationFate.Dropped, Parent: null } && one.Relation != one.File))
+        {
+            return alike.Count() == 1 ? "dropped 1 more file" : $"dropped {alike.Count()} more files";
+        }
+
         if (alike.Count() == 1)
         {
             return $"{first}";

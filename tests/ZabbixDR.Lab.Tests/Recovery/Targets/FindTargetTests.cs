@@ -59,7 +59,7 @@ public sealed class FindTargetTests(LabFixture fixture, RepositoryCopy copy) : I
         Assert.Equal(1, emptied.Inserted);
         var dropped = Single(found, drop);
         Assert.All(dropped.Changes, change => Assert.Equal(PgRelationFate.Dropped, change.Fate));
-        Assert.Contains(file, dropped.Changes.Select(change => change.Relation));
+        Assert.Contains(file, dropped.Changes.Select(change => change.File));
         Assert.Equal(
             PgRelationFate.Rewritten,
             found.SelectMany(one => one.Changes).Single(change => change.Relation == "public.find_rewritten").Fate);

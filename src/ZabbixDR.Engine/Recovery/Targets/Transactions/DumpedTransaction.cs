@@ -26,6 +26,11 @@ internal sealed record DumpedTransaction
     /// <summary>The number of changed rows, including those of subtransactions.</summary>
     public required IReadOnlyList<Rows> Changed { get; init; }
 
+    /// <summary>The tables whose rows in pg_class it replaced or deleted, if the WAL has their pages.</summary>
+    public IReadOnlyList<Table> Tables { get; init; } = [];
+
+    internal sealed record Table(uint FileNode, uint SchemaOid, string Name);
+
     /// <summary>The number of changed rows in one file.</summary>
     internal sealed record Rows(RelationFile File, long Inserted, long Updated, long Deleted);
 }

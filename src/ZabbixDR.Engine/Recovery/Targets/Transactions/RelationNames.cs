@@ -19,7 +19,11 @@ internal sealed class RelationNames(
     Func<string, CancellationToken, Task<IReadOnlyList<PgRelation>>> read,
     RelationNames? older = null)
 {
+    // PG_PUBLIC_NAMESPACE (pg_namespace.dat).
+    private const uint PublicSchema = 2200;
+
     private readonly HashSet<uint> _read = [];
+    private readonly Dictionary<(uint Database, uint Oid), string> _schemas = [];
     private readonly Dictionary<RelationFile, PgRelation> _byFile = [];
     private readonly Dictionary<(uint Database, uint Oid), PgRelation> _byOid = [];
 
@@ -84,6 +88,7 @@ internal sealed class RelationNames(
                 {
                     _byFile[new RelationFile(relation.Tablespace, database, relation.FileNode)] = relation;
                     _byOid[(database, relation.Oid)] = relation;
+                    _schemas[(database, relation.SchemaOid)] = relation.Schema;
                 }
             }
         }
@@ -102,6 +107,10 @@ internal sealed class RelationNames(
     /// <summary>The relation that has the OID now, or had it at the earlier point in time; null if none.</summary>
     public PgRelation? Find(uint database, uint oid) =>
         _byOid.GetValueOrDefault((database, oid)) ?? older?.Find(database, oid);
+
+    /// <summary>The name of a schema; its OID if it has no relation any more.</summary>
+    public string Schema(uint database, uint oid) =>
+        _schemas.GetValueOrDefault((database, oid), oid == PublicSchema ? "public" : $"{oid}");
 
     /// <summary>The topmost parent of a table, or the table itself; null if the OID is no table's.</summary>
     public PgRelation? Root(uint database, uint oid)

@@ -15,7 +15,7 @@ internal sealed class TransactionFilter(TransactionSearch search)
             .ToLookup(one => search.Table is null || one.Changes.Any(IsAsked));
         if (byTable[false].Where(HasNameless).Select(one => $"{one.Xid}").ToList() is [_, ..] nameless)
         {
-            var warning = "Dropped tables have no name any more, so -Table does not find them. "
+            var warning = "Some dropped relations have no name any more, so -Table does not find them. "
                 + $"Transactions left out for this reason: {NameList.Of(nameless, most: 5)}. "
                 + $"To list the drops: Find-PgRecoveryTarget -After '{search.After:u}' | Where-Object IsDestructive";
             messages?.Report(new OperationMessage(IsWarning: true, warning));

@@ -30,15 +30,16 @@ internal sealed class TransactionReport
             .ThenBy(change => change.Relation, StringComparer.Ordinal).ToList();
         var types = dumped.Changed.Where(rows => rows.File.Number == RelationFile.Types).Sum(rows => rows.Deleted);
         var compresses = dumped.Changed.Any(rows => rows.Inserted > 0 && names.Find(rows.File)?.IsCompressed is true);
+        var upkeep = PartitionUpkeep.Of(
+            changes, types / RelationFile.TypesOfTable, parents.AreAllOf(dumped.Xid), compresses);
         return new PgWalTransaction
         {
             Time = dumped.Time,
             Xid = dumped.Xid,
             Lsn = dumped.Lsn,
             TargetTimeline = timeline,
-            Changes = changes,
-            Housekeeping = PartitionUpkeep.Of(
-                changes, types / RelationFile.TypesOfTable, parents.AreAllOf(dumped.Xid), compresses),
+            Changes = upkeep == PgHousekeeping.None ? report.NameDropped(changes) : changes,
+            Housekeeping = upkeep,
             DroppedDatabases = dumped.Databases,
             IsPartial = dumped.IsPartial,
         };
@@ -52,6 +53,19 @@ internal sealed class TransactionReport
         PgRelationFate.Kept => 3,
         _ => 4,
     };
+
+    // A table is older than its chunks and partitions, so its file usually comes first.
+    private List<PgRelationChange> NameDropped(List<PgRelationChange> changes)
+    {
+        var named =
+            from change in changes
+            where change is { Fate: PgRelationFate.Dropped, Parent: null } && change.Relation == change.File
+            let file = RelationFile.Parse(change.File)
+            join table in _dumped.Tables on file.Number equals table.FileNode
+            orderby file.Number
+            select change with { Relation = $"{_names.Schema(file.Database, table.SchemaOid)}.{table.Name}" };
+        return [.. named.UnionBy(changes, change => change.File)];
+    }
 
     // Rows of a TOAST table do not count: they are parts of long values.
     private void AddRows()

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 
 namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 
@@ -25,7 +26,7 @@ internal abstract record WalDumpLine
                 [.. Words(oids).Select(Oid)],
                 Number(links),
                 Number(types)),
-            ["T", ..] when fields.Length == 9 => new Found(ReadTransaction(fields)),
+            ["T", ..] when fields.Length is 9 or 10 => new Found(ReadTransaction(fields)),
             _ => throw new FormatException($"'{line}' is not a line of a WAL dump."),
         };
     }
@@ -40,7 +41,17 @@ internal abstract record WalDumpLine
         Made = [.. Words(fields[6]).Select(word => (RelationFile.Parse(word.TrimEnd('+')), word.EndsWith('+')))],
         Databases = [.. Words(fields[7]).Select(Database).Distinct(StringComparer.Ordinal)],
         Changed = [.. Words(fields[8]).Select(ReadRows)],
+        Tables = [.. fields.Skip(9).SelectMany(Words).Select(ReadTable)],
     };
+
+    // The name comes as numbers, each of four bytes with the lowest first.
+    private static DumpedTransaction.Table ReadTable(string word)
+    {
+        var numbers = Array.ConvertAll(word.Split(':'), Oid);
+        var bytes = numbers.Skip(2).SelectMany(four => Enumerable.Range(0, 4).Select(at => (byte)(four >> (8 * at))));
+        var name = Encoding.UTF8.GetString(bytes.TakeWhile(one => one != 0).ToArray());
+        return new(numbers[0], numbers[1], SafeText.Of(name).Replace('\n', '?'));
+    }
 
     // From tablespace/database. A database in several tablespaces is listed once for each.
     private static string Database(string word) => word[(word.IndexOf('/', StringComparison.Ordinal) + 1)..];

@@ -36,7 +36,7 @@ function forget(xid,  list, count, i) {
     for (i = 1; i <= count; i++) { delete rows[xid, list[i]]; delete inserted[xid, list[i]]; delete updated[xid, list[i]]; delete deleted[xid, list[i]] }
     count = split(made[xid], list, " ")
     for (i = 1; i <= count; i++) { delete fresh[list[i]]; delete filled[list[i]] }
-    delete touched[xid]; delete made[xid]; delete databases[xid]
+    delete touched[xid]; delete made[xid]; delete databases[xid]; delete former[xid]
 }
 function merge(into, xid,  list, count, i, file) {
     count = split(touched[xid], list, " ")
@@ -47,6 +47,7 @@ function merge(into, xid,  list, count, i, file) {
     }
     made[into] = made[into] " " made[xid]
     databases[into] = databases[into] databases[xid]
+    former[into] = former[into] former[xid]
     made[xid] = ""
     forget(xid)
 }
@@ -79,7 +80,7 @@ function tell(xid, lsn, text, time,  list, count, i, file, own, lost, created, c
         }
     }
     if (lost != "" || databases[xid] != "" || dead > 0 || (all && most >= minimum))
-        print "T", xid, lsn, time, begunBefore(xid), lost, created, databases[xid], changes
+        print "T", xid, lsn, time, begunBefore(xid), lost, created, databases[xid], changes (lost == "" ? "" : OFS former[xid])
 }
 # A transaction that changed pg_inherits (2611): its files, the relations that it invalidated, and its rows of pg_inherits and pg_type (1247).
 function regrouped(xid, text,  list, count, i, file, links, types, files, seen, oids) {
@@ -95,20 +96,53 @@ function regrouped(xid, text,  list, count, i, file, links, types, files, seen, 
     for (i = 1; i < count; i++) if (list[i] == "relcache" && !(list[i + 1] in seen)) { seen[list[i + 1]] = 1; oids = oids " " list[i + 1] }
     print "K", xid, files made[xid], oids, links, types + 0
 }
-# The first change of a page after a checkpoint puts the whole page into the WAL. A page of pg_inherits has the parents of
-# partitions that are dropped later. Its line pointers begin at word 6, and the two OIDs at word 6 of a row (bufpage.h,
-# htup_details.h). Before PostgreSQL 16, pg_waldump cannot save a page.
-function inherits(line,  file, command, text, part, count, word, words, i, at, pair) {
-    split(relation(line), file, "/")
-    command = "cd \"$scratch\" && \"$bin/pg_waldump\" -q -p . -t " timeline " -s " place(line) " -n 1 --save-fullpage=page >/dev/null 2>&1 && od -An -v -tu4 page/*.2611.*; rm -rf \"$scratch/page\""
+# The first change of a page after a checkpoint puts the whole page into the WAL. Before PostgreSQL 16, pg_waldump cannot
+# save it. Gives its words, and by the number of each row the word at which its data begins. The line pointers begin at
+# word 6, and byte 22 of a row is the length of its header (bufpage.h, htup_details.h).
+function image(line, name, word, row,  command, text, part, count, words, i, at) {
+    command = "cd \"$scratch\" && \"$bin/pg_waldump\" -q -p . -t " timeline " -s " place(line) " -n 1 --save-fullpage=page >/dev/null 2>&1 && od -An -v -tu4 page/*." name "_main 2>/dev/null; rm -rf \"$scratch/page\""
     while ((command | getline text) > 0) { count = split(text, part, " "); for (i = 1; i <= count; i++) word[words++] = part[i] }
     close(command)
     for (i = 6; i < word[3] % 65536 / 4 && i < words; i++) {
-        at = word[i] % 32768 / 4 + 6
-        if (int(word[i] / 32768) % 4 != 1 || !((at + 1) in word)) continue
-        pair = file[2] OFS word[at] OFS word[at + 1]
+        at = word[i] % 32768 / 4
+        if (int(word[i] / 32768) % 4 == 1 && (at + 7) in word) row[i - 5] = at + int(word[at + 5] / 65536) % 256 / 4
+    }
+}
+# A page of pg_inherits has the parents of partitions that are dropped later.
+function inherits(line,  file, word, row, i, pair) {
+    split(relation(line), file, "/")
+    image(line, "2611.*", word, row)
+    for (i in row) {
+        pair = file[2] OFS word[row[i]] OFS word[row[i] + 1]
         if (!(pair in told)) { told[pair] = 1; print "I", pair }
     }
+}
+# A row of pg_class has the name in words 1 to 16, the schema in 17, the row type in 18 and the file in 22 (pg_class.h).
+# Only a table has both a row type and a file.
+function tables(line, database, block,  word, row, i, at, name, k) {
+    image(line, "1259." block, word, row)
+    for (i in row) {
+        at = row[i]
+        if (word[at + 18] + 0 == 0 || word[at + 22] + 0 == 0) continue
+        name = word[at + 22] ":" word[at + 17]
+        for (k = 1; k <= 16 && word[at + k] + 0 != 0; k++) name = name ":" word[at + k]
+        classes[database, block, i] = name
+    }
+}
+function field(text, name) { return match(text, " " name ": [0-9]+") ? substr(text, RSTART + length(name) + 3) + 0 : 0 }
+# A page may also have a table's row from before a rename. So only the row that a transaction itself replaces or deletes
+# gives it a name. A record lists the page of its new row first, and that of its old row last.
+function classChanged(line, xid, operation,  file, database, blocks, count, i, block, old) {
+    split(relation(line), file, "/")
+    database = file[2]
+    count = split(line, blocks, "/1259 blk ")
+    if (operation ~ /^INSERT|UPDATE/) { delete classes[database, blocks[2] + 0, field(line, "off") + field(line, "new_off")]; delete imaged[database, blocks[2] + 0] }
+    for (i = 2; i <= count; i++) {
+        block = blocks[i] + 0
+        if (blocks[i] ~ /^[0-9]+ FPW/ && !((database, block) in imaged)) { imaged[database, block] = 1; tables(line, database, block) }
+    }
+    old = field(line, "off") + field(line, "old_off")
+    if (operation ~ /^DELETE|UPDATE/ && (database, block, old) in classes) former[xid] = former[xid] " " classes[database, block, old]
 }
 function ends(xid, operation, line, text,  time, list, count, i) {
     if (match(text, /[0-9]+-[0-9][0-9]-[0-9][0-9] [0-9:.]+/) == 0) return
@@ -133,6 +167,7 @@ function read(line,  manager, xid, text, operation, file) {
     xid = substr(line, index(line, ", tx:") + 5) + 0
     text = substr(line, index(line, ", desc: ") + 8)
     operation = substr(text, 1, index(text " ", " ") - 1)
+    if (index(text, "/1259 blk ")) classChanged(line, xid, operation)
     if (manager == "Stand" || manager == "XLOG ") {
         if (operation == "RUNNING_XACTS" && next_xid == "" && match(text, /nextXid [0-9]+/)) next_xid = substr(text, RSTART + 8, RLENGTH - 8) + 0
         if (operation == "RUNNING_XACTS" && match(text, /oldestRunningXid [0-9]+/)) running_xid = substr(text, RSTART + 17, RLENGTH - 17) + 0

@@ -95,6 +95,17 @@ public sealed class TransactionReportTests
         Assert.Equal("dropped 3 files: 1663/5/17000 and others; deleted 2 rows of public.hosts", told.Summary);
     }
 
+    [Theory]
+    [InlineData(2200, "public")]
+    [InlineData(16999, "16999")]
+    public async Task A_dropped_table_has_the_name_from_its_row_of_pg_class(uint oid, string schema)
+    {
+        var told = await TellAsync(
+            "1663/5/17000 1663/5/17003 1663/5/17004", "", $"1663/5/1259:0:0:3\t 17003:{oid}:3066262119:6660035");
+
+        Assert.Equal($"dropped {schema}.größe; dropped 2 more files", told.Summary);
+    }
+
     [Fact]
     public async Task A_database_that_went_is_told()
     {
