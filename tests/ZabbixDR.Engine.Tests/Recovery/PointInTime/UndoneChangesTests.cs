@@ -30,6 +30,24 @@ public sealed class UndoneChangesTests
             UndoneChanges.Describe(entries));
     }
 
+    [Fact]
+    public void Rows_without_an_entry_are_listed_unless_Zabbix_keeps_its_state_in_their_table()
+    {
+        string[] lines =
+        [
+            """{"Table" : "items", "Rows" : 2}""", """{"Table" : "triggers", "Rows" : 9}""",
+            """{"Table" : "item_discovery", "Rows" : 9}""", """{"Table" : "item_tag", "Rows" : 4}""",
+            """{"Table" : "hostmacro", "Rows" : 5, "Names" : ["{$A} of a","{$A} of b","{$A} of c"]}""",
+        ];
+
+        Assert.Equal(
+            [
+                "macros set without an audit entry: {$A} of a, {$A} of b, {$A} of c and 2 more",
+                "rows written by discovery or without an audit entry: item_tag (4), items (2)",
+            ],
+            UnauditedChanges.Describe(lines));
+    }
+
     [Theory]
     [InlineData(-3, 5317u, true)]
     [InlineData(0, 5316u, false)]

@@ -180,6 +180,62 @@ public sealed class FindInZabbixTests(LabFixture fixture, ITestOutputHelper outp
         }
     }
 
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task A_drop_has_the_last_name_of_its_table_and_never_an_earlier_one()
+    {
+        var hasImages = await QueryAsync("SELECT current_setting('server_version_num')::int >= 160000") == "t";
+        await QueryAsync("CREATE TABLE find_first (n int PRIMARY KEY CHECK (n > 0)); CREATE TABLE find_second ()");
+        await QueryAsync("ALTER TABLE find_first RENAME TO find_other");
+        await QueryAsync("CHECKPOINT");
+        await QueryAsync("DROP TABLE find_other");
+        await QueryAsync("ALTER TABLE find_second RENAME TO find_days");
+        await QueryAsync("DROP TABLE find_days");
+
+        var found = Find("-Table find_other, find_first, find_second -ArchiveWal");
+
+        string[] expected = hasImages ? ["dropped public.find_other; dropped 1 more file"] : [];
+        Assert.Equal(expected, found.Select(one => one.Summary));
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task A_change_without_an_entry_is_found_once_and_named_before_it_is_undone()
+    {
+        await _api.StartAsync();
+        var host = (await _api.CreateHostsAsync(_prefix))[0];
+        await _api.CreateAsync("usermacro", $$"""{"hostid":"{{host}}","macro":"{$OWNER}","value":"anna"}""");
+        await QueryAsync($"DELETE FROM {Lab.Plan.Generation.ZabbixSchema}.auditlog");
+        var change = Assert.Single(Find("-Table hostmacro -All -ArchiveWal"));
+        var cleaned = fixture.Session.Run($"Find-PgRecoveryTarget '{_after}' -Name {_prefix} -All").Require();
+        Assert.Empty(cleaned.Output);
+        Assert.Contains(cleaned.Warnings, text => text.Contains("without an entry", StringComparison.Ordinal));
+
+        // The segment after the commit's and the newest one may be read anyway. Only a search reads one between them.
+        await QueryAsync("CREATE TABLE find_days (); SELECT pg_switch_wal()");
+        var later = await QueryAsync("CREATE TABLE find_other (); SELECT pg_walfile_name(pg_switch_wal())");
+        await QueryAsync("DROP TABLE find_other");
+        await _pgBackRest.ArchiveWalAsync(_leader);
+        await using var log = await PgBackRestCalls.StartAsync(Lab);
+        fixture.Session.Run(
+            """
+            param($t, $file)
+            $serializer = [Management.Automation.PSSerializer]
+            $serializer::Deserialize($serializer::Serialize($t)) |
+                Restore-PgTable hosts -NewName find_hosts -Exclusive -WhatIf -Topology $file
+            $t | Restore-PgPointInTime -Exclusive -WhatIf -Topology $file
+            $t | Test-PgRecoveryTarget -Exclusive | Invoke-PgRestoreDrill -WhatIf
+            """,
+            change,
+            Lab.TopologyFile).Require();
+
+        await _api.DeleteAsync("host", host);
+        var (calls, own) = (await log.ReadAsync(), await QueryAsync($"SELECT pg_walfile_name('{change.Lsn}')"));
+        Assert.Contains(calls, call => call.Contains($"archive-get {own}", StringComparison.Ordinal));
+        Assert.DoesNotContain(calls, call => call.Contains($"archive-get {later}", StringComparison.Ordinal));
+        Assert.Contains($"{{$OWNER}} of {_prefix}", string.Concat(fixture.Session.Shown), StringComparison.Ordinal);
+    }
+
     private IReadOnlyList<PgWalTransaction> Find(string arguments)
     {
         var run = fixture.Session.Run($"param($a) Find-PgRecoveryTarget -After $a {arguments}", _after).Require();

@@ -89,6 +89,9 @@ internal sealed record ZabbixSurvey
     /// <summary>The requests in the last minutes of the audit log. Only a server in recovery lists them.</summary>
     public IReadOnlyList<string>? LastRecordSets { get; init; }
 
+    /// <summary>Only a server in recovery tells them.</summary>
+    public LostTransactions? Lost { get; init; }
+
     public long? Escalations { get; init; }
 
     /// <summary>The messages that are not sent yet.</summary>

@@ -18,21 +18,24 @@ internal static partial class UndoneChanges
 
     /// <summary>Lists them before the recovery, from the first lost commit on.</summary>
     public static Task<IReadOnlyList<string>> ReadAsync(
-        INode primary, PostgresSettings server, RecoveryLoss loss, CancellationToken cancellation) =>
-        ReadAsync(primary, server, loss.Since, entry => IsLost(entry, loss), cancellation);
+        INode primary, PostgresSettings server, RecoveryLoss loss, CancellationToken cancellation)
+    {
+        var lost = loss.Transaction is { } first ? new LostTransactions(first, []) : null;
+        return ReadAsync(primary, server, loss.Since, entry => IsLost(entry, loss), lost, cancellation);
+    }
 
     /// <summary>Lists those that the recovered data does not have.</summary>
     /// <param name="primary">The server in use.</param>
     /// <param name="server">The connection settings.</param>
     /// <param name="reached">The last commit of the recovered data; null if it is not known.</param>
-    /// <param name="kept">The last record sets in its audit log; null if they are not known.</param>
+    /// <param name="kept">What it has; null if that is not known.</param>
     /// <param name="cancellation">Cancels the operation.</param>
     public static Task<IReadOnlyList<string>> ReadAsync(
-        INode primary, PostgresSettings server, DateTimeOffset? reached, IReadOnlyList<string>? kept,
+        INode primary, PostgresSettings server, DateTimeOffset? reached, ZabbixSurvey? kept,
         CancellationToken cancellation)
     {
-        var known = kept?.ToHashSet(StringComparer.Ordinal);
-        return ReadAsync(primary, server, reached, IsMissing, cancellation);
+        var known = kept?.LastRecordSets?.ToHashSet(StringComparer.Ordinal);
+        return ReadAsync(primary, server, reached, IsMissing, kept?.Lost, cancellation);
 
         bool IsMissing(ZabbixAuditEntry entry) =>
             known is null ? entry.Time > reached : !known.Contains(entry.RecordSet);
@@ -57,7 +60,7 @@ internal static partial class UndoneChanges
     // The damage that is to be undone may be in the audit log itself, so a failure must not prevent the recovery.
     private static async Task<IReadOnlyList<string>> ReadAsync(
         INode primary, PostgresSettings server, DateTimeOffset? since, Predicate<ZabbixAuditEntry> isUndone,
-        CancellationToken cancellation)
+        LostTransactions? lost, CancellationToken cancellation)
     {
         if (since is not { } from)
         {
@@ -74,6 +77,15 @@ internal static partial class UndoneChanges
             var (entries, isOff) = await new AuditLog(primary, server, schema)
                 .OfUsersAsync(from - s_beforeCommit, cancellation).ConfigureAwait(false);
             var undone = Describe(entries.Where(one => isUndone(one.Entry)));
+
+            // A compressed entry has no transaction, so its rows would pass for unaudited.
+            if (lost is not null && entries.All(one => one.Entry.Xid is not null))
+            {
+                var audited = entries.Select(one => one.Entry.Xid!.Value);
+                var others = UnauditedChanges.ReadAsync(new(primary, server, schema), lost, audited, cancellation);
+                undone = [.. undone, .. await others.ConfigureAwait(false)];
+            }
+
             return isOff ? [.. undone, "perhaps more: Zabbix's audit log is switched off"] : undone;
         }
 

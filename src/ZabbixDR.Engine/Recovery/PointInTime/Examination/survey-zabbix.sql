@@ -32,6 +32,12 @@ UNION ALL VALUES
     ('Version', $$SELECT mandatory FROM dbversion$$),
     ('LastRecordSets', $$SELECT coalesce(json_agg(DISTINCT recordsetid), '[]') FROM auditlog
         WHERE pg_is_in_recovery() AND clock >= extract(epoch FROM pg_last_xact_replay_timestamp())::int - 301$$),
+    -- The snapshot of a server in recovery does not list the running transactions.
+    ('Lost', $$SELECT json_build_object('First', horizon & 4294967295, 'Earlier', ARRAY(
+            SELECT number & 4294967295
+            FROM generate_series(greatest(txid_snapshot_xmin(seen), horizon - 1000000), horizon - 1) number
+            WHERE txid_status(number) = 'in progress'))
+        FROM txid_current_snapshot() seen, txid_snapshot_xmax(seen) horizon WHERE pg_is_in_recovery()$$),
     ('Escalations', $$SELECT count(*) FROM escalations$$),
     ('Alerts', $$SELECT count(*) FROM alerts WHERE status IN (0, 3) AND alerttype = 0$$),
     ('Commands', $$SELECT count(*) FROM task WHERE type = 2 AND status IN (1, 2)$$),

@@ -69,7 +69,7 @@ internal sealed record ConfirmExchange : ExaminingStep
                 RunNodes.Observe(Primary),
                 Deployment.Topology.Postgres!,
                 last ?? target.AsTime,
-                last is null ? null : data.Then.Zabbix.LastRecordSets,
+                last is null ? null : data.Then.Zabbix,
                 cancellation);
             data = data with { Undone = await undone.ConfigureAwait(false) };
             var answer = await AskAsync(Describe(target, last, data, chosen, schema?.Owner ?? ""), cancellation)

@@ -35,10 +35,13 @@ public abstract class DeletedHostsTests(LabFixture fixture) : HistoryGround(fixt
         // It is a problem as long as Zabbix's value cache lacks a value of the counter.
         var gap = await Frontend.CreateAsync(
             "trigger", $$"""{"description":"gap","expression":"count({{Counter}},1h)<>last({{Counter}})"}""");
-        var scaled = await Frontend.CreateTrapperItemAsync((await Frontend.CreateHostsAsync("scaled"))[0], "in[a_b]");
+        var own = (await Frontend.CreateHostsAsync("scaled"))[0];
+        var scaled = await Frontend.CreateTrapperItemAsync(own, "in[a_b]");
         var hosts = await Frontend.CreateHostsAsync(Enumerable.Range(1, 50).Select(number => $"web{number:00}"));
+        await Frontend.CreateAsync("usermacro", $$"""{"hostid":"{{own}}","macro":"{$KEPT}","value":"1"}""");
         var before = await ClockAsync();
         await Frontend.DeleteAsync("host", hosts);
+        await QueryAsync($"INSERT INTO hostmacro (hostmacroid, hostid, macro) VALUES (9000000, {own}, '{{$LOST}}')");
         var atMistake = (await counter.ValuesAsync())[^1];
         await Frontend.CreateTrapperItemAsync((await Frontend.CreateHostsAsync("late"))[0], "new");
         await Trapper.SendAsync(Lab, "late", "new", "1");
@@ -74,6 +77,7 @@ public abstract class DeletedHostsTests(LabFixture fixture) : HistoryGround(fixt
         Assert.Equal(Enumerable.Range(1, last), await counter.ValuesAsync());
         await UntilAsync($"value = 0 AND state = 0 FROM triggers WHERE triggerid = {gap}");
         Assert.Equal(50, result.Findings.Single(finding => finding.Id == "hosts.back").Names.Count);
+        Assert.Contains("is undone: macros set without an audit entry: {$LOST} of scaled", run.Warnings);
         await alerts.WereHeldBackAsync(result);
 
         // What was left out can follow later. Zabbix restarts for it, and so writes its trends.
