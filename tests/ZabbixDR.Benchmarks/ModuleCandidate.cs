@@ -8,14 +8,15 @@ internal static class ModuleCandidate
     /// <param name="lab">The lab.</param>
     /// <param name="state">The folder for the module's journals.</param>
     /// <param name="command">The command. It asks no question.</param>
-    public static Candidate Of(TwoSiteLab lab, string state, string command) => new(
+    /// <param name="module">The manifest of another build; null for the staged one.</param>
+    public static Candidate Of(TwoSiteLab lab, string state, string command, string? module = null) => new(
         "ZabbixDR",
         [
             "nsenter", $"--net=/run/netns/{lab.NetworkNamespace}", "--",
             ImportBenchmark.FindPwsh() ?? throw new InvalidOperationException("there is no pwsh on PATH"),
             "-NoProfile", "-NonInteractive", "-Command",
             "$ErrorActionPreference = 'Stop'; $ConfirmPreference = 'None'; "
-                + $"Import-Module '{Repository.StagedModule}'; "
+                + $"Import-Module '{module ?? Repository.StagedModule}'; "
                 + $"Connect-DrDeployment '{lab.TopologyFile}' -WarningAction Ignore; {command}",
         ])
     {

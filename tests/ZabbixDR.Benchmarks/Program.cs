@@ -30,13 +30,15 @@ if (args is ["--help"] or ["-h"])
     Console.WriteLine("""
         Measures the figures of docs/benchmarks.md. Run as root. snapshot, snapshot-status and info need the lab's
         root tree (ZabbixDR.Lab up, once), and import needs no lab. readiness, report, first-command, configuration,
-        recovery, history, undo, search, failover, site, cluster and ssh need a lab that is up: default, or the one that
-        ZABBIXDR_LAB names. history, undo, search, failover, site and cluster reset it.
+        recovery, history, undo, undo-hosts, search, failover, site, cluster and ssh need a lab that is up: default, or
+        the one that ZABBIXDR_LAB names. history, undo, undo-hosts, search, failover, site and cluster reset it.
 
           --only A[,B]     those only; all by default
           --rounds N       how many pairs of runs; 5 by default, and one before that is thrown away
           --gib N          recovery: how much the database is made to grow first; not at all by default
           --rows N         history: how many values are carried, and a tenth of them; 10000000 by default
+          --history N      undo: how many MB of history the database gets; 5000 by default
+          --module PATH    undo: the ZabbixDR.psd1 of another build to compare with
           --wal N          search: how many MB of WAL are searched, and a tenth of them; 2000 by default
           --xfs            recovery: the data is moved to XFS first, which has reflinks
         """);
@@ -48,6 +50,7 @@ var pairs = int.Parse(Option("--rounds") ?? "5", CultureInfo.InvariantCulture);
 var gibibytes = int.Parse(Option("--gib") ?? "0", CultureInfo.InvariantCulture);
 var rows = int.Parse(Option("--rows") ?? "10000000", CultureInfo.InvariantCulture);
 var wal = int.Parse(Option("--wal") ?? "2000", CultureInfo.InvariantCulture);
+var history = int.Parse(Option("--history") ?? "5000", CultureInfo.InvariantCulture);
 var onXfs = args.Contains("--xfs");
 var good = true;
 foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
@@ -61,7 +64,8 @@ foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
     ("import", ImportBenchmark.RunAsync),
     ("recovery", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new DataDeleted(lab, gibibytes, onXfs))),
     ("history", rounds => HistoryBenchmark.RunAsync(rounds, rows)),
-    ("undo", UndoBenchmark.RunAsync),
+    ("undo", rounds => UndoBenchmark.RunAsync(rounds, history, Option("--module"))),
+    ("undo-hosts", UndoHostsBenchmark.RunAsync),
     ("search", rounds => SearchBenchmark.RunAsync(rounds, wal)),
     ("failover", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new QuorumLost(lab))),
     ("site", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new SiteReplaced(lab))),

@@ -1,91 +1,89 @@
-using ZabbixDR.Lab;
-
 namespace ZabbixDR.Benchmarks;
 
-/// <summary>
-/// Undo-ZabbixChange for 1,000 hosts against 100. The change updates each host and five of its items, and deletes five
-/// more with their values. On a lab that is up, which is reset afterwards.
-/// </summary>
-internal sealed class UndoBenchmark(TwoSiteLab lab, string leader, string state)
+/// <summary>Undo-ZabbixChange of one macro beside much history, against no history and against another build.</summary>
+internal sealed class UndoBenchmark(UndoMeter meter, int rounds)
 {
-    private const int Few = 100;
-    private const int Many = 1000;
-    private const int FirstId = 9_000_000;
-
-    public static async Task<bool> RunAsync(int rounds)
+    public static Task<bool> RunAsync(int rounds, int megabytes, string? module) => module switch
     {
-        var lab = TwoSiteLab.Open(Environment.GetEnvironmentVariable("ZABBIXDR_LAB") ?? "default");
-        await lab.WaitHealthyAsync();
-        var state = Directory.CreateTempSubdirectory("zabbixdr-benchmark-").FullName;
-        try
-        {
-            return await new UndoBenchmark(lab, await lab.LeaderAsync(), state).MeasureAsync(rounds);
-        }
-        finally
-        {
-            Directory.Delete(state, recursive: true);
-            await lab.ResetAsync();
-        }
-    }
+        not null when !File.Exists(module) => throw new InvalidOperationException($"there is no file {module}"),
+        _ => UndoMeter.RunAsync(meter => new UndoBenchmark(meter, rounds)
+            .MeasureAsync(megabytes, module is null ? null : Path.GetFullPath(module))),
+    };
 
-    private async Task<bool> MeasureAsync(int rounds)
+    // The history is written once, so the runs without it come first.
+    private async Task<bool> MeasureAsync(int megabytes, string? module)
     {
-        await SqlAsync(
-            $"""
-            INSERT INTO hosts (hostid, host, name, status)
-            SELECT {FirstId} + n, 'host' || n, 'host' || n, 1 FROM generate_series(1, {Many}) n;
-            INSERT INTO items (itemid, hostid, key_, type, value_type)
-            SELECT hostid * 10 + n, hostid, 'key' || n, 2, 3 FROM hosts, generate_series(0, 9) n
-            WHERE hostid > {FirstId};
-            INSERT INTO history_uint (itemid, clock, value, ns)
-            SELECT itemid, extract(epoch FROM now()) - n, n, 0 FROM items, generate_series(1, 10) n
-            WHERE hostid > {FirstId};
-            ANALYZE
-            """);
-        Console.WriteLine($"undo: {Few} and {Many} hosts, {rounds} pairs");
-        var pairs = new List<(Sample Few, Sample Many)>();
+        Console.WriteLine($"undo: one macro, without and with {megabytes} MB of history, {rounds} pairs");
+        List<UndoCost> small = [], large = [], other = [];
+        await ChangeMacrosAsync("SMALL", "UNUSED");
         for (var round = 0; round < rounds; round++)
         {
-            var first = await UndoAsync(round % 2 == 0 ? Few : Many);
-            var second = await UndoAsync(round % 2 == 0 ? Many : Few);
-            pairs.Add(round % 2 == 0 ? (first, second) : (second, first));
+            small.Add(await UndoAsync("SMALL", round));
         }
 
-        Duel.Row($"{Few} hosts, s", pairs.Select(pair => pair.Few.Elapsed.TotalSeconds));
-        Duel.Row($"{Many} hosts, s", pairs.Select(pair => pair.Many.Elapsed.TotalSeconds));
-        Duel.Row($"{Few} hosts, peak MiB", pairs.Select(pair => pair.Few.PeakMemory / 1048576.0));
-        Duel.Row($"{Many} hosts, peak MiB", pairs.Select(pair => pair.Many.PeakMemory / 1048576.0));
-        var time = Duel.Row("time, ratio", pairs.Select(pair => pair.Many.Elapsed / pair.Few.Elapsed));
-        var memory = Duel.Row("memory, ratio", pairs.Select(pair => 1.0 * pair.Many.PeakMemory / pair.Few.PeakMemory));
-        return Duel.Judge("time and memory grow no faster than the change", Math.Max(time, memory) <= Many / Few);
+        await WriteHistoryAsync(megabytes);
+        await ChangeMacrosAsync("LARGE", "OTHER");
+        for (var round = 0; round < rounds; round++)
+        {
+            if (round % 2 == 0) large.Add(await UndoAsync("LARGE", round));
+            if (module is not null) other.Add(await UndoAsync("OTHER", round, module));
+            if (round % 2 == 1) large.Add(await UndoAsync("LARGE", round));
+        }
+
+        UndoCost.Print("no history", small);
+        UndoCost.Print("history", large);
+        var time = Duel.Row("time, ratio", large.Zip(small, (ours, basis) => ours.Seconds / basis.Seconds));
+        var disk = Duel.Row("disk, ratio", large.Zip(small, (ours, basis) => ours.Mebibytes / basis.Mebibytes));
+        var isMet = Duel.Judge("at most 1.3 of the time without history", time <= 1.3)
+            & Duel.Judge("at most 1.5 of the disk space without history", disk <= 1.5);
+        if (module is null)
+        {
+            return isMet;
+        }
+
+        UndoCost.Print("other build", other);
+        var share = Duel.Row("time, ratio", large.Zip(other, (ours, basis) => ours.Seconds / basis.Seconds));
+        return Duel.Judge("at most 0.25 of the other build's time", share <= 0.25) && isMet;
     }
 
-    private async Task<Sample> UndoAsync(int hosts)
+    // Each run has a macro of its own. They all change right after one backup, so each copy replays about the same WAL.
+    private async Task ChangeMacrosAsync(params string[] series)
     {
-        await ModuleCandidate.Of(lab, state, "Invoke-PgBackRestBackup Incr").RunAsync();
-        var own = $"hostid BETWEEN {FirstId + 1} AND {FirstId + hosts}";
-        var xid = await SqlAsync(
+        var names = Enumerable.Range(0, rounds).SelectMany(round => series.Select(one => Name(one, round))).ToList();
+        var macros = names.Select(name => $$"""{"macro":"{{Macro(name)}}","value":"right"}""");
+        var made = await meter.Api.AskAsync("usermacro.createglobal", $"[{string.Join(',', macros)}]");
+        var calls = made.GetProperty("globalmacroids").EnumerateArray()
+            .Select(id => ("usermacro.updateglobal", $$"""{"globalmacroid":"{{id}}","value":"wrong"}"""));
+        await meter.MakeAsync([.. calls], names);
+    }
+
+    private Task<UndoCost> UndoAsync(string series, int round, string? module = null)
+    {
+        var name = Name(series, round);
+        return meter.UndoAsync(name, $"SELECT value FROM globalmacro WHERE macro = '{Macro(name)}'", "right", module);
+    }
+
+    // Four rows fill a page, and PostgreSQL would compress wider ones. Without FREEZE, the first VACUUM would write
+    // each page into the WAL again.
+    private async Task WriteHistoryAsync(int megabytes)
+    {
+        const int Text = 4;
+        var item = await meter.Api.CreateTrapperItemAsync((await meter.Api.CreateHostsAsync("wide"))[0], "log", Text);
+        var row = $"{item},{DateTimeOffset.UtcNow.ToUnixTimeSeconds()},%.0f,{new string('x', 1950)}";
+        var size = await meter.SqlAsync(
             $"""
             BEGIN;
-            UPDATE hosts SET description = 'wrong' WHERE {own};
-            UPDATE items SET history = '1d' WHERE {own} AND itemid % 10 < 5;
-            DELETE FROM items WHERE {own} AND itemid % 10 >= 5;
-            SELECT txid_current();
+            TRUNCATE history_text;
+            COPY history_text (itemid, clock, ns, value) FROM PROGRAM 'seq -f {row} {megabytes * 1_000_000L / 2048}'
+                (FREEZE, DELIMITER ',');
             COMMIT;
-            DELETE FROM history_uint WHERE itemid % 10 >= 5 AND itemid / 10 BETWEEN {FirstId + 1} AND {FirstId + hosts}
+            VACUUM ANALYZE history_text;
+            SELECT pg_total_relation_size('history_text') / 1000000
             """);
-        await ModuleCandidate.Of(lab, state, "New-PgRestorePoint benchmark").RunAsync();
-        return await ModuleCandidate.Of(
-            lab,
-            state,
-            $"$undo = Undo-ZabbixChange {xid}; "
-                + $"if ($undo.Reverted -ne {hosts * 6} -or $undo.Values -ne {hosts * 50}) {{ throw \"$undo\" }}")
-            .RunAsync();
+        Console.WriteLine($"history_text has {size} MB");
     }
 
-    private async Task<string> SqlAsync(string script) => (await lab.ExecCheckedAsync(
-        leader,
-        [.. lab.Psql, "-q", "-d", "zabbix"],
-        TimeSpan.FromMinutes(10),
-        $"SET search_path = {lab.Plan.Generation.ZabbixSchema}; {script}")).Output.Trim();
+    private static string Name(string series, int round) => $"{series}{round:000}";
+
+    private static string Macro(string name) => $"{{${name}}}";
 }

@@ -106,7 +106,7 @@ internal sealed class FrontendApi(TwoSiteLab lab)
     public Task<string[]> CreateHostsAsync(params IEnumerable<string> names) => CreateAsync(
         "host", names.Select(name => JsonSerializer.Serialize(new { host = name, groups = s_linuxServers })));
 
-    /// <summary>Makes an item that <see cref="Trapper"/> can send to, and returns its id.</summary>
+    /// <summary>Makes an item of the type "Zabbix trapper", and returns its id.</summary>
     public Task<string> CreateTrapperItemAsync(string hostId, string key, int valueType = 3) => CreateAsync(
         "item",
         JsonSerializer.Serialize(new { hostid = hostId, name = key, key_ = key, type = 2, value_type = valueType }));
@@ -116,7 +116,10 @@ internal sealed class FrontendApi(TwoSiteLab lab)
     {
         var said = await lab.ExecCheckedAsync(
             Host, "sh", "-c", DeleteTemplateScript, "sh", lab.Plan.Host(Host).Address, id, $"{await IsZabbix6Async()}");
-        Assert.Contains("Template deleted", said.Output, StringComparison.Ordinal);
+        if (!said.Output.Contains("Template deleted", StringComparison.Ordinal))
+        {
+            throw new InvalidOperationException(said.Output);
+        }
     }
 
     /// <summary>Deletes objects in one transaction.</summary>
