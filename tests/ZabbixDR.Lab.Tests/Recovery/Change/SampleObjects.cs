@@ -87,12 +87,12 @@ internal sealed class SampleObjects(FrontendApi frontend, bool isZabbix6)
         (string Kind, string Selected, string Filter)[] kinds =
         [
             ("host", $"{groups} Macros Tags", ""), ("item", "Tags Preprocessing", Own), ("graph", "GraphItems", Own),
-            ("trigger", "Functions Tags", Own), ("discoveryrule", "", Rules), ("itemprototype", "", Rules),
+            ("trigger", "Functions Tags", Own), ("discoveryrule", "Filter", Rules), ("itemprototype", "", Rules),
             ("usermacro", "", "\"globalmacro\":true"), ("dashboard", "Pages Users", ""), ("map", "Selements Links", ""),
             ("action", "Operations Filter", ""), ("mediatype", "MessageTemplates", ""), ("hostgroup", "", ""),
             ("maintenance", "Timeperiods Hosts", ""), ("service", "Tags ProblemTags", ""), ("proxy", "", ""),
             ("user", "Medias", ""), ("usergroup", isZabbix6 ? "Rights" : "HostGroupRights", ""), ("settings", "", ""),
-            ("housekeeping", "", ""),
+            ("housekeeping", "", ""), ("item", "", "\"host\":\"lld01\""), ("hostinterface", "", ""),
         ];
         var calls = kinds.Select(one =>
         {

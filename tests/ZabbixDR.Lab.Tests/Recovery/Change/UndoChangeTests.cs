@@ -106,7 +106,7 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
     {
         const string Data = """[{"{#Q}":"a"},{"{#Q}":"b"},{"{#Q}":"c"}]""";
         const string Items = "FROM items WHERE key_ ~ '^queue' AND flags = 4";
-        var rule = await CreateQueueRuleAsync();
+        var rule = await BusyHosts.CreateQueueRuleAsync(_frontend);
         await Trapper.SendAsync(Lab, "lld01", "queues", Data);
         await WaitForAsync("SELECT count(*) = 3 FROM auditlog WHERE resourcename ~ '^vm-.$'");
         var ids = await QueryAsync($"SELECT itemid {Items} ORDER BY 1");
@@ -166,87 +166,6 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         await Lab.ResetAsync();
     }
 
-    [Theory]
-    [Trait("Category", "Campaign")]
-    [Trait(TestMethod.MinutesTrait, "10")]
-    [InlineData(1)]
-    public async Task Each_kind_of_change_is_undone_as_if_it_had_never_been_made(int seed)
-    {
-        var objects = new SampleObjects(_frontend, await _frontend.IsZabbix6Async());
-        await objects.CreateAsync();
-        await SendAsync("1");
-        var made = await ChangeAllAsync(objects, new Random(seed));
-        await QueryAsync($"DELETE FROM history_uint WHERE itemid = {objects["load"]}");
-        var expected = await objects.DescribeAsync();
-
-        foreach (var (transaction, gone, added) in made)
-        {
-            fixture.Session.Run($"param($one) $one | {Undo}", transaction).Require();
-
-            expected = [.. expected.Except(added), .. gone];
-            var actual = await objects.DescribeAsync();
-            Assert.True(
-                actual.SetEquals(expected),
-                $"{transaction}\nmissing: {string.Join('\n', expected.Except(actual))}\n"
-                    + $"extra: {string.Join('\n', actual.Except(expected))}");
-        }
-
-        await SendAsync("9");
-        await WaitForAsync($"SELECT count(*) = 2 FROM history_uint WHERE itemid = {objects["load"]}");
-        await WaitForAsync($"SELECT count(*) = 1 FROM problem WHERE source = 0 AND objectid = {objects["high"]}");
-        var seen = await _frontend.AskAsync("host.get", """{"output":["host"]}""", "anna");
-        Assert.Equal(4, seen.GetArrayLength());
-        await Lab.ResetAsync();
-    }
-
-    // Returns each transaction with the objects that it took away and added, in the order in which to undo them.
-    private async Task<(PgWalTransaction Transaction, string[] Gone, string[] Added)[]> ChangeAllAsync(
-        SampleObjects objects, Random random)
-    {
-        var changes = objects.Changes.ToArray();
-        random.Shuffle(changes);
-        var views = new List<HashSet<string>> { await objects.DescribeAsync() };
-        var since = $"{DateTimeOffset.UtcNow:O}";
-        foreach (var (method, parameters) in changes)
-        {
-            await objects.ChangeAsync(method, parameters);
-            views.Add(await objects.DescribeAsync());
-        }
-
-        // Zabbix 6.0 writes no audit entry when it deletes a discovery rule.
-        var found = fixture.Session.Run("param($since) Find-PgRecoveryTarget -After $since -All -ArchiveWal", since)
-            .Require().As<PgWalTransaction>()
-            .Where(one => one.Audit.Any(entry => entry is { User: "Admin", Action: <= ZabbixAuditAction.Delete })
-                || one.Changes.Any(change => change.Deleted > 0 && change.Table.Split('.')[^1] == "item_discovery"))
-            .ToList();
-        Assert.True(changes.Length == found.Count, string.Join('\n', found));
-        var made = found.Select((one, index) =>
-            (one, views[index].Except(views[index + 1]).ToArray(), views[index + 1].Except(views[index]).ToArray()))
-            .ToArray();
-        Assert.All(made, change => Assert.NotEmpty(change.Item2));
-        random.Shuffle(made);
-        return made;
-    }
-
-    private async Task<string> CreateQueueRuleAsync()
-    {
-        var template = await _frontend.CreateAsync("template", """{"host":"Broker","groups":[{"groupid":"1"}]}""");
-        var rule = await _frontend.CreateAsync(
-            "discoveryrule",
-            $$"""{"hostid":"{{template}}","name":"Queues","key_":"queues","type":2,"lifetime_type":2}""");
-        await _frontend.CreateAsync(
-            "itemprototype",
-            $$"""
-            {"hostid":"{{template}}","ruleid":"{{rule}}","name":"Queue {#Q}","key_":"queue[{#Q}]","type":2,
-            "value_type":3}
-            """);
-        await _frontend.CreateAsync(
-            "hostprototype", $$"""{"ruleid":"{{rule}}","host":"vm-{#Q}","groupLinks":[{"groupid":"2"}]}""");
-        await _frontend.CreateAsync(
-            "host", $$"""{"host":"lld01","groups":[{"groupid":"2"}],"templates":[{"templateid":"{{template}}"}]}""");
-        return rule;
-    }
-
     private Task WaitForValueAsync(string item)
     {
         var now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
@@ -271,8 +190,6 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
             return await isDone(bool.Parse(said.Output)) ? null : $"it takes the value: {said.Output.Trim()}";
         },
         default);
-
-    private Task SendAsync(string value) => Trapper.SendAsync(Lab, "db01", "load", value);
 
     private Task WaitForAsync(string query) => Wait.UntilAsync(
         query, TimeSpan.FromMinutes(1), async _ => await QueryAsync(query) == "t" ? null : "not yet", default);
