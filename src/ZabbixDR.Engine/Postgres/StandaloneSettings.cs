@@ -63,10 +63,15 @@ internal static class StandaloneSettings
     /// </summary>
     public static IEnumerable<string> ForKeptData(PostgresSettings postgres) =>
     [
-        "hot_standby=on", "archive_mode=off", "restore_command=", "primary_conninfo=",
-        "recovery_target_timeline=current", "recovery_target_action=pause", "recovery_target=",
-        "recovery_target_time=", "recovery_target_xid=", "recovery_target_lsn=", "recovery_target_name=",
+        .. ForStandby(postgres), "restore_command=", "recovery_target_timeline=current",
         postgres.Version >= FirstWithKeepSize ? "wal_keep_size=100000000" : "wal_keep_segments=10000000",
+    ];
+
+    /// <summary>For a standby beside the service that has no primary and no target, and is never promoted.</summary>
+    public static IEnumerable<string> ForStandby(PostgresSettings postgres) =>
+    [
+        "hot_standby=on", "archive_mode=off", "primary_conninfo=", "recovery_target_action=pause", "recovery_target=",
+        "recovery_target_time=", "recovery_target_xid=", "recovery_target_lsn=", "recovery_target_name=",
         .. postgres.Version < FirstWithoutTriggerFile ? ["promote_trigger_file="] : Array.Empty<string>(),
         .. Beside,
     ];

@@ -71,17 +71,17 @@ internal sealed class AuditLog(INode primary, PostgresSettings server, ZabbixSch
         return [.. read.Entries.Where(entry => entry.Xid == transaction)];
     }
 
-    /// <summary>Reads the entries of one transaction, with the fields that each update changed.</summary>
-    /// <param name="transaction">Its number.</param>
-    /// <param name="time">Its time, roughly; null if unknown.</param>
+    /// <summary>Reads the entries of transactions, with the fields that each update changed.</summary>
+    /// <param name="transactions">Their numbers, each with its rough time if that is known.</param>
     /// <param name="cancellation">Ends the wait.</param>
-    public async Task<IReadOnlyList<DetailedAuditEntry>> WithDetailsAsync(
-        uint transaction, DateTimeOffset? time, CancellationToken cancellation)
+    public async Task<ILookup<uint?, DetailedAuditEntry>> WithDetailsAsync(
+        IReadOnlyList<(uint Xid, DateTimeOffset? Time)> transactions, CancellationToken cancellation)
     {
-        var condition = time is { } at ? Between(at, at) : "TRUE";
-        var lines = await QueryAsync(condition, $"ARRAY[{transaction}]", withDetails: true, cancellation)
-            .ConfigureAwait(false);
-        return [.. WithDetails(lines).Where(one => one.Entry.Xid == transaction)];
+        var times = transactions.Select(one => one.Time).OfType<DateTimeOffset>().ToList();
+        var condition = times.Count == transactions.Count ? Between(times.Min(), times.Max()) : "TRUE";
+        var numbers = $"ARRAY[{string.Join(',', transactions.Select(one => one.Xid))}]";
+        var lines = await QueryAsync(condition, numbers, withDetails: true, cancellation).ConfigureAwait(false);
+        return WithDetails(lines).ToLookup(one => one.Entry.Xid);
     }
 
     /// <summary>Reads what users have added, updated and deleted since a time. The server has no address.</summary>

@@ -35,6 +35,12 @@ internal static partial class TableKinds
         $"SELECT '{Unsearched}' AS unsearched, '{Recorded}' AS recorded, "
         + $"'{{{string.Join(',', Usual)}}}' AS usual \\gset\n";
 
+    /// <summary>A condition on pg_class for the tables whose rows are restored.</summary>
+    public static string Searched(ZabbixSchema schema) =>
+        $"relnamespace = {schema.Oid} AND relname !~ '{Unsearched}' AND NOT EXISTS ("
+        + "SELECT FROM pg_inherits JOIN pg_class parent ON parent.oid IN (inhparent, pg_partition_root(inhparent)) "
+        + $"WHERE inhrelid = pg_class.oid AND parent.relname ~ '{Unsearched}' OFFSET 0)";
+
     /// <summary>Whether it is never restored: values, events, logs, logins, queues, and what is calculated.</summary>
     public static bool IsUnsearched(string table) => UnsearchedName().IsMatch(table);
 

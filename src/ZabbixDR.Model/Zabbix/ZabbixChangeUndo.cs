@@ -18,21 +18,27 @@ public sealed record ZabbixChangeUndo
     /// <summary>The number of rows that the change had inserted, and that were removed.</summary>
     public required long Removed { get; init; }
 
-    /// <summary>The number of values and trends that the copy had of the restored items.</summary>
+    /// <summary>The number of values and trends that the items had before the transaction; 0 if left out.</summary>
     public required long Values { get; init; }
 
-    /// <summary>False if the change was undone already.</summary>
-    public bool IsChanged => Restored + Reverted + Removed > 0;
+    /// <summary>How many of them production lacked, and has again.</summary>
+    public long ValuesAdded { get; init; }
 
-    /// <summary>The backup set that the copies were restored from.</summary>
+    /// <summary>The new technical names of the hosts that -RenameNewHost has renamed.</summary>
+    public IReadOnlyList<string> Renamed { get => field.Listed(); init; } = [];
+
+    /// <summary>False if the change was undone already.</summary>
+    public bool IsChanged => Restored + Reverted + Removed + ValuesAdded > 0;
+
+    /// <summary>The backup set that the copy was restored from.</summary>
     public required string Set { get; init; }
 
     /// <summary>The node of the primary.</summary>
     public required string Node { get; init; }
 
-    /// <summary>The node on which the copies were made.</summary>
+    /// <summary>The node on which the copy was made.</summary>
     public required string CopyNode { get; init; }
 
-    /// <summary>The duration, with the copies.</summary>
+    /// <summary>The duration of the whole command, without its question.</summary>
     public required TimeSpan Elapsed { get; init; }
 }

@@ -12,8 +12,14 @@ public sealed record ZabbixHostRestore
     /// <summary>The number of configuration rows that were put back or linked again: hosts, items and others.</summary>
     public required long Rows { get; init; }
 
-    /// <summary>The number of values and trends that the copy had. The missing ones were put back.</summary>
+    /// <summary>The number of values and trends that the items had before the transaction; 0 if left out.</summary>
     public required long Values { get; init; }
+
+    /// <summary>How many of them production lacked, and has again.</summary>
+    public long ValuesAdded { get; init; }
+
+    /// <summary>The new technical names of the hosts that -RenameNewHost has renamed.</summary>
+    public IReadOnlyList<string> Renamed { get => field.Listed(); init; } = [];
 
     /// <summary>The transaction that had deleted the hosts, or unlinked the template.</summary>
     public required uint Transaction { get; init; }

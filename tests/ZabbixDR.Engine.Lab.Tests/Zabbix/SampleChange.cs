@@ -1,7 +1,9 @@
+using System.Buffers;
 using System.Globalization;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Host;
 using ZabbixDR.Engine.Recovery.Host.Change;
+using ZabbixDR.Engine.Recovery.Host.Values;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Lab.Tests.Zabbix;
@@ -10,7 +12,7 @@ namespace ZabbixDR.Engine.Lab.Tests.Zabbix;
 /// A transaction in a sample database. A second database has rolled the same statements back. Its rows are then as in a
 /// copy that was recovered to just before the commit.
 /// </summary>
-internal sealed class SampleChange(PlainPostgres postgres, PostgresSettings live, PostgresSettings copy)
+internal sealed class SampleChange(PlainPostgres postgres, PostgresSettings live)
 {
     // Without what Zabbix records by itself. A set of groups may get a new id, so the rights are compared.
     private const string Dump =
@@ -24,8 +26,8 @@ internal sealed class SampleChange(PlainPostgres postgres, PostgresSettings live
         SELECT hash FROM hgset UNION ALL SELECT hash FROM ugset ORDER BY 1;
         """;
 
-    private uint _xid;
-    private byte[] _newRows = [];
+    // The newest first.
+    private readonly List<(uint Xid, PostgresSettings Copy, byte[] NewRows)> _made = [];
 
     /// <summary>The rows of all tables before the change.</summary>
     public string Before { get; private set; } = "";
@@ -35,14 +37,18 @@ internal sealed class SampleChange(PlainPostgres postgres, PostgresSettings live
     {
         var live = await postgres.CreateAsync(version);
         var before = await postgres.QueryAsync(live.Database, $"{preparation};\n{Dump}");
-        var copy = await postgres.CreateAsync(live.Database);
-        var change = new SampleChange(postgres, live, copy) { Before = before };
-        change._xid = await RunAsync(copy, "ROLLBACK");
-        var committed = await RunAsync(live, "COMMIT");
-        using var rows = await ChangeTransaction
-            .ReadNewRowsAsync(change.AsCopy(live), await change.SchemaAsync(), committed, default);
-        change._newRows = rows.ToArray();
+        var change = new SampleChange(postgres, live) { Before = before };
+        await change.AddAsync(statements);
         return change;
+    }
+
+    /// <summary>Commits another transaction of the same mistake.</summary>
+    public async Task AddAsync(string statements)
+    {
+        var copy = await postgres.CreateAsync(live.Database);
+        var xid = await RunAsync(copy, "ROLLBACK");
+        var committed = await RunAsync(live, "COMMIT");
+        _made.Insert(0, (xid, copy, await ReadAsync(live, TransactionRows.ReadNew(await SchemaAsync(), committed))));
 
         async Task<uint> RunAsync(PostgresSettings server, string end) => uint.Parse(
             await postgres.QueryAsync(server.Database, $"BEGIN; {statements}; SELECT txid_current(); {end};"),
@@ -53,7 +59,10 @@ internal sealed class SampleChange(PlainPostgres postgres, PostgresSettings live
 
     public Task<string> DumpAsync() => QueryAsync(Dump);
 
-    public async Task<HostTransaction.Result> UndoAsync(bool overwrites = false)
+    public async Task<UndoResult> UndoAsync(bool overwrites = false) =>
+        Assert.Single(await UndoAllAsync(overwrites));
+
+    public Task<IReadOnlyList<UndoResult>> UndoAllAsync(bool overwrites = false)
     {
         var entry = new ZabbixAuditEntry
         {
@@ -66,27 +75,47 @@ internal sealed class SampleChange(PlainPostgres postgres, PostgresSettings live
             Name = "web01's :xid \\",
             RecordSet = "",
         };
-        using var rows = new MemoryStream(_newRows);
-        return await WriteAsync(new ChangeTransaction(new(_xid, [new(entry, "")]), rows, overwrites).FillAsync);
+        return WriteAsync(xid => new ZabbixChange(xid, [new(entry, "")]), new(new()) { Overwrites = overwrites });
     }
 
-    public Task<HostTransaction.Result> RestoreHostAsync(string name) =>
-        WriteAsync((work, stop) => work.RestoreAsync(new(_xid, null, [new HostName(name)], ""), null, stop));
+    public async Task<UndoResult> RestoreHostAsync(string name, bool renames = false) => Assert.Single(await WriteAsync(
+        xid => new HostMistake(xid, null, [new HostName(name)], ""), new(new()) { RenamesNewHost = renames }));
 
-    private async Task<HostTransaction.Result> WriteAsync(
-        Func<HostTransaction, CancellationToken, Task<HostTransaction.Result>> fill)
+    /// <summary>Merges values of history_uint from before the oldest transaction.</summary>
+    public async Task<ValueMerge.Result> MergeAsync(Func<ZabbixSchema, uint, ValueSelection> select)
     {
-        var (schema, source) = (await SchemaAsync(), AsCopy(copy));
-        var tables = ValueTables.Parse(await source.AskAsync(ValueTables.Script(schema), default));
-        using var transaction = new CopyTransaction(source, postgres.Node, live, null);
-        HostTransaction.Result? result = null;
-        await transaction.RunAsync(
-            async stop => result = await fill(new HostTransaction(transaction, schema, schema, tables), stop), default);
-        return result!;
+        var (schema, (xid, copy, _)) = (await SchemaAsync(), _made[^1]);
+        var table = ValueTables.Parse(await QueryAsync(ValueTables.Script(schema)))
+            .Single(one => one.Name == "history_uint");
+        var rows = await ReadAsync(copy, select(schema, xid).Scripts(schema, xid, [table.Name])[0]);
+        using var transaction = new CopyTransaction(postgres.Node, live, TimeSpan.FromMinutes(2), null);
+        var merge = new ValueMerge(transaction, schema, table, new OwnerQuery(postgres.Node, live, schema));
+        return Assert.Single(await merge.RunAsync([(to, stop) => to.WriteAsync(rows, stop).AsTask()], default));
     }
 
-    private DatabaseCopy AsCopy(PostgresSettings server) =>
-        new(postgres.Node, server, "", TimeSpan.FromMinutes(2)) { Role = "zabbix" };
+    private async Task<IReadOnlyList<UndoResult>> WriteAsync(Func<uint, IMistake> describe, UndoOptions options)
+    {
+        var (schema, mistakes) = (await SchemaAsync(), new List<(IMistake, TransactionRows)>());
+        foreach (var (xid, copy, newRows) in _made)
+        {
+            var scripts = TransactionRows.ReadOld(schema, xid, isWhole: describe(xid) is ZabbixChange);
+            var (old, version) = (await ReadAsync(copy, scripts[0]), await ReadAsync(copy, scripts[1]));
+            mistakes.Add((describe(xid), new TransactionRows(old, version, newRows)));
+        }
+
+        using var transaction = new CopyTransaction(postgres.Node, live, TimeSpan.FromMinutes(2), null);
+        var results = await new UndoTransaction(transaction, schema, options).RunAsync(mistakes, default);
+        if (results[^1].Items is [_, ..] items) await MergeAsync((_, _) => ValueSelection.Of(items));
+        return results;
+    }
+
+    // As on a standby, nothing can be written.
+    private async Task<byte[]> ReadAsync(PostgresSettings server, string script)
+    {
+        var text = $"SET default_transaction_read_only = on; SET jit = off;\n{script}";
+        var read = new PsqlScript("the test", text) { Role = "zabbix" };
+        return (await read.RunAsync(postgres.Node, server, default)).Bytes.ToArray();
+    }
 
     private async Task<ZabbixSchema> SchemaAsync() => ZabbixSchema.Parse([await QueryAsync(ZabbixSchema.Query)])[0];
 }

@@ -112,11 +112,25 @@ internal sealed class RestoreCommands(PgBackRestCommands commands)
     /// The restore_command of a server that recovers there. It does not use pgBackRest's spool, which belongs to the
     /// server in use.
     /// </summary>
-    public string FetchBeside(int repository, string dataDirectory, string lockDirectory)
+    public string FetchBeside(int repository, string dataDirectory, string lockDirectory) =>
+        AsRestoreCommand(FetchWords(repository, dataDirectory, lockDirectory));
+
+    /// <summary>The same through a script, which gets pgBackRest's command line, the segment and its path.</summary>
+    public string FetchThrough(IEnumerable<string> script, int repository, ScratchPlace place) => AsRestoreCommand(
+        [.. script, ShellQuoting.Quote(FetchWords(repository, place.DataDirectory, place.LockDirectory))]);
+
+    /// <summary>
+    /// A restore that keeps each file that is there with the size and the time of the manifest. With --force, --delta
+    /// compares no checksums (restoreFile in src/command/restore).
+    /// </summary>
+    public static IReadOnlyList<string> KeepingFiles(IReadOnlyList<string> restore) =>
+        [.. restore.SkipLast(1).Where(argument => argument != "--no-delta"), "--delta", "--force", restore[^1]];
+
+    private string[] FetchWords(int repository, string dataDirectory, string lockDirectory)
     {
         var fetch = commands.FetchSegment(repository).Where(word => word != PgBackRestCommands.ShortWait).ToList();
         string[] options = [$"--pg1-path={dataDirectory}", OnThisHost, .. ScratchOptions(lockDirectory)];
-        return AsRestoreCommand([.. fetch.SkipLast(1), .. options, fetch[^1]]);
+        return [.. fetch.SkipLast(1), .. options, fetch[^1]];
     }
 
     /// <summary>

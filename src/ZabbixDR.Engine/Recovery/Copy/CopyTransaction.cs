@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Json;
 using System.Threading.Channels;
 using ZabbixDR.Engine.Configuration.Tar;
 using ZabbixDR.Engine.Nodes;
@@ -11,12 +12,12 @@ namespace ZabbixDR.Engine.Recovery.Copy;
 /// One transaction in production that takes rows from a copy. COMMIT is sent only after all else has succeeded, and
 /// production has counted as many rows as the copy has sent. If anything fails before, the server rolls back.
 /// </summary>
-/// <param name="copy">The copy.</param>
 /// <param name="primary">The node of the primary.</param>
 /// <param name="server">The primary's connection settings.</param>
+/// <param name="timeLimit">The time limit of the whole transaction.</param>
 /// <param name="progress">Receives the progress.</param>
 internal sealed class CopyTransaction(
-    DatabaseCopy copy, IChangingNode primary, PostgresSettings server, IProgress<OperationProgress>? progress)
+    IChangingNode primary, PostgresSettings server, TimeSpan timeLimit, IProgress<OperationProgress>? progress)
     : IDisposable
 {
     private const string Mark = "rows|";
@@ -45,7 +46,7 @@ internal sealed class CopyTransaction(
         var psql = Psql.Command(server.User, Psql.Arguments(server, server.Database)) with
         {
             Input = _pipe,
-            TimeLimit = copy.TimeLimit,
+            TimeLimit = timeLimit,
             Title = "the transaction that restores the rows",
         };
         var loading = primary.RunAsync(psql, TakeLine, _stop.Token);
@@ -85,23 +86,25 @@ internal sealed class CopyTransaction(
         return lines;
     }
 
-    /// <summary>Copies the rows of a table or query from the copy to a table in production.</summary>
-    public Task CopyAsync(string source, string table, CancellationToken cancellation) =>
-        CopyAsync("", source, table, cancellation);
-
-    /// <summary>Copies rows from the copy to production.</summary>
-    /// <param name="preparation">A script that the copy runs before, in the same session.</param>
-    /// <param name="source">A table of the copy, or a query in parentheses.</param>
-    /// <param name="table">The table in production.</param>
-    /// <param name="cancellation">Ends it.</param>
-    public Task CopyAsync(string preparation, string source, string table, CancellationToken cancellation) =>
-        CopyAsync(rows => copy.ReadAsync(preparation, source, rows, cancellation), table, cancellation);
+    /// <summary>Runs a script that prints lines of JSON.</summary>
+    public async Task<IReadOnlyList<T>> AskAsync<T>(string script, CancellationToken cancellation)
+    {
+        var lines = await AskAsync(script, cancellation).ConfigureAwait(false);
+        return [.. lines.Select(line => JsonSerializer.Deserialize<T>(SafeText.OfJson(line))!)];
+    }
 
     /// <summary>Copies rows to production that were read before, in the text format of COPY.</summary>
-    public Task CopyAsync(Stream source, string table, CancellationToken cancellation) =>
-        CopyAsync(rows => source.CopyToAsync(rows, cancellation), table, cancellation);
+    public Task CopyAsync(byte[] source, string table, CancellationToken cancellation) => CopyAsync(
+        async rows =>
+        {
+            using var stream = new MemoryStream(source);
+            await stream.CopyToAsync(rows, cancellation).ConfigureAwait(false);
+        },
+        table,
+        cancellation);
 
-    private async Task CopyAsync(Func<Stream, Task> read, string table, CancellationToken cancellation)
+    /// <summary>Copies the rows that a function writes to its stream, in the text format of COPY.</summary>
+    public async Task CopyAsync(Func<Stream, Task> read, string table, CancellationToken cancellation)
     {
         await SendAsync($"COPY {table} FROM STDIN;\n", cancellation).ConfigureAwait(false);
         using var rows = new RowCounter(_pipe!, Report);

@@ -25,14 +25,12 @@ internal sealed record DatabaseCopy(
     }
 
     /// <summary>Copies rows into a stream, as text.</summary>
-    /// <param name="preparation">A script that runs before in the same session, and prints nothing.</param>
     /// <param name="source">A table, or a query in parentheses.</param>
     /// <param name="destination">The stream.</param>
     /// <param name="cancellation">Ends it.</param>
-    public async Task ReadAsync(string preparation, string source, Stream destination, CancellationToken cancellation)
+    public async Task ReadAsync(string source, Stream destination, CancellationToken cancellation)
     {
-        // Through standard input: a list of items can be too long for an argument.
-        using var script = new MemoryStream(Encoding.UTF8.GetBytes($"{preparation}COPY {source} TO STDOUT;\n"));
+        using var script = new MemoryStream(Encoding.UTF8.GetBytes($"COPY {source} TO STDOUT;\n"));
         string[] role = Role is null ? [] : ["-U", Role];
         var command = new ObservingCommand("psql", [.. Psql.Arguments(Server, Server.Database), .. role])
         {

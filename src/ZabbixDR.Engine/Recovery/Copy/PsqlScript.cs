@@ -42,6 +42,7 @@ internal sealed partial record PsqlScript(string Title, string Text, params (str
             User = server.User,
             Input = text,
             Title = Title,
+            TimeLimit = TimeLimit,
         };
         return (await node.RunAsync(psql, cancellation).ConfigureAwait(false)).Output.Trim();
     }

@@ -1,65 +1,111 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Copy;
 
-/// <summary>A recovered copy of the database beside the service, for as long as some work reads from it.</summary>
-/// <param name="deployment">The deployment.</param>
-/// <param name="drill">The drill that makes the copy. Its request keeps the instance.</param>
-internal sealed class TemporaryCopy(DeploymentSession deployment, RunDrill drill)
+/// <summary>
+/// A copy of the database beside the service, for as long as some work reads from it. It lacks the large tables that
+/// are not read, and moves forward from one commit to the next. It proves nothing about the backup, so it leaves no
+/// record of a drill, and it is always removed.
+/// </summary>
+/// <param name="Deployment">The deployment.</param>
+/// <param name="Primary">The node of the primary, whose catalog tells the tables' files.</param>
+/// <param name="Request">Where and how the copy is made.</param>
+/// <param name="Windows">The backups and their WAL.</param>
+/// <param name="Reader">What is read.</param>
+/// <param name="Stops">The points at which it is read: timeline by timeline, in the order of the WAL.</param>
+internal sealed record TemporaryCopy(
+    DeploymentSession Deployment, INode Primary, CopyRequest Request, RecoveryWindows Windows, CopyReader Reader,
+    IReadOnlyList<CopyStop> Stops)
 {
-    /// <summary>
-    /// Runs the drill, lets other work read from the kept instance, and removes it, however that ends.
-    /// </summary>
-    /// <param name="permit">The user's confirmation.</param>
-    /// <param name="work">The work.</param>
-    /// <param name="progress">Receives the progress.</param>
-    /// <param name="messages">Receives the messages of pgBackRest.</param>
-    /// <param name="cancellation">Ends all of it.</param>
-    /// <exception cref="DrException">
-    /// <c>RestoreDrillFailed</c>, and those of <see cref="RunDrill.RunAsync"/>.
-    /// </exception>
-    public async Task<(PgRestoreDrill Drill, T Result)> UseAsync<T>(
-        ChangePermit permit,
-        Func<DatabaseCopy, Task<T>> work,
-        IProgress<OperationProgress>? progress,
-        IProgress<OperationMessage>? messages,
-        CancellationToken cancellation)
+    // To replay more than this takes longer than to begin again with a later backup set.
+    private const long LongestDetour = 4L << 30;
+    private const int MostFailedStandbys = 3;
+
+    /// <summary>Plans the first restore, and verifies that a node has the disk space. Changes nothing.</summary>
+    /// <exception cref="DrException">Those of <see cref="CopyPlace.FindAsync"/>.</exception>
+    public Task<CopyPlan> PlanAsync(CancellationToken cancellation) =>
+        PlanAsync(Stops, isStandby: Stops[0].Scripts.Count > 0, Request.IsFull, cancellation);
+
+    /// <summary>The parts of a question that say where the copy is made, and how large it is.</summary>
+    public static QuestionPart[] Describe(CopyPlan plan)
     {
-        try
+        var whole = ByteSize.ToText(plan.Path.Set.DatabaseSize);
+        var files = plan.LeftOut switch
         {
-            var result = await drill.RunAsync(permit, progress, messages, cancellation).ConfigureAwait(false);
-            if (!result.Passed)
+            { WhyNone: { } why } => $"all {whole}, because {why}",
+            { Files: [] } => $"all {whole}",
+            _ => $"{ByteSize.ToText(plan.Size.Restored)} of {whole}",
+        };
+        return
+        [
+            new("From", $"{plan.Path.Set.Label}, restored on {plan.Unit.Place.Node.Name} as a temporary instance"),
+            new("Size", $"{files}, and about {ByteSize.ToText(plan.Size.Wal)} of WAL"),
+        ];
+    }
+
+    /// <summary>Makes the copy, lets other work read from it, and removes it, however that ends.</summary>
+    /// <param name="plan">The first restore.</param>
+    /// <param name="work">Gets each stop once. It runs several times only if several restores are needed.</param>
+    /// <param name="operation">Receives the reason for each further restore.</param>
+    /// <param name="cancellation">Ends all of it.</param>
+    /// <exception cref="DrException"><c>RestoreDrillFailed</c>, and those of planning and of the work.</exception>
+    public async Task UseAsync(
+        CopyPlan plan, Func<RecoveredCopy, Task> work, Operation operation, CancellationToken cancellation)
+    {
+        operation.Warn(Windows.Failures.Select(failure => failure.Message));
+        operation.Warn(plan.Unit.Place.PassedOver.Select(reason => $"The copy is not made on {reason}"));
+        if (plan.LeftOut.WhyNone is { } why)
+        {
+            operation.Messages?.Report(new OperationMessage(false, $"All tables are restored, because {why}."));
+        }
+
+        var (pending, isFull, failedStandbys) = (Stops.ToList(), Request.IsFull, 0);
+        while (true)
+        {
+            var run = new RunCopy(Deployment, Request, plan, operation);
+            var (read, failure) = await run.RunAsync(Reader, work, cancellation).ConfigureAwait(false);
+            pending.RemoveRange(0, read);
+            if (pending.Count == 0)
             {
-                throw RunDrill.RestoreDrillFailed(result);
+                return;
             }
 
-            var node = await deployment.Nodes.ChangingAsync(drill.Node, permit, cancellation).ConfigureAwait(false);
-            var server = drill.Script.Reached(deployment.Topology.Postgres!);
-            var copy = new DatabaseCopy(node, server, drill.Script.Place.BinDirectory, drill.Script.Request.TimeLimit);
-            return (result, await work(copy).ConfigureAwait(false));
-        }
-        finally
-        {
-            await EndAsync(permit, messages).ConfigureAwait(false);
+            var isStandby = pending[0].Scripts.Count > 0 && failedStandbys < MostFailedStandbys;
+            if (failure is not null && plan.LeftOut.MayExplain(failure))
+            {
+                (isFull, isStandby) = (true, plan.IsStandby);
+                operation.Warn($"The copy is made again with all tables. Without the large ones: {failure}");
+            }
+            else if (failure is not null)
+            {
+                (failedStandbys, isStandby) = plan.IsStandby ? (failedStandbys + 1, false) : throw run.Failed(failure);
+                operation.Warn($"Another copy is made for {pending[0].Target}. As a standby: {failure}");
+            }
+
+            plan = await PlanAsync(pending, isStandby, isFull, cancellation).ConfigureAwait(false);
         }
     }
 
-    // It does not throw: the instance also ends at its time limit.
-    private async Task EndAsync(ChangePermit permit, IProgress<OperationMessage>? messages)
+    private async Task<CopyPlan> PlanAsync(
+        IReadOnlyList<CopyStop> pending, bool isStandby, bool isFull, CancellationToken cancellation)
     {
-        try
-        {
-            var node = await deployment.Nodes.ChangingAsync(drill.Node, permit, CancellationToken.None)
+        List<CopyStop> stops =
+            [.. pending.TakeWhile((stop, index) => index == 0 || (isStandby && Continues(pending[index - 1], stop)))];
+        var path = stops[0].Path;
+        var leftOut = isFull
+            ? new LeftOutFiles([])
+            : await LeftOutFiles.FindAsync(Deployment, Primary, path.Set, Reader.Tables, cancellation)
                 .ConfigureAwait(false);
-            await drill.EndAsync(node).ConfigureAwait(false);
-        }
-        catch (DrException failure)
-        {
-            var warning = $"The copy on {drill.Node.Name} could not be stopped. It ends by itself after "
-                + $"{drill.Script.Request.TimeLimit}. To stop it now, run there: {drill.Script.EndCommand}. ";
-            messages?.Report(new OperationMessage(IsWarning: true, warning + failure.Message));
-        }
+        var size = new CopySize(path.Set.DatabaseSize - leftOut.Bytes, CopySize.WalOf(Windows, path, stops[^1]));
+        var place = await CopyPlace.FindAsync(Deployment, Request, path.Set, size.Needed, cancellation)
+            .ConfigureAwait(false);
+        return new CopyPlan(new CopyUnit(RunIdentity.NewId(Clock.Now), place), stops, isStandby, leftOut, size);
     }
+
+    private bool Continues(CopyStop previous, CopyStop next) =>
+        ReferenceEquals(CopySize.SpanOf(Windows, previous.Path), CopySize.SpanOf(Windows, next.Path))
+        && PgLsn.Parse(next.Path.Set.LsnStart!) - previous.Path.At < LongestDetour;
 }

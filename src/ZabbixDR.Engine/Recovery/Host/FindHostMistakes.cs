@@ -19,21 +19,32 @@ internal sealed class FindHostMistakes(
 {
     private readonly AuditLog _log = new(primary, server, schema);
     private readonly HostClues _clues = new(primary, server, schema);
+    private readonly HashSet<string> _renamed = [];
+    private Hosts? _hosts;
+
+    public required UndoOptions Options { get; init; }
+
+    /// <summary>The end of the oldest backup. The audit log may have older deletions, which cannot be undone.</summary>
+    public DateTimeOffset Earliest { get; init; }
+
+    /// <summary>The new hosts that have the names of deleted ones, and will be renamed.</summary>
+    public QuestionPart Renames => new(
+        "Renames", _renamed.Count == 0 ? [] : [$"the new host {HostMistake.List(_renamed)}, to NAME-new-ID"]);
 
     /// <summary>Finds the last deletion or unlinking of each name. The newest transaction comes first.</summary>
     /// <exception cref="DrException"><c>DeletionUnknown</c>, <c>HostExists</c>, <c>VisibleNameTaken</c>.</exception>
     public async Task<IReadOnlyList<HostMistake>> ByNamesAsync(
-        IReadOnlyList<HostName> names, CancellationToken cancellation)
+        IReadOnlyList<HostName> names, bool takesAllMatches, CancellationToken cancellation)
     {
         var hosts = await ReadHostsAsync(cancellation).ConfigureAwait(false);
         var deletions = await _log.OfDeletionsAsync(names.Select(name => name.Prefix), cancellation)
             .ConfigureAwait(false);
         var found = new List<(uint Transaction, DateTimeOffset Time, HostName Name, ZabbixAuditEntry[] Hosts)>();
-        foreach (var name in names)
+        foreach (var name in takesAllMatches ? names.SelectMany(name => Expand(name, deletions, hosts)) : names)
         {
             var matches = deletions.Where(entry => name.Matches(entry.Name)).ToList();
-            var last = matches.LastOrDefault(entry => name.Pattern is null || !hosts.Has(entry));
-            if (hosts.Templates.Contains(name.Text))
+            var last = matches.LastOrDefault(entry => name.Pattern is null || IsWanted(hosts, entry));
+            if (hosts.Templates.Contains(name.Text) && !(Options.IsValuesOnly && hosts.NameOf(last) is not null))
             {
                 // An earlier template with this name may have been deleted. Then only a later unlinking counts.
                 var unlinking = await FindUnlinkingAsync(name.Text, last?.Time, cancellation).ConfigureAwait(false)
@@ -42,7 +53,14 @@ internal sealed class FindHostMistakes(
                 continue;
             }
 
-            if (last is null || hosts.Has(last))
+            if (Options.IsValuesOnly && (last is null || !hosts.Has(last)))
+            {
+                throw matches.Count == 0
+                    ? HostErrors.DeletionUnknown(primary, name.Text)
+                    : HostErrors.ValuesWithoutItem($"restored host {name.Text}");
+            }
+
+            if (last is null || !IsWanted(hosts, last))
             {
                 var taken = hosts.Names.FirstOrDefault(name.Matches) ?? hosts.NameOf(last);
                 throw taken is null || matches.Count == 0 && name.Pattern is not null
@@ -61,7 +79,7 @@ internal sealed class FindHostMistakes(
         await RequirePossibleAsync([.. found.SelectMany(one => one.Hosts)], cancellation).ConfigureAwait(false);
         var others = deletions.Where(entry => !hosts.Has(entry) && names.Any(name => name.Matches(entry.Name)))
             .Select(entry => entry.Name).Except(found.SelectMany(one => one.Hosts).Select(entry => entry.Name));
-        WarnOfOthers([.. others.Except(hosts.Names)]);
+        WarnOfOthers([.. others.Except(hosts.Names)], takesAllMatches);
         return
         [
             .. found.GroupBy(one => one.Transaction).OrderByDescending(same => same.First().Time).Select(same =>
@@ -72,7 +90,7 @@ internal sealed class FindHostMistakes(
                     ? BringBack(deleted)
                     : $"Link Zabbix template {HostMistake.List(asked.Select(name => name.Text))} again, "
                         + "if this transaction unlinked it";
-                return new HostMistake(same.Key, same.First().Time, asked, action);
+                return new HostMistake(same.Key, same.First().Time, asked, action) { Deletions = deleted };
             }),
         ];
     }
@@ -88,13 +106,18 @@ internal sealed class FindHostMistakes(
         var missing = RequireFree(hosts, asked);
         if (asked.Count > 0 && missing.Length == 0)
         {
-            throw HostErrors.NothingToRestore(transaction);
+            throw Options.IsValuesOnly
+                ? HostErrors.ValuesWithoutItem($"restored host {HostMistake.List(asked.Select(entry => entry.Name))}")
+                : HostErrors.NothingToRestore(transaction);
         }
 
         await RequirePossibleAsync(missing, cancellation).ConfigureAwait(false);
         var what = names.Count == 0 ? "" : $" of {HostMistake.List(names.Select(name => name.Text))}";
         var action = missing.Length > 0 ? BringBack(missing) : $"Undo the deletion or unlinking{what} in Zabbix";
-        return new HostMistake(transaction, deletions is [var first, ..] ? first.Time : null, names, action);
+        return new HostMistake(transaction, deletions is [var first, ..] ? first.Time : null, names, action)
+        {
+            Deletions = missing,
+        };
     }
 
     /// <summary>Refuses if another host has the name of a deleted one that is not back yet.</summary>
@@ -108,7 +131,7 @@ internal sealed class FindHostMistakes(
 
         var hosts = await ReadHostsAsync(cancellation).ConfigureAwait(false);
         var missing = Array.FindAll(deletions, entry => !hosts.Has(entry));
-        if (missing.Select(entry => entry.Name).Where(hosts.Names.Contains).ToList() is [_, ..] taken)
+        if (missing.Select(entry => entry.Name).Where(name => IsTaken(hosts, name)).ToList() is [_, ..] taken)
         {
             throw HostErrors.HostNameTaken(primary, HostMistake.List(taken));
         }
@@ -118,7 +141,7 @@ internal sealed class FindHostMistakes(
 
     private async Task RequireVisibleNamesAsync(ZabbixAuditEntry[] hosts, CancellationToken cancellation)
     {
-        var taken = await _clues.TakenNamesAsync(hosts.Select(host => host.ResourceId ?? 0), cancellation)
+        var taken = await _clues.TakenNamesAsync(hosts.Select(host => host.ResourceId ?? 0), _renamed, cancellation)
             .ConfigureAwait(false);
         if (taken.Count > 0)
         {
@@ -126,17 +149,40 @@ internal sealed class FindHostMistakes(
         }
     }
 
-    private void WarnOfOthers(List<string> names)
+    private void WarnOfOthers(List<string> names, bool takesAllMatches)
     {
-        if (names.Count > 0)
+        if (names.Count > 0 && !Options.IsValuesOnly)
         {
-            var warning = "A wildcard takes only the last deletion. These match too, and stay deleted: "
-                + $"{HostMistake.List(names)}. To bring them back, name them, or repeat the command.";
+            var warning = takesAllMatches
+                ? $"These match too, but were deleted before the oldest backup: {HostMistake.List(names)}."
+                : "A wildcard takes only the last deletion. These match too, and stay deleted: "
+                    + $"{HostMistake.List(names)}. To bring them back, repeat the command with -All.";
             messages?.Report(new OperationMessage(IsWarning: true, warning));
         }
     }
 
-    private static string BringBack(IEnumerable<ZabbixAuditEntry> hosts) =>
+    // A name may have been deleted several times. Only its last host comes back.
+    private IEnumerable<HostName> Expand(HostName name, IReadOnlyList<ZabbixAuditEntry> deletions, Hosts hosts) =>
+        deletions.Where(entry => name.Matches(entry.Name)).GroupBy(entry => entry.Name)
+            .Where(same => IsWanted(hosts, same.Last()) && same.Last().Time >= Earliest)
+            .Select(same => new HostName(same.Key)).DefaultIfEmpty(name);
+
+    // Values go to hosts that are back, and everything else to those that are not.
+    private bool IsWanted(Hosts hosts, ZabbixAuditEntry deletion) => hosts.Has(deletion) == Options.IsValuesOnly;
+
+    private bool IsTaken(Hosts hosts, string name)
+    {
+        if (Options.RenamesNewHost && hosts.Ordinary.Contains(name))
+        {
+            _renamed.Add(name);
+            return false;
+        }
+
+        return hosts.Names.Contains(name);
+    }
+
+    /// <summary>The first line of the question.</summary>
+    public static string BringBack(IEnumerable<ZabbixAuditEntry> hosts) =>
         $"Bring back Zabbix host {HostMistake.List(hosts.Select(host => host.Name))}, with items, triggers and values";
 
     // A compressed entry has no transaction.
@@ -162,8 +208,8 @@ internal sealed class FindHostMistakes(
     // Returns those that are not back yet.
     private ZabbixAuditEntry[] RequireFree(Hosts hosts, IEnumerable<ZabbixAuditEntry> deletions)
     {
-        ZabbixAuditEntry[] missing = [.. deletions.Where(entry => !hosts.Has(entry))];
-        return Array.Find(missing, entry => hosts.Names.Contains(entry.Name)) is { Name: var taken }
+        ZabbixAuditEntry[] missing = [.. deletions.Where(entry => IsWanted(hosts, entry))];
+        return Array.Find(missing, entry => !hosts.Has(entry) && IsTaken(hosts, entry.Name)) is { Name: var taken }
             ? throw HostErrors.HostExists(primary, taken, taken)
             : missing;
     }
@@ -171,7 +217,7 @@ internal sealed class FindHostMistakes(
     private async Task RequirePossibleAsync(ZabbixAuditEntry[] deletions, CancellationToken cancellation)
     {
         var hosts = Array.FindAll(deletions, entry => entry.Resource == ZabbixAuditResource.Host);
-        if (hosts.Length == 0)
+        if (hosts.Length == 0 || Options.IsValuesOnly)
         {
             return;
         }
@@ -192,6 +238,11 @@ internal sealed class FindHostMistakes(
     // A superuser who copies a table plans no query, and runs no function of its owner.
     private async Task<Hosts> ReadHostsAsync(CancellationToken cancellation)
     {
+        if (_hosts is not null)
+        {
+            return _hosts;
+        }
+
         var copy = $"COPY {schema.Quoted}.hosts (hostid, flags, status, host) TO STDOUT";
         var text = await new PsqlScript("the list of Zabbix's hosts", copy).ReadAsync(primary, server, cancellation)
             .ConfigureAwait(false);
@@ -199,13 +250,15 @@ internal sealed class FindHostMistakes(
         // Flags 2 and 6 mark a host prototype, and status 3 a template. Status 5 and 6 are the proxies of Zabbix 6.0.
         var rows = text.Split('\n').Select(line => line.Split('\t'))
             .Where(row => row is [_, not ("2" or "6"), not ("5" or "6"), _]).ToList();
-        return new Hosts(
+        return _hosts = new Hosts(
             rows.ToDictionary(row => long.Parse(row[0], CultureInfo.InvariantCulture), row => row[3]),
             [.. rows.Select(row => row[3])],
-            [.. rows.Where(row => row[2] == "3").Select(row => row[3])]);
+            [.. rows.Where(row => row[2] == "3").Select(row => row[3])],
+            [.. rows.Where(row => row is [_, "0", "0" or "1", _]).Select(row => row[3])]);
     }
 
-    private sealed record Hosts(Dictionary<long, string> ById, HashSet<string> Names, HashSet<string> Templates)
+    private sealed record Hosts(
+        Dictionary<long, string> ById, HashSet<string> Names, HashSet<string> Templates, HashSet<string> Ordinary)
     {
         public bool Has(ZabbixAuditEntry deletion) => NameOf(deletion) is not null;
 

@@ -37,12 +37,13 @@ internal sealed class HostClues(INode primary, PostgresSettings server, ZabbixSc
         """,
         cancellation);
 
-    /// <summary>The visible names of deleted hosts that others have now.</summary>
+    /// <summary>The visible names of deleted hosts that others have now, unless those will be renamed.</summary>
     /// <remarks>
     /// The frontend logs a host under its visible name, and a new one in the details (CAuditOld.php). The server, which
     /// has no user id, may use the technical name.
     /// </remarks>
-    public Task<IReadOnlyList<string>> TakenNamesAsync(IEnumerable<long> hosts, CancellationToken cancellation) =>
+    public Task<IReadOnlyList<string>> TakenNamesAsync(
+        IEnumerable<long> hosts, IEnumerable<string> renamed, CancellationToken cancellation) =>
         ReadAsync(
             $"""
             SELECT name FROM {schema.Quoted}.hosts JOIN (
@@ -54,6 +55,7 @@ internal sealed class HostClues(INode primary, PostgresSettings server, ZabbixSc
                 ORDER BY resourceid, clock DESC, auditid DESC
             ) last USING (name)
             WHERE userid IS NOT NULL AND flags & 2 = 0
+                AND host <> ALL (ARRAY[{string.Join(',', renamed.Select(SqlText.Literal))}]::text[])
             """,
             cancellation);
 

@@ -8,10 +8,40 @@ internal static class HostErrors
     private const string FindUnlinking =
         "Find-PgRecoveryTarget -After (Get-Date).AddDays(-2) -Table hosts_templates";
 
-    // An agent registers again within minutes, which is sooner than a copy is made.
+    /// <summary>The warning before a deletion by discovery is undone without its cause.</summary>
+    public const string DiscoveryDeletesAgain =
+        "Discovery has deleted these objects. It deletes them again at its next run, unless its rule finds them then. "
+        + "Disable the rule first, or undo its change together with the deletions: pipe Find-PgRecoveryTarget with "
+        + "-IncludeDiscovery into Undo-ZabbixChange.";
+
+    // After a rename by hand, an agent registers again within minutes, which is sooner than a copy is made.
     private const string StopRegistration =
-        "If autoregistration or discovery has created it, disable that action or rule first. Enable it again when "
-        + "the old host is back.";
+        "If autoregistration has created it, add -RenameNewHost instead, or it takes the name again.";
+
+    /// <error>The configuration is back, but not all values of its items are.</error>
+    public static DrException ValuesNotRestored(DrException cause) => DrException.Of(
+        cause.Kind,
+        null,
+        "Restoring the values",
+        cause.Message.Replace(" Nothing was changed.", "", StringComparison.Ordinal),
+        "The configuration is back. Correct the cause, and repeat the command with -ValuesOnly.",
+        cause);
+
+    /// <error>-SkipValues was given together with a parameter that asks for values.</error>
+    public static DrException ValueOptionsConflict(string other) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        "Reading the parameters",
+        $"-SkipValues leaves out the values that {other} asks for",
+        "Give only one of them. Nothing was changed.");
+
+    /// <error>Values were asked for, but Zabbix does not have their host or item.</error>
+    public static DrException ValuesWithoutItem(string what) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        "Finding the items for the values",
+        $"Zabbix has no {what}",
+        "If it was deleted, bring it back first, without -ValuesOnly and -ItemId. Nothing was changed.");
 
     /// <error>Zabbix's audit log has no deletion of this host.</error>
     public static DrException DeletionUnknown(INode primary, string host) => DrException.Of(

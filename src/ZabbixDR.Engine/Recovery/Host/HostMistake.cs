@@ -1,3 +1,5 @@
+using ZabbixDR.Engine.Recovery.Targets.Transactions;
+
 namespace ZabbixDR.Engine.Recovery.Host;
 
 /// <summary>A transaction of Zabbix, and the part of it to undo.</summary>
@@ -6,7 +8,15 @@ namespace ZabbixDR.Engine.Recovery.Host;
 /// <param name="Names">The hosts and templates to bring back or link again; none for all.</param>
 /// <param name="Action">What will be done, as the first line of the confirmation prompt.</param>
 internal sealed record HostMistake(uint Transaction, DateTimeOffset? Time, IReadOnlyList<HostName> Names, string Action)
+    : IMistake
 {
+    /// <summary>The audit entries of the hosts and templates that come back; none if the log has none.</summary>
+    public IReadOnlyList<ZabbixAuditEntry> Deletions { get; init; } = [];
+
+    public uint Xid => Transaction;
+
+    public bool IsOfDiscovery => Deletions.Any(DiscoveryDeletions.IsOfServer);
+
     /// <summary>Chooses among all that the copy shows of the transaction.</summary>
     /// <returns>What comes back, what stays away, and whether that is the whole transaction.</returns>
     /// <exception cref="DrException"><c>HostNotInTransaction</c>, <c>NothingToRestore</c>.</exception>

@@ -1,6 +1,8 @@
+using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Recovery.Host.Values;
+using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.Host;
@@ -13,104 +15,149 @@ namespace ZabbixDR.Engine.Recovery.Host;
 /// The copy is recovered to just before the commit of that transaction. All its changes are replayed by then, and count
 /// for nothing. But each row that it deleted has its number (xmax), so the copy tells which rows they are.
 /// </remarks>
-public sealed class RestoreHost
+public static class RestoreHost
 {
-    private readonly ZabbixWriter _writer;
-    private readonly HostMistake _mistake;
-    private readonly RunDrill _drill;
-    private readonly TimeSpan _preparation;
-
-    private RestoreHost(ZabbixWriter writer, HostMistake mistake, RunDrill drill, TimeSpan preparation) =>
-        (_writer, _mistake, _drill, _preparation) = (writer, mistake, drill, preparation);
-
-    private string When => _mistake.Time is { } time ? $", at {time:u}" : "";
-
-    /// <summary>The question before it.</summary>
-    public UserQuestion Question => new(_mistake.Action, "Bring them back?")
-    {
-        Parts =
-        [
-            new("Before", $"transaction {_mistake.Transaction}{When}"),
-            new("From", $"{_drill.Set}, restored on {_drill.Node.Name} as a temporary instance"),
-            new("Into", $"database {_writer.Server.Database} on {_writer.Primary.Name}"),
-            .. QuestionPart.Essentials(
-                "nothing", "all later changes", PlanOutline.NoDowntime, "until it commits; then delete them again"),
-        ],
-    };
-
-    /// <summary>Finds the transactions, and verifies that a node can make their copies. Changes nothing.</summary>
-    /// <returns>A restore for each transaction, the newest first.</returns>
+    /// <summary>Finds the transactions, and verifies that a node can make their copy. Changes nothing.</summary>
     /// <exception cref="DrException">
-    /// <c>HostTablesRunFunctions</c>, <c>NothingToRestore</c>, those of <see cref="FindHostMistakes"/>,
-    /// <see cref="ZabbixWriter.FindAsync"/> and <see cref="RunDrill.PrepareAsync"/>.
+    /// <c>NothingToRestore</c>, those of <see cref="FindHostMistakes"/>, <see cref="ZabbixWriter"/> and
+    /// <see cref="UndoSource"/>.
     /// </exception>
-    public static async Task<IReadOnlyList<RestoreHost>> PrepareAsync(
-        DeploymentSession deployment, HostRequest request, IProgress<OperationProgress>? progress,
+    public static async Task<ZabbixUndo<ZabbixHostRestore>> PrepareAsync(
+        DeploymentSession deployment, HostRequest request, UndoOptions options, IProgress<OperationProgress>? progress,
         IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        options.RequireValid();
         var clock = ElapsedTimer.StartNew();
         progress?.Report(new OperationProgress("Reading Zabbix's audit log"));
         var writer = await ZabbixWriter.FindAsync(deployment, cancellation).ConfigureAwait(false);
         var wal = new HostsInWal(deployment, writer.Schema.Name, progress, messages);
-        var find = new FindHostMistakes(writer.Primary, writer.Server, writer.Schema, wal, messages);
-        var mistakes = request.Transaction is { } known
-            ? [await find.ByTransactionAsync(known, request.Names, cancellation).ConfigureAwait(false)]
-            : await find.ByNamesAsync(request.Names, cancellation).ConfigureAwait(false);
-        await writer.RequireSafeAsync(cancellation).ConfigureAwait(false);
-
-        var restores = new List<RestoreHost>();
-        foreach (var mistake in mistakes)
+        var find = new FindHostMistakes(writer.Primary, writer.Server, writer.Schema, wal, messages)
         {
-            progress?.Report(new OperationProgress($"Finding transaction {mistake.Transaction} in the archive"));
-            var drill = await writer
-                .PrepareCopyAsync(request.Copy, mistake.Transaction, mistake.Time, isBefore: true, cancellation)
-                .ConfigureAwait(false);
+            Options = options,
+            Earliest = request.TakesAllMatches
+                ? await FindEarliestAsync(deployment, cancellation).ConfigureAwait(false)
+                : default,
+        };
+        var mistakes = request.Transactions.Count > 0
+            ? await DescribeAsync(find, request, messages, cancellation).ConfigureAwait(false)
+            : await find.ByNamesAsync(request.Names, request.TakesAllMatches, cancellation).ConfigureAwait(false);
+        await writer.RequireSafeAsync(cancellation).ConfigureAwait(false);
+        var targets =
+            from mistake in mistakes
+            let given = request.Transactions.FirstOrDefault(one => one.Xid == mistake.Xid)
+            select (given ?? new ChangeTarget(mistake.Xid, null, null)) with { Time = mistake.Time };
+        var (source, paths) = await UndoSource.FindAsync(writer, options, [.. targets], progress, cancellation)
+            .ConfigureAwait(false);
+        var found = mistakes.Zip(paths).OrderByDescending(one => one.Second.At).ToList();
 
-            // Without a time, neither the audit log nor a search has shown that it is the right kind of transaction.
-            if (mistake.Time is null
-                && await wal.LostNothingAsync(mistake.Transaction, drill.Script.Path, cancellation)
-                    .ConfigureAwait(false))
+        // Without a time, neither the audit log nor a search has shown that it is the right kind of transaction.
+        foreach (var (mistake, path) in found.Where(one => one.First.Time is null))
+        {
+            if (await wal.LostNothingAsync(mistake.Xid, path, cancellation).ConfigureAwait(false))
             {
-                throw HostErrors.NothingToRestore(mistake.Transaction);
+                throw HostErrors.NothingToRestore(mistake.Xid);
             }
-
-            restores.Add(new RestoreHost(writer, mistake, drill, clock.Elapsed));
-            clock.Restart();
         }
 
-        return restores;
+        if (!options.IsValuesOnly && mistakes.Any(mistake => mistake.IsOfDiscovery))
+        {
+            messages?.Report(new OperationMessage(IsWarning: true, HostErrors.DiscoveryDeletesAgain));
+        }
+
+        var parts = found.ConvertAll(one => PartOf(source, one.First, one.Second));
+        return await new ZabbixUndo<ZabbixHostRestore>(source, parts, (part, time) => ResultOf(writer, part, time))
+            .PlanAsync(copy => Ask(source, mistakes, [find.Renames, .. copy]), mayHaveValues: true, clock, cancellation)
+            .ConfigureAwait(false);
     }
 
-    /// <summary>Brings the hosts back. All of them are there afterwards, or nothing has changed.</summary>
-    /// <param name="permit">The user's confirmation.</param>
-    /// <param name="progress">Receives the progress.</param>
-    /// <param name="messages">Receives warnings.</param>
-    /// <param name="cancellation">Ends it. The copy is removed, and production is not changed.</param>
-    /// <exception cref="DrException">
-    /// <c>ZabbixTablesMissing</c>, and those of <see cref="HostMistake.Choose"/>, <see cref="RunDrill.RunAsync"/> and
-    /// <see cref="INode"/>.
-    /// </exception>
-    public async Task<ZabbixHostRestore> RunAsync(
-        ChangePermit permit,
-        IProgress<OperationProgress>? progress,
-        IProgress<OperationMessage>? messages,
+    private static async Task<DateTimeOffset> FindEarliestAsync(
+        DeploymentSession deployment, CancellationToken cancellation)
+    {
+        var windows = await ReadRecoveryWindows
+            .RunAsync(deployment, null, ReadRepositories.DefaultTimeLimit, cancellation).ConfigureAwait(false);
+        return windows.Windows.SelectMany(windows.SetsOf).Select(set => set.StoppedAt).DefaultIfEmpty().Min();
+    }
+
+    // Of several transactions, some may have been undone before.
+    private static async Task<IReadOnlyList<HostMistake>> DescribeAsync(
+        FindHostMistakes find, HostRequest request, IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
-        var clock = ElapsedTimer.StartNew();
-        var (drill, restored) = await _writer.WriteAsync(
-            _drill, (work, stop) => work.RestoreAsync(_mistake, progress, stop), permit, progress, messages,
-            cancellation).ConfigureAwait(false);
-        return new ZabbixHostRestore
+        var mistakes = new List<HostMistake>();
+        foreach (var xid in request.Transactions.Select(one => one.Xid).Distinct())
         {
-            Hosts = restored.Hosts,
-            Relinked = restored.Relinked,
-            Rows = restored.Rows,
-            Values = restored.Values,
-            Transaction = _mistake.Transaction,
-            Set = drill.Set,
-            Node = _writer.Primary.Name,
-            CopyNode = drill.Node,
-            Elapsed = _preparation + clock.Elapsed,
+            try
+            {
+                mistakes.Add(await find.ByTransactionAsync(xid, request.Names, cancellation).ConfigureAwait(false));
+            }
+            catch (DrException done)
+                when (done.Id == nameof(HostErrors.NothingToRestore) && request.Transactions.Count > 1)
+            {
+                messages?.Report(new OperationMessage(true, $"Transaction {xid} is left out: its hosts are back."));
+            }
+        }
+
+        return mistakes.Count > 0 ? mistakes : throw HostErrors.NothingToRestore(request.Transactions[^1].Xid);
+    }
+
+    private static UndoPart PartOf(UndoSource source, HostMistake mistake, RecoveryPath path)
+    {
+        if (!source.Options.IsValuesOnly)
+        {
+            return new UndoPart(mistake, path);
+        }
+
+        var hosts = mistake.Deletions.Select(entry => entry.ResourceId ?? 0);
+        return new UndoPart(mistake, path)
+        {
+            HasConfiguration = false,
+            Values = ValueSelection.OfChangedItems(source.Writer.Schema, mistake.Xid, hosts),
+            Result = new UndoResult { Hosts = [.. mistake.Deletions.Select(entry => entry.Name)] },
         };
     }
+
+    private static UserQuestion Ask(UndoSource source, IReadOnlyList<HostMistake> mistakes, QuestionPart[] copy)
+    {
+        var deletions = mistakes.SelectMany(mistake => mistake.Deletions).ToList();
+        var actions = mistakes.Where(mistake => mistake.Deletions.Count == 0).Select(mistake => mistake.Action);
+        actions = deletions.Count > 0 ? actions.Prepend(FindHostMistakes.BringBack(deletions)) : actions;
+        var names = HostMistake.List(deletions.Select(entry => entry.Name).DefaultIfEmpty("the restored items"));
+        var headline = source.Options.IsValuesOnly
+            ? $"Bring back the missing values of {names}"
+            : string.Join(". ", actions.Distinct());
+        var before = mistakes switch
+        {
+            [{ Time: { } time } only] => $"transaction {only.Xid}, at {time:u}",
+            [var only] => $"transaction {only.Xid}",
+            _ => $"{mistakes.Count} transactions: {NameList.Of(mistakes.Select(one => $"{one.Xid}"), most: 5)}",
+        };
+        var details = deletions.Select(entry => $"{entry.Time:u} {entry.User} deleted {entry.Name}");
+        return new(headline, "Bring them back?")
+        {
+            Details = mistakes.Count > 1 ? string.Join('\n', details) : null,
+            Parts =
+            [
+                new("Before", before),
+                .. copy,
+                new("Into", $"database {source.Writer.Server.Database} on {source.Writer.Primary.Name}"),
+                .. QuestionPart.Essentials(
+                    "nothing", "all later changes", PlanOutline.NoDowntime, "until it commits; then delete them again"),
+            ],
+        };
+    }
+
+    private static ZabbixHostRestore ResultOf(ZabbixWriter writer, UndoPart part, TimeSpan elapsed) => new()
+    {
+        Hosts = part.Result.Hosts,
+        Relinked = part.Result.Relinked,
+        Renamed = [.. part.Result.Renamed.Values],
+        Rows = part.Result.Rows,
+        Values = part.ValuesFound,
+        ValuesAdded = part.ValuesAdded,
+        Transaction = part.Mistake.Xid,
+        Set = part.Source!.Path.Set.Label,
+        Node = writer.Primary.Name,
+        CopyNode = part.Source.Unit.Place.Node.Name,
+        Elapsed = elapsed,
+    };
 }

@@ -1,10 +1,10 @@
 -- Gives hosts or users the set of their groups, and removes the sets that nobody has any more. The temporary table
 -- "members" has a row for each of their groups, or one without a group. Whole rows are inserted, so that no default of
 -- the owner is computed. Variables of psql: the tables sets, parts and owners, and the key of each.
-CREATE TEMP TABLE hashes AS
+INSERT INTO hashes
 SELECT owner, encode(sha256(string_agg(part::text, '|' ORDER BY part)::bytea), 'hex') AS hash
 FROM members GROUP BY owner;
-CREATE TEMP TABLE new_sets AS
+INSERT INTO new_sets
 SELECT last + row_number() OVER () AS id, hash, min(owner) AS owner
 FROM hashes, greatest(
     (SELECT coalesce(max(:"set_key"), 0) FROM :"schema".:"sets"),
@@ -27,4 +27,4 @@ UPDATE :"schema".ids SET nextid = greatest(nextid, (SELECT max(id) FROM new_sets
 -- Zabbix cannot delete a group that is a part of such a set.
 DELETE FROM :"schema".:"parts" WHERE :"set_key" NOT IN (SELECT :"set_key" FROM :"schema".:"owners");
 DELETE FROM :"schema".:"sets" WHERE :"set_key" NOT IN (SELECT :"set_key" FROM :"schema".:"owners");
-DROP TABLE members, hashes, new_sets;
+TRUNCATE members, hashes, new_sets;

@@ -1,11 +1,11 @@
 -- Chooses the rows to put back: those that went with the wanted hosts or links, and would not have gone without them
--- too. Prints the ids of their items. Changes only temporary tables, which are those of examine-deleted.sql.
+-- too. Changes only temporary tables, which are those of examine-deleted.sql.
 -- Variables of psql: wanted and others, the ids of the hosts or links that shall come back and that stay away;
 -- everything, whether all rows of the transaction are wanted.
 
 -- What goes with what. "always": the effect goes with the cause. "last": with the last of its causes, as a graph goes
 -- with its last item. "never": it is only changed.
-CREATE TEMP TABLE edges ON COMMIT DROP AS
+INSERT INTO edges
 SELECT referred AS cause, id AS effect, CASE kind WHEN 'axis' THEN 'never' ELSE 'always' END AS rule
 FROM refs WHERE referred IS NOT NULL
 UNION ALL SELECT unnest(needs), id, 'always' FROM deleted
@@ -18,15 +18,12 @@ FROM refs JOIN keys USING (key) JOIN deleted whole ON whole.id = referred AND st
     ('opcommand_hst', 'operationid', 'last'), ('optemplate', 'operationid', 'last'),
     ('lld_override_optemplate', 'lld_override_operationid', 'last')
 ) parts (part, own, rule) ON part = child AND columns = ARRAY[own];
-CREATE INDEX ON edges (cause);
-CREATE INDEX ON edges (effect) WHERE rule = 'last';
 ANALYZE edges;
 
 -- What stays away: it belongs to another host, or to something that was deleted since.
-CREATE TEMP TABLE orphans ON COMMIT DROP AS
+INSERT INTO orphans
 SELECT refs.id, key FROM refs JOIN deleted own USING (id) LEFT JOIN deleted whole ON whole.id = referred
 WHERE kind = 'cascade' AND NOT refs.is_there AND NOT own.is_there AND coalesce(whole.state, 'changed') = 'changed';
-CREATE TEMP TABLE away (id int PRIMARY KEY, is_gone boolean) ON COMMIT DROP;
 INSERT INTO away SELECT id, bool_or(is_gone) FROM (
     SELECT unnest(:'others'::int[]), FALSE UNION ALL SELECT id, TRUE FROM orphans
     UNION ALL SELECT id, TRUE FROM deleted WHERE state = 'changed' AND NOT is_there
@@ -45,7 +42,7 @@ DO $$ BEGIN
     END LOOP;
 END $$;
 
-CREATE TEMP TABLE concerned ON COMMIT DROP AS
+INSERT INTO concerned
 WITH RECURSIVE reached (id) AS (
     SELECT id FROM deleted
     WHERE id IN (SELECT unnest(:'wanted'::int[])) OR :'everything' AND state = 'deleted' AND NOT is_there
@@ -53,13 +50,13 @@ WITH RECURSIVE reached (id) AS (
     UNION SELECT effect FROM reached JOIN edges ON cause = id
 )
 TABLE reached;
-CREATE TEMP TABLE chosen ON COMMIT DROP AS SELECT id FROM concerned EXCEPT SELECT id FROM away;
+INSERT INTO chosen SELECT id FROM concerned EXCEPT SELECT id FROM away;
 INSERT INTO chosen
 SELECT DISTINCT referred FROM chosen JOIN refs USING (id) JOIN deleted hg ON hg.id = referred AND state = 'group';
 ANALYZE chosen, concerned;
-CREATE TEMP VIEW missing AS SELECT * FROM deleted JOIN chosen USING (id) WHERE NOT is_there;
+CREATE OR REPLACE TEMP VIEW missing AS SELECT * FROM deleted JOIN chosen USING (id) WHERE NOT is_there;
 
-CREATE TEMP VIEW impossible (problem, is_all) AS
+CREATE OR REPLACE TEMP VIEW impossible (problem, is_all) AS
 SELECT format('Host %s cannot come back without the host or rule that discovered it. Restore that first.',
     content->>'host'), NOT EXISTS (SELECT FROM chosen WHERE id = ANY (:'wanted'::int[]))
 FROM deleted JOIN away USING (id) WHERE id = ANY (:'wanted'::int[]);
@@ -88,13 +85,12 @@ FROM deleted JOIN concerned USING (id) JOIN away USING (id) JOIN (VALUES
 WHERE NOT is_gone AND NOT is_there GROUP BY what ORDER BY what;
 
 -- What came from a template that lacks it now becomes the host's own, as when a template is unlinked.
-CREATE TEMP TABLE emptied ON COMMIT DROP AS
 WITH dangling AS (
     DELETE FROM refs WHERE kind IN ('reset', 'axis') AND NOT is_there AND id IN (TABLE chosen)
         AND NOT EXISTS (SELECT FROM chosen WHERE chosen.id = referred)
     RETURNING id, key
 )
-SELECT id, child, columns[1] AS own, mode FROM dangling JOIN keys USING (key);
+INSERT INTO emptied SELECT id, child, columns[1], mode FROM dangling JOIN keys USING (key);
 UPDATE deleted SET content = content || patch FROM (
     SELECT id, jsonb_object_agg(name, value) AS patch FROM (
         SELECT id, own, NULL FROM emptied
@@ -104,5 +100,3 @@ UPDATE deleted SET content = content || patch FROM (
 INSERT INTO warnings
 SELECT format('Rows of %s that belong to the host itself now: %s. Its template no longer has them.', child, count(*))
 FROM emptied WHERE own = 'templateid' GROUP BY child ORDER BY child;
-
-SELECT (content->>'itemid')::bigint FROM missing WHERE relname = 'items';

@@ -3,9 +3,7 @@
 -- The temporary table "deleted" has the rows. Their state is "deleted", "changed", or "group" for a host group that the
 -- transaction did not delete. The table "inserted" has the rows that will be removed (pair-rows.sql).
 -- Variable of psql, also for the other scripts of this transaction: schema, Zabbix's schema.
-SET LOCAL jit = off;
-CREATE TEMP TABLE warnings (warning text) ON COMMIT DROP;
-CREATE TEMP TABLE tables ON COMMIT DROP AS
+INSERT INTO tables
 SELECT number, relname, to_regclass(format('%I.%I', :'schema', relname)) AS relation, count(*)
 FROM (SELECT number, relname FROM deleted UNION ALL SELECT number, relname FROM inserted) touched
 GROUP BY number, relname;
@@ -19,7 +17,7 @@ DELETE FROM inserted WHERE relname NOT IN (SELECT relname FROM tables);
 --   cascade: deletes it. reset: empties the column. needed: refuses. own: it is the row's primary key.
 --   axis: empties the column, and sets the column "mode" to 0. So for the item of a graph's axis, or of a map's link.
 -- "applies" has what a row must contain for the key to count.
-CREATE TEMP TABLE keys ON COMMIT DROP AS
+INSERT INTO keys
 WITH declared AS (
     SELECT tables.relname AS child, target.relname::text AS parent, target.oid AS target, contype, confdeltype,
         array_agg(own.attname::text) AS columns, array_agg(other.attname::text) AS targets
@@ -63,7 +61,7 @@ SELECT *, CASE WHEN kind = 'axis' THEN CASE child
     key) AS lookup
 FROM (SELECT row_number() OVER () AS key, * FROM known) numbered;
 
-CREATE TEMP TABLE used ON COMMIT DROP AS
+INSERT INTO used
 SELECT relation FROM tables UNION SELECT target::regclass FROM keys
 UNION SELECT relation FROM unnest(:'usual'::text[]) name, to_regclass(format('%I.%I', :'schema', name)) relation
 WHERE relation IS NOT NULL;
@@ -96,7 +94,7 @@ ANALYZE deleted;
 
 -- A group with the same name takes the place of the old one. So does a group prototype: Zabbix 7.0 replaces them when
 -- it unlinks a template (CHostPrototype.php, unlinkTemplateObjects).
-CREATE TEMP TABLE twins ON COMMIT DROP AS
+INSERT INTO twins
 SELECT id, relname, content->>'groupid' AS old, min(now.groupid) AS new
 FROM deleted JOIN :"schema".hstgrp now ON now.name = content->>'name'
 WHERE relname = 'hstgrp' AND to_jsonb(now.*)->'type' IS NOT DISTINCT FROM content->'type'
@@ -127,12 +125,11 @@ SELECT format(
 FROM keys WHERE child = 'hosts' AND columns <@ '{proxyid, proxy_groupid, proxy_hostid}' \gexec
 
 -- Each reference of each row: whether its target is in the database, and which of the rows it is.
-CREATE TEMP TABLE refs ON COMMIT DROP AS
+INSERT INTO refs
 SELECT id, key, kind, target, value, NULL::int AS referred, FALSE AS is_there
 FROM deleted JOIN keys ON child = relname AND content @> applies, LATERAL (
     SELECT jsonb_object_agg(other, content->>own) AS value FROM unnest(columns, targets) pair (own, other)
     HAVING bool_and(content->>own IS NOT NULL)) filled;
-CREATE INDEX ON refs (key);
 ANALYZE refs;
 UPDATE refs SET referred = own.id FROM refs own
 WHERE own.kind = 'own' AND refs.kind <> 'own' AND own.target = refs.target AND own.value = refs.value;
@@ -143,7 +140,6 @@ UPDATE deleted SET is_there = TRUE FROM :"schema".hosts_templates now
 WHERE relname = 'hosts_templates' AND now.hostid::text = content->>'hostid'
     AND now.templateid::text = content->>'templateid'
     AND now.hosttemplateid::text NOT IN (SELECT key->>'hosttemplateid' FROM inserted WHERE relname = 'hosts_templates');
-ALTER TABLE deleted ADD PRIMARY KEY (id);
 ANALYZE deleted;
 
 -- Host prototypes have flag 2. A discovered host is a part of something else if its prototype went too.

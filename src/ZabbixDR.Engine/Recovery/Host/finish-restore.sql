@@ -5,7 +5,7 @@
 -- Zabbix servers learn of new rows. That is done here. A server that finds a row both deleted and added since it looked
 -- last takes it as deleted, so the deletion goes out of the log. Zabbix 6.0 has no such log, and reads all rows.
 \if :has_changelog
-CREATE TEMP TABLE added ON COMMIT DROP AS
+INSERT INTO added
 SELECT DISTINCT logged[1]::int AS object, (content->>logged[2])::bigint AS objectid, operation
 FROM pg_trigger JOIN pg_proc ON pg_proc.oid = tgfoid JOIN pg_class ON pg_class.oid = tgrelid
     CROSS JOIN regexp_match(prosrc, 'into\s+changelog.*values\s*\((\d+),\s*new\.(\w+),\s*1', 'i') logged
@@ -24,10 +24,10 @@ SELECT row.* FROM added, jsonb_populate_record(NULL:: :"schema".changelog, to_js
 
 -- Zabbix 6.0 disables the actions that name a deleted host or trigger. One is enabled again if nobody has changed it
 -- since, and no action lacks a condition or an operation.
-CREATE TEMP VIEW of_actions AS
+CREATE OR REPLACE TEMP VIEW of_actions AS
 SELECT id, is_there FROM deleted
 WHERE relname IN ('conditions', 'operations', 'opcommand_hst', 'optemplate') AND state = 'deleted';
-CREATE TEMP TABLE disabled ON COMMIT DROP AS
+INSERT INTO disabled
 SELECT actionid, name, now.xmin = :'xid' AND NOT EXISTS (
     SELECT FROM of_actions WHERE NOT is_there AND id NOT IN (TABLE chosen)) AS is_complete
 FROM deleted JOIN :"schema".actions now ON actionid::text = content->>'actionid'
@@ -51,14 +51,14 @@ SELECT format('Action %s is disabled: a condition named what was deleted since. 
 FROM widened ORDER BY name;
 
 -- A trigger whose problem is gone must be able to report it again.
-CREATE TEMP VIEW new_rows AS SELECT relname, content FROM restored WHERE operation = 1;
+CREATE OR REPLACE TEMP VIEW new_rows AS SELECT relname, content FROM restored WHERE operation = 1;
 UPDATE :"schema".:"trigger_states" SET value = 0
 WHERE value = 1
     AND NOT EXISTS (SELECT FROM :"schema".problem WHERE source = 0 AND object = 0 AND objectid = triggerid)
     AND triggerid IN (SELECT (content->>'triggerid')::bigint FROM new_rows WHERE relname = 'triggers');
 
 -- By these tasks, Zabbix would delete the values and events.
-CREATE TEMP VIEW tasks AS
+CREATE OR REPLACE TEMP VIEW tasks AS
 SELECT field, object, (content->>key)::bigint AS objectid FROM new_rows JOIN (VALUES
     ('items', 'itemid', 'itemid', 0), ('items', 'itemid', 'lldruleid', 0), ('triggers', 'triggerid', 'triggerid', 1),
     ('services', 'serviceid', 'serviceid', 2), ('dhosts', 'dhostid', 'dhostid', 3),
@@ -76,7 +76,7 @@ UPDATE :"schema".ids SET nextid = highest FROM (
     FROM :"schema".ids JOIN new_rows ON relname = table_name GROUP BY table_name, field_name
 ) used WHERE (used.table_name, used.field_name) = (ids.table_name, ids.field_name) AND highest > nextid;
 
-CREATE TEMP TABLE linked ON COMMIT DROP AS
+INSERT INTO linked
 SELECT host.hostid, host.host::text, template.hostid AS templateid, template.host AS template
 FROM new_rows JOIN :"schema".hosts host ON host.hostid = (content->>'hostid')::bigint AND host.flags & 2 = 0
     JOIN :"schema".hosts template ON template.hostid = (content->>'templateid')::bigint
@@ -84,7 +84,7 @@ WHERE relname = 'hosts_templates';
 
 -- Zabbix copies a change of a template only to the hosts that are linked at that moment. A host may have values of its
 -- own, so a difference counts only in a row that was written since. "content" has no id that differs on a host.
-CREATE TEMP VIEW inheritable (hostid, kind, id, templateid, written, content) AS
+CREATE OR REPLACE TEMP VIEW inheritable (hostid, kind, id, templateid, written, content) AS
 SELECT hostid, 'item', itemid, templateid, xmin,
     to_jsonb(items.*) - '{itemid, hostid, templateid, uuid, interfaceid, master_itemid}'::text[]
 FROM :"schema".items
@@ -144,11 +144,25 @@ FROM tables JOIN pg_constraint ON confrelid = relation AND contype = 'f'
     JOIN pg_class child ON child.oid = conrelid
     JOIN pg_class hosts ON hosts.oid = format('%I.hosts', :'schema')::regclass
 WHERE child.relnamespace <> hosts.relnamespace OR NOT has_table_privilege(hosts.relowner, child.oid, 'SELECT');
+-- The housekeeper deletes the values of a deleted item, and those beyond a storage period that was shortened.
+CREATE OR REPLACE TEMP VIEW with_values AS
+SELECT (content->>'itemid')::bigint AS itemid FROM deleted
+WHERE relname = 'items' AND (content->>'flags')::int & 3 = 0 AND (
+    state = 'deleted' AND CASE WHEN is_there THEN :is_whole ELSE id IN (TABLE chosen) END
+    OR id IN (SELECT id FROM changes WHERE name IN ('history', 'trends')));
+
 SELECT jsonb_build_object(
+    'Items', (SELECT coalesce(jsonb_agg(itemid), '[]') FROM with_values),
+    'Renamed', (SELECT coalesce(jsonb_object_agg(hostid, host), '{}') FROM renamed),
+    'Discovered', (
+        SELECT coalesce(jsonb_object_agg(kind, ids), '{}') FROM (
+            SELECT kind, jsonb_agg(content->(kind || 'id'))
+            FROM new_rows JOIN unnest('{host, item, trigger, graph}'::text[]) kind ON relname = kind || 's'
+            WHERE content->>'flags' = '4' GROUP BY kind) kinds (kind, ids)),
     'Hosts', (SELECT coalesce(jsonb_agg(host ORDER BY host), '[]') FROM back),
     'Relinked', (
         SELECT coalesce(jsonb_agg(DISTINCT host), '[]') FROM linked WHERE host NOT IN (SELECT host FROM back)),
-    'Rows', (SELECT count(*) FROM restored),
-    'Reverted', (SELECT count(*) FROM restored WHERE operation = 2),
+    'Rows', (SELECT count(*) FROM restored) - (SELECT count(*) FROM renamed),
+    'Reverted', (SELECT count(*) FROM restored WHERE operation = 2) - (SELECT count(*) FROM renamed),
     'Removed', (SELECT count(*) FROM restored WHERE operation = 3),
     'Warnings', (SELECT coalesce(jsonb_agg(warning), '[]') FROM warnings));

@@ -7,7 +7,7 @@ FROM unnest(ARRAY['host_template_cache', 'item_template_cache']) name \gset
 LOCK TABLE :locked IN SHARE ROW EXCLUSIVE MODE;
 @refuse-functions@
 
-CREATE TEMP TABLE heirs ON COMMIT DROP AS
+INSERT INTO heirs
 WITH RECURSIVE below (hostid) AS (
     SELECT (content->>'hostid')::bigint FROM restored WHERE relname IN ('hosts', 'hosts_templates')
     UNION SELECT link.hostid FROM below JOIN :"schema".hosts_templates link ON link.templateid = below.hostid
@@ -21,7 +21,7 @@ WITH RECURSIVE above (hostid, link_hostid) AS (
 INSERT INTO :"schema".host_template_cache
 SELECT row.* FROM above, jsonb_populate_record(NULL:: :"schema".host_template_cache, to_jsonb(above)) row;
 
-CREATE TEMP TABLE inherited ON COMMIT DROP AS
+INSERT INTO inherited
 WITH RECURSIVE below (itemid) AS (
     SELECT (content->>'itemid')::bigint FROM restored WHERE relname = 'items'
     UNION SELECT items.itemid FROM below JOIN :"schema".items ON templateid = below.itemid

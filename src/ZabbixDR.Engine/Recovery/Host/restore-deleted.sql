@@ -11,12 +11,26 @@ SELECT DISTINCT format('LOCK TABLE %s IN SHARE ROW EXCLUSIVE MODE', target::regc
 
 -- Zabbix keeps names and keys unique, except those of host prototypes (flag 2). Its database does not see to that.
 -- The proxies of Zabbix 6.0 (status 5 and 6) have names of their own.
-CREATE TEMP TABLE back ON COMMIT DROP AS
+INSERT INTO back
 SELECT content->>'host' AS host, content->>'name' AS name, content->>'status' IN ('5', '6') AS is_proxy
 FROM missing WHERE relname = 'hosts' AND (content->>'flags')::int & 2 = 0;
+
+-- An agent registers again within minutes after a rename by hand. Here, its name is never free. The id makes the new
+-- name unique. Variable of psql: renames, whether the user has asked for that.
+\if :renames
+SELECT format($$
+    WITH new AS (
+        UPDATE %I.hosts now SET host = left(now.host, 100) || '-new-' || hostid,
+            name = left(now.name, 100) || '-new-' || hostid %s
+        FROM back WHERE now.host = back.host AND now.flags = 0 AND now.status IN (0, 1) AND NOT is_proxy
+        RETURNING hostid, now.host, to_jsonb(now.*) AS content
+    ), logged AS (INSERT INTO restored SELECT 'hosts', 2, content FROM new)
+    INSERT INTO renamed SELECT hostid, host FROM new$$, :'schema', (
+    SELECT $$, name_upper = upper(left(now.name, 100) || '-new-' || hostid)$$
+    FROM pg_attribute WHERE attrelid = format('%I.hosts', :'schema')::regclass AND attname = 'name_upper')) \gexec
+\endif
 SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''%%'', %L; END', problem)) FROM (
-    SELECT format('There is a new host with the name %s. Rename it, and try again. If autoregistration or discovery '
-        || 'has created it, disable that action or rule first.', host)
+    SELECT format('There is a new host with the name %s. Add -RenameNewHost, or rename it, and try again.', host)
     FROM back JOIN :"schema".hosts now USING (host) WHERE now.flags & 2 = 0 AND (now.status IN (5, 6)) = is_proxy
     UNION ALL SELECT format('There is a new host with the visible name %s. Rename it, and try again.', name)
     FROM back JOIN :"schema".hosts now USING (name) WHERE now.flags & 2 = 0 AND NOT is_proxy

@@ -18,7 +18,7 @@ LOCK TABLE :locked IN SHARE ROW EXCLUSIVE MODE;
 \set set_key hgsetid
 \set part_key groupid
 \set owner_key hostid
-CREATE TEMP TABLE members AS
+INSERT INTO members
 SELECT hostid AS owner, groupid AS part
 FROM (SELECT DISTINCT (content->>'hostid')::bigint FROM restored WHERE relname = 'hosts_groups') touched (hostid)
     LEFT JOIN :"schema".hosts_groups USING (hostid)
@@ -32,7 +32,7 @@ WHERE groupid IS NULL OR hostid IN (SELECT hostid FROM :"schema".hosts WHERE fla
 \set set_key ugsetid
 \set part_key usrgrpid
 \set owner_key userid
-CREATE TEMP TABLE members AS
+INSERT INTO members
 SELECT users.userid AS owner, usrgrpid AS part
 FROM :"schema".users LEFT JOIN :"schema".role USING (roleid)
     LEFT JOIN :"schema".users_groups ON users_groups.userid = users.userid AND role.type <> 3;
@@ -40,7 +40,7 @@ FROM :"schema".users LEFT JOIN :"schema".role USING (roleid)
 \endif
 
 -- The highest permission counts, except that 0 denies access.
-CREATE TEMP TABLE granted ON COMMIT DROP AS
+INSERT INTO granted
 SELECT hgsetid, ugsetid, max(permission) AS permission
 FROM :"schema".hgset_group JOIN :"schema".rights ON id = hgset_group.groupid
     JOIN :"schema".ugset_group ON usrgrpid = rights.groupid

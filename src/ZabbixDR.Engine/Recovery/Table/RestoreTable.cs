@@ -1,9 +1,11 @@
+using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
-using ZabbixDR.Engine.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Zabbix;
@@ -11,7 +13,7 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Recovery.Table;
 
 /// <summary>
-/// Restores one table into the running database: from a copy of the database, which a restore drill makes beside the
+/// Restores one table into the running database: from a temporary copy of the database beside the
 /// service. Either the whole table is there afterwards, or nothing has changed.
 /// </summary>
 public sealed class RestoreTable
@@ -19,10 +21,11 @@ public sealed class RestoreTable
     private readonly DeploymentSession _deployment;
     private readonly TableRequest _request;
     private readonly INode _primary;
-    private readonly RunDrill _drill;
+    private readonly TemporaryCopy _copy;
+    private readonly CopyPlan _plan;
 
-    private RestoreTable(DeploymentSession deployment, TableRequest request, INode primary, RunDrill drill) =>
-        (_deployment, _request, _primary, _drill) = (deployment, request, primary, drill);
+    private RestoreTable(TableRequest request, TemporaryCopy copy, CopyPlan plan) =>
+        (_deployment, _request, _primary, _copy, _plan) = (copy.Deployment, request, copy.Primary, copy, plan);
 
     private PostgresSettings Server => _deployment.Topology.Postgres!;
 
@@ -34,7 +37,7 @@ public sealed class RestoreTable
     {
         Parts =
         [
-            new("From", $"{_drill.Set}, restored on {_drill.Node.Name} as a temporary instance"),
+            .. TemporaryCopy.Describe(_plan),
             new("Into", $"database {Server.Database} on {_primary.Name}, as {_request.FullName}{OrInPublic}"),
             .. QuestionPart.Essentials(
                 "nothing", "all other tables", PlanOutline.NoDowntime, "at any time: drop the restored table"),
@@ -47,7 +50,7 @@ public sealed class RestoreTable
     /// </summary>
     /// <exception cref="DrException">
     /// <c>TableNameTooLong</c>, <c>TableSchemaMissing</c>, <c>TableExists</c>, <c>TableUnfit</c>,
-    /// <c>TableRunsFunctions</c>, those of <see cref="FindPrimary"/> and <see cref="RunDrill.PrepareAsync"/>.
+    /// <c>TableRunsFunctions</c>, those of <see cref="FindPrimary"/> and <see cref="TemporaryCopy"/>.
     /// </exception>
     public static async Task<RestoreTable> PrepareAsync(
         DeploymentSession deployment, TableRequest request, IProgress<OperationMessage>? messages,
@@ -71,9 +74,22 @@ public sealed class RestoreTable
             await CheckTodayAsync(production, request, messages).ConfigureAwait(false);
         }
 
-        var copy = request.Copy with { Keep = true, Skipped = [PgDrillSubject.Amcheck, PgDrillSubject.Checksums] };
-        var drill = await RunDrill.PrepareAsync(deployment, copy, cancellation).ConfigureAwait(false);
-        return new RestoreTable(deployment, request, primary, drill);
+        var options = request.Copy;
+        var windows = await ReadRecoveryWindows.RunAsync(
+            deployment, options.Repository, options.Set, ReadRepositories.DefaultTimeLimit, cancellation)
+            .ConfigureAwait(false);
+        var search = new RecoverySearch(options.Target!, options.Set, options.Repository, options.Timeline)
+        {
+            Commit = options.Commit,
+        };
+        var path = await RecoveryJudge.RequireAsync(deployment, search, windows, isArchiving: false, cancellation)
+            .ConfigureAwait(false);
+
+        // Only the copy tells the table's schema.
+        var reader = new CopyReader($"relname = {SqlText.Literal(request.OldName)}");
+        CopyStop[] stops = [new(path, path.TargetFor(search.Target))];
+        var copy = new TemporaryCopy(deployment, primary, options, windows, reader, stops);
+        return new RestoreTable(request, copy, await copy.PlanAsync(cancellation).ConfigureAwait(false));
     }
 
     /// <summary>Restores the table.</summary>
@@ -83,7 +99,7 @@ public sealed class RestoreTable
     /// <param name="cancellation">Ends it. The copy is removed, and production is not changed.</param>
     /// <exception cref="DrException">
     /// <c>RestoreDrillFailed</c>, <c>TableMissing</c>, <c>TableUnfit</c>, <c>TableRunsFunctions</c>,
-    /// <c>TableRoomMissing</c>, <c>RowsMissing</c>, and those of <see cref="RunDrill.RunAsync"/>.
+    /// <c>TableRoomMissing</c>, <c>RowsMissing</c>, and those of <see cref="TemporaryCopy"/>.
     /// </exception>
     public async Task<PgTableRestore> RunAsync(
         ChangePermit permit,
@@ -92,22 +108,29 @@ public sealed class RestoreTable
         CancellationToken cancellation)
     {
         var clock = ElapsedTimer.StartNew();
-        var (drill, (name, read, written)) = await new TemporaryCopy(_deployment, _drill).UseAsync(
-            permit, copy => LoadAsync(copy, permit, progress, messages, cancellation), progress, messages, cancellation)
+        PgTableRestore? result = null;
+        await _copy.UseAsync(_plan, RestoreAsync, new Operation(permit, progress, messages), cancellation)
             .ConfigureAwait(false);
-        return new PgTableRestore
+        return result! with { Elapsed = clock.Elapsed };
+
+        async Task RestoreAsync(RecoveredCopy copy)
         {
-            Table = name,
-            Database = Server.Database,
-            Node = _primary.Name,
-            Target = drill.Target,
-            ReachedTime = drill.ReachedTime,
-            Set = drill.Set,
-            CopyNode = drill.Node,
-            RowsInCopy = read,
-            Rows = written,
-            Elapsed = clock.Elapsed,
-        };
+            var (name, read, written) = await LoadAsync(copy.Database, permit, progress, messages, cancellation)
+                .ConfigureAwait(false);
+            result = new PgTableRestore
+            {
+                Table = name,
+                Database = Server.Database,
+                Node = _primary.Name,
+                Target = copy.Stops[0].Target,
+                ReachedTime = copy.ReachedTime,
+                Set = copy.Plan.Path.Set.Label,
+                CopyNode = copy.Database.Node.Name,
+                RowsInCopy = read,
+                Rows = written,
+                Elapsed = clock.Elapsed,
+            };
+        }
     }
 
     private async Task<(string Name, long Read, long Written)> LoadAsync(

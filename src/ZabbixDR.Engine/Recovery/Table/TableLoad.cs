@@ -53,7 +53,8 @@ internal sealed class TableLoad(DatabaseCopy database, TableRequest request, Tab
     {
         var copy = new TableCopy(database, request);
         var table = await copy.PrepareAsync(facts, cancellation).ConfigureAwait(false);
-        using var transaction = new CopyTransaction(database with { Role = table.Reader }, primary, server, progress);
+        var source = database with { Role = table.Reader };
+        using var transaction = new CopyTransaction(primary, server, database.TimeLimit, progress);
         var warnings = await transaction.RunAsync(FillAsync, cancellation).ConfigureAwait(false);
         progress?.Report(new OperationProgress("Checking the foreign keys"));
         var more = table.IsConnected
@@ -75,7 +76,8 @@ internal sealed class TableLoad(DatabaseCopy database, TableRequest request, Tab
             await transaction.SendAsync($"{tables}\n{names}{OwnerFunctions.Refusal}", stop).ConfigureAwait(false);
             foreach (var filled in table.Filled)
             {
-                await transaction.CopyAsync(table.Query ?? filled, filled, stop).ConfigureAwait(false);
+                await transaction.CopyAsync(rows => source.ReadAsync(table.Query ?? filled, rows, stop), filled, stop)
+                    .ConfigureAwait(false);
             }
 
             progress?.Report(new OperationProgress("Building the indexes"));

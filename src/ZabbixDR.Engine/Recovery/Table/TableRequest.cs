@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Recovery.Copy;
 
 namespace ZabbixDR.Engine.Recovery.Table;
 
@@ -11,7 +11,7 @@ namespace ZabbixDR.Engine.Recovery.Table;
 /// <param name="Table">The table, such as history_text, public.history_text or "v1.0".</param>
 /// <param name="NewName">Its name in production, without the schema; null for the same name.</param>
 /// <param name="Copy">The target, and where and how the copy is made.</param>
-public sealed partial record TableRequest(string Table, string? NewName, DrillRequest Copy)
+public sealed partial record TableRequest(string Table, string? NewName, CopyRequest Copy)
 {
     // NAMEDATALEN - 1. PostgreSQL would cut a longer name, and so mean another table.
     private const int LongestName = 63;

@@ -13,9 +13,13 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
     // The tolerated difference between the clocks of Zabbix and the storage.
     private static readonly TimeSpan s_clockDifference = TimeSpan.FromMinutes(1);
 
-    private readonly WalQuestion _question = search.Target.Kind == RecoveryTargetKind.Xid
-        ? WalQuestion.CommitOf(uint.Parse(search.Target.Value!, CultureInfo.InvariantCulture))
-        : WalQuestion.RestorePoints;
+    // The transactions of one mistake often share a segment. A list of all its commits is read only once for them.
+    private readonly WalQuestion _question = search.Target switch
+    {
+        { Kind: not RecoveryTargetKind.Xid } => WalQuestion.RestorePoints,
+        _ when search.IsOneOfSeveral => WalQuestion.Commits,
+        _ => WalQuestion.CommitOf(uint.Parse(search.Target.Value!, CultureInfo.InvariantCulture)),
+    };
 
     /// <summary>
     /// Searches from the newest WAL backwards, because the change to undo is usually recent. If the time of the
@@ -148,7 +152,8 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
     }
 
     private PgLsn? PositionIn(WalAnswer answer) => search.Target.Kind == RecoveryTargetKind.Xid
-        ? answer.Commits.Select(commit => (PgLsn?)commit.Lsn).FirstOrDefault()
+        ? answer.Commits.Where(commit => $"{commit.Transaction}" == search.Target.Value)
+            .Select(commit => (PgLsn?)commit.Lsn).FirstOrDefault()
         : answer.RestorePoints.Where(point => point.Name == search.Target.Value)
             .Select(point => (PgLsn?)point.Lsn).FirstOrDefault();
 }

@@ -13,6 +13,9 @@ internal sealed record RecoverySearch(RecoveryTarget Target, string? Set, int? R
     /// <summary>The position of that transaction's commit, if a search has found it already.</summary>
     public PgLsn? Commit { get; init; }
 
+    /// <summary>Whether other transactions are searched in the same WAL. None may drop a database.</summary>
+    public bool IsOneOfSeveral { get; init; }
+
     /// <summary>Whether the latest state may be the one before a WAL gap.</summary>
     public bool StopsAtGap { get; init; }
 

@@ -53,7 +53,7 @@ namespace ZabbixDR.Commands.Recovery;
     VerbsLifecycle.Invoke, "PgRestoreDrill",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium, DefaultParameterSetName = "Chance")]
 [OutputType(typeof(PgRestoreDrill))]
-public sealed class InvokePgRestoreDrillCommand : RecoveryTargetCmdlet
+public sealed class InvokePgRestoreDrillCommand : TargetCopyCmdlet
 {
     /// <summary>
     /// Window from Get-PgRecoveryWindow, to recover to its end; or restore point from New-PgRestorePoint. A piped
@@ -63,24 +63,6 @@ public sealed class InvokePgRestoreDrillCommand : RecoveryTargetCmdlet
     [Deserialized(typeof(PgRecoveryWindow), typeof(PgRestorePoint), typeof(PgWalTransaction))]
     public override PSObject? InputObject { get; set; }
 
-    /// <summary>Node on which the drill runs. Default: the first one that fits.</summary>
-    [Parameter]
-    [ArgumentCompleter(typeof(NodeCompleter))]
-    [ValidateNotNullOrEmpty]
-    public string? Node { get; set; }
-
-    /// <summary>
-    /// Directory on the node in which the drill creates its own. Default: the parent of PostgreSQL's data directory.
-    /// </summary>
-    [Parameter]
-    [Form(TextForm.PlainPath)]
-    public string? Directory { get; set; }
-
-    /// <summary>Number of processes for the restore and for pg_amcheck, 1 to 999. Default: 1.</summary>
-    [Parameter]
-    [ValidateRange(1, 999)]
-    public int Processes { get; set; } = 1;
-
     /// <summary>
     /// Checks to leave out. Each one reads the whole database and takes the longer, the larger that is.
     /// </summary>
@@ -88,23 +70,15 @@ public sealed class InvokePgRestoreDrillCommand : RecoveryTargetCmdlet
     [ValidateSet(nameof(PgDrillSubject.Amcheck), nameof(PgDrillSubject.Checksums))]
     public PgDrillSubject[] Skip { get; set; } = [];
 
-    /// <summary>Leaves the instance running.</summary>
+    /// <summary>Leaves the instance running, until -Timeout is over.</summary>
     [Parameter]
     public SwitchParameter Keep { get; set; }
-
-    /// <summary>
-    /// Time after which the drill is stopped and removed, counted from its start, such as 12h; up to 49d. It applies
-    /// with -Keep too. Larger databases and more WAL need more time. Default: 24 hours.
-    /// </summary>
-    [Parameter]
-    [Alias("TimeLimit")]
-    [Duration(IsLimit = true)]
-    public TimeSpan Timeout { get; set; } = DrillRequest.DefaultTimeLimit;
 
     /// <inheritdoc/>
     protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
-        var request = Request(ParameterSetName == "Chance" ? null : GivenPoint());
+        var point = ParameterSetName == "Chance" ? null : GivenPoint();
+        var request = CopyOf(new DrillRequest { Skipped = Skip, Keep = Keep }, point);
         var drill = await RunDrill.PrepareAsync(Deployment, request, cancellation);
         if (AskToChange(drill.Question) is not { } permit)
         {
@@ -119,18 +93,4 @@ public sealed class InvokePgRestoreDrillCommand : RecoveryTargetCmdlet
             WriteError(ErrorRecords.From(RunDrill.RestoreDrillFailed(result)));
         }
     }
-
-    private DrillRequest Request(RecoveryPoint? point) => new()
-    {
-        Target = point?.Target,
-        Set = point?.Set ?? BackupSet,
-        Repository = point?.Repository ?? Repository,
-        Timeline = point?.Timeline ?? TargetTimeline,
-        Node = Node,
-        Directory = Directory,
-        Processes = Processes,
-        Skipped = Skip,
-        Keep = Keep,
-        TimeLimit = Timeout,
-    };
 }

@@ -1,6 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
-using ZabbixDR.Engine.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Table;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
@@ -12,7 +12,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Use it if only one table was dropped, emptied or damaged. Nothing else changes in the database, and Zabbix
 /// keeps working. If several tables belong together, Restore-PgPointInTime brings back all of them, but undoes
 /// everything after the target.</para>
-/// <para>It restores a backup set to a temporary instance and recovers it to the target, as Invoke-PgRestoreDrill does.
+/// <para>It restores a backup set to a temporary instance, without other large tables, and recovers it to the target.
 /// Then it copies the table into the running database in one transaction. The table is there completely, or nothing has
 /// changed. At the end, the copy is removed, also after a failure or Ctrl+C.</para>
 /// <para>The table comes back with its owner, grants, indexes, triggers, partitions, sequences and foreign keys. The
@@ -60,7 +60,7 @@ namespace ZabbixDR.Commands.Recovery;
     VerbsData.Restore, "PgTable",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Time")]
 [OutputType(typeof(PgTableRestore))]
-public sealed class RestorePgTableCommand : RecoveryTargetCmdlet
+public sealed class RestorePgTableCommand : TargetCopyCmdlet
 {
     /// <summary>
     /// Table to restore, in its exact case. A name without a schema is looked up in Zabbix's schema, then in public.
@@ -77,30 +77,9 @@ public sealed class RestorePgTableCommand : RecoveryTargetCmdlet
     [Form(TextForm.PlainTableName)]
     public string? NewName { get; set; }
 
-    /// <summary>
-    /// Node on which the copy is made. Default: the first suitable one: scratch nodes, then standbys, then the primary.
-    /// </summary>
+    /// <summary>Restores all tables into the copy. Default: the large ones that are not read are left out.</summary>
     [Parameter]
-    [ArgumentCompleter(typeof(NodeCompleter))]
-    [ValidateNotNullOrEmpty]
-    public string? Node { get; set; }
-
-    /// <summary>
-    /// Directory on the node in which the copy is made. Default: the parent of PostgreSQL's data directory.
-    /// </summary>
-    [Parameter]
-    [Form(TextForm.PlainPath)]
-    public string? Directory { get; set; }
-
-    /// <summary>Number of processes for the restore of the copy, 1 to 999. Default: 1.</summary>
-    [Parameter]
-    [ValidateRange(1, 999)]
-    public int Processes { get; set; } = 1;
-
-    /// <summary>Maximum time until the table is restored, such as 12h; up to 49d. Default: 24 hours.</summary>
-    [Parameter]
-    [Duration(IsLimit = true)]
-    public TimeSpan Timeout { get; set; } = DrillRequest.DefaultTimeLimit;
+    public SwitchParameter FullCopy { get; set; }
 
     /// <inheritdoc/>
     protected override bool TakesOneInput => true;
@@ -108,7 +87,8 @@ public sealed class RestorePgTableCommand : RecoveryTargetCmdlet
     /// <inheritdoc/>
     protected override async Task ProcessTargetAsync(CancellationToken cancellation)
     {
-        var restore = await RestoreTable.PrepareAsync(Deployment, Request(GivenPoint()), Messages(), cancellation);
+        var request = new TableRequest(Table, NewName, CopyOf(new CopyRequest { IsFull = FullCopy }, GivenPoint()));
+        var restore = await RestoreTable.PrepareAsync(Deployment, request, Messages(), cancellation);
         if (AskToChange(restore.Question) is not { } permit)
         {
             return;
@@ -117,16 +97,4 @@ public sealed class RestorePgTableCommand : RecoveryTargetCmdlet
         using var progress = Progress($"Restore table {Table}");
         WriteObject(await restore.RunAsync(permit, progress, Messages(), cancellation));
     }
-
-    private TableRequest Request(RecoveryPoint point) => new(Table, NewName, new DrillRequest
-    {
-        Target = point.Target,
-        Set = point.Set,
-        Repository = point.Repository,
-        Timeline = point.Timeline,
-        Node = Node,
-        Directory = Directory,
-        Processes = Processes,
-        TimeLimit = Timeout,
-    });
 }

@@ -1,6 +1,5 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
-using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Recovery.Host;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
@@ -16,10 +15,11 @@ namespace ZabbixDR.Commands.Recovery;
 /// Only the hosts that you name come back, with the hosts that they discovered. A trigger or dependency that also needs
 /// another deleted host comes back with that one.</para>
 /// <para>Zabbix's audit log tells which transaction deleted them. The command restores a backup set to a temporary
-/// instance, as Invoke-PgRestoreDrill does, and recovers it to just before this transaction. There it finds exactly the
-/// rows that were deleted: the host, its items, triggers, graphs, map elements, dashboard fields and others. It puts
-/// them back with their old ids in one transaction, and adds the values and trends that Zabbix has deleted since.
-/// Values whose partition or chunk was dropped since are left out. At the end, the copy is removed.</para>
+/// instance, without history, and recovers it to just before this transaction. There it finds exactly the rows that
+/// were deleted: the host, its items, triggers, graphs, map elements, dashboard fields and others. It puts them back
+/// with their old ids. The hosts of several deletions come back in one transaction, with one result for each.</para>
+/// <para>Values follow when the hosts are back. If Zabbix may have deleted some, they come from a second copy. Values
+/// whose partition or chunk was dropped since are left out. At the end, the copies are removed.</para>
 /// <para>The audit log does not say when a template was unlinked. If you name a template that exists, the command
 /// takes the last unlinking of the past 24 hours that changed or deleted items with the names of the template's items.
 /// Zabbix 6.0 does not log these, so there it is the last unlinking of any template. For another, pipe it in.</para>
@@ -63,9 +63,10 @@ namespace ZabbixDR.Commands.Recovery;
     VerbsData.Restore, "ZabbixHost",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Name")]
 [OutputType(typeof(ZabbixHostRestore))]
-public sealed class RestoreZabbixHostCommand : DeploymentCmdlet
+public sealed class RestoreZabbixHostCommand : ZabbixUndoCmdlet
 {
     private readonly List<string> _names = [];
+    private readonly List<ChangeTarget> _transactions = [];
     private bool _hasTransaction;
 
     /// <summary>
@@ -101,32 +102,13 @@ public sealed class RestoreZabbixHostCommand : DeploymentCmdlet
     public string? Lsn { get; set; }
 
     /// <summary>
-    /// Node on which the copy is made. Default: the first suitable one: scratch nodes, then standbys, then the primary.
+    /// A name with wildcards stands for its matches in all deletions since the oldest backup, not only in the last one.
     /// </summary>
     [Parameter]
-    [ArgumentCompleter(typeof(NodeCompleter))]
-    [ValidateNotNullOrEmpty]
-    public string? Node { get; set; }
-
-    /// <summary>
-    /// Directory on the node in which the copy is made. Default: the parent of PostgreSQL's data directory.
-    /// </summary>
-    [Parameter]
-    [Form(TextForm.PlainPath)]
-    public string? Directory { get; set; }
-
-    /// <summary>Number of processes for the restore of the copy, 1 to 999. Default: 1.</summary>
-    [Parameter]
-    [ValidateRange(1, 999)]
-    public int Processes { get; set; } = 1;
-
-    /// <summary>Maximum time until the host is back, such as 12h; up to 49d. Default: 24 hours.</summary>
-    [Parameter]
-    [Duration(IsLimit = true)]
-    public TimeSpan Timeout { get; set; } = DrillRequest.DefaultTimeLimit;
+    public SwitchParameter All { get; set; }
 
     /// <inheritdoc/>
-    protected override bool TakesOneInput => _hasTransaction |= TargetXid != 0;
+    protected override bool TakesOneInput => _hasTransaction |= TargetXid != 0 && Name.Length > 0;
 
     /// <inheritdoc/>
     protected override string EmptyPipelineWarning => "The pipeline is empty, so no host was restored.";
@@ -135,29 +117,21 @@ public sealed class RestoreZabbixHostCommand : DeploymentCmdlet
     protected override Task ProcessAsync(CancellationToken cancellation)
     {
         _names.AddRange(InputObject is null ? Name : [InputObject]);
+        if (TargetXid != 0)
+        {
+            _transactions.Add(new(TargetXid, TargetTimeline, null) { Commit = Lsn is null ? null : PgLsn.Parse(Lsn) });
+        }
+
         return Task.CompletedTask;
     }
 
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        var copy = new DrillRequest
+        var undo = await PrepareAsync(cancellation);
+        if (AskToChange(undo.Question) is { } permit)
         {
-            Timeline = TargetTimeline,
-            Commit = Lsn is null ? null : PgLsn.Parse(Lsn),
-            Node = Node,
-            Directory = Directory,
-            Processes = Processes,
-            TimeLimit = Timeout,
-        };
-        var request = new HostRequest([.. _names.Select(Parse)], TargetXid == 0 ? null : TargetXid, copy);
-        foreach (var restore in await PrepareAsync(request, cancellation))
-        {
-            if (AskToChange(restore.Question) is { } permit)
-            {
-                using var progress = Progress("Bring Zabbix hosts back");
-                WriteObject(await restore.RunAsync(permit, progress, Messages(), cancellation));
-            }
+            await UndoAsync(undo, permit, "Bring Zabbix hosts back", cancellation);
         }
     }
 
@@ -165,9 +139,10 @@ public sealed class RestoreZabbixHostCommand : DeploymentCmdlet
         ? new HostName(name, WildcardPattern.Get(name, WildcardOptions.IgnoreCase).IsMatch)
         : new HostName(name);
 
-    private async Task<IReadOnlyList<RestoreHost>> PrepareAsync(HostRequest request, CancellationToken cancellation)
+    private async Task<ZabbixUndo<ZabbixHostRestore>> PrepareAsync(CancellationToken cancellation)
     {
         using var progress = Progress("Find the transaction");
-        return await RestoreHost.PrepareAsync(Deployment, request, progress, Messages(), cancellation);
+        var request = new HostRequest([.. _names.Select(Parse)], _transactions, All);
+        return await RestoreHost.PrepareAsync(Deployment, request, Options(), progress, Messages(), cancellation);
     }
 }

@@ -1,6 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
-using ZabbixDR.Engine.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Recovery.Host;
 using ZabbixDR.Engine.Recovery.Host.Change;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
@@ -8,7 +8,7 @@ using ZabbixDR.Pipeline.Parameters;
 namespace ZabbixDR.Commands.Recovery;
 
 /// <summary>
-/// Takes back one deletion or update of Zabbix's configuration. Later changes are kept, and Zabbix keeps running.
+/// Takes back deletions and updates of Zabbix's configuration. Later changes are kept, and Zabbix keeps running.
 /// </summary>
 /// <remarks>
 /// <para>Use it if somebody deleted or changed something by mistake: items, triggers, graphs, discovery rules, macros,
@@ -20,11 +20,15 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>A field that was changed again since is a conflict. The error names it, and nothing is written without
 /// -Force. If a later change uses what this one added, or has taken a name that would come back, -Force does not help:
 /// remove that first. The question says when a user, a password or an API token works again.</para>
-/// <para>The command restores a backup set to a temporary instance twice, as Invoke-PgRestoreDrill does: to just after
-/// the change, and to just before it. It then writes the difference in one transaction, with an entry of the user
-/// ZabbixDR in the audit log. A repeat changes nothing. The active Zabbix server is told to read its configuration, and
-/// passes it on to its proxies.</para>
-/// <para>Several changes are undone one by one, the newest first. If one fails, the older ones stay.</para>
+/// <para>The command restores a backup set to a temporary instance, without history, trends and events. It reads that
+/// copy just before and just after each change. It then undoes all changes in one transaction, the newest first, with
+/// entries of the user ZabbixDR in the audit log. If one cannot be undone, none is. There is one question, and one
+/// result for each change. The active Zabbix server is told to read its configuration, and passes it on to its
+/// proxies.</para>
+/// <para>Values follow when the configuration is back. If Zabbix may have deleted some, they come from a second copy,
+/// which has the tables that have lost rows. Values of an item that still exists come back too: pipe in the transaction
+/// that cleared its history, or those of the housekeeper. If this part fails (ValuesNotRestored), the configuration
+/// stays, and -ValuesOnly repeats it.</para>
 /// </remarks>
 /// <example>
 /// <code>
@@ -48,7 +52,7 @@ namespace ZabbixDR.Commands.Recovery;
     VerbsCommon.Undo, "ZabbixChange",
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = "Transaction")]
 [OutputType(typeof(ZabbixChangeUndo))]
-public sealed class UndoZabbixChangeCommand : DeploymentCmdlet
+public sealed class UndoZabbixChangeCommand : ZabbixUndoCmdlet
 {
     private readonly List<ChangeTarget> _targets = [];
 
@@ -74,29 +78,11 @@ public sealed class UndoZabbixChangeCommand : DeploymentCmdlet
     public SwitchParameter Force { get; set; }
 
     /// <summary>
-    /// Node on which the copy is made. Default: the first suitable one: scratch nodes, then standbys, then the primary.
+    /// Ids of the items whose missing values come back, as they were just before the transactions. Default: the items
+    /// that the transactions have affected.
     /// </summary>
-    [Parameter]
-    [ArgumentCompleter(typeof(NodeCompleter))]
-    [ValidateNotNullOrEmpty]
-    public string? Node { get; set; }
-
-    /// <summary>
-    /// Directory on the node in which the copy is made. Default: the parent of PostgreSQL's data directory.
-    /// </summary>
-    [Parameter]
-    [Form(TextForm.PlainPath)]
-    public string? Directory { get; set; }
-
-    /// <summary>Number of processes for the restore of the copy, 1 to 999. Default: 1.</summary>
-    [Parameter]
-    [ValidateRange(1, 999)]
-    public int Processes { get; set; } = 1;
-
-    /// <summary>Maximum time for each copy, such as 12h; up to 49d. Default: 24 hours.</summary>
-    [Parameter]
-    [Duration(IsLimit = true)]
-    public TimeSpan Timeout { get; set; } = DrillRequest.DefaultTimeLimit;
+    [Parameter, ValidateNotNullOrEmpty, ValidateRange(1L, long.MaxValue)]
+    public long[] ItemId { get; set; } = [];
 
     /// <inheritdoc/>
     protected override string EmptyPipelineWarning =>
@@ -114,21 +100,16 @@ public sealed class UndoZabbixChangeCommand : DeploymentCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
-        const string Title = "Undo a change in Zabbix";
-        foreach (var undo in await PrepareAsync(cancellation))
+        if (await PrepareAsync(cancellation) is { } undo && AskToChange(undo.Question) is { } permit)
         {
-            if (AskToChange(undo.Question) is { } permit)
-            {
-                using var progress = Progress(Title);
-                WriteObject(await undo.RunAsync(Force, permit, progress, Messages(), cancellation));
-            }
+            await UndoAsync(undo, permit, "Undo changes in Zabbix", cancellation);
         }
     }
 
-    private async Task<IReadOnlyList<UndoChange>> PrepareAsync(CancellationToken cancellation)
+    private async Task<ZabbixUndo<ZabbixChangeUndo>?> PrepareAsync(CancellationToken cancellation)
     {
-        using var progress = Progress("Find the transaction");
-        var copy = new DrillRequest { Node = Node, Directory = Directory, Processes = Processes, TimeLimit = Timeout };
-        return await UndoChange.PrepareAsync(Deployment, _targets, copy, progress, Messages(), cancellation);
+        using var progress = Progress("Find the transactions");
+        var options = Options() with { Overwrites = Force, Items = ItemId };
+        return await UndoChange.PrepareAsync(Deployment, _targets, options, progress, Messages(), cancellation);
     }
 }

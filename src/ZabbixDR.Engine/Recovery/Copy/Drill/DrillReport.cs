@@ -16,7 +16,7 @@ namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 /// <check id="drill.amcheck">pg_amcheck finds the tables and indexes of all databases valid.</check>
 /// <check id="drill.checksums">The checksum of every page is correct.</check>
 /// </checks>
-internal sealed record DrillReport(DrillScript Script, DrillOutput Output, UnitReading End, string Database)
+internal sealed record DrillReport(DrillScript Script, CopyOutput Output, UnitReading End, string Database)
 {
     private const int LongestText = 2000;
     private const string NotReached = "the drill ended before this check";
@@ -25,7 +25,7 @@ internal sealed record DrillReport(DrillScript Script, DrillOutput Output, UnitR
     /// The content of the recovered database; null if the query did not run or the database is not Zabbix's.
     /// </summary>
     public ZabbixContent? Content =>
-        Output.ExitCode(DrillOutput.Content) == 0 ? ZabbixContent.Parse(Output.TextOf(DrillOutput.Content)) : null;
+        Output.ExitCode(CopyOutput.Content) == 0 ? ZabbixContent.Parse(Output.TextOf(CopyOutput.Content)) : null;
 
     /// <summary>The checks, in the order in which they ran.</summary>
     public IEnumerable<DrCheck> Checks()
@@ -34,8 +34,8 @@ internal sealed record DrillReport(DrillScript Script, DrillOutput Output, UnitR
         yield return Target();
         yield return Zabbix();
         yield return Program(
-            PgDrillSubject.Amcheck, DrillOutput.Amcheck, "tables and indexes of all databases are valid");
-        yield return Program(PgDrillSubject.Checksums, DrillOutput.Checksums, "the checksum of every page is correct");
+            PgDrillSubject.Amcheck, CopyOutput.Amcheck, "tables and indexes of all databases are valid");
+        yield return Program(PgDrillSubject.Checksums, CopyOutput.Checksums, "the checksum of every page is correct");
     }
 
     /// <summary>The parts that are complete.</summary>
@@ -43,11 +43,11 @@ internal sealed record DrillReport(DrillScript Script, DrillOutput Output, UnitR
     {
         foreach (var (subject, bytes, parts) in new (PgDrillSubject, long?, string[])[]
         {
-            (PgDrillSubject.Restore, Script.Path.Set.DatabaseSize, [DrillOutput.Restore]),
-            (PgDrillSubject.Target, Replayed, [DrillOutput.Recover]),
-            (PgDrillSubject.Zabbix, null, [DrillOutput.Tables, DrillOutput.Content]),
-            (PgDrillSubject.Amcheck, null, [DrillOutput.Amcheck]),
-            (PgDrillSubject.Checksums, null, [DrillOutput.Checksums]),
+            (PgDrillSubject.Restore, Script.Path.Set.DatabaseSize, [CopyOutput.Restore]),
+            (PgDrillSubject.Target, Replayed, [CopyOutput.Recover]),
+            (PgDrillSubject.Zabbix, null, [CopyOutput.Tables, CopyOutput.Content]),
+            (PgDrillSubject.Amcheck, null, [CopyOutput.Amcheck]),
+            (PgDrillSubject.Checksums, null, [CopyOutput.Checksums]),
         })
         {
             if (parts.Select(Output.Elapsed).OfType<TimeSpan>().ToList() is { Count: > 0 } times)
@@ -64,20 +64,20 @@ internal sealed record DrillReport(DrillScript Script, DrillOutput Output, UnitR
     private DrCheck Restore()
     {
         var set = Script.Path.Set;
-        return Output.HasEnded(DrillOutput.Restore)
+        return Output.HasEnded(CopyOutput.Restore)
             ? Check(PgDrillSubject.Restore, CheckStatus.Pass, $"{set.Label}, {ByteSize.ToText(set.DatabaseSize)}")
             : Check(PgDrillSubject.Restore, CheckStatus.Fail, WhyIncomplete(Output.RestoreError));
     }
 
     private DrCheck Target()
     {
-        if (!Output.HasEnded(DrillOutput.Restore))
+        if (!Output.HasEnded(CopyOutput.Restore))
         {
             return Check(PgDrillSubject.Target, CheckStatus.Skipped, NotReached);
         }
 
         var log = Output.Log;
-        var isRecovered = Output.HasEnded(DrillOutput.Recover);
+        var isRecovered = Output.HasEnded(CopyOutput.Recover);
         var isReached = isRecovered && log.HasReached(Script.Target);
         string finding;
         if (!isRecovered)
@@ -100,16 +100,16 @@ internal sealed record DrillReport(DrillScript Script, DrillOutput Output, UnitR
 
     private DrCheck Zabbix()
     {
-        var tables = Output.TextOf(DrillOutput.Tables);
+        var tables = Output.TextOf(CopyOutput.Tables);
         var notThere = $"database {Database} {ZabbixContent.NotThere}";
-        var codes = (Output.ExitCode(DrillOutput.Tables), Output.ExitCode(DrillOutput.Content));
+        var codes = (Output.ExitCode(CopyOutput.Tables), Output.ExitCode(CopyOutput.Content));
         var (status, finding) = codes switch
         {
             (null, _) => NotRun(),
-            (0, _) when Output.SkipReason(DrillOutput.Content) is not null => (CheckStatus.Skipped, notThere),
+            (0, _) when Output.SkipReason(CopyOutput.Content) is not null => (CheckStatus.Skipped, notThere),
             (0, 0) => Judge(Content!),
             (0, null) => (CheckStatus.Fail, WhyIncomplete(null)),
-            (0, _) => (CheckStatus.Fail, Last(Output.TextOf(DrillOutput.Content))),
+            (0, _) => (CheckStatus.Fail, Last(Output.TextOf(CopyOutput.Content))),
             _ => (CheckStatus.Fail, Last(tables)),
         };
         return Check(PgDrillSubject.Zabbix, status, finding);
@@ -134,7 +134,7 @@ internal sealed record DrillReport(DrillScript Script, DrillOutput Output, UnitR
     }
 
     // After a complete recovery, a missing check means that the drill was cut short. That is a failure.
-    private (CheckStatus Status, string Finding) NotRun() => Output.HasEnded(DrillOutput.Recover)
+    private (CheckStatus Status, string Finding) NotRun() => Output.HasEnded(CopyOutput.Recover)
         ? (CheckStatus.Fail, WhyIncomplete(null))
         : (CheckStatus.Skipped, NotReached);
 

@@ -12,9 +12,8 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 
 /// <summary>
-/// The transient unit that runs a drill on its node. It continues if the connection breaks. systemd ends it with all
-/// its processes, and then always removes its files. Its output is that of the programs, with lines of its own for
-/// <see cref="DrillOutput"/>.
+/// What a drill runs on its node. Its output is that of the programs, with lines of its own for
+/// <see cref="CopyOutput"/>.
 /// </summary>
 /// <param name="Id">The drill's id.</param>
 /// <param name="Place">The node and the directory.</param>
@@ -22,20 +21,13 @@ namespace ZabbixDR.Engine.Recovery.Copy.Drill;
 /// <param name="Target">The recovery target.</param>
 /// <param name="Request">The options.</param>
 internal sealed record DrillScript(
-    string Id, DrillPlace Place, RecoveryPath Path, RecoveryTarget Target, DrillRequest Request)
+    string Id, CopyPlace Place, RecoveryPath Path, RecoveryTarget Target, DrillRequest Request)
 {
-    private const string Prefix = "zabbixdr-drill-";
-    private const string Step = "drill";
-    private static readonly string s_prepare = NodeScript.Read("prepare-drill.sh");
     private static readonly string s_script = NodeScript.Read("drill.sh");
 
-    // The removal takes longer the more files were restored.
-    private static readonly TimeSpan s_grace = TimeSpan.FromMinutes(10);
+    public CopyUnit Unit => new(Id, Place);
 
-    public UnitName Unit => new(Id, Step);
-
-    /// <summary>The drill's own directory, which is removed at the end.</summary>
-    public ScratchPlace Scratch => new($"{Place.Directory}/{Prefix}{Id}");
+    public ScratchPlace Scratch => Unit.Scratch;
 
     /// <summary>The question before the drill.</summary>
     public UserQuestion Question => new($"Restore drill on {Place.Node.Name}", "Run the drill?")
@@ -49,14 +41,6 @@ internal sealed record DrillScript(
             new("Downtime", PlanOutline.NoDowntime),
         ],
     };
-
-    /// <summary>Makes the directories that the unit may write to.</summary>
-    public ChangingCommand Prepare(DeploymentSession deployment)
-    {
-        string[] arguments =
-            [Scratch.Directory, deployment.Topology.Postgres!.User, .. Server(deployment).FolderCommand];
-        return AsOwner.Script(s_prepare, arguments) with { Title = $"the creation of {Scratch.Directory}" };
-    }
 
     public UnitRequest ToUnit(DeploymentSession deployment)
     {
@@ -73,25 +57,13 @@ internal sealed record DrillScript(
         var arguments = AsOwner.Arguments(
             s_script,
             Scratch.Directory, postgres.User, Place.BinDirectory, Request.Keep ? "yes" : "no",
-            $"{new UnitFolder(Unit).Path}/said",
+            $"{new UnitFolder(Unit.Name).Path}/said",
             Restore(deployment), ShellQuoting.Quote(server.Command),
             Psql(server, postgres, ZabbixContent.AdmitOwner, ZabbixSchema.Query),
             ShellQuoting.Quote(["-c", ZabbixContent.Query]),
             Unless(PgDrillSubject.Amcheck, amcheck), ShellQuoting.Quote([stop.Program, .. stop.Arguments]),
             Unless(PgDrillSubject.Checksums, checksums), Psql(server, postgres));
-        var removal = AsOwner.Arguments("remove \"$@\"", Scratch.Directory, StandaloneServer.FolderOf(Id));
-        return new UnitRequest(Unit, "sh", arguments)
-        {
-            TimeLimit = Request.TimeLimit,
-            StopGrace = s_grace,
-            IsKilled = true,
-
-            // The WAL has the paths of tablespaces that are younger than the backup. PostgreSQL would replay into them,
-            // and they may be in use on this node.
-            WritesOnlyTo = [Scratch.Directory, StandaloneServer.FolderOf(Id), new UnitFolder(Unit).Path],
-            Leaves = Place.Leaves,
-            Afterwards = ShellQuoting.Quote(["sh", .. removal]),
-        };
+        return Unit.Request(arguments, Request.TimeLimit);
     }
 
     /// <summary>The restore command, quoted for a shell.</summary>
@@ -126,13 +98,6 @@ internal sealed record DrillScript(
         return $"sudo -u {ShellQuoting.Quote([postgres.User])} {dump} TABLE >TABLE.dump";
     }
 
-    /// <summary>The topology's settings with the socket of the kept instance.</summary>
-    public PostgresSettings Reached(PostgresSettings postgres) =>
-        postgres with { SocketDirectory = StandaloneServer.FolderOf(Id) };
-
-    /// <summary>The command that stops and removes the kept instance.</summary>
-    public string EndCommand => $"sudo systemctl stop {Unit.Service}";
-
     private string[] Connection(PostgresSettings postgres) =>
         ["-h", StandaloneServer.FolderOf(Id), "-p", string.Create(CultureInfo.InvariantCulture, $"{postgres.Port}")];
 
@@ -146,12 +111,6 @@ internal sealed record DrillScript(
     {
         var fetch = deployment.PgBackRest.RestoreOn(Place.Node).FetchBeside(
             Path.Set.Repository, Scratch.DataDirectory, Scratch.LockDirectory);
-        var postgres = deployment.Topology.Postgres!;
-        return new StandaloneServer(Id, Place.BinDirectory, Scratch.DataDirectory, Place.DataDirectory, postgres)
-        {
-            ConfigDirectory = Place.ConfigDirectory,
-            Options = StandaloneSettings.Arguments(
-                [.. StandaloneSettings.ForDrill, StandaloneSettings.KeepsNoWal(postgres), $"restore_command={fetch}"]),
-        };
+        return Unit.Server(deployment, [.. StandaloneSettings.ForDrill, $"restore_command={fetch}"]);
     }
 }

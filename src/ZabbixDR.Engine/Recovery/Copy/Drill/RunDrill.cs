@@ -2,7 +2,6 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Nodes.Streams;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Targets;
@@ -41,9 +40,6 @@ public sealed class RunDrill
     /// <summary>The label of the backup set.</summary>
     public string Set => _script.Path.Set.Label;
 
-    /// <summary>What the drill runs on its node.</summary>
-    internal DrillScript Script => _script;
-
     /// <summary>The question before the drill.</summary>
     public UserQuestion Question => _script.Question;
 
@@ -73,7 +69,8 @@ public sealed class RunDrill
         search = search with { Near = request.Near, Commit = request.Commit };
         var path = await RecoveryJudge.RequireAsync(deployment, search, windows, isArchiving: false, cancellation)
             .ConfigureAwait(false);
-        var place = await DrillPlace.FindAsync(deployment, request, path.Set, cancellation).ConfigureAwait(false);
+        var place = await CopyPlace.FindAsync(deployment, request, path.Set, RoomToRecover.Of(path.Set), cancellation)
+            .ConfigureAwait(false);
         var target = path.TargetFor(search.Target);
         var script = new DrillScript(RunIdentity.NewId(Clock.Now), place, path, target, request);
         return new RunDrill(deployment, script, windows);
@@ -103,12 +100,12 @@ public sealed class RunDrill
 
         var changing = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
         var started = Clock.Now;
-        var output = new DrillOutput(progress, messages);
+        var output = new CopyOutput(progress, messages);
         try
         {
             // Holds the lock only during the start: a drill must not delay a real recovery.
             var shared = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
-            var prepared = await shared.RunAsync(_script.Prepare(_deployment), cancellation).ConfigureAwait(false);
+            var prepared = await shared.RunAsync(_script.Unit.Prepare(_deployment), cancellation).ConfigureAwait(false);
             foreach (var warning in prepared.Lines)
             {
                 Warn(messages, warning);
@@ -123,7 +120,7 @@ public sealed class RunDrill
                 return result;
             }
 
-            await NodeUnits.ForgetAsync(changing, _script.Unit, cancellation).ConfigureAwait(false);
+            await NodeUnits.ForgetAsync(changing, _script.Unit.Name, cancellation).ConfigureAwait(false);
             var directory = _script.Scratch.Directory;
             if (await NodeFiles.StatAsync(Node, directory, cancellation).ConfigureAwait(false) is not null)
             {
@@ -136,13 +133,13 @@ public sealed class RunDrill
         catch (OperationCanceledException)
         {
             progress?.Report(new OperationProgress("Stopping the drill and removing its files"));
-            await EndAsync(changing).ConfigureAwait(false);
+            await _script.Unit.EndAsync(changing).ConfigureAwait(false);
             throw;
         }
     }
 
     /// <summary>The error for a drill that did not pass.</summary>
-    /// <error>A check of the restore drill failed.</error>
+    /// <error>A check of the restore drill failed, or a temporary copy of the database could not be recovered.</error>
     public static DrException RestoreDrillFailed(PgRestoreDrill drill)
     {
         var failed = drill.Checks.Where(check => check.Status == CheckStatus.Fail);
@@ -177,38 +174,17 @@ public sealed class RunDrill
         };
     }
 
-    /// <summary>Stops the drill, or its kept instance, and removes its files.</summary>
-    internal async Task EndAsync(IChangingNode node)
-    {
-        await NodeUnits.CancelAsync(node, _script.Unit, CancellationToken.None).ConfigureAwait(false);
-        await NodeUnits.ForgetAsync(node, _script.Unit, CancellationToken.None).ConfigureAwait(false);
-    }
-
-    // A kept instance does not end, so this follows the output only until the instance runs.
     private async Task<UnitReading> FollowAsync(
-        INode node, DrillOutput output, IProgress<OperationMessage>? messages, CancellationToken cancellation)
+        INode node, CopyOutput output, IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        using var kept = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        using var lines = new LineStream(line =>
-        {
-            output.Take(line);
-            if (output.IsKept)
-            {
-                kept.Cancel();
-            }
-        });
         try
         {
-            return await NodeUnits.FollowAsync(node, _script.Unit, 0, lines, kept.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (output.IsKept && !cancellation.IsCancellationRequested)
-        {
-            return new UnitReading(_script.Unit, UnitState.Running);
+            return await _script.Unit.FollowAsync(node, output, cancellation).ConfigureAwait(false);
         }
         catch (DrException)
         {
-            Warn(messages, $"The drill continues on {Node.Name} as unit {_script.Unit}, and removes its files at its "
-                + $"end. To stop it now, run: {_script.EndCommand}");
+            Warn(messages, $"The drill continues on {Node.Name} as unit {_script.Unit.Name}, and removes its files "
+                + $"at its end. To stop it now, run: {_script.Unit.EndCommand}");
             throw;
         }
     }
@@ -220,7 +196,7 @@ public sealed class RunDrill
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
-        // The copy for a table or a host skips pg_amcheck. It must not clear the warning about a damaged index.
+        // A drill may skip pg_amcheck. It must not clear the warning about a damaged index.
         var database = _script.Path.Set.SystemIdentifier;
         var skipsChecksums = _script.Request.Skipped.Contains(PgDrillSubject.Checksums);
         var open = DrillRecords.Omitted(result.Checks, skipsChecksums, _deployment.Topology.Postgres!.Version);
@@ -247,7 +223,7 @@ public sealed class RunDrill
     private static void Warn(IProgress<OperationMessage>? messages, string text) =>
         messages?.Report(new OperationMessage(IsWarning: true, text));
 
-    private PgRestoreDrill Describe(DateTimeOffset started, DrillOutput output, UnitReading end)
+    private PgRestoreDrill Describe(DateTimeOffset started, CopyOutput output, UnitReading end)
     {
         var postgres = _deployment.Topology.Postgres!;
         var report = new DrillReport(_script, output, end, postgres.Database);
@@ -270,13 +246,13 @@ public sealed class RunDrill
             Phases = phases,
             EstimatedRecovery = _estimate.At(phases),
         };
-        var schemas = ZabbixSchema.Parse(output.TextOf(DrillOutput.Tables).Split('\n', StringSplitOptions.TrimEntries));
+        var schemas = ZabbixSchema.Parse(output.TextOf(CopyOutput.Tables).Split('\n', StringSplitOptions.TrimEntries));
         return !output.IsKept ? result : result with
         {
             KeptDirectory = _script.Scratch.Directory,
             KeptUntil = started + _script.Request.TimeLimit,
             DumpCommand = _script.DumpCommand(postgres, schemas.Select(one => one.Owner).FirstOrDefault()),
-            EndCommand = _script.EndCommand,
+            EndCommand = _script.Unit.EndCommand,
         };
     }
 }

@@ -7,6 +7,10 @@ internal static class ChangeErrors
 {
     private const int MostNames = 20;
 
+    /// <summary>The warning for one of several transactions: those of a user include the logins.</summary>
+    public static string LeftOut(uint transaction) =>
+        $"Transaction {transaction} is left out: it changed nothing in Zabbix's configuration.";
+
     /// <error>A field that the change set was changed again since.</error>
     public static DrException ChangeConflicts(uint transaction, IEnumerable<string> conflicts) => Of(
         transaction,
@@ -27,7 +31,7 @@ internal static class ChangeErrors
     public static DrException ChangeWithoutConfiguration(uint transaction) => Of(
         transaction,
         "it changed nothing in Zabbix's configuration",
-        "Choose another: Find-PgRecoveryTarget -After 2h -All -User *. For deleted values or a dropped table, use "
+        "Choose another: Find-PgRecoveryTarget -After 2h -All -User *. For a dropped or truncated table, use "
             + "Restore-PgTable.");
 
     private static DrException Of(uint transaction, string finding, string remedy, [CallerMemberName] string id = "") =>

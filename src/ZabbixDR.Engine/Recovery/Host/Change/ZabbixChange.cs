@@ -5,23 +5,46 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Recovery.Host.Change;
 
 /// <summary>A transaction of Zabbix as its audit log tells it, and what an undo does, in Zabbix's words.</summary>
-internal sealed record ZabbixChange
+internal sealed record ZabbixChange : IMistake
 {
     private const int MostLines = 6;
     private const int MostNames = 5;
 
     /// <param name="xid">The transaction.</param>
     /// <param name="entries">Its entries of the audit log, in their order.</param>
-    public ZabbixChange(uint xid, IEnumerable<DetailedAuditEntry> entries)
+    public ZabbixChange(uint xid, IReadOnlyCollection<DetailedAuditEntry> entries)
     {
         Xid = xid;
         Entries = [.. entries.Where(one => one.Entry.Action <= ZabbixAuditAction.Delete)];
+        Cleared = [.. entries.Where(one => one.Entry.Action == ZabbixAuditAction.HistoryClear)];
     }
 
     public uint Xid { get; }
 
     /// <summary>The entries that add, update or delete something; none if the log was off.</summary>
     public IReadOnlyList<DetailedAuditEntry> Entries { get; }
+
+    /// <summary>The entries of the items whose history it cleared.</summary>
+    public IReadOnlyList<DetailedAuditEntry> Cleared { get; }
+
+    public bool IsOfDiscovery => Entries.Any(one => DiscoveryDeletions.IsOfServer(one.Entry));
+
+    public bool ChangesDiscoveryRule =>
+        Entries.Any(one => one.Entry is { Resource: ZabbixAuditResource.LldRule, Action: ZabbixAuditAction.Update });
+
+    public bool ChangesStoragePeriod => Entries.Any(one => one.Entry.Resource == ZabbixAuditResource.Housekeeping
+        || Fields(one).Any(set => set.Name is "history" or "trends"));
+
+    public bool MayHaveLostValues => Entries.Count == 0 || ChangesStoragePeriod || DeletedHosts.Any()
+        || Entries.Any(one => one.Entry is
+        {
+            Action: ZabbixAuditAction.Delete,
+            Resource: ZabbixAuditResource.Item or ZabbixAuditResource.ItemPrototype or ZabbixAuditResource.LldRule,
+        });
+
+    /// <summary>What the undo does if it leaves the configuration as it is.</summary>
+    public string ValuesAction =>
+        Cleared.Count > 0 ? $"bring back the values of {Objects(Cleared)}" : "bring back the missing values";
 
     /// <summary>What it created; null if it did more, or that is not known.</summary>
     public string? OnlyCreated => Entries.Any(IsAdded) && Entries.All(one => IsAdded(one) || IsOfMembers(one))
@@ -130,15 +153,19 @@ internal sealed record ZabbixChange
         bool Has(params string[] names) => fields.Exists(field => names.Contains(field.Name));
     }
 
+    private static IEnumerable<(string Name, string? Old)> Fields(DetailedAuditEntry one) =>
+        DetailsOf(one).Select(field => (
+            SafeText.Of(field.Key.Split('.', '[').ElementAtOrDefault(1) ?? field.Key),
+            field.Value is [_, _, var old] ? $"{old}" : null));
+
     // The details are like {"host.status": ["update", "1", "0"], "host.tags[7]": ["delete"]} (CAudit.php).
-    private static IEnumerable<(string Name, string? Old)> Fields(DetailedAuditEntry one)
+    public static Dictionary<string, JsonElement[]?> DetailsOf(DetailedAuditEntry one)
     {
         try
         {
-            var details = JsonSerializer.Deserialize<Dictionary<string, JsonElement[]?>>(one.Details) ?? [];
-            return details.Select(field => (
-                SafeText.Of(field.Key.Split('.', '[').ElementAtOrDefault(1) ?? field.Key),
-                field.Value is [_, _, var old] ? $"{old}" : null));
+            return one.Details.Length == 0
+                ? []
+                : JsonSerializer.Deserialize<Dictionary<string, JsonElement[]?>>(one.Details) ?? [];
         }
         catch (JsonException)
         {

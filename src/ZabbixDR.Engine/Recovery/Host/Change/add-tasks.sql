@@ -1,6 +1,6 @@
 -- The housekeeper deletes the values and events of a removed object only if it has a task for that. The frontend adds
 -- these tasks (CItem.php, CTriggerManager.php), and from Zabbix 8.0 on triggers do, which do not run now.
-CREATE TEMP TABLE removed_objects ON COMMIT DROP AS
+INSERT INTO removed_objects
 SELECT object, (content->>key)::bigint AS objectid,
     CASE WHEN relname = 'items' AND (content->>'flags')::int & 1 = 1 THEN 'lldruleid' ELSE key END AS field
 FROM restored JOIN (VALUES ('items', 'itemid', 0), ('triggers', 'triggerid', 1), ('services', 'serviceid', 2))

@@ -6,7 +6,7 @@ WHERE relname IN (SELECT relname FROM inserted UNION SELECT relname FROM deleted
 ORDER BY number \gexec
 
 -- A row as a user knows it.
-CREATE FUNCTION pg_temp.label(relname text, content jsonb) RETURNS text LANGUAGE sql IMMUTABLE AS $$
+CREATE OR REPLACE FUNCTION pg_temp.label(relname text, content jsonb) RETURNS text LANGUAGE sql IMMUTABLE AS $$
     SELECT concat_ws(' ', CASE relname
         WHEN 'hosts' THEN CASE content->>'status' WHEN '3' THEN 'template' ELSE 'host' END
         WHEN 'hstgrp' THEN 'group' WHEN 'usrgrp' THEN 'user group' WHEN 'sysmaps' THEN 'map'
@@ -20,17 +20,16 @@ CREATE FUNCTION pg_temp.label(relname text, content jsonb) RETURNS text LANGUAGE
 $$;
 
 -- Many hosts have the same macro, tag or item.
-CREATE TEMP VIEW owners AS SELECT hostid, host, status FROM :"schema".hosts;
-CREATE FUNCTION pg_temp.full_label(relname text, content jsonb) RETURNS text LANGUAGE sql STABLE AS $$
+CREATE OR REPLACE TEMP VIEW owners AS SELECT hostid, host, status FROM :"schema".hosts;
+CREATE OR REPLACE FUNCTION pg_temp.full_label(relname text, content jsonb) RETURNS text LANGUAGE sql STABLE AS $$
     SELECT concat_ws(' of ', pg_temp.label(relname, content), (
         SELECT pg_temp.label('hosts', to_jsonb(owners.*)) FROM pg_temp.owners
         WHERE relname <> 'hosts' AND hostid = substring(content->>'hostid', '^[0-9]{1,18}$')::bigint))
 $$;
 
-CREATE TEMP TABLE present ON COMMIT DROP AS
+INSERT INTO present
 SELECT relname, key, NULL::jsonb AS content FROM old_keys WHERE id IN (SELECT id FROM changes)
 UNION ALL SELECT relname, key, NULL FROM inserted;
-CREATE INDEX ON present (relname);
 ANALYZE present;
 SELECT format(
     'UPDATE present SET content = (SELECT to_jsonb(now.*) FROM %1$s now, jsonb_populate_record(NULL::%1$s, '
@@ -39,7 +38,7 @@ SELECT format(
 FROM tables JOIN primary_keys USING (relname) WHERE relname IN (SELECT relname FROM present) \gexec
 
 -- The columns that do not have their old value.
-CREATE TEMP TABLE fields ON COMMIT DROP AS
+INSERT INTO fields
 SELECT id, deleted.relname, key, name, deleted.content->name AS old, present.content->name <> new AS is_conflict,
     pg_temp.full_label(deleted.relname, present.content) AS label
 FROM changes JOIN chosen USING (id) JOIN deleted USING (id) JOIN old_keys USING (id, relname)
@@ -51,7 +50,7 @@ FROM deleted WHERE id IN (SELECT id FROM changes) AND NOT is_there GROUP BY reln
 
 -- Zabbix changes a list, such as the tags of a host, by replacing its rows. If a new row is gone, and its predecessor
 -- is not back, the list was changed again. These are the rows with the object that they belong to.
-CREATE TEMP VIEW replaced AS
+CREATE OR REPLACE TEMP VIEW replaced AS
 SELECT relname, columns[1] AS own, inserted.content->columns[1] AS parent
 FROM inserted JOIN present USING (relname, key) JOIN keys ON child = relname AND kind = 'cascade'
 WHERE present.content IS NULL AND inserted.content->columns[1] <> 'null';

@@ -1,6 +1,6 @@
 -- Tells exactly what a transaction did, from its rows before the commit ("deleted") and after it ("inserted"). A row
 -- that is in both was changed, or only locked. "changes" gets its changed columns. Changes only temporary tables.
-CREATE TEMP TABLE primary_keys ON COMMIT DROP AS
+INSERT INTO primary_keys
 SELECT relname::text, array_agg(attname::text) AS columns
 FROM pg_class JOIN pg_constraint ON conrelid = pg_class.oid AND contype = 'p'
     JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey)
@@ -8,17 +8,16 @@ WHERE relnamespace = quote_ident(:'schema')::regnamespace GROUP BY relname;
 UPDATE inserted SET key = coalesce((
     SELECT jsonb_object_agg(name, content->name) FROM primary_keys, unnest(columns) name
     WHERE primary_keys.relname = inserted.relname), content);
-CREATE TEMP TABLE old_keys ON COMMIT DROP AS
+INSERT INTO old_keys
 SELECT id, relname, coalesce((SELECT jsonb_object_agg(name, content->name) FROM unnest(columns) name), content) AS key
 FROM deleted LEFT JOIN primary_keys USING (relname);
 ANALYZE inserted, old_keys, deleted;
 
-CREATE TEMP TABLE pairs ON COMMIT DROP AS
 WITH paired AS (
     DELETE FROM inserted USING old_keys WHERE (inserted.relname, inserted.key) = (old_keys.relname, old_keys.key)
     RETURNING id, content
 )
-TABLE paired;
+INSERT INTO pairs TABLE paired;
 INSERT INTO changes
 SELECT id, new.key, new.value FROM pairs JOIN deleted USING (id), jsonb_each(pairs.content) new
 WHERE new.value IS DISTINCT FROM deleted.content->new.key AND format('%s.%s', relname, new.key) !~ :'runtime';

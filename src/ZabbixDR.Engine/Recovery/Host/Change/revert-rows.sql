@@ -7,7 +7,7 @@ SELECT format(
     relation, (SELECT string_agg(format('now.%1$I = sought.%1$I', name), ' AND ') FROM unnest(columns) name), relname)
 FROM tables JOIN primary_keys USING (relname) WHERE relname IN (SELECT relname FROM inserted) \gexec
 
-CREATE TEMP TABLE patches ON COMMIT DROP AS
+INSERT INTO patches
 SELECT relname, key, jsonb_object_agg(name, old) AS patch FROM fields GROUP BY relname, key;
 ANALYZE patches;
 SELECT format(
@@ -24,7 +24,7 @@ ANALYZE restored;
 
 -- The server does not check foreign keys now. What Zabbix has recorded for a removed row goes with it. Configuration
 -- that was added since stays, so the row must stay too.
-CREATE TEMP TABLE referrers ON COMMIT DROP AS
+INSERT INTO referrers
 SELECT conrelid::regclass AS relation, child.relname::text AS child, parent.relname AS parent, format(
         'FROM %s child, restored, jsonb_populate_record(NULL::%s, restored.content) parent '
             || 'WHERE restored.relname = %L AND restored.operation = 3 AND %s',
@@ -40,7 +40,6 @@ GROUP BY pg_constraint.oid, conrelid, child.relname, parent.relname, parent.rela
 SELECT DISTINCT format('LOCK TABLE %s IN SHARE UPDATE EXCLUSIVE MODE', relation) FROM referrers \gexec
 SELECT coalesce(json_agg(relation::text), '[]') AS tables FROM referrers \gset
 @refuse-functions@
-CREATE TEMP TABLE obstacles (obstacle text) ON COMMIT DROP;
 SELECT CASE WHEN is_recorded THEN 'DELETE ' || regexp_replace(search, ' child, restored', ' child USING restored')
     ELSE format(
         'INSERT INTO obstacles SELECT format(''%%s needs %%s, which this change added'', '

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
@@ -158,7 +159,7 @@ public sealed class DrillReportTests
 
     private static DrillReport Report(IEnumerable<string> lines, UnitState end = UnitState.Exited)
     {
-        var output = new DrillOutput(null, null);
+        var output = new CopyOutput(null, null);
         foreach (var line in lines)
         {
             output.Take(line);
@@ -175,7 +176,7 @@ public sealed class DrillReportTests
         var way = new RecoveryPath(DrillSamples.Set("20261129-174029F", stopped), 2, "", NeedsMoreWal: false);
         return new DrillScript(
             "1",
-            new DrillPlace(
+            new CopyPlace(
                 new UnseenNode(new DrTopologyNode("pg-siteB", "B", "10.77.2.22", 22, [NodeRole.Postgres])),
                 "/bin",
                 "/var/lib/postgresql/17/main",

@@ -1,4 +1,7 @@
 -- Makes the temporary table "came" for values of the copy. @table@ is their table.
+SET LOCAL session_replication_role = replica;
+SET LOCAL lock_timeout = '1min';
+SET LOCAL jit = off;
 LOCK TABLE :"schema".@table@ IN SHARE UPDATE EXCLUSIVE MODE;
 SELECT json_build_array(format('%I.@table@', :'schema')) AS tables \gset
 @refuse-functions@

@@ -3,14 +3,14 @@ using System.Text;
 using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.Postgres;
 
-namespace ZabbixDR.Engine.Recovery.Copy.Drill;
+namespace ZabbixDR.Engine.Recovery.Copy;
 
-/// <summary>Parses the output of <see cref="DrillScript"/> line by line, while the drill runs.</summary>
-internal sealed class DrillOutput
+/// <summary>Parses the output of a <see cref="CopyUnit"/> line by line, while it runs.</summary>
+internal sealed class CopyOutput
 {
     /// <summary>The parts of the script.</summary>
     public const string Restore = "restore", Recover = "recover", Tables = "tables", Content = "content",
-        Amcheck = "amcheck", Checksums = "checksums";
+        Amcheck = "amcheck", Checksums = "checksums", Read = "read";
 
     // A node must not fill this machine's memory.
     private const int LongestText = 1 << 20;
@@ -26,12 +26,15 @@ internal sealed class DrillOutput
     private readonly Dictionary<string, string> _skips = [];
     private string _part = "";
 
-    public DrillOutput(IProgress<OperationProgress>? progress, IProgress<OperationMessage>? messages)
+    public CopyOutput(IProgress<OperationProgress>? progress, IProgress<OperationMessage>? messages)
     {
         _progress = progress;
         _messages = messages;
         _console = new BackupConsole(progress, messages);
     }
+
+    /// <summary>The number of stops at which the copy was read completely.</summary>
+    public int StopsRead { get; private set; }
 
     /// <summary>Whether the instance to keep is running.</summary>
     public bool IsKept { get; private set; }
@@ -139,6 +142,9 @@ internal sealed class DrillOutput
                 break;
             case "full":
                 ReserveReached = long.Parse(part, CultureInfo.InvariantCulture);
+                break;
+            case Read:
+                StopsRead++;
                 break;
             case "kept":
                 IsKept = true;

@@ -6,20 +6,19 @@ using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
-using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Topology;
 
-namespace ZabbixDR.Engine.Recovery.Copy.Drill;
+namespace ZabbixDR.Engine.Recovery.Copy;
 
-/// <summary>The node and the directory of a restore drill.</summary>
+/// <summary>The node and the directory of a restore drill, or of another copy of the database.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="BinDirectory">The directory of PostgreSQL's programs.</param>
 /// <param name="DataDirectory">PostgreSQL's own data directory. A node for drills may have none.</param>
 /// <param name="Directory">The parent of the drill's own directory.</param>
 /// <param name="Leaves">The space that must stay free on that file system.</param>
 /// <param name="PassedOver">The preferred nodes that cannot run the drill, each with the reason.</param>
-internal sealed record DrillPlace(
+internal sealed record CopyPlace(
     INode Node,
     string BinDirectory,
     string DataDirectory,
@@ -49,15 +48,16 @@ internal sealed record DrillPlace(
     /// <exception cref="DrException">
     /// <c>DrillPlaceMissing</c>, with the reason of each node; <c>NotAPlace</c>, <c>NodeUnknown</c>.
     /// </exception>
-    public static async Task<DrillPlace> FindAsync(
-        DeploymentSession deployment, DrillRequest request, PgBackRestBackup set, CancellationToken cancellation)
+    public static async Task<CopyPlace> FindAsync(
+        DeploymentSession deployment, CopyRequest request, PgBackRestBackup set, long needed,
+        CancellationToken cancellation)
     {
         var reasons = new List<string>();
         foreach (var node in await CandidatesAsync(deployment, request, cancellation).ConfigureAwait(false))
         {
             try
             {
-                var (place, problem) = await CheckAsync(deployment, node, request, set, cancellation)
+                var (place, problem) = await CheckAsync(deployment, node, request, set, needed, cancellation)
                     .ConfigureAwait(false);
                 if (problem is null)
                 {
@@ -82,7 +82,7 @@ internal sealed record DrillPlace(
     }
 
     private static async Task<IEnumerable<INode>> CandidatesAsync(
-        DeploymentSession deployment, DrillRequest request, CancellationToken cancellation)
+        DeploymentSession deployment, CopyRequest request, CancellationToken cancellation)
     {
         if (request.Node is { } name)
         {
@@ -99,8 +99,8 @@ internal sealed record DrillPlace(
     }
 
     // Returns the place, and why the node cannot run the drill; null if it can.
-    private static async Task<(DrillPlace Place, string? Problem)> CheckAsync(
-        DeploymentSession deployment, INode node, DrillRequest request, PgBackRestBackup set,
+    private static async Task<(CopyPlace Place, string? Problem)> CheckAsync(
+        DeploymentSession deployment, INode node, CopyRequest request, PgBackRestBackup set, long needed,
         CancellationToken cancellation)
     {
         await SharedNode.DemandFreeAsync(node, Finding, cancellation).ConfigureAwait(false);
@@ -115,8 +115,7 @@ internal sealed record DrillPlace(
         var free = long.Parse(sizes[0], CultureInfo.InvariantCulture);
         var directory = lines[0].TrimEnd('/');
         var reserve = FreeSpace.Of(long.Parse(sizes[1], CultureInfo.InvariantCulture));
-        var needed = RoomToRecover.Of(set);
-        var place = new DrillPlace(node, bin, data, directory, new FreeSpace(directory, reserve), []);
+        var place = new CopyPlace(node, bin, data, directory, new FreeSpace(directory, reserve), []);
         if (lines is [_, _, var missing, ..])
         {
             return (place, missing);
@@ -129,7 +128,7 @@ internal sealed record DrillPlace(
 
         if (free < needed + reserve)
         {
-            return (place, $"{lines[0]} has {ByteSize.ToText(free)} free; the backup set needs "
+            return (place, $"{lines[0]} has {ByteSize.ToText(free)} free; the copy needs "
                 + $"{ByteSize.ToText(needed)}, and {ByteSize.ToText(reserve)} must stay free");
         }
 
@@ -179,7 +178,7 @@ internal sealed record DrillPlace(
         "Specify a node that has one of them. Nothing was changed.");
 
     /// <error>No node has the disk space and the software for a temporary instance.</error>
-    private static DrException DrillPlaceMissing(DrillRequest request, List<string> reasons) => DrException.Of(
+    private static DrException DrillPlaceMissing(CopyRequest request, List<string> reasons) => DrException.Of(
         DrErrorKind.Precondition,
         request.Node,
         Finding,

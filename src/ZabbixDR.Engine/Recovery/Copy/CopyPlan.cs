@@ -1,0 +1,105 @@
+using System.Formats.Tar;
+using System.Text;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.PgBackRest.Restore;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Targets;
+
+namespace ZabbixDR.Engine.Recovery.Copy;
+
+/// <summary>One restore of a <see cref="TemporaryCopy"/>, and what its node runs for it.</summary>
+/// <param name="Unit">Its unit and directory.</param>
+/// <param name="Stops">The points at which it is read, in the order of the WAL.</param>
+/// <param name="IsStandby">Whether it moves from stop to stop. Otherwise it is promoted at its only one.</param>
+/// <param name="LeftOut">The files that are not restored.</param>
+/// <param name="Size">What is restored and replayed.</param>
+internal sealed record CopyPlan(
+    CopyUnit Unit, IReadOnlyList<CopyStop> Stops, bool IsStandby, LeftOutFiles LeftOut, CopySize Size)
+{
+    private const int FirstWithPrefetch = 15;
+
+    private static readonly string[] s_scripts = ["temporary-copy.sh", "move-copy.sh", "wal-gate.sh"];
+
+    public RecoveryPath Path => Stops[0].Path;
+
+    /// <summary>The files that the unit needs in its directory, as a tar archive.</summary>
+    public MemoryStream Files(CopyReader reader)
+    {
+        var archive = new MemoryStream();
+        using (var writer = new TarWriter(archive, leaveOpen: true))
+        {
+            var files = s_scripts.Select(name => (name, NodeScript.Read(name)))
+                .Append(("left-out", LeftOut.Lines)).Append(("read.sql", Reading(reader)));
+            foreach (var (name, text) in files)
+            {
+                using var content = new MemoryStream(Encoding.UTF8.GetBytes(text));
+                writer.WriteEntry(new UstarTarEntry(TarEntryType.RegularFile, name) { DataStream = content });
+            }
+        }
+
+        archive.Position = 0;
+        return archive;
+    }
+
+    public UnitRequest ToUnit(DeploymentSession deployment, CopyRequest request)
+    {
+        var (server, scratch, bin) = (Server(deployment), Unit.Scratch, Unit.Place.BinDirectory);
+        var restore = deployment.PgBackRest.RestoreOn(Unit.Place.Node).RestoreSetBeside(
+            Path.Set, IsStandby ? RecoveryTarget.Latest : Stops[0].Target, Path.Timeline, scratch, request.Processes);
+        string[] firstCommit = IsStandby ? [$"{Path.At!.Value.Position}", Stops[0].Target.Value!] : [];
+        string[] arguments =
+        [
+            server.Settings.User, "sh", $"{scratch.Directory}/temporary-copy.sh", scratch.Directory, bin,
+            ShellQuoting.Quote(LeftOut.Files.Count > 0 ? RestoreCommands.KeepingFiles(restore) : restore),
+            ShellQuoting.Quote(server.Command),
+            ShellQuoting.Quote([$"{bin}/psql", .. Psql.Arguments(server.Reached, server.Settings.Database)]),
+            .. firstCommit,
+        ];
+        return Unit.Request(AsOwner.Arguments("as_user \"$@\"", arguments), request.TimeLimit);
+    }
+
+    public StandaloneServer Server(DeploymentSession deployment)
+    {
+        var (commands, scratch) = (deployment.PgBackRest.RestoreOn(Unit.Place.Node), Unit.Scratch);
+        if (!IsStandby)
+        {
+            var fetch = commands.FetchBeside(Path.Set.Repository, scratch.DataDirectory, scratch.LockDirectory);
+            return Unit.Server(deployment, [.. StandaloneSettings.ForDrill, "fsync=off", $"restore_command={fetch}"]);
+        }
+
+        // A server that reads ahead asks for more WAL before it has replayed what it has. That would look like a stall.
+        var postgres = deployment.Topology.Postgres!;
+        string[] prefetch = postgres.Version >= FirstWithPrefetch ? ["recovery_prefetch=off"] : [];
+        var gate = commands.FetchThrough(
+            ["sh", $"{scratch.Directory}/wal-gate.sh", scratch.Directory], Path.Set.Repository, scratch);
+        string[] own = ["fsync=off", "wal_retrieve_retry_interval=30ms", $"restore_command={gate}", .. prefetch];
+        return Unit.Server(deployment, [.. StandaloneSettings.ForStandby(postgres), .. own]);
+    }
+
+    // A standby holds the locks of the transactions that were open at a stop. Nobody would release them.
+    private string Reading(CopyReader reader) =>
+        $"\\set VERBOSITY terse\n{reader.Login}SET lock_timeout = '3s'; SET jit = off;\n{LeftOut.Guard(reader.Tables)}"
+        + string.Concat(Stops.Select(stop =>
+            (IsStandby ? Move(stop) : "") + "EXECUTE guard \\gexec\n"
+            + string.Concat(stop.Scripts.Select((script, index) => $"\\o {stop.OutputOf(index)}\n{script}\n"))
+            + "\\o\n\\! echo @read\n"));
+
+    private static string Move(CopyStop stop)
+    {
+        var side = stop.Target.IsExclusive ? "before" : "after";
+        return $"""
+            \set move `sh move-copy.sh {stop.Path.At!.Value.Position} {stop.Target.Value} {side} || :`
+            SELECT format('DO %L', format('BEGIN RAISE EXCEPTION ''%%'', %L; END', :'move'))
+            WHERE :'move' <> 'moved' \gexec
+
+            """;
+    }
+}
+
+/// <summary>What is read in a copy, and by whom.</summary>
+/// <param name="Tables">A condition on pg_class for the tables that are read.</param>
+/// <param name="Login">A script for the superuser, which may connect as another role.</param>
+internal sealed record CopyReader(string Tables, string Login = "");

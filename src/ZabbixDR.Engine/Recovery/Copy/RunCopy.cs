@@ -1,0 +1,121 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Recovery.Copy;
+
+/// <summary>Runs one <see cref="CopyPlan"/> on its node, and removes the copy.</summary>
+internal sealed class RunCopy(DeploymentSession deployment, CopyRequest request, CopyPlan plan, Operation operation)
+{
+    private readonly CopyOutput _output = new(operation.Progress, operation.Messages);
+
+    private INode Node => plan.Unit.Place.Node;
+
+    /// <returns>The number of stops that the work has had, and what failed at the next one.</returns>
+    /// <exception cref="DrException"><c>RestoreDrillFailed</c>, if another kind of copy would fail too.</exception>
+    public async Task<(int Read, string? Failure)> RunAsync(
+        CopyReader reader, Func<RecoveredCopy, Task> work, CancellationToken cancellation)
+    {
+        var node = await deployment.Nodes.ChangingAsync(Node, operation.Permit, cancellation).ConfigureAwait(false);
+        try
+        {
+            await StartAsync(node, reader, cancellation).ConfigureAwait(false);
+            var end = await plan.Unit.FollowAsync(node, _output, cancellation).ConfigureAwait(false);
+            RequireRecovered(end);
+            if (_output.StopsRead > 0)
+            {
+                var database = new DatabaseCopy(
+                    node, plan.Server(deployment).Reached, plan.Unit.Place.BinDirectory, request.TimeLimit);
+                await work(new(plan, [.. plan.Stops.Take(_output.StopsRead)], database, _output.Log.LastTransactionAt))
+                    .ConfigureAwait(false);
+            }
+
+            var failure = $"{_output.TextOf(CopyOutput.Read)}. {_output.Log.Fatal}".TrimEnd(' ', '.');
+            return (_output.StopsRead, _output.StopsRead < plan.Stops.Count ? failure : null);
+        }
+        catch (DrException failure) when (plan.Stops[0].Scripts.Count == 0 && plan.LeftOut.MayExplain(failure.Finding))
+        {
+            // The work changes the promoted copy, and an event trigger may log that in a table that was left out.
+            return (0, failure.Finding);
+        }
+        finally
+        {
+            await EndAsync(node).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The error for a copy that cannot be made. Scripts know it by the id of a failed drill.</summary>
+    public DrException Failed(string finding)
+    {
+        if (finding.Contains(ZabbixContent.NotThere, StringComparison.Ordinal))
+        {
+            return ZabbixContent.ZabbixTablesMissing(Node, deployment.Topology.Postgres!.Database);
+        }
+
+        var check = new DrCheck { Id = "drill.target", Node = Node.Name, Status = CheckStatus.Fail, Finding = finding };
+        return Failed(finding, RunDrill.RemedyFor([check]));
+    }
+
+    private DrException Failed(string finding, string remedy) => DrException.Of(
+        DrErrorKind.InvalidData, Node.Name, $"Recovering a copy of {plan.Path.Set.Label} to {plan.Stops[0].Target}",
+        finding, remedy, id: nameof(RunDrill.RestoreDrillFailed));
+
+    // The lock is held only during the start: a copy must not delay a real recovery.
+    private async Task StartAsync(IChangingNode node, CopyReader reader, CancellationToken cancellation)
+    {
+        var shared = await SharedNode.OfAsync(node, cancellation).ConfigureAwait(false);
+        var prepared = await shared.RunAsync(plan.Unit.Prepare(deployment), cancellation).ConfigureAwait(false);
+        operation.Warn(prepared.Lines);
+        using var files = plan.Files(reader);
+        var unpack = new ChangingCommand("tar", "-xmf", "-", "-C", plan.Unit.Scratch.Directory)
+        {
+            User = deployment.Topology.Postgres!.User,
+            Input = files,
+        };
+        await node.RunAsync(unpack, cancellation).ConfigureAwait(false);
+        await NodeUnits.StartAsync(shared, plan.ToUnit(deployment, request), cancellation).ConfigureAwait(false);
+    }
+
+    private void RequireRecovered(UnitReading end)
+    {
+        if (_output.ReserveReached is not null || _output.DiskFull is not null)
+        {
+            throw Failed(
+                $"the file system of {plan.Unit.Place.Directory} has too little free space left",
+                "Free some space, or choose another place with -Node and -Directory.");
+        }
+
+        if (end.State == UnitState.TimedOut)
+        {
+            throw Failed("it exceeded its time limit", "Give it more time with -Timeout.");
+        }
+
+        if (!_output.IsKept)
+        {
+            var failure = Failed(_output.RestoreError ?? $"its unit has ended ({end.State}). {_output.LogTail}");
+            throw plan.LeftOut.Files.Count > 0 ? failure.With("To leave no table out, add -FullCopy.") : failure;
+        }
+
+        if (!plan.IsStandby && _output.StopsRead > 0 && !_output.Log.HasReached(plan.Stops[0].Target))
+        {
+            throw Failed($"it stopped {_output.Log.Stop ?? "at the end of the archived WAL"}, not at the target");
+        }
+    }
+
+    // It does not throw: the unit also ends at its time limit.
+    private async Task EndAsync(IChangingNode node)
+    {
+        try
+        {
+            await plan.Unit.EndAsync(node).ConfigureAwait(false);
+        }
+        catch (DrException failure)
+        {
+            operation.Warn($"The copy on {Node.Name} could not be stopped. It ends by itself after "
+                + $"{request.TimeLimit}. To stop it now, run there: {plan.Unit.EndCommand}. {failure.Message}");
+        }
+    }
+}

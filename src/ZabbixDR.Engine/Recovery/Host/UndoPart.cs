@@ -1,0 +1,39 @@
+using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.Host.Values;
+using ZabbixDR.Engine.Recovery.Targets;
+
+namespace ZabbixDR.Engine.Recovery.Host;
+
+/// <summary>A transaction of Zabbix to undo: all of it, or only some of its hosts.</summary>
+internal interface IMistake
+{
+    uint Xid { get; }
+
+    /// <summary>Whether it is a deletion that the Zabbix server has made by itself.</summary>
+    bool IsOfDiscovery { get; }
+}
+
+/// <summary>One transaction of an undo, with the way to its commit, and with what was done for it so far.</summary>
+internal sealed class UndoPart(IMistake mistake, RecoveryPath path)
+{
+    public IMistake Mistake => mistake;
+
+    public RecoveryPath Path => path;
+
+    public bool HasConfiguration { get; init; } = true;
+
+    /// <summary>The values to compare with production, if they are known without its configuration.</summary>
+    public ValueSelection? Values { get; init; }
+
+    public UndoResult Result { get; set; } = new();
+
+    /// <summary>The restore that it was first read from.</summary>
+    public CopyPlan? Source { get; set; }
+
+    public long ValuesFound { get; set; }
+
+    public long ValuesAdded { get; set; }
+
+    public CopyStop Stop(bool isBefore, params IReadOnlyList<string> scripts) =>
+        new(path, RecoveryTarget.ToTransaction(mistake.Xid, exclusive: isBefore), scripts);
+}

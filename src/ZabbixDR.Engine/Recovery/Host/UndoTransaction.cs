@@ -1,0 +1,149 @@
+using System.Text.Json;
+using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.Host.Change;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Recovery.Host;
+
+/// <summary>
+/// The one transaction in production that undoes transactions of Zabbix, or parts of them. Zabbix sees none of the
+/// states in between, so discovery cannot delete restored items by a rule that is not set back yet.
+/// </summary>
+internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema schema, UndoOptions options)
+{
+    private static readonly string s_begin =
+        EmbeddedText.Read("begin-undo.sql") + TableKinds.SetVariables + EmbeddedText.Read("describe-schema.sql");
+
+    private static readonly string s_lockTables = EmbeddedText.Read("lock-tables.sql");
+    private static readonly string s_pairRows = EmbeddedText.Read("pair-rows.sql");
+    private static readonly string s_examineDeleted = OwnerFunctions.ReadWith("examine-deleted.sql");
+    private static readonly string s_chooseRows = EmbeddedText.Read("choose-rows.sql");
+    private static readonly string s_findConflicts = EmbeddedText.Read("find-conflicts.sql");
+    private static readonly string s_revertRows = OwnerFunctions.ReadWith("revert-rows.sql");
+    private static readonly string s_addTasks = EmbeddedText.Read("add-tasks.sql");
+    private static readonly string s_logUndo = OwnerFunctions.ReadWith("log-undo.sql");
+    private static readonly string s_restoreDeleted = EmbeddedText.Read("restore-deleted.sql")
+        + OwnerFunctions.ReadWith("restore-rights.sql")
+            .Replace("@assign-sets@", EmbeddedText.Read("assign-sets.sql"), StringComparison.Ordinal)
+        + OwnerFunctions.ReadWith("restore-caches.sql") + EmbeddedText.Read("finish-restore.sql");
+
+    /// <summary>Undoes the mistakes in the given order, which must be the newest first.</summary>
+    /// <exception cref="DrException">Those of <see cref="ChangeErrors"/> and <see cref="HostMistake"/>.</exception>
+    public async Task<IReadOnlyList<UndoResult>> RunAsync(
+        IReadOnlyList<(IMistake Mistake, TransactionRows Rows)> mistakes, CancellationToken cancellation)
+    {
+        var results = new List<UndoResult>();
+        await transaction.RunAsync(FillAsync, cancellation).ConfigureAwait(false);
+        return results;
+
+        async Task FillAsync(CancellationToken stop)
+        {
+            var begin = $"\\set renames {options.RenamesNewHost}\n{schema.SetVariable}{s_begin}";
+            if (mistakes.Count > 1)
+            {
+                var tables = JsonSerializer.Serialize(mistakes.SelectMany(one => one.Rows.Tables).Distinct());
+                begin += $"SELECT {SqlText.Literal(tables)} AS touched \\gset\n{s_lockTables}";
+            }
+
+            await transaction.SendAsync(begin, stop).ConfigureAwait(false);
+            foreach (var (mistake, rows) in mistakes)
+            {
+                await LoadAsync(mistake, rows, stop).ConfigureAwait(false);
+                results.Add(mistake is ZabbixChange change
+                    ? await UndoAsync(change, rows, isAlone: mistakes.Count == 1, stop).ConfigureAwait(false)
+                    : await RestoreAsync((HostMistake)mistake, stop).ConfigureAwait(false));
+            }
+
+            await transaction.SendAsync(Log(mistakes.Select(one => one.Mistake).Zip(results)), stop)
+                .ConfigureAwait(false);
+        }
+    }
+
+    // The rows have passwords and keys. A server may log each statement, but not what COPY reads.
+    private async Task LoadAsync(IMistake mistake, TransactionRows rows, CancellationToken cancellation)
+    {
+        var start = $"\\set xid {mistake.Xid}\n\\set is_whole {mistake is ZabbixChange}\nTRUNCATE :work_tables;\n";
+        await transaction.SendAsync(start, cancellation).ConfigureAwait(false);
+        await transaction.CopyAsync(rows.Old, "deleted (id, number, relname, state, needs, content)", cancellation)
+            .ConfigureAwait(false);
+        await transaction.CopyAsync(rows.Version, "old_version", cancellation).ConfigureAwait(false);
+    }
+
+    private async Task<UndoResult> RestoreAsync(HostMistake mistake, CancellationToken cancellation)
+    {
+        var losses = await transaction.AskAsync<HostMistake.Loss>(s_examineDeleted, cancellation).ConfigureAwait(false);
+        var (wanted, others, isEverything) = mistake.Choose(losses);
+        var script = Choose(wanted, others, isEverything) + s_restoreDeleted;
+        var result = (await transaction.AskAsync<UndoResult>(script, cancellation).ConfigureAwait(false))[^1];
+        return mistake.StillDeleted(losses, others) is { } warning ? result.With(warning) : result;
+    }
+
+    // With its rows from after the commit, it is known which columns a transaction changed, and what it inserted.
+    private async Task<UndoResult> UndoAsync(
+        ZabbixChange change, TransactionRows rows, bool isAlone, CancellationToken cancellation)
+    {
+        await transaction.CopyAsync(rows.New, "inserted (number, relname, content)", cancellation)
+            .ConfigureAwait(false);
+        switch ((await transaction.AskAsync<Counts>(s_pairRows, cancellation).ConfigureAwait(false))[^1])
+        {
+            case { Old: 0, Inserted: 0 }:
+                return isAlone
+                    ? throw ChangeErrors.ChangeWithoutConfiguration(change.Xid)
+                    : new UndoResult().With(ChangeErrors.LeftOut(change.Xid));
+
+            // An update may only insert rows, such as a tag. Only the audit log tells it from a creation.
+            case { Old: 0 } when change.Entries.Count == 0:
+                throw ChangeErrors.ChangeOnlyCreates(change.Xid, "it only inserted rows");
+        }
+
+        await transaction.AskAsync(s_examineDeleted, cancellation).ConfigureAwait(false);
+        var conflicts = await transaction
+            .AskAsync<string>(Choose([], [], isEverything: true) + s_findConflicts, cancellation).ConfigureAwait(false);
+        if (conflicts.Count > 0 && !options.Overwrites)
+        {
+            throw ChangeErrors.ChangeConflicts(change.Xid, conflicts);
+        }
+
+        if (await transaction.AskAsync<string>(s_revertRows, cancellation).ConfigureAwait(false) is [_, ..] obstacles)
+        {
+            throw ChangeErrors.ChangeBlocked(change.Xid, obstacles);
+        }
+
+        var result = (await transaction.AskAsync<UndoResult>(s_restoreDeleted + s_addTasks, cancellation)
+            .ConfigureAwait(false))[^1];
+        return (result.Rows, conflicts.Count) switch
+        {
+            (0, _) => result.With($"Transaction {change.Xid} is undone already. Its configuration was not changed."),
+            (_, > 0) => result.With($"Later changes that were overwritten: {NameList.Of(conflicts, most: 20)}."),
+            _ => result,
+        };
+    }
+
+    private static string Choose(int[] wanted, int[] others, bool isEverything) =>
+        $"SELECT '{{{string.Join(',', wanted)}}}' AS wanted, '{{{string.Join(',', others)}}}' AS others, "
+        + $"{isEverything} AS everything \\gset\n{s_chooseRows}";
+
+    private static string Log(IEnumerable<(IMistake Mistake, UndoResult Result)> undone)
+    {
+        var (now, counter) = (Clock.Now, 0);
+        var entries =
+            from one in undone
+            where one.Result.Rows > 0
+            let renamed = one.Result.Renamed.Select(host => (
+                Action: ZabbixAuditAction.Update, Resource: ZabbixAuditResource.Host, ResourceId: (long?)host.Key,
+                Name: host.Value))
+            from entry in renamed.Concat((one.Mistake as ZabbixChange)?.Inverse ?? [])
+            let id = Cuid.New(now, counter++)
+            select new { Id = id, one.Mistake.Xid, entry.Action, entry.Resource, entry.ResourceId, entry.Name };
+        var json = JsonSerializer.Serialize(entries);
+        return json == "[]" ? "" : $"""
+            CREATE TEMP TABLE entries AS SELECT * FROM json_to_recordset({SqlText.Literal(json)})
+                AS one ("Id" text, "Xid" text, "Action" int, "Resource" int, "ResourceId" bigint, "Name" text);
+            {s_logUndo}
+            """;
+    }
+
+    private sealed record Counts(long Old, long Inserted);
+}

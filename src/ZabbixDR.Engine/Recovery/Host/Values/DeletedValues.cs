@@ -1,0 +1,90 @@
+using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.Targets.Transactions;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Recovery.Host.Values;
+
+/// <summary>Tells from the WAL which tables of values have lost rows.</summary>
+internal static class DeletedValues
+{
+    // To read a byte of WAL takes about as long as to restore this many.
+    private const int WalCost = 6;
+    private const long LittleWal = 256 << 20;
+
+    /// <summary>The changes by which a transaction has deleted rows of history or trends.</summary>
+    public static IReadOnlyList<PgRelationChange> In(PgWalTransaction transaction, ZabbixSchema schema) =>
+    [
+        .. transaction.Changes.Where(change =>
+            change.Deleted > 0 && NameOf(change, schema) is { } name && TableKinds.HasValues(name)),
+    ];
+
+    /// <summary>The tables of Zabbix that have lost rows in some transactions; null if that cannot be told.</summary>
+    public static HashSet<string>? TablesOf(IEnumerable<PgWalTransaction> transactions, ZabbixSchema schema)
+    {
+        var tables = new HashSet<string>();
+
+        // Compression keeps the values, and those of a dropped partition have no place to go back to.
+        foreach (var transaction in transactions.Where(one => one is not (
+            { Housekeeping: PgHousekeeping.Retention }
+            or { Housekeeping: PgHousekeeping.Compression, IsDestructive: true })))
+        {
+            // An undo writes to the audit log through a view that it then drops. Zabbix itself drops nothing there.
+            var isLogged = transaction.Changes.Any(change => NameOf(change, schema) == "auditlog");
+            var losses = transaction.Changes
+                .Where(change => change.Deleted > 0 || (change.Fate != PgRelationFate.Kept && !isLogged)).ToList();
+            if (losses.Exists(change => change.Table == change.File
+                || change.Table.StartsWith("_timescaledb_internal.compress", StringComparison.Ordinal)))
+            {
+                return null;
+            }
+
+            tables.UnionWith(losses.Select(change => NameOf(change, schema)).OfType<string>());
+        }
+
+        return tables;
+    }
+
+    /// <summary>
+    /// Reads the WAL from some transactions to now. Until the housekeeper has run, production has all values of a
+    /// deleted item, and no history must be restored. Only complete WAL proves that.
+    /// </summary>
+    /// <returns>The tables; null if the WAL cannot tell, or if a restore is faster.</returns>
+    public static async Task<HashSet<string>?> SinceAsync(
+        ZabbixWriter writer, IReadOnlyList<UndoPart> parts, Operation operation, CancellationToken cancellation)
+    {
+        var oldest = parts.MinBy(part => part.Path.At)!.Path;
+        if (parts.Any(part => part.Path.Timeline != writer.Timeline) || oldest.CommittedAt is not { } since
+            || writer.Lsn - oldest.At > Math.Max(LittleWal, oldest.Set.DatabaseSize / WalCost))
+        {
+            return null;
+        }
+
+        // The clock of the primary may be ahead of this machine's.
+        var search = new TransactionSearch(since.AddSeconds(-1), Clock.Now.AddDays(1))
+        {
+            All = true,
+            ArchiveWal = true,
+            IsWalOnly = true,
+        };
+        var warnings = new Warnings();
+        var (found, _) = await DrException.TryAsync(
+            () => FindTransactions.RunAsync(writer.Deployment, search, operation.Progress, warnings, cancellation))
+            .ConfigureAwait(false);
+        var later = found?.Where(one => one.Lsn >= oldest.At).ToList() ?? [];
+        var isComplete = !warnings.HasAny && later.Exists(one => one.Lsn == oldest.At)
+            && later.Exists(one => one.Lsn >= writer.Lsn) && !later.Exists(one => one.IsPartial);
+        return isComplete ? TablesOf(later, writer.Schema) : null;
+    }
+
+    private static string? NameOf(PgRelationChange change, ZabbixSchema schema) =>
+        change.Table.StartsWith($"{schema.Name}.", StringComparison.Ordinal)
+            ? change.Table[(schema.Name.Length + 1)..]
+            : null;
+
+    private sealed class Warnings : IProgress<OperationMessage>
+    {
+        public bool HasAny { get; private set; }
+
+        public void Report(OperationMessage value) => HasAny |= value.IsWarning;
+    }
+}

@@ -1,0 +1,117 @@
+using System.Globalization;
+using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Recovery.Host.Values;
+
+/// <summary>
+/// The second part of an undo: adds the values that production lacks, from a copy with the tables that have lost rows.
+/// Each table has a transaction of its own, and a repeat adds nothing twice.
+/// </summary>
+internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> parts)
+{
+    public bool IsNeeded =>
+        !source.Options.SkipsValues && parts.Any(part => part.Values is not null || part.Result.Items.Count > 0);
+
+    private ZabbixWriter Writer => source.Writer;
+
+    /// <summary>The copy, for an undo that has no configuration.</summary>
+    public async Task<TemporaryCopy> DescribeCopyAsync(CancellationToken cancellation) =>
+        CopyOf(Select(await Writer.ReadValueTablesAsync(cancellation).ConfigureAwait(false), null));
+
+    public async Task RunAsync(Operation operation, CancellationToken cancellation)
+    {
+        if (!IsNeeded)
+        {
+            return;
+        }
+
+        await WaitForHousekeeper.RunAsync(Writer.Deployment, operation.Progress, cancellation).ConfigureAwait(false);
+        var tables = await Writer.ReadValueTablesAsync(cancellation).ConfigureAwait(false);
+        var restored = parts.Where(part => part is { Values: null, Result.Items.Count: > 0 }).ToList();
+        var lacking = restored.Count == 0
+            ? null
+            : await DeletedValues.SinceAsync(Writer, restored, operation, cancellation).ConfigureAwait(false);
+        if (Select(tables, lacking) is [_, ..] readings)
+        {
+            var copy = CopyOf(readings);
+            var plan = await copy.PlanAsync(cancellation).ConfigureAwait(false);
+            await copy
+                .UseAsync(plan, one => MergeAsync(one, readings, operation, cancellation), operation, cancellation)
+                .ConfigureAwait(false);
+        }
+
+        if (tables.Where(table => lacking?.Contains(table.Name) == false).ToList() is [_, ..] complete)
+        {
+            await CountAsync(restored, complete, cancellation).ConfigureAwait(false);
+        }
+
+        operation.Warn(parts.Where(part => part.ValuesFound < part.Values?.DeletedRows).Select(part =>
+            $"Transaction {part.Mistake.Xid} deleted {part.Values!.DeletedRows} rows, and the copy shows "
+            + $"{part.ValuesFound} of them. For values in compressed chunks, name the items with -ItemId."));
+    }
+
+    private List<Reading> Select(IReadOnlyList<ValueTable> tables, HashSet<string>? lacking) =>
+    [
+        .. from part in parts
+           where part.Values is not null || part.Result.Items.Count > 0
+           let values = part.Values ?? ValueSelection.Of(part.Result.Items) with { Tables = lacking }
+           let names = tables.Select(table => table.Name).Where(name => values.Tables?.Contains(name) != false).ToList()
+           where names.Count > 0
+           let scripts = values.Scripts(Writer.Schema, part.Mistake.Xid, names)
+           select new Reading(part, part.Stop(isBefore: true, scripts), names),
+    ];
+
+    private TemporaryCopy CopyOf(List<Reading> readings) =>
+        source.Copy(readings.Select(one => one.Stop), readings.SelectMany(one => one.Tables).Distinct());
+
+    // The copy may have taken hours, in which retention drops partitions. So the catalog is read again.
+    private async Task MergeAsync(
+        RecoveredCopy copy, List<Reading> readings, Operation operation, CancellationToken cancellation)
+    {
+        var owner = new OwnerQuery(Writer.Primary, Writer.Server, Writer.Schema);
+        foreach (var table in await Writer.ReadValueTablesAsync(cancellation).ConfigureAwait(false))
+        {
+            var own = readings.FindAll(one => copy.Stops.Contains(one.Stop) && one.Tables.Contains(table.Name));
+            if (own.Count == 0)
+            {
+                continue;
+            }
+
+            using var transaction = await Writer.OpenAsync(source.Options.Copy.TimeLimit, operation, cancellation)
+                .ConfigureAwait(false);
+            var sources = own.Select(Func<Stream, CancellationToken, Task> (one) =>
+                (rows, stop) => copy.ReadAsync(one.Stop, one.Tables.IndexOf(table.Name), rows, stop));
+            var results = await new ValueMerge(transaction, Writer.Schema, table, owner).RunAsync(sources, cancellation)
+                .ConfigureAwait(false);
+            foreach (var (part, result) in own.Select(one => one.Part).Zip(results))
+            {
+                part.Source ??= copy.Plan;
+                part.ValuesFound += result.Found;
+                part.ValuesAdded += result.Added;
+            }
+
+            operation.Warn(results.Select(result => result.Warning).OfType<string>().Distinct());
+        }
+    }
+
+    // A script takes the number of values for a sign that they are there, whether or not a copy was needed.
+    private async Task CountAsync(List<UndoPart> restored, List<ValueTable> tables, CancellationToken cancellation)
+    {
+        var counts = tables.Select(table =>
+            $"(SELECT count(*) FROM {Writer.Schema.Quoted}.{table.Name} WHERE itemid = ANY (items) AND clock <= time)");
+        var rows = restored.Select((part, index) =>
+            $"({index}, '{{{string.Join(',', part.Result.Items)}}}'::bigint[], "
+            + $"{part.Path.CommittedAt!.Value.ToUnixTimeSeconds()})");
+        var query = $"SELECT ({string.Join(" + ", counts)})::text "
+            + $"FROM (VALUES {string.Join(", ", rows)}) parts (number, items, time) ORDER BY number";
+        var (lines, _) = await DrException.TryAsync(() => Writer.SelectAsync(query, cancellation))
+            .ConfigureAwait(false);
+        foreach (var (part, line) in restored.Zip(lines ?? []))
+        {
+            part.ValuesFound += long.Parse(line, CultureInfo.InvariantCulture);
+        }
+    }
+
+    private sealed record Reading(UndoPart Part, CopyStop Stop, List<string> Tables);
+}

@@ -1,0 +1,38 @@
+using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Zabbix;
+
+namespace ZabbixDR.Engine.Recovery.Host.Values;
+
+/// <summary>Which values are read in a copy from just before a commit.</summary>
+/// <param name="Choice">A script that sets psql's variable <c>items</c> for read-values.sql.</param>
+internal sealed record ValueSelection(string Choice)
+{
+    private static readonly string s_read = EmbeddedText.Read("read-values.sql");
+
+    /// <summary>The only tables that can lack values; null if any can.</summary>
+    public IReadOnlyCollection<string>? Tables { get; init; }
+
+    /// <summary>The number of rows that the WAL shows as deleted, if exactly these are read.</summary>
+    public long? DeletedRows { get; private init; }
+
+    public static ValueSelection Of(IEnumerable<long> items) =>
+        new($"SELECT '{{{string.Join(',', items)}}}' AS items \\gset\n");
+
+    /// <summary>The rows that the transaction itself deleted. No index leads to them.</summary>
+    public static ValueSelection Deleted(long rows) => new("SELECT '' AS items \\gset\n") { DeletedRows = rows };
+
+    /// <summary>
+    /// The values of the items that the transaction deleted or changed. If some hosts are named, only their items
+    /// count, with those of the hosts that they discovered and of the hosts that inherited from them.
+    /// </summary>
+    public static ValueSelection OfChangedItems(ZabbixSchema schema, uint xid, IEnumerable<long> hosts) => new(
+        TransactionRows.Find(schema, xid) + $"SELECT '{{{string.Join(',', hosts)}}}' AS hosts \\gset\n"
+        + EmbeddedText.Read("find-changed-items.sql"));
+
+    /// <summary>A script for each table. They must run in this order, and in one session.</summary>
+    public string[] Scripts(ZabbixSchema schema, uint xid, IEnumerable<string> tables) =>
+    [
+        .. tables.Select((table, index) =>
+            (index == 0 ? $"\\set xid {xid}\n{schema.SetVariable}{Choice}" : "") + $"\\set table {table}\n{s_read}"),
+    ];
+}

@@ -1,0 +1,83 @@
+using System.Management.Automation;
+using ZabbixDR.Completers;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.Host;
+using ZabbixDR.Pipeline.Cmdlets;
+using ZabbixDR.Pipeline.Parameters;
+
+namespace ZabbixDR.Commands.Recovery;
+
+/// <summary>A cmdlet that undoes transactions of Zabbix from a copy of the database.</summary>
+public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
+{
+    /// <summary>Brings back only the configuration. Values that Zabbix has deleted stay deleted.</summary>
+    [Parameter]
+    public SwitchParameter SkipValues { get; set; }
+
+    /// <summary>
+    /// Leaves the configuration as it is, and adds only the missing values of the items that the transactions deleted
+    /// or changed. Use it after -SkipValues, or after an interruption.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter ValuesOnly { get; set; }
+
+    /// <summary>
+    /// Renames a new host that has the technical name of one that comes back, as after autoregistration. It becomes
+    /// NAME-new-ID in the same transaction, and keeps its items and values.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter RenameNewHost { get; set; }
+
+    /// <summary>Restores all tables into the copy. Default: the large ones that are not read are left out.</summary>
+    [Parameter]
+    public SwitchParameter FullCopy { get; set; }
+
+    /// <summary>
+    /// Node on which the copy is made. Default: the first suitable one: scratch nodes, then standbys, then the primary.
+    /// </summary>
+    [Parameter, ArgumentCompleter(typeof(NodeCompleter)), ValidateNotNullOrEmpty]
+    public string? Node { get; set; }
+
+    /// <summary>
+    /// Directory on the node in which the copy is made. Default: the parent of PostgreSQL's data directory.
+    /// </summary>
+    [Parameter, Form(TextForm.PlainPath)]
+    public string? Directory { get; set; }
+
+    /// <summary>
+    /// Number of processes for the restore of the copy, and for pg_amcheck in a drill, 1 to 999. Default: 1.
+    /// </summary>
+    [Parameter, ValidateRange(1, 999)]
+    public int Processes { get; set; } = 1;
+
+    /// <summary>
+    /// Time after which a copy is stopped and removed, counted from its start, such as 12h; up to 49d. Larger databases
+    /// and more WAL need more time. Default: 24 hours.
+    /// </summary>
+    [Parameter, Alias("TimeLimit"), Duration(IsLimit = true)]
+    public TimeSpan Timeout { get; set; } = CopyRequest.DefaultTimeLimit;
+
+    private protected UndoOptions Options() => new(ICopyParameters.Apply(this, new CopyRequest { IsFull = FullCopy }))
+    {
+        SkipsValues = SkipValues,
+        IsValuesOnly = ValuesOnly,
+        RenamesNewHost = RenameNewHost,
+    };
+
+    private protected async Task UndoAsync<T>(
+        ZabbixUndo<T> undo, ChangePermit permit, string activity, CancellationToken cancellation)
+    {
+        using var progress = Progress(activity);
+        var operation = new Operation(permit, progress, Messages());
+        if (await undo.RestoreConfigurationAsync(operation, cancellation))
+        {
+            Say("The configuration is back. Missing values follow. If you interrupt that, repeat the command later "
+                + "with -ValuesOnly.");
+        }
+
+        var failure = await undo.RestoreValuesAsync(operation, cancellation);
+        WriteObject(undo.Results.ToList(), enumerateCollection: true);
+        WriteFailuresLast(failure is null ? [] : [failure]);
+    }
+}
