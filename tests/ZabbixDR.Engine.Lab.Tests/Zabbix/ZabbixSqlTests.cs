@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.Host.Values;
 using ZabbixDR.Engine.Recovery.PointInTime.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Ids;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -151,6 +152,73 @@ public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<Plain
         await change.UndoAsync();
 
         Assert.Equal(tasks, (await change.QueryAsync($"SELECT {query} ORDER BY 1, 2")).Replace('\n', ' '));
+    }
+
+    [Theory]
+    [InlineData("7.0")]
+    [InlineData("8.0")]
+    public async Task Several_transactions_are_undone_together_or_not_at_all(string version)
+    {
+        var change = await SampleChange.MakeAsync(postgres, version, "UPDATE hosts SET description = 'a'");
+        await change.AddAsync("UPDATE hosts SET description = 'b' WHERE hostid = 11; DELETE FROM hosts_groups");
+        await change.AddAsync(DeleteHost);
+        await change.QueryAsync("UPDATE hosts SET description = 'later' WHERE hostid = 12");
+        var now = await change.DumpAsync();
+
+        var refusal = await Assert.ThrowsAsync<DrException>(() => change.UndoAllAsync());
+        Assert.Equal(("ChangeConflicts", now), (refusal.Id, await change.DumpAsync()));
+        var results = await change.UndoAllAsync(overwrites: true);
+
+        Assert.Equal([0, 1, 3], results.Select(result => result.Reverted));
+        Assert.Equal(change.Before, await change.DumpAsync());
+        Assert.Equal("3|1", await change.QueryAsync("SELECT count(*), count(DISTINCT xmin::text) FROM auditlog"));
+    }
+
+    [Fact]
+    public async Task A_new_host_gives_up_its_name_only_on_request()
+    {
+        var change = await SampleChange.MakeAsync(postgres, "7.0", DeleteHost);
+        await change.QueryAsync("INSERT INTO hosts (hostid, host, name) VALUES (13, 'web01', 'web01')");
+        await change.QueryAsync("DELETE FROM changelog");
+
+        await Assert.ThrowsAsync<DrException>(() => change.RestoreHostAsync("web01"));
+        var result = await change.RestoreHostAsync("web01", renames: true);
+
+        Assert.Equal(["web01-new-13"], result.Renamed.Values);
+        Assert.Equal(
+            "11|web01|WEB01|1\n13|web01-new-13|WEB01-NEW-13|2",
+            await change.QueryAsync(
+                "SELECT hostid, host, name_upper, operation "
+                    + "FROM hosts JOIN changelog ON objectid = hostid ORDER BY 1"));
+    }
+
+    [Fact]
+    public async Task Deleted_values_come_back_once_and_only_for_items_that_exist()
+    {
+        var change = await SampleChange.MakeAsync(postgres, "7.0", "DELETE FROM history_uint");
+        await change.QueryAsync("DELETE FROM items WHERE itemid = 102");
+
+        var first = await change.MergeAsync((_, _) => ValueSelection.Deleted(2));
+        var second = await change.MergeAsync((_, _) => ValueSelection.Of([101]));
+
+        Assert.Equal((2, 1, 1, 0), (first.Found, first.Added, second.Found, second.Added));
+        Assert.Equal("101|9", await change.QueryAsync("SELECT itemid, value FROM history_uint"));
+    }
+
+    [Theory]
+    [InlineData("7.0", 11, "101")]
+    [InlineData("8.0", 10, "101\n102")]
+    public async Task Values_alone_come_back_for_the_named_host_or_the_hosts_of_a_template(
+        string version, long host, string items)
+    {
+        var change = await SampleChange.MakeAsync(postgres, version, "UPDATE items SET history = '1h'");
+        await change.QueryAsync("DELETE FROM history_uint");
+
+        await change.MergeAsync((schema, xid) => ValueSelection.OfChangedItems(schema, xid, [host]));
+
+        Assert.Equal(items, await change.QueryAsync("SELECT itemid FROM history_uint ORDER BY 1"));
+        await change.UndoAsync();
+        Assert.Equal(change.Before, await change.DumpAsync());
     }
 
     [Fact]

@@ -1,0 +1,128 @@
+namespace ZabbixDR.Lab.Tests;
+
+/// <summary>The copy without large tables, with each kind of backup set and table. Run it on each generation.</summary>
+[Collection(LabTestGroup.Name)]
+[Trait("Category", "Campaign")]
+public sealed class TemporaryCopyTests(LabFixture fixture) : IAsyncLifetime
+{
+    private const string Macro = "SELECT value FROM globalmacro WHERE globalmacroid = 900";
+    private const string Tables =
+        """
+        SET ROLE zabbix;
+        INSERT INTO globalmacro (globalmacroid, macro, value) VALUES (900, '{$COPY}', 'right');
+        CREATE TABLE history_days (itemid bigint, clock int, value text) PARTITION BY RANGE (clock);
+        CREATE TABLE first_day PARTITION OF history_days DEFAULT TABLESPACE cold;
+        INSERT INTO history_days SELECT 1, i, repeat('x', 300) FROM generate_series(1, 12000) i;
+        INSERT INTO history_text SELECT 1, extract(epoch FROM now()), repeat('x', 300), i
+        FROM generate_series(1, 12000) i
+        """;
+
+    private readonly LabPgBackRest _pgBackRest = new(fixture.Lab);
+    private string _leader = "";
+
+    private TwoSiteLab Lab => fixture.Lab;
+
+    public async Task InitializeAsync()
+    {
+        await Lab.WaitHealthyAsync();
+        _leader = await Lab.LeaderAsync();
+        foreach (var host in Lab.Plan.WithRole(LabPlan.PostgresRole))
+        {
+            await Lab.ExecCheckedAsync(host.Name, "install", "-d", "-o", "postgres", "/srv/cold");
+        }
+
+        await Lab.QueryAsync(_leader, "zabbix", "CREATE TABLESPACE cold OWNER zabbix LOCATION '/srv/cold'");
+        await QueryAsync(Tables);
+    }
+
+    public Task DisposeAsync() => Lab.ResetAsync();
+
+    [Fact]
+    public async Task One_restore_without_history_serves_all_transactions_across_a_switchover()
+    {
+        var hasBlocks = !(await _pgBackRest.RunAsync(_leader, "info", "--output=json"))
+            .Output.Contains("\"version\":\"2.45\"", StringComparison.Ordinal);
+        string[] bundled = hasBlocks ? ["--repo1-bundle", "--repo1-block"] : ["--repo1-bundle"];
+        foreach (var type in (string[])["full", "diff", "incr"])
+        {
+            await QueryAsync("UPDATE history_days SET value = 'y' WHERE clock = 1; UPDATE items SET name = name "
+                + "WHERE itemid % 100 = 0");
+            await BackUpAsync([$"--type={type}", .. bundled]);
+        }
+
+        await RemoveHistoryFromRepositoryAsync();
+        await QueryAsync("DELETE FROM history_days WHERE clock % 7 = 0; DELETE FROM history_text WHERE ns % 7 = 0");
+        await Lab.QueryAsync(_leader, "zabbix", "VACUUM");
+
+        // The commit record lists each stale cache entry, so this one covers several pages.
+        const string LongCommit = "DO $$ BEGIN FOR i IN 1..150 LOOP "
+            + "EXECUTE format('CREATE TYPE t%s AS (a int, b int, c int)', i); "
+            + "END LOOP; END $$";
+        List<string> transactions = [await ChangeAsync("a"), await ChangeAsync("b", LongCommit)];
+        fixture.Session.Run("Invoke-PatroniSwitchover -Confirm:$false").Require();
+        await Lab.WaitHealthyAsync();
+        _leader = await Lab.LeaderAsync();
+
+        // This commit is the first record of a segment, unless Zabbix writes at that moment.
+        transactions.Add(await ChangeAsync("c", "DO $$ BEGIN PERFORM pg_switch_wal(); END $$"));
+        await _pgBackRest.ArchiveWalAsync(_leader);
+        await using var calls = await PgBackRestCalls.StartAsync(Lab);
+
+        var undone = fixture.Session.Run($"Undo-ZabbixChange {string.Join(',', transactions)} -Confirm:$false");
+
+        Assert.Equal([1, 1, 1], undone.Require().As<ZabbixChangeUndo>().Select(result => result.Reverted));
+        Assert.Empty(undone.Warnings);
+        Assert.Equal("right", await QueryAsync(Macro));
+        Assert.Single(await calls.ReadAsync(), call => call.EndsWith(" restore", StringComparison.Ordinal));
+        var drill = fixture.Session.Run("Test-DrReadiness recovery.drill").As<DrCheck>();
+        Assert.NotEqual(CheckStatus.Pass, Assert.Single(drill).Status);
+        var table = $"Restore-PgTable globalmacro -TargetXid {transactions[0]} -Confirm:$false -NewName";
+        fixture.Session.Run($"{table} lean").Require();
+        Assert.Equal("a", await QueryAsync("SELECT value FROM lean WHERE globalmacroid = 900"));
+        var full = fixture.Session.Run($"{table} whole -FullCopy").SingleError;
+        Assert.StartsWith("RestoreDrillFailed,", full.FullyQualifiedErrorId, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Where_that_copy_cannot_be_read_another_is_made_and_a_warning_says_why()
+    {
+        await BackUpAsync("--type=diff");
+        var locked = await ChangeAsync("a", "LOCK TABLE hosts");
+        await QueryAsync("ALTER TABLE history_days RENAME TO history_aside");
+        await _pgBackRest.ArchiveWalAsync(_leader);
+
+        var undone = fixture.Session.Run($"Undo-ZabbixChange {locked} -Confirm:$false").Require();
+        var renamed = fixture.Session
+            .Run($"Restore-PgTable history_days -NewName old_days -TargetXid {locked} -Confirm:$false").Require();
+
+        Assert.Contains("lock timeout", Assert.Single(undone.Warnings), StringComparison.Ordinal);
+        Assert.Equal("right", await QueryAsync(Macro));
+        Assert.Contains("table first_day was left out", Assert.Single(renamed.Warnings), StringComparison.Ordinal);
+        Assert.Equal("12000", await QueryAsync("SELECT count(*) FROM old_days"));
+    }
+
+    private async Task BackUpAsync(params string[] options) =>
+        Assert.Equal(0, (await _pgBackRest.RunAsync(_leader, ["backup", "--start-fast", .. options])).ExitCode);
+
+    // A restore that reads one of these files fails. They are too large for a bundle.
+    private async Task RemoveHistoryFromRepositoryAsync()
+    {
+        var files = await QueryAsync(
+            "SELECT pg_relation_filenode('first_day') || '|' || pg_relation_filenode(tableoid) "
+                + "FROM history_text WHERE itemid = 1 LIMIT 1");
+        var listed = await _pgBackRest.RunAsync(
+            _leader, "repo-ls", "--log-level-console=off", "--recurse", $@"--filter=/({files})(\.[a-z]+)?$", "backup");
+        var paths = listed.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.True(paths.Length >= 2, listed.Output);
+        foreach (var path in paths)
+        {
+            await _pgBackRest.RunAsync(_leader, "repo-rm", $"backup/{path}");
+        }
+    }
+
+    private Task<string> ChangeAsync(string value, string more = "") => QueryAsync(
+        $"UPDATE globalmacro SET value = '{value}' WHERE globalmacroid = 900; {more}; SELECT txid_current()");
+
+    private Task<string> QueryAsync(string query) =>
+        Lab.QueryAsync(_leader, "zabbix", $"SET search_path = {Lab.Plan.Generation.ZabbixSchema}; {query}");
+}
