@@ -35,6 +35,9 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
     /// <summary>The last object from the pipeline, with the properties that no parameter takes.</summary>
     internal PSObject? Piped { get; set; }
 
+    /// <summary>The advice if <see cref="TakesOneInput"/> refuses a pipeline.</summary>
+    protected virtual string SeveralInputsRemedy => "Select the one that you mean, for example with Where-Object.";
+
     /// <summary>The warning for an empty pipeline, where silence could pass for success; null for none.</summary>
     protected virtual string? EmptyPipelineWarning => null;
 
@@ -177,12 +180,12 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
         [.. MyInvocation.BoundParameters.Keys.Select(name => GetType().GetProperty(name)?.GetValue(this))];
 
     /// <error>The pipeline has several objects, and the command accepts one.</error>
-    private static DrException SeveralInputs() => DrException.Of(
+    private DrException SeveralInputs() => DrException.Of(
         DrErrorKind.Precondition,
         null,
         "Reading the pipeline",
         "it contains several objects, and this command accepts only one",
-        "Nothing was changed. Select the one that you mean, for example with Where-Object.");
+        $"Nothing was changed. {SeveralInputsRemedy}");
 
     private void Run(Func<CancellationToken, Task> body)
     {

@@ -202,6 +202,7 @@ public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<Plain
         var second = await change.MergeAsync((_, _) => ValueSelection.Of([101]));
 
         Assert.Equal((2, 1, 1, 0), (first.Found, first.Added, second.Found, second.Added));
+        Assert.Equal([102], first.MissingItems);
         Assert.Equal("101|9", await change.QueryAsync("SELECT itemid, value FROM history_uint"));
     }
 

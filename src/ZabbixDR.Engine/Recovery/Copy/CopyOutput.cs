@@ -50,6 +50,9 @@ internal sealed class CopyOutput
     /// </summary>
     public string? DiskFull { get; private set; }
 
+    /// <summary>The line with which the server has given up at a record of the WAL; null if it has not.</summary>
+    public string? Panic { get; private set; }
+
     /// <summary>The error that pgBackRest reported; null if it reported none.</summary>
     public string? RestoreError
     {
@@ -97,6 +100,7 @@ internal sealed class CopyOutput
         {
             Log = Log.Then(line);
             DiskFull ??= line.Contains("No space left on device", StringComparison.Ordinal) ? line : null;
+            Panic ??= line.Contains("] PANIC:  ", StringComparison.Ordinal) ? line : null;
             _tail.Enqueue(line);
             while (_tail.Count > LogTailLines)
             {

@@ -33,7 +33,7 @@ internal sealed class RunCopy(DeploymentSession deployment, CopyRequest request,
                     .ConfigureAwait(false);
             }
 
-            var failure = $"{_output.TextOf(CopyOutput.Read)}. {_output.Log.Fatal}".TrimEnd(' ', '.');
+            var failure = $"{_output.TextOf(CopyOutput.Read)}. {_output.Panic ?? _output.Log.Fatal}".TrimEnd(' ', '.');
             return (_output.StopsRead, _output.StopsRead < plan.Stops.Count ? failure : null);
         }
         catch (DrException failure) when (plan.Stops[0].Scripts.Count == 0 && plan.LeftOut.MayExplain(failure.Finding))

@@ -10,7 +10,7 @@ internal static class HostErrors
 
     /// <summary>The warning before a deletion by discovery is undone without its cause.</summary>
     public const string DiscoveryDeletesAgain =
-        "Discovery has deleted these objects. It deletes them again at its next run, unless its rule finds them then. "
+        "These are discovered objects. Discovery deletes them again at its next run, unless its rule finds them then. "
         + "Disable the rule first, or undo its change together with the deletions: pipe Find-PgRecoveryTarget with "
         + "-IncludeDiscovery into Undo-ZabbixChange.";
 

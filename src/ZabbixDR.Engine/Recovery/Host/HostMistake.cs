@@ -15,7 +15,7 @@ internal sealed record HostMistake(uint Transaction, DateTimeOffset? Time, IRead
 
     public uint Xid => Transaction;
 
-    public bool IsOfDiscovery => Deletions.Any(DiscoveryDeletions.IsOfServer);
+    public bool IsOfDiscovery { get => field || Deletions.Any(DiscoveryDeletions.IsOfServer); init; }
 
     /// <summary>Chooses among all that the copy shows of the transaction.</summary>
     /// <returns>What comes back, what stays away, and whether that is the whole transaction.</returns>

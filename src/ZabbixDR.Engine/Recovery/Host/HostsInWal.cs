@@ -57,15 +57,8 @@ internal sealed class HostsInWal(
     /// <summary>
     /// Whether the WAL proves that a transaction deleted no host and unlinked no template. False if it cannot tell.
     /// </summary>
-    public async Task<bool> LostNothingAsync(uint transaction, RecoveryPath path, CancellationToken cancellation)
+    public bool LostNothing(PgWalTransaction? found)
     {
-        if (path.CommittedAt is not { } time)
-        {
-            return false;
-        }
-
-        var found = await FindAsync(transaction, time, path.Timeline, cancellation).ConfigureAwait(false);
-
         // A file without a name may have been one of the two tables.
         return found is { IsPartial: false } own
             && Deleted(own, "hosts") + Deleted(own, "hosts_templates") == 0

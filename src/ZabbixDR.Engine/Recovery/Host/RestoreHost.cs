@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Host.Values;
 using ZabbixDR.Engine.Recovery.Targets;
+using ZabbixDR.Engine.Recovery.Targets.Transactions;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.Host;
@@ -48,23 +49,24 @@ public static class RestoreHost
             select (given ?? new ChangeTarget(mistake.Xid, null, null)) with { Time = mistake.Time };
         var (source, paths) = await UndoSource.FindAsync(writer, options, [.. targets], progress, cancellation)
             .ConfigureAwait(false);
-        var found = mistakes.Zip(paths).OrderByDescending(one => one.Second.At).ToList();
-
-        // Without a time, neither the audit log nor a search has shown that it is the right kind of transaction.
-        foreach (var (mistake, path) in found.Where(one => one.First.Time is null))
+        var parts = new List<UndoPart>();
+        foreach (var (mistake, path) in mistakes.Zip(paths).OrderByDescending(one => one.Second.At))
         {
-            if (await wal.LostNothingAsync(mistake.Xid, path, cancellation).ConfigureAwait(false))
-            {
-                throw HostErrors.NothingToRestore(mistake.Xid);
-            }
+            // Without a time, neither the audit log nor a search has shown that it is the right kind of transaction.
+            var found = mistake.Time is null && path.CommittedAt is { } time
+                ? await wal.FindAsync(mistake.Xid, time, path.Timeline, cancellation).ConfigureAwait(false)
+                : null;
+            var isOfDiscovery = new DiscoveryDeletions(writer.Tables).DeletedOnlyDiscovered(found);
+            parts.Add(wal.LostNothing(found)
+                ? throw HostErrors.NothingToRestore(mistake.Xid)
+                : PartOf(source, mistake with { IsOfDiscovery = isOfDiscovery }, path));
         }
 
-        if (!options.IsValuesOnly && mistakes.Any(mistake => mistake.IsOfDiscovery))
+        if (!options.IsValuesOnly && parts.Exists(part => part.Mistake.IsOfDiscovery))
         {
             messages?.Report(new OperationMessage(IsWarning: true, HostErrors.DiscoveryDeletesAgain));
         }
 
-        var parts = found.ConvertAll(one => PartOf(source, one.First, one.Second));
         return await new ZabbixUndo<ZabbixHostRestore>(source, parts, (part, time) => ResultOf(writer, part, time))
             .PlanAsync(copy => Ask(source, mistakes, [find.Renames, .. copy]), mayHaveValues: true, clock, cancellation)
             .ConfigureAwait(false);

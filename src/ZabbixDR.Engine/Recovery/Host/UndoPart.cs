@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.Host.Change;
 using ZabbixDR.Engine.Recovery.Host.Values;
 using ZabbixDR.Engine.Recovery.Targets;
 
@@ -24,6 +25,10 @@ internal sealed class UndoPart(IMistake mistake, RecoveryPath path)
 
     /// <summary>The values to compare with production, if they are known without its configuration.</summary>
     public ValueSelection? Values { get; init; }
+
+    /// <summary>Whether it only deleted values, and no user has asked Zabbix for that.</summary>
+    public bool IsOfHousekeeper =>
+        !HasConfiguration && mistake is ZabbixChange { Entries: [], Cleared: [], IsOfDiscovery: false };
 
     public UndoResult Result { get; set; } = new();
 

@@ -3,6 +3,9 @@ namespace ZabbixDR.Engine.Recovery.Host;
 /// <summary>What finish-restore.sql prints for one transaction of Zabbix.</summary>
 internal sealed record UndoResult
 {
+    /// <summary>The number of the transaction that has written the rows back.</summary>
+    public uint UndoneBy { get; init; }
+
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
     public IReadOnlyList<string> Relinked { get; init; } = [];

@@ -11,17 +11,23 @@ internal static class WaitForHousekeeper
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
 
-    // The process shows what it does in its title (src/zabbix_server/housekeeper/housekeeper.c).
-    private static readonly ObservingCommand s_isDeleting =
-        new("pgrep", "-f", "^[^ ]*zabbix_server: housekeeper .removing deleted items data")
+    /// <summary>Waits. A server that does not answer is not waited for.</summary>
+    /// <param name="deployment">The deployment.</param>
+    /// <param name="includesExpiry">
+    /// Whether to wait while it deletes expired values too. It reads all storage periods at the beginning.
+    /// </param>
+    /// <param name="progress">Is told of the wait.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    public static async Task RunAsync(
+        DeploymentSession deployment, bool includesExpiry, IProgress<OperationProgress>? progress,
+        CancellationToken cancellation)
+    {
+        // The process shows what it does in its title (src/zabbix_server/housekeeper/housekeeper.c).
+        var work = includesExpiry ? "(deleted items data|old history and trends)" : "deleted items data";
+        var search = new ObservingCommand("pgrep", "-f", $"^[^ ]*zabbix_server: housekeeper .removing {work}")
         {
             AcceptedExitCodes = [0, 1],
         };
-
-    /// <summary>Waits. A server that does not answer is not waited for.</summary>
-    public static async Task RunAsync(
-        DeploymentSession deployment, IProgress<OperationProgress>? progress, CancellationToken cancellation)
-    {
         var servers = deployment.Nodes.With(NodeRole.ZabbixServer);
         await Poll.UpTo(s_pause).UntilAsync(IsIdleAsync, cancellation).ConfigureAwait(false);
 
@@ -35,8 +41,8 @@ internal static class WaitForHousekeeper
 
             return !isDeleting;
         }
-    }
 
-    private static async Task<bool> IsDeletingAsync(INode node, CancellationToken cancellation) =>
-        (await node.RunAsync(s_isDeleting, cancellation).ConfigureAwait(false)).ExitCode == 0;
+        async Task<bool> IsDeletingAsync(INode node, CancellationToken stop) =>
+            (await node.RunAsync(search, stop).ConfigureAwait(false)).ExitCode == 0;
+    }
 }

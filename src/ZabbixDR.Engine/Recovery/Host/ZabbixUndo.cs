@@ -33,6 +33,9 @@ public sealed class ZabbixUndo<T>
     /// <summary>A result for each transaction, the newest first.</summary>
     public IEnumerable<T> Results => _parts.Select(part => _describe(part, _elapsed));
 
+    /// <summary>Whether values were written that the value cache of a running server does not know.</summary>
+    public bool HasAddedValues => _parts.Any(part => part.ValuesAdded > 0);
+
     /// <summary>Undoes all transactions in the configuration, or changes nothing.</summary>
     /// <returns>Whether it is back, and values are to follow.</returns>
     /// <exception cref="DrException">Those of <see cref="TemporaryCopy"/>, <see cref="UndoTransaction"/>.</exception>

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.Targets.Transactions;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Zabbix;
 
@@ -17,6 +18,8 @@ namespace ZabbixDR.Engine.Recovery.Host;
 internal sealed record ZabbixWriter(
     DeploymentSession Deployment, INode Primary, int Timeline, PgLsn Lsn, ZabbixSchema Schema)
 {
+    public ZabbixTables Tables => new(Server.Database, Schema.Name);
+
     public PostgresSettings Server => Deployment.Topology.Postgres!;
 
     /// <summary>Finds the primary and the schema. Changes nothing.</summary>

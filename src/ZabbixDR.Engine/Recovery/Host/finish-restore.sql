@@ -152,13 +152,14 @@ WHERE relname = 'items' AND (content->>'flags')::int & 3 = 0 AND (
     OR id IN (SELECT id FROM changes WHERE name IN ('history', 'trends')));
 
 SELECT jsonb_build_object(
+    'UndoneBy', txid_current() % 4294967296,
     'Items', (SELECT coalesce(jsonb_agg(itemid), '[]') FROM with_values),
     'Renamed', (SELECT coalesce(jsonb_object_agg(hostid, host), '{}') FROM renamed),
     'Discovered', (
         SELECT coalesce(jsonb_object_agg(kind, ids), '{}') FROM (
             SELECT kind, jsonb_agg(content->(kind || 'id'))
             FROM new_rows JOIN unnest('{host, item, trigger, graph}'::text[]) kind ON relname = kind || 's'
-            WHERE content->>'flags' = '4' GROUP BY kind) kinds (kind, ids)),
+            WHERE (content->>'flags')::int & 4 = 4 GROUP BY kind) kinds (kind, ids)),
     'Hosts', (SELECT coalesce(jsonb_agg(host ORDER BY host), '[]') FROM back),
     'Relinked', (
         SELECT coalesce(jsonb_agg(DISTINCT host), '[]') FROM linked WHERE host NOT IN (SELECT host FROM back)),

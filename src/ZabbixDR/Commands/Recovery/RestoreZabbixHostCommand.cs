@@ -103,12 +103,17 @@ public sealed class RestoreZabbixHostCommand : ZabbixUndoCmdlet
 
     /// <summary>
     /// A name with wildcards stands for its matches in all deletions since the oldest backup, not only in the last one.
+    /// Without a name, several transactions may be piped in.
     /// </summary>
     [Parameter]
     public SwitchParameter All { get; set; }
 
     /// <inheritdoc/>
-    protected override bool TakesOneInput => _hasTransaction |= TargetXid != 0 && Name.Length > 0;
+    protected override bool TakesOneInput => _hasTransaction |= TargetXid != 0 && (!All || Name.Length > 0);
+
+    /// <inheritdoc/>
+    protected override string SeveralInputsRemedy =>
+        $"{base.SeveralInputsRemedy} To undo all of these transactions, give -All and no name.";
 
     /// <inheritdoc/>
     protected override string EmptyPipelineWarning => "The pipeline is empty, so no host was restored.";

@@ -78,6 +78,12 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
 
         var failure = await undo.RestoreValuesAsync(operation, cancellation);
         WriteObject(undo.Results.ToList(), enumerateCollection: true);
+        if (undo.HasAddedValues)
+        {
+            Say("Graphs show the restored values now. Triggers and calculated items read the server's value cache. "
+                + "If they need these values, restart the active Zabbix server.");
+        }
+
         WriteFailuresLast(failure is null ? [] : [failure]);
     }
 }

@@ -5,6 +5,7 @@ namespace ZabbixDR.Lab.Tests;
 [Trait("Category", "Campaign")]
 public sealed class TemporaryCopyTests(LabFixture fixture) : IAsyncLifetime
 {
+    private const string Stanza = "--stanza=zabbix-cluster";
     private const string Macro = "SELECT value FROM globalmacro WHERE globalmacroid = 900";
     private const string Tables =
         """
@@ -101,8 +102,8 @@ public sealed class TemporaryCopyTests(LabFixture fixture) : IAsyncLifetime
         Assert.Equal("12000", await QueryAsync("SELECT count(*) FROM old_days"));
     }
 
-    private async Task BackUpAsync(params string[] options) =>
-        Assert.Equal(0, (await _pgBackRest.RunAsync(_leader, ["backup", "--start-fast", .. options])).ExitCode);
+    private Task<CommandOutcome> BackUpAsync(params string[] options) =>
+        _pgBackRest.RunAsync(_leader, [Stanza, "backup", "--start-fast", .. options]);
 
     // A restore that reads one of these files fails. They are too large for a bundle.
     private async Task RemoveHistoryFromRepositoryAsync()
@@ -111,17 +112,19 @@ public sealed class TemporaryCopyTests(LabFixture fixture) : IAsyncLifetime
             "SELECT pg_relation_filenode('first_day') || '|' || pg_relation_filenode(tableoid) "
                 + "FROM history_text WHERE itemid = 1 LIMIT 1");
         var listed = await _pgBackRest.RunAsync(
-            _leader, "repo-ls", "--log-level-console=off", "--recurse", $@"--filter=/({files})(\.[a-z]+)?$", "backup");
+            _leader, Stanza, "repo-ls", "--log-level-console=off", "--recurse",
+            $@"--filter=/({files})(\.[a-z]+)?$", "backup");
         var paths = listed.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.True(paths.Length >= 2, listed.Output);
         foreach (var path in paths)
         {
-            await _pgBackRest.RunAsync(_leader, "repo-rm", $"backup/{path}");
+            await _pgBackRest.RunAsync(_leader, Stanza, "repo-rm", $"backup/{path}");
         }
     }
 
     private Task<string> ChangeAsync(string value, string more = "") => QueryAsync(
-        $"UPDATE globalmacro SET value = '{value}' WHERE globalmacroid = 900; {more}; SELECT txid_current()");
+        $"BEGIN; UPDATE globalmacro SET value = '{value}' WHERE globalmacroid = 900; {more}; "
+            + "SELECT txid_current(); COMMIT");
 
     private Task<string> QueryAsync(string query) =>
         Lab.QueryAsync(_leader, "zabbix", $"SET search_path = {Lab.Plan.Generation.ZabbixSchema}; {query}");

@@ -12,6 +12,8 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
 {
     private const string Host = "Zabbix server";
     private const string HostId = "10084";
+    private const string Syncer = "configuration syncer .syn";
+    private const string Discovery = "lld manager";
     private const string Restore = "param($h) Restore-ZabbixHost $h -Confirm:$false";
 
     // Without what changes by itself: values, the state of hosts and triggers, the time of the last discovery, logins
@@ -47,13 +49,16 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        await SignalSyncerAsync("CONT");
+        await SignalAsync("CONT", Syncer);
+        await SignalAsync("CONT", Discovery);
         await _frontend.StopAsync();
     }
 
     [Fact]
     public async Task A_host_that_was_deleted_in_the_frontend_comes_back_with_all_that_it_had()
     {
+        // Discovery would add rows between the two dumps.
+        await SignalAsync("STOP", Discovery);
         await using var planted = await PlantedFunctions.OnAsync(Lab, "token");
         string[] changeLog = _isZabbix6 ? [] : ["changelog"];
         await planted.OnWritesToAsync(["housekeeper", "ids", "triggers", "history_uint", .. changeLog]);
@@ -62,7 +67,7 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         Assert.True(values > 0);
 
         // The Zabbix server does not learn of the deletion before the host is back.
-        await SignalSyncerAsync("STOP");
+        await SignalAsync("STOP", Syncer);
         await _frontend.DeleteAsync("host", HostId);
         Assert.Equal("0", await QueryAsync("SELECT count(*) FROM hosts WHERE hostid = 10084"));
 
@@ -75,10 +80,11 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         var restored = Assert.Single(
             fixture.Session.Run(Restore, Host).Require().As<ZabbixHostRestore>());
 
-        await SignalSyncerAsync("CONT");
+        await SignalAsync("CONT", Syncer);
         await planted.WereNotRunAsync();
         Assert.Equal([Host], restored.Hosts);
         Assert.Equal(before, await DumpAsync());
+        await SignalAsync("CONT", Discovery);
         Assert.Equal(
             "0",
             await QueryAsync(
@@ -428,11 +434,11 @@ public sealed class HostRestoreTests(LabFixture fixture) : IAsyncLifetime
         async _ => await QueryAsync($"SELECT count(*) FROM pg_stat_activity WHERE {condition}") == "0" ? "none" : null,
         default);
 
-    private async Task SignalSyncerAsync(string signal)
+    private async Task SignalAsync(string signal, string process)
     {
         foreach (var host in Lab.Plan.WithRole(LabPlan.ZabbixRole))
         {
-            await Lab.ExecAsync(host.Name, "pkill", "-" + signal, "-f", "zabbix_server: configuration syncer .syn");
+            await Lab.ExecAsync(host.Name, "pkill", "-" + signal, "-f", $"zabbix_server: {process}");
         }
     }
 

@@ -41,7 +41,10 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
             if (!IsLeftOut(one, targets.Count))
             {
                 var hasConfiguration = !options.IsValuesOnly && HasConfiguration(one);
-                parts.Add(new(one.Change, path) { HasConfiguration = hasConfiguration, Values = ValuesOf(one) });
+                var change = new DiscoveryDeletions(writer.Tables).DeletedOnlyDiscovered(found)
+                    ? one.Change with { IsOfDiscovery = true }
+                    : one.Change;
+                parts.Add(new(change, path) { HasConfiguration = hasConfiguration, Values = ValuesOf(one) });
             }
         }
 
@@ -80,9 +83,9 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
     private ValueSelection? ValuesOf(Logged one)
     {
         var found = one.Target.Found;
-        var deleted = found is null or { IsDestructive: true } ? [] : DeletedValues.In(found, writer.Schema);
+        var deleted = found is null or { IsDestructive: true } ? [] : DeletedValues.In(found, writer.Tables);
         var tables = found is { IsPartial: false } && deleted.Count > 0
-            ? DeletedValues.TablesOf([found], writer.Schema)
+            ? DeletedValues.TablesOf([found], writer.Tables)
             : null;
         return options switch
         {

@@ -11,10 +11,6 @@ namespace ZabbixDR.Engine.Recovery.Host.Change;
 /// </remarks>
 public static class UndoChange
 {
-    private const string HousekeeperDeletesAgain =
-        "The housekeeper deletes the restored values again if they are older than the storage period of their items. "
-        + "If that period was shortened by mistake, set it back first, or pipe in that change too.";
-
     /// <summary>Finds the transactions, and verifies that a node can make their copy. Changes nothing.</summary>
     /// <returns>The undo; null if all of several transactions are left out.</returns>
     /// <exception cref="DrException">
@@ -39,15 +35,9 @@ public static class UndoChange
 
         var changes = parts.Where(part => part.HasConfiguration).Select(ChangeOf).ToList();
         var renames = await RequirePossibleAsync(source, changes, cancellation).ConfigureAwait(false);
-        if (changes.Exists(change => change.IsOfDiscovery) && !changes.Exists(change => change.ChangesDiscoveryRule))
+        foreach (var warning in UndoWarnings.Of(parts))
         {
-            messages?.Report(new OperationMessage(IsWarning: true, HostErrors.DiscoveryDeletesAgain));
-        }
-
-        if (parts.Exists(part => !part.HasConfiguration && ChangeOf(part) is { Entries: [], Cleared: [] })
-            && !changes.Exists(change => change.ChangesStoragePeriod))
-        {
-            messages?.Report(new OperationMessage(IsWarning: true, HousekeeperDeletesAgain));
+            messages?.Report(new OperationMessage(IsWarning: true, warning));
         }
 
         var mayHaveValues = changes.Exists(change => change.MayHaveLostValues);
@@ -103,6 +93,7 @@ public static class UndoChange
             .Select(same => new ZabbixChange(0, [.. same.SelectMany(change => change.Entries)])).ToList();
         var actions = together.SelectMany(change => change.Actions)
             .Union(parts.Where(part => !part.HasConfiguration).SelectMany(ActionsOf));
+        var access = together.SelectMany(change => change.Access).Select(who => $"works again: {who}");
         var details = parts.Select(
             part => $"{part.Mistake.Xid}, at {part.Path.CommittedAt:u}: {string.Join("; ", ActionsOf(part))}");
         var essentials = changes.Count == 0
@@ -116,7 +107,7 @@ public static class UndoChange
             Parts =
             [
                 new("Does", [.. actions]) { Lines = 7 },
-                new("Beware", [.. together.SelectMany(one => one.Access).Select(access => $"works again: {access}")]),
+                new("Beware", [.. access, .. UndoWarnings.OfStoragePeriod(parts)]),
                 .. copy,
                 .. essentials,
             ],

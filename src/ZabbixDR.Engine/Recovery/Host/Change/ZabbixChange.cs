@@ -16,6 +16,7 @@ internal sealed record ZabbixChange : IMistake
     {
         Xid = xid;
         Entries = [.. entries.Where(one => one.Entry.Action <= ZabbixAuditAction.Delete)];
+        IsOfDiscovery = Entries.Any(one => DiscoveryDeletions.IsOfServer(one.Entry));
         Cleared = [.. entries.Where(one => one.Entry.Action == ZabbixAuditAction.HistoryClear)];
     }
 
@@ -27,7 +28,7 @@ internal sealed record ZabbixChange : IMistake
     /// <summary>The entries of the items whose history it cleared.</summary>
     public IReadOnlyList<DetailedAuditEntry> Cleared { get; }
 
-    public bool IsOfDiscovery => Entries.Any(one => DiscoveryDeletions.IsOfServer(one.Entry));
+    public bool IsOfDiscovery { get; init; }
 
     public bool ChangesDiscoveryRule =>
         Entries.Any(one => one.Entry is { Resource: ZabbixAuditResource.LldRule, Action: ZabbixAuditAction.Update });
@@ -35,7 +36,8 @@ internal sealed record ZabbixChange : IMistake
     public bool ChangesStoragePeriod => Entries.Any(one => one.Entry.Resource == ZabbixAuditResource.Housekeeping
         || Fields(one).Any(set => set.Name is "history" or "trends"));
 
-    public bool MayHaveLostValues => Entries.Count == 0 || ChangesStoragePeriod || DeletedHosts.Any()
+    public bool MayHaveLostValues => Entries.Count == 0 || DeletedHosts.Any()
+        || (ChangesStoragePeriod && Entries.Any(one => one.Entry.Resource == ZabbixAuditResource.Item))
         || Entries.Any(one => one.Entry is
         {
             Action: ZabbixAuditAction.Delete,

@@ -12,14 +12,14 @@ internal static class DeletedValues
     private const long LittleWal = 256 << 20;
 
     /// <summary>The changes by which a transaction has deleted rows of history or trends.</summary>
-    public static IReadOnlyList<PgRelationChange> In(PgWalTransaction transaction, ZabbixSchema schema) =>
+    public static IReadOnlyList<PgRelationChange> In(PgWalTransaction transaction, ZabbixTables zabbix) =>
     [
         .. transaction.Changes.Where(change =>
-            change.Deleted > 0 && NameOf(change, schema) is { } name && TableKinds.HasValues(name)),
+            change.Deleted > 0 && zabbix.NameOf(change) is { } name && TableKinds.HasValues(name)),
     ];
 
     /// <summary>The tables of Zabbix that have lost rows in some transactions; null if that cannot be told.</summary>
-    public static HashSet<string>? TablesOf(IEnumerable<PgWalTransaction> transactions, ZabbixSchema schema)
+    public static HashSet<string>? TablesOf(IEnumerable<PgWalTransaction> transactions, ZabbixTables zabbix)
     {
         var tables = new HashSet<string>();
 
@@ -29,7 +29,7 @@ internal static class DeletedValues
             or { Housekeeping: PgHousekeeping.Compression, IsDestructive: true })))
         {
             // An undo writes to the audit log through a view that it then drops. Zabbix itself drops nothing there.
-            var isLogged = transaction.Changes.Any(change => NameOf(change, schema) == "auditlog");
+            var isLogged = zabbix.Logged(transaction) > 0;
             var losses = transaction.Changes
                 .Where(change => change.Deleted > 0 || (change.Fate != PgRelationFate.Kept && !isLogged)).ToList();
             if (losses.Exists(change => change.Table == change.File
@@ -38,7 +38,7 @@ internal static class DeletedValues
                 return null;
             }
 
-            tables.UnionWith(losses.Select(change => NameOf(change, schema)).OfType<string>());
+            tables.UnionWith(losses.Select(zabbix.NameOf).OfType<string>());
         }
 
         return tables;
@@ -72,14 +72,9 @@ internal static class DeletedValues
             .ConfigureAwait(false);
         var later = found?.Where(one => one.Lsn >= oldest.At).ToList() ?? [];
         var isComplete = !warnings.HasAny && later.Exists(one => one.Lsn == oldest.At)
-            && later.Exists(one => one.Lsn >= writer.Lsn) && !later.Exists(one => one.IsPartial);
-        return isComplete ? TablesOf(later, writer.Schema) : null;
+            && later.Exists(one => one.Xid == parts[0].Result.UndoneBy) && !later.Exists(one => one.IsPartial);
+        return isComplete ? TablesOf(later, writer.Tables) : null;
     }
-
-    private static string? NameOf(PgRelationChange change, ZabbixSchema schema) =>
-        change.Table.StartsWith($"{schema.Name}.", StringComparison.Ordinal)
-            ? change.Table[(schema.Name.Length + 1)..]
-            : null;
 
     private sealed class Warnings : IProgress<OperationMessage>
     {

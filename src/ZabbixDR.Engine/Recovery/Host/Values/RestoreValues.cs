@@ -1,5 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Recovery.Host.Change;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Host.Values;
@@ -26,7 +27,10 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
             return;
         }
 
-        await WaitForHousekeeper.RunAsync(Writer.Deployment, operation.Progress, cancellation).ConfigureAwait(false);
+        var isOfExpiry =
+            parts.Any(part => part.IsOfHousekeeper || part.Mistake is ZabbixChange { ChangesStoragePeriod: true });
+        await WaitForHousekeeper.RunAsync(Writer.Deployment, isOfExpiry, operation.Progress, cancellation)
+            .ConfigureAwait(false);
         var tables = await Writer.ReadValueTablesAsync(cancellation).ConfigureAwait(false);
         var restored = parts.Where(part => part is { Values: null, Result.Items.Count: > 0 }).ToList();
         var lacking = restored.Count == 0
@@ -92,6 +96,11 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
             }
 
             operation.Warn(results.Select(result => result.Warning).OfType<string>().Distinct());
+            if (results.SelectMany(result => result.MissingItems).Select(item => $"{item}").ToList() is [_, ..] items)
+            {
+                operation.Warn($"Values of {table.Name} were left out, because Zabbix has no items with these ids: "
+                    + $"{HostMistake.List(items)}. Undo their deletion first.");
+            }
         }
     }
 

@@ -46,12 +46,16 @@ internal sealed class ValueMerge(CopyTransaction transaction, ZabbixSchema schem
         var merge = For(s_merge).Replace("@placed@", table.HasPlace, StringComparison.Ordinal)
             .Replace("@same@", isSame, StringComparison.Ordinal)
             .Replace("@items@", Array(came.Where(item => existing.Contains($"{item}"))), StringComparison.Ordinal);
-        return (await transaction.AskAsync<Result>(merge, cancellation).ConfigureAwait(false))[^1];
+        var result = (await transaction.AskAsync<Result>(merge, cancellation).ConfigureAwait(false))[^1];
+        return result with { MissingItems = [.. came.Where(item => !existing.Contains($"{item}"))] };
     }
 
     private static string Array(IEnumerable<long> items) => $"'{{{string.Join(',', items)}}}'::bigint[]";
 
     private string For(string script) => script.Replace("@table@", table.Name, StringComparison.Ordinal);
 
-    internal sealed record Result(long Found, long Added, string? Warning);
+    internal sealed record Result(long Found, long Added, string? Warning)
+    {
+        public IReadOnlyList<long> MissingItems { get; init; } = [];
+    }
 }

@@ -33,6 +33,12 @@ internal sealed class DiscoveryDeletions(ZabbixTables tables)
     /// <summary>Whether a transaction deleted discovered objects, and logged nothing itself.</summary>
     public bool IsUnlogged(PgWalTransaction transaction) => KindOf(transaction) is not null;
 
+    /// <summary>Whether it has no entry, and all objects of the first kind that it deleted were discovered.</summary>
+    public bool DeletedOnlyDiscovered(PgWalTransaction? transaction) =>
+        transaction is not null && IsUnlogged(transaction)
+        && Array.Find(s_kinds, kind => tables.Deleted(transaction, kind.Table) > 0) is { } first
+        && tables.Deleted(transaction, first.Links) >= tables.Deleted(transaction, first.Table);
+
     /// <summary>Moves the server's entries to the transactions that deleted their objects.</summary>
     public IReadOnlyList<PgWalTransaction> Join(
         IReadOnlyList<PgWalTransaction> transactions, IEnumerable<ZabbixAuditEntry> entries)
