@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Concurrent;
 using System.Text;
 using ZabbixDR.Engine.Files;
@@ -14,7 +15,7 @@ internal sealed class JournalCopies : IJournalCopies
 {
     private readonly RunNodes _nodes;
     private readonly ILineFiles _here;
-    private readonly StringBuilder _text = new();
+    private readonly ArrayBufferWriter<byte> _text = new();
     private readonly IProgress<OperationMessage>? _messages;
     private readonly ConcurrentDictionary<string, NodeCopy> _copies = new(StringComparer.Ordinal);
 
@@ -67,7 +68,7 @@ internal sealed class JournalCopies : IJournalCopies
     }
 
     // Another version may have written a line, and must find in it what this one does not know.
-    private void Add(JournalLine line) => _text.Append(line.Text ?? line.ToJson()).Append('\n');
+    private void Add(JournalLine line) => _text.Write(Encoding.UTF8.GetBytes($"{line.Text ?? line.ToJson()}\n"));
 
     private async Task TryCopyAsync(string name, string run, CancellationToken cancellation)
     {
@@ -92,8 +93,11 @@ internal sealed class JournalCopies : IJournalCopies
         {
             if (copy.Length < needed)
             {
-                var text = Text();
-                await RunJournals.WriteOnAsync(_nodes.Change(name), run, text, cancellation).ConfigureAwait(false);
+                // After a failure, it is not known what the node has.
+                var (text, known) = (Text(), copy.Length);
+                copy.Length = 0;
+                await RunJournals.WriteOnAsync(_nodes.Change(name), run, text, known, cancellation)
+                    .ConfigureAwait(false);
                 copy.Length = text.Length;
             }
         }
@@ -103,11 +107,11 @@ internal sealed class JournalCopies : IJournalCopies
         }
     }
 
-    private string Text()
+    private ReadOnlyMemory<byte> Text()
     {
         lock (_text)
         {
-            return _text.ToString();
+            return _text.WrittenMemory;
         }
     }
 

@@ -14,6 +14,9 @@ internal static class RunJournals
     // A journal has a few KiB for each step. A file of this size is not a journal.
     private const int Largest = 60 * 1024 * 1024;
 
+    private const int OtherLength = 3;
+    private static readonly string s_append = NodeScript.Read("append-journal.sh");
+
     // Readable for everybody: a journal contains no secrets, and commands of any user check the lock in the same
     // directory.
     private static readonly FileAttributesOnNode s_readable = new(
@@ -37,11 +40,31 @@ internal static class RunJournals
         }
     }
 
-    /// <summary>Writes the whole journal to a node, so that a copy which missed a line is complete again.</summary>
-    public static Task WriteOnAsync(IChangingNode node, string run, string journal, CancellationToken cancellation)
+    /// <summary>
+    /// Brings a node's copy up to date. If it has the <paramref name="known"/> number of bytes, the rest is appended.
+    /// Any other copy is replaced, so that one with a torn or missing line is complete again.
+    /// </summary>
+    public static async Task WriteOnAsync(
+        IChangingNode node, string run, ReadOnlyMemory<byte> journal, int known, CancellationToken cancellation)
     {
         var path = $"{NodeFolder}/{run}{Extension}";
-        return NodeFiles.WriteAsync(node, path, Encoding.UTF8.GetBytes(journal), s_readable, cancellation);
+        if (known > 0)
+        {
+            using var rest = new MemoryStream(journal[known..].ToArray());
+            var append = new ChangingCommand("sh", "-c", s_append, "zabbixdr", path, $"{known}", $"{rest.Length}")
+            {
+                User = "root",
+                Input = rest,
+                AcceptedExitCodes = [0, OtherLength],
+                Title = $"a script that writes {path}",
+            };
+            if (await node.RunAsync(append, cancellation).ConfigureAwait(false) is { ExitCode: 0 })
+            {
+                return;
+            }
+        }
+
+        await NodeFiles.WriteAsync(node, path, journal.ToArray(), s_readable, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Reads all journals of the current user on this machine, by run.</summary>

@@ -34,6 +34,7 @@ public sealed partial class RootScriptsTests
         ["LockAdvice.cs"] = "/var/lib/zabbixdr is root's",
         ["scheduled-jobs.sh"] = "/var/lib/zabbixdr is root's",
         ["backup-jobs.sh"] = "/var/lib/zabbixdr is root's",
+        ["append-journal.sh"] = "/var/lib/zabbixdr is root's",
         ["take-lock.sh"] = "/var/lib/zabbixdr is root's",
         ["UnitFence.cs"] = "/etc/systemd/system is root's",
         ["force-new-cluster.sh"] = "/run/systemd/system is root's",

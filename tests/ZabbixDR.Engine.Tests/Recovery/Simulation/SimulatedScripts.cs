@@ -11,6 +11,7 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// </summary>
 internal static class SimulatedScripts
 {
+    public const string AppendJournal = "append-journal.sh";
     public const string ApplySettings = "apply-settings.sh";
     public const string AreThere = "MemberToPutBack.Script";
     public const string AskState = "StandaloneState.Script";

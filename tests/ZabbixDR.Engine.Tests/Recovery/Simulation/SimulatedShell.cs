@@ -22,6 +22,7 @@ internal sealed class SimulatedShell(SimulatedNode node)
     public CommandResult Run(string script, string[] given, Stream? input) => script switch
     {
         SimulatedScripts.WriteFile => Write(given, input!),
+        SimulatedScripts.AppendJournal => Append(given[0], given[1], input!),
         SimulatedScripts.SetFence => SetFence(given[0], given[1]),
         SimulatedScripts.LiftFence => LiftFence(given[0]),
         SimulatedScripts.StartUnit => StartUnit(given),
@@ -61,6 +62,20 @@ internal sealed class SimulatedShell(SimulatedNode node)
         var content = new byte[length];
         input.ReadExactly(content);
         return Do(() => Files.Write(target, content, owner.Length > 0 ? owner : Files.OwnerOf(target)));
+    }
+
+    // The process may die with half of the text written.
+    private CommandResult Append(string journal, string length, Stream input)
+    {
+        if (Files.Find(journal)?.Content is not { } before || $"{before.Length}" != length)
+        {
+            return new CommandResult(3, "", "");
+        }
+
+        var added = new byte[input.Length];
+        input.ReadExactly(added);
+        Files.Write(journal, [.. before, .. added[..(added.Length / 2)]]);
+        return Do(() => Files.Write(journal, [.. before, .. added]));
     }
 
     private CommandResult RemoveFiles(string[] paths)
