@@ -23,6 +23,14 @@ public interface INode
     /// <summary>Where this machine connects to the node's SSH server; null behind a jump host.</summary>
     (string Address, int Port)? SshEndpoint => (Definition.Address, Definition.SshPort ?? 22);
 
+    /// <summary>
+    /// Makes the next observing commands pass the login shell and sudo again. They share shells, which keep the groups,
+    /// PATH and privileges of their start. Running commands are not disturbed.
+    /// </summary>
+    void CloseShells()
+    {
+    }
+
     /// <summary>Runs a command and returns its output, at most 64 MiB.</summary>
     Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation);
 

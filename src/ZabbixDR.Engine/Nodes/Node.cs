@@ -15,6 +15,7 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
     private readonly AccessSettings _access;
     private readonly BecomePassword _becomePassword;
     private readonly string? _observer;
+    private readonly SharedShells _shells;
     private volatile bool _needsTerminal;
 
     /// <summary>Creates the node without connecting to it.</summary>
@@ -32,6 +33,8 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         _access = access;
         _transport = transport;
         _becomePassword = becomePassword;
+        _shells = new SharedShells(this, transport);
+        transport.WhenFull(_shells.CloseIdle);
     }
 
     public DrTopologyNode Definition { get; }
@@ -116,12 +119,18 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         TimeSpan timeLimit, CancellationToken cancellation) =>
         CaptureAsync(AtomicFile.Write(path, content, length, attributes) with { TimeLimit = timeLimit }, cancellation);
 
-    public ValueTask DisposeAsync() => _transport.DisposeAsync();
+    public void CloseShells() => _shells.Close();
+
+    public async ValueTask DisposeAsync()
+    {
+        await _shells.DisposeAsync().ConfigureAwait(false);
+        await _transport.DisposeAsync().ConfigureAwait(false);
+    }
 
     private async Task<CommandResult> CaptureAsync(NodeCommand command, CancellationToken cancellation)
     {
         var captured = new CapturedOutput();
-        var use = command is ObservingCommand { Use: ChannelUse.Command, Input: null } ? ChannelUse.Query : command.Use;
+        var use = ShellJob.Suits(command) ? ChannelUse.Query : command.Use;
         var result = await ExecuteAsync(command, use, ReadAsync, StartAgain, cancellation).ConfigureAwait(false);
         return new CommandResult(result.ExitCode, captured, result.Error);
 
@@ -205,8 +214,12 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         {
             var become = BecomeFor(command, limit);
             var invocation = Invocation.Of(command, become, isConversation: false, _needsTerminal);
-            var process = await RunInSharedShellAsync(command, use, become, limit).ConfigureAwait(false)
-                ?? await StartAsync(command, invocation, use, limit).ConfigureAwait(false);
+
+            // The sudo rules for observers allow no shell.
+            var shared = use == ChannelUse.Query && become?.ObservingProgram is null
+                ? await _shells.RunAsync(command, become?.User, limit).ConfigureAwait(false)
+                : null;
+            var process = shared ?? await StartAsync(command, invocation, use, limit).ConfigureAwait(false);
             await using (process.ConfigureAwait(false))
             {
                 // The reads below block in the transport. Only closing the channel ends them at once.
@@ -234,22 +247,6 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         _transport.Fits(invocation.Vector)
             ? _transport.StartAsync(invocation.Vector, use, cancellation)
             : throw NodeErrors.CommandTooLong(Name, command);
-
-    // The sudo rules for observers allow no shell.
-    private async Task<INodeProcess?> RunInSharedShellAsync(
-        NodeCommand command, ChannelUse use, RunAs? become, CancellationToken limit)
-    {
-        if (use != ChannelUse.Query || become?.ObservingProgram is not null || SharedReads.Current is not { } shared
-            || !ExecLimit.Allows(command.Arguments))
-        {
-            return null;
-        }
-
-        var shell = await shared
-            .OnceAsync((this, become?.User), _ => Task.FromResult(new SharedShell(this, become?.User)), limit)
-            .ConfigureAwait(false);
-        return await shell.RunAsync(command, limit).ConfigureAwait(false);
-    }
 
     private CommandResult Judge(NodeCommand command, ProcessEnd end, string error)
     {

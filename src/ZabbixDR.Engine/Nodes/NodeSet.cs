@@ -66,15 +66,15 @@ public sealed class NodeSet : IAsyncDisposable
         return _here.IsValueCreated && node == _here.Value ? _here.Value : _nodes[node.Name];
     }
 
+    /// <inheritdoc cref="INode.CloseShells"/>
+    public void CloseShells() => Created().ForEach(node => node.CloseShells());
+
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
-    {
-        var here = _here.IsValueCreated ? new[] { _here.Value } : [];
-        foreach (var node in _nodes.Values.Union(here).OfType<IAsyncDisposable>())
-        {
-            await node.DisposeAsync().ConfigureAwait(false);
-        }
-    }
+    public async ValueTask DisposeAsync() =>
+        await Task.WhenAll(Created().OfType<IAsyncDisposable>().Select(node => node.DisposeAsync().AsTask()))
+            .ConfigureAwait(false);
+
+    private List<IChangingNode> Created() => [.. _nodes.Values.Union(_here.IsValueCreated ? [_here.Value] : [])];
 
     private static Func<DrTopologyNode, IChangingNode> Maker(DrTopology topology, SessionAccess session)
     {

@@ -76,6 +76,12 @@ public class PostgresClient(PostgresSettings settings)
         + "coalesce(array_agg(modification ORDER BY name), '{}')\n"
         + "FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'";
 
+    private readonly IdleSessions _idle =
+        new((node, stop) => PostgresSession.OpenAsync(node, settings, MaintenanceDatabase, stop));
+
+    /// <summary>Closes the sessions that are kept between queries.</summary>
+    public Task CloseIdleAsync() => _idle.CloseAsync();
+
     /// <summary>
     /// Opens a session in a database of the server on the node. It is read-only, in time zone UTC. Statements may take
     /// 30 s, waits for a lock 10 s.
@@ -343,7 +349,10 @@ public class PostgresClient(PostgresSettings settings)
 
     private Task<IReadOnlyList<T>> ReadAllAsync<T>(
         INode node, string tried, string query, Func<DbDataReader, T> read, CancellationToken cancellation) =>
-        ReadInAsync(node, MaintenanceDatabase, (open, stop) => open.QueryAsync(tried, query, read, stop), cancellation);
+        SharedReads.Current is null
+            ? _idle.ReadAsync(node, open => open.QueryAsync(tried, query, read, cancellation), cancellation)
+            : ReadInAsync(
+                node, MaintenanceDatabase, (open, stop) => open.QueryAsync(tried, query, read, stop), cancellation);
 
     private static string? Text(DbDataReader row, int column) => row.IsDBNull(column) ? null : row.SafeString(column);
 

@@ -1,8 +1,9 @@
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Lab;
 
 namespace ZabbixDR.Engine.Lab.Tests.Nodes;
 
-/// <summary>The shell that checks share, behind SSH and sudo.</summary>
+/// <summary>The shell that observing commands share, behind SSH and sudo.</summary>
 [Collection(EngineLabTestGroup.Name)]
 public sealed class SharedShellTests(EngineLabFixture fixture)
 {
@@ -16,11 +17,10 @@ public sealed class SharedShellTests(EngineLabFixture fixture)
         try
         {
             await using var nodes = fixture.NewNodes();
-            await using var reads = new SharedReads();
             string[] users = ["zabbixdr", "root", "postgres", "root"];
 
-            var results = await reads.Start(() => Task.WhenAll(users.Select(user => nodes.Get(Host)
-                .RunAsync(new ObservingCommand("id", "-un") { User = user }, CancellationToken.None))));
+            var results = await Task.WhenAll(users.Select(user => nodes.Get(Host)
+                .RunAsync(new ObservingCommand("id", "-un") { User = user }, CancellationToken.None)));
 
             Assert.Equal(users, results.Select(result => result.Output.Trim()));
         }
@@ -31,22 +31,40 @@ public sealed class SharedShellTests(EngineLabFixture fixture)
     }
 
     [Fact]
-    public async Task A_command_under_sudo_that_ignores_signals_ends_with_the_checks()
+    public async Task A_command_under_sudo_that_ignores_signals_ends_when_it_is_given_up()
     {
         var file = $"/tmp/stubborn-{Guid.NewGuid():N}";
         await using var nodes = fixture.NewNodes();
-        var (node, reads) = (nodes.Get(Host), new SharedReads());
+        var node = nodes.Get(Host);
         using var stop = new CancellationTokenSource();
-        var stubborn = reads.Start(
-            () => node.RunAsync(Script($"trap '' HUP INT TERM; echo $$ >{file}; sleep 300; sleep 300"), stop.Token));
+        var stubborn = node.RunAsync(
+            Script($"trap '' HUP INT TERM; echo $$ >{file}; sleep 300; sleep 300"), stop.Token);
         var process = await node.RunAsync(Script($"until [ -s {file} ]; do sleep 0.1; done; cat {file}"), default);
 
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => stubborn);
-        await reads.DisposeAsync();
 
         var gone = Script($"while [ -e /proc/{process.Output.Trim()} ]; do sleep 0.2; done; rm {file}; echo gone");
         Assert.Equal("gone\n", (await node.RunAsync(gone, default)).Output);
+    }
+
+    [Fact]
+    public async Task A_host_that_falls_silent_under_an_open_shell_is_no_slow_command()
+    {
+        await using var nodes = fixture.NewNodes();
+        var (node, route) = (nodes.Get("zbx-siteA"), $"blackhole {LabPlan.Gateway("A")}");
+        await node.RunAsync(new ObservingCommand("true"), default);
+        await fixture.ShellAsync(node.Name, $"ip route add {route}");
+        try
+        {
+            var (_, failure) = await DrException.TryAsync(() => node.RunAsync(new ObservingCommand("true"), default));
+
+            Assert.Equal("NodeTimedOut", failure?.Id);
+        }
+        finally
+        {
+            await fixture.ShellAsync(node.Name, $"ip route del {route}");
+        }
     }
 
     private static ObservingCommand Script(string text) => new("sh", "-c", text) { User = "postgres" };

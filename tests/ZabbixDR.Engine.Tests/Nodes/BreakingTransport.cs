@@ -14,6 +14,9 @@ internal sealed class BreakingTransport(int breaks, string output = "") : INodeT
     /// <summary>Whether it breaks before the command is sent.</summary>
     public bool IsStale { get; init; }
 
+    /// <summary>A script that runs in place of each shared shell.</summary>
+    public string? Shell { get; init; }
+
     public int Started { get; private set; }
 
     /// <summary>What each connection was asked for.</summary>
@@ -25,6 +28,7 @@ internal sealed class BreakingTransport(int breaks, string output = "") : INodeT
         IReadOnlyList<string> arguments, ChannelUse use, CancellationToken cancellation)
     {
         Uses.Add(use);
+        if (Shell is not null && use == ChannelUse.Command) arguments = ["sh", "-c", Shell];
         if (Started++ >= breaks) return _here.StartAsync(arguments, use, cancellation);
         return IsStale
             ? throw new IOException("Connection reset by peer")

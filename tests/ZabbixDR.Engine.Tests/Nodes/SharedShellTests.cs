@@ -5,10 +5,9 @@ using ZabbixDR.Engine.Nodes.Secrets;
 
 namespace ZabbixDR.Engine.Tests.Nodes;
 
-/// <summary>Commands that share their reads share one channel, and behave as they do alone.</summary>
+/// <summary>Observing commands share one channel, and behave as they do alone.</summary>
 public sealed class SharedShellTests : IAsyncLifetime, IAsyncDisposable
 {
-    private readonly SharedReads _reads = new();
     private readonly BreakingTransport _transport = new(breaks: 0);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("zabbixdr-shell-");
     private readonly Node _node;
@@ -21,7 +20,6 @@ public sealed class SharedShellTests : IAsyncLifetime, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _reads.DisposeAsync();
         await _node.DisposeAsync();
         await _transport.DisposeAsync();
         _folder.Delete(recursive: true);
@@ -82,7 +80,7 @@ public sealed class SharedShellTests : IAsyncLifetime, IAsyncDisposable
     [InlineData("false", "CommandFailed")]
     public async Task A_failure_has_the_error_of_a_command_that_runs_alone(string program, string id)
     {
-        var alone = await Assert.ThrowsAsync<DrException>(() => _node.RunAsync(new ObservingCommand(program), default));
+        var alone = await Assert.ThrowsAsync<DrException>(() => _node.RunAsync(new ChangingCommand(program), default));
         var shared = await Assert.ThrowsAsync<DrException>(() => RunAsync(new(program)));
 
         Assert.Equal((id, alone.Message), (shared.Id, shared.Message));
@@ -93,7 +91,7 @@ public sealed class SharedShellTests : IAsyncLifetime, IAsyncDisposable
     {
         var file = Path.Combine(_folder.FullName, "pid");
         using var stop = new CancellationTokenSource();
-        var hanging = _reads.Start(() => _node.RunAsync(Script($"echo $$ >{file}; exec sleep 600"), stop.Token));
+        var hanging = _node.RunAsync(Script($"echo $$ >{file}; exec sleep 600"), stop.Token);
 
         var answer = await RunAsync(Script($"until [ -s {file} ]; do sleep 0.05; done; cat {file}"));
         await stop.CancelAsync();
@@ -107,12 +105,12 @@ public sealed class SharedShellTests : IAsyncLifetime, IAsyncDisposable
     [Fact]
     public async Task Commands_run_alone_where_no_shell_starts_and_no_second_shell_is_tried()
     {
-        var transport = new BreakingTransport(breaks: 1);
+        var transport = new BreakingTransport(breaks: 0) { Shell = "exit 1" };
         await using var node = LocalNode.Over(transport);
 
         foreach (var word in new[] { "one", "two" })
         {
-            var result = await _reads.Start(() => node.RunAsync(new ObservingCommand("printf", word), default));
+            var result = await node.RunAsync(new ObservingCommand("printf", word), default);
             Assert.Equal(word, result.Output);
         }
 
@@ -129,8 +127,62 @@ public sealed class SharedShellTests : IAsyncLifetime, IAsyncDisposable
         Assert.Equal(("again\n", 2), (result.Output, _transport.Started));
     }
 
+    [Fact]
+    public async Task Reads_between_changes_share_one_channel_and_see_each_change()
+    {
+        var file = Path.Combine(_folder.FullName, "state");
+        for (var step = 1; step <= 3; step++)
+        {
+            await _node.RunAsync(new ChangingCommand("sh", "-c", $"echo {step} >{file}"), default);
+            Assert.Equal($"{step}\n", (await RunAsync(new("cat", file) { IsSteady = true })).Output);
+        }
+
+        Assert.Equal(3 + 1, _transport.Started);
+    }
+
+    [Theory]
+    [InlineData(0, 1, 1)]
+    [InlineData(60_000, 1, 1)]
+    [InlineData(70_000, 1, 2)]
+    [InlineData(10, 60, 2)]
+    public async Task Only_a_large_input_or_a_long_limit_takes_its_own_channel(int bytes, int minutes, int channels)
+    {
+        var content = Enumerable.Range(0, bytes).Select(number => (byte)number).ToArray();
+        using var input = new MemoryStream(content);
+        await RunAsync(new("true"));
+
+        var result = await RunAsync(new("cat") { Input = input, TimeLimit = TimeSpan.FromMinutes(minutes) });
+
+        Assert.Equal(content, result.Bytes.ToArray());
+        Assert.Equal(channels, _transport.Started);
+    }
+
+    [Fact]
+    public async Task Closing_the_shells_lets_a_running_command_finish_and_gives_the_next_a_new_shell()
+    {
+        var file = Path.Combine(_folder.FullName, "go");
+        var running = RunAsync(Script($"until [ -e {file} ]; do sleep 0.05; done; echo finished"));
+        await RunAsync(new("true"));
+
+        _node.CloseShells();
+        await RunAsync(new("true"));
+        await File.WriteAllTextAsync(file, "");
+
+        Assert.Equal(("finished\n", 2), ((await running).Output, _transport.Started));
+    }
+
+    [Fact]
+    public async Task A_command_runs_alone_if_its_shell_does_not_acknowledge_it()
+    {
+        var transport = new BreakingTransport(breaks: 0) { Shell = "echo ready; cat >/dev/null" };
+        await using var node = LocalNode.Over(transport);
+
+        var result = await node.RunAsync(new ObservingCommand("printf", "alone"), default);
+
+        Assert.Equal(("alone", 2), (result.Output, transport.Started));
+    }
+
     private static ObservingCommand Script(string text) => new("sh", "-c", text);
 
-    private Task<CommandResult> RunAsync(ObservingCommand command) =>
-        _reads.Start(() => _node.RunAsync(command, CancellationToken.None));
+    private Task<CommandResult> RunAsync(ObservingCommand command) => _node.RunAsync(command, CancellationToken.None);
 }

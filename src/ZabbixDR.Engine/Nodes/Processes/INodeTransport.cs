@@ -13,6 +13,15 @@ internal interface INodeTransport : IAsyncDisposable
     /// <summary>Whether a program and its arguments are short enough to be started this way.</summary>
     bool Fits(IReadOnlyList<string> arguments) => ExecLimit.Allows(arguments);
 
+    /// <summary>Sets what frees a channel when the node admits no further one.</summary>
+    void WhenFull(Action makeRoom)
+    {
+    }
+
+    /// <summary>Gives up the connection for commands if the host no longer acknowledges its packets.</summary>
+    /// <exception cref="DrException"><c>NodeTimedOut</c>.</exception>
+    Task ThrowIfSilentAsync() => Task.CompletedTask;
+
     /// <summary>Starts a program. Its standard input stays open until we close it or the connection ends.</summary>
     /// <param name="arguments">The program and its arguments.</param>
     /// <param name="use">What the channel is used for.</param>

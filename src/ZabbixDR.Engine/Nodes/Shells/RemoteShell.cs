@@ -8,89 +8,149 @@ namespace ZabbixDR.Engine.Nodes.Shells;
 /// <summary>One shell on a node that runs many commands at once. Its end ends those that still run.</summary>
 internal sealed class RemoteShell : IAsyncDisposable
 {
-    // sshd admits only MaxSessions channels. A shell that held one without work could keep other commands out.
-    private static readonly TimeSpan s_idleLimit = TimeSpan.FromSeconds(1);
+    // It outlasts most steps on other nodes, so that an outage does not begin with new shells. But a question may wait
+    // for the user for hours, and no shell of root's stays open for that.
+    private static readonly TimeSpan s_idleLimit = TimeSpan.FromMinutes(2);
     private static readonly string s_functions = NodeScript.Read("shell-jobs.sh") + "\n";
-
-    private readonly Stream _conversation;
-    private readonly Dictionary<int, ShellJob> _jobs = [];
-    private readonly TaskCompletionSource<bool> _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly ITimer _idle;
-    private readonly Task _reading;
-    private Task _writing = Task.CompletedTask;
-    private int _lastId;
-    private bool _isRetired;
-
-    /// <summary>Takes over a conversation with <see cref="Starter"/>.</summary>
-    public RemoteShell(Stream conversation)
-    {
-        _conversation = conversation;
-        var never = Timeout.InfiniteTimeSpan;
-        _idle = Clock.Provider.CreateTimer(_ => CloseIfIdle(), null, never, never);
-        _reading = ReadAsync();
-    }
-
-    public static ObservingCommand Starter { get; } =
+    private static readonly ObservingCommand s_starter =
         new("sh", "-c", NodeScript.Read("start-shell.sh")) { Title = "a shell" };
 
-    /// <summary>False if it ended before it was ready, as when sudo allows no shell.</summary>
-    public Task<bool> Ready => _ready.Task;
+    private readonly Dictionary<int, ShellJob> _jobs = [];
+    private readonly TaskCompletionSource<bool> _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _end = new();
+    private readonly ITimer _idle;
+    private readonly Task _serving;
+    private Stream _conversation = Stream.Null;
+    private Task _writing = Task.CompletedTask;
+    private int _lastId;
+    private volatile bool _isRetired;
+
+    /// <summary>Starts the shell as a user; null for the login user.</summary>
+    public RemoteShell(INode node, string? user)
+    {
+        var never = Timeout.InfiniteTimeSpan;
+        _idle = Clock.Provider.CreateTimer(_ => CloseIfIdle(), null, never, never);
+        _serving = Task.Run(() => ServeAsync(node, user));
+    }
+
+    /// <summary>Whether it ended by itself before it was ready, as when sudo allows no shell.</summary>
+    public bool WasRefused { get; private set; }
 
     /// <summary>Whether it takes no more commands.</summary>
-    public bool IsRetired => Volatile.Read(ref _isRetired);
+    public bool IsRetired => _isRetired;
+
+    public bool HasEnded => _serving.IsCompleted;
 
     /// <summary>Runs a command once the shell is ready. Returns null if the shell ended before the command.</summary>
+    /// <exception cref="DrException">The node could not be reached to start the shell.</exception>
+    /// <exception cref="TimeoutException">The shell does not acknowledge the command.</exception>
     public async Task<INodeProcess?> RunAsync(NodeCommand command, CancellationToken cancellation)
     {
         var (job, id) = (new ShellJob(), Interlocked.Increment(ref _lastId));
         var request = ShellJob.Request(id, command);
         lock (_jobs)
         {
-            if (_isRetired)
+            if (_isRetired && !_ready.Task.IsFaulted)
             {
                 return null;
             }
 
             _jobs.Add(id, job);
-            _writing = WriteAsync(_writing, request);
         }
 
         try
         {
+            if (!await _ready.Task.WaitAsync(cancellation).ConfigureAwait(false))
+            {
+                return null;
+            }
+
+            // A host that has lost its power closes nothing. Without the receipt, that would look like a slow command.
+            Send(request);
+            await job.Received.WaitAsync(SilentHost.Limit, Clock.Provider, cancellation).ConfigureAwait(false);
             return await job.Ended.WaitAsync(cancellation).ConfigureAwait(false) is { ExitCode: null } ? null : job;
         }
         finally
         {
             lock (_jobs)
             {
-                // Only the shell's end stops a command that was given up, so that end must come soon.
-                _isRetired |= !job.Ended.IsCompleted;
                 _jobs.Remove(id);
-                _idle.Change(_isRetired ? TimeSpan.Zero : s_idleLimit, Timeout.InfiniteTimeSpan);
+                _idle.Change(s_idleLimit, Timeout.InfiniteTimeSpan);
+            }
+
+            // Only the shell's end stops a command that was given up, so that end must come soon.
+            if (_isRetired || !job.Ended.IsCompleted)
+            {
+                Retire();
+            }
+        }
+    }
+
+    /// <summary>Lets it end with the last of its running commands.</summary>
+    public void Retire()
+    {
+        _isRetired = true;
+        CloseIfIdle();
+    }
+
+    public void CloseIfIdle()
+    {
+        lock (_jobs)
+        {
+            if (_jobs.Count == 0)
+            {
+                _isRetired = true;
+                _ = _end.CancelAsync();
             }
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _conversation.DisposeAsync().ConfigureAwait(false);
-        await _reading.ConfigureAwait(false);
-        await _idle.DisposeAsync().ConfigureAwait(false);
+        await _end.CancelAsync().ConfigureAwait(false);
+        await _serving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private void CloseIfIdle()
+    private async Task ServeAsync(INode node, string? user)
+    {
+        var reading = ReadAsync(node, user);
+        await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (_jobs)
+        {
+            // Commands that wait for a connection share its failure. After any other end, they run again, each alone,
+            // and then have their own errors.
+            if (reading.Exception?.InnerException is DrException failure
+                && (_conversation == Stream.Null || NodeErrors.IsConnectionLost(failure)))
+            {
+                _ready.TrySetException(failure);
+            }
+
+            WasRefused = _ready.TrySetResult(false) && !_end.IsCancellationRequested;
+            _isRetired = true;
+            foreach (var job in _jobs.Values)
+            {
+                job.Abort();
+            }
+        }
+
+        await _idle.DisposeAsync().ConfigureAwait(false);
+        _conversation.Close();
+    }
+
+    private async Task ReadAsync(INode node, string? user)
+    {
+        _conversation = await node.ConverseAsync(s_starter with { User = user }, _end.Token).ConfigureAwait(false);
+        using var closing = _end.Token.Register(_conversation.Close);
+        using var lines = new LineStream(Take);
+        await _conversation.CopyToAsync(lines, _end.Token).ConfigureAwait(false);
+    }
+
+    private void Send(string text)
     {
         lock (_jobs)
         {
-            if (_jobs.Count > 0)
-            {
-                return;
-            }
-
-            _isRetired = true;
+            _writing = WriteAsync(_writing, text);
         }
-
-        _conversation.Close();
     }
 
     private async Task WriteAsync(Task earlier, string text)
@@ -100,24 +160,7 @@ internal sealed class RemoteShell : IAsyncDisposable
         await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!writing.IsCompletedSuccessfully)
         {
-            _conversation.Close();
-        }
-    }
-
-    // Why a shell has ended does not matter: its commands run again, each alone, and then have their own errors.
-    private async Task ReadAsync()
-    {
-        using var lines = new LineStream(Take);
-        await _conversation.CopyToAsync(lines).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _conversation.Close();
-        lock (_jobs)
-        {
-            _isRetired = true;
-            _ready.TrySetResult(false);
-            foreach (var job in _jobs.Values)
-            {
-                job.Abort();
-            }
+            await _end.CancelAsync().ConfigureAwait(false);
         }
     }
 
@@ -127,8 +170,7 @@ internal sealed class RemoteShell : IAsyncDisposable
         {
             if (line == "ready" && !_ready.Task.IsCompleted)
             {
-                _writing = WriteAsync(_writing, s_functions);
-                _idle.Change(s_idleLimit, Timeout.InfiniteTimeSpan);
+                Send(s_functions);
                 _ready.SetResult(true);
             }
             else if (line.Split(':') is [var number, var kind, var text] && int.TryParse(number, out var id))

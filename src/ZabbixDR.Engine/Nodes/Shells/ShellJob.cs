@@ -6,6 +6,12 @@ namespace ZabbixDR.Engine.Nodes.Shells;
 /// <summary>A command in a <see cref="RemoteShell"/>. Its output can be read once it has ended.</summary>
 internal sealed class ShellJob : INodeProcess
 {
+    private const int LargestInput = 64 * 1024;
+
+    // A command with more time works through data. Its output would delay the others, and its run the shell's end.
+    private static readonly TimeSpan s_longest = TimeSpan.FromMinutes(15);
+
+    private readonly TaskCompletionSource _receipt = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<ProcessEnd> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public Stream Output { get; } = new MemoryStream();
@@ -16,14 +22,24 @@ internal sealed class ShellJob : INodeProcess
 
     public Task<ProcessEnd> Ended => _end.Task;
 
+    public Task Received => Task.WhenAny(_receipt.Task, _end.Task);
+
+    /// <summary>Whether a command may run in a shared shell.</summary>
+    public static bool Suits(NodeCommand command) =>
+        command is ObservingCommand { Use: ChannelUse.Command, Input: null or MemoryStream { Length: <= LargestInput } }
+        && command.TimeLimit <= s_longest && ExecLimit.Allows(command.Arguments);
+
     /// <summary>The shell's text that runs a command. The braces keep a part of it from running.</summary>
     public static string Request(int id, NodeCommand command)
     {
+        string[] start = command.Input is MemoryStream input
+            ? ["feed", Convert.ToBase64String(input.ToArray().AsSpan((int)input.Position))]
+            : ["exec"];
         IEnumerable<string[]> lines =
         [
             .. command.Environment.Select(one => new[] { "export", $"{one.Key}={one.Value.Reveal()}" }),
             ["need", command.Program],
-            ["exec", command.Program, .. command.Arguments],
+            [.. start, command.Program, .. command.Arguments],
         ];
         return $"{{ job() {{ {string.Join("; ", lines.Select(ShellQuoting.Quote))}; }}; run {id} & }}\n";
     }
@@ -32,6 +48,7 @@ internal sealed class ShellJob : INodeProcess
     /// <exception cref="FormatException">The line is damaged, or the job prints too much.</exception>
     public void Take(string kind, string text)
     {
+        _receipt.TrySetResult();
         if (kind == "x")
         {
             (Output.Position, Error.Position) = (0, 0);

@@ -10,9 +10,14 @@ frame() { base64 -w 3000 | grep --line-buffered -H --label="$1" '' >&3; }
 
 need() { command -v "$1" >/dev/null || { echo "$1: not found" >&2; exit 127; }; }
 
+# Runs a program with an input, which is given in Base64. printf is a builtin, so no argument list shows a secret.
+feed() { printf %s "$1" 2>/dev/null | base64 -d 2>/dev/null | { shift; exec "$@"; }; }
+
 # Prints lines ID:o:BASE64 of the standard output, ID:e:BASE64 of the standard error, and then ID:x:EXIT_CODE.
+# The first line has no data, and acknowledges the job.
 run() {
     local rest
+    echo "$1:o:"
     rest=$({ { (job) 2>&4 3>&- 4>&-; echo " $?" >&4; } | frame "$1:o"; } 4>&1 </dev/null)
     [ -z "${rest% *}" ] || printf %s "${rest% *}" | frame "$1:e"
     echo "$1:x:${rest##* }"

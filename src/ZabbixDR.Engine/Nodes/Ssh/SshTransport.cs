@@ -20,6 +20,8 @@ internal sealed class SshTransport : INodeTransport
     private readonly ReconnectingSshClient _bulk;
     private ReconnectingSshClient? _trial;
     private SshProcess? _last;
+    private SshClient? _lastForCommands;
+    private Action? _makeRoom;
 
     /// <summary>
     /// Creates the transport. ssh_config is read for the first command, and again after an error in it.
@@ -53,6 +55,16 @@ internal sealed class SshTransport : INodeTransport
 
     public bool Fits(IReadOnlyList<string> arguments) => new StartLine(arguments).FitsInPacket;
 
+    public void WhenFull(Action makeRoom) => _makeRoom = makeRoom;
+
+    public async Task ThrowIfSilentAsync()
+    {
+        if (_lastForCommands is { } client && IsSilent(client))
+        {
+            throw await GiveUpAsync(_commands, client).ConfigureAwait(false);
+        }
+    }
+
     public async Task<INodeProcess> StartAsync(
         IReadOnlyList<string> arguments, ChannelUse use, CancellationToken cancellation)
     {
@@ -64,6 +76,11 @@ internal sealed class SshTransport : INodeTransport
             _ => _commands,
         };
         var client = await line.ConnectedAsync(cancellation).ConfigureAwait(false);
+        if (line == _commands)
+        {
+            _lastForCommands = client;
+        }
+
         try
         {
             var process = await StartAsync(line, client, new StartLine(arguments), cancellation).ConfigureAwait(false);
@@ -140,14 +157,10 @@ internal sealed class SshTransport : INodeTransport
             // A host that was connected when it lost its power is given up as soon as one that was not.
             await ((Task)starting.WaitAsync(SilentHost.Limit, Clock.Provider, cancellation))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!starting.IsCompleted && !cancellation.IsCancellationRequested
-                && _target.Value.ConnectTimeout == AccessSettings.DefaultConnectTimeout
-                && SilenceLimit.IsUnanswered(client))
+            if (!starting.IsCompleted && !cancellation.IsCancellationRequested && IsSilent(client))
             {
                 _ = AbandonAsync(line, client, starting);
-                await line.LeaveAsync(client, CancellationToken.None).ConfigureAwait(false);
-                var silent = _target.Value with { ConnectTimeout = SilentHost.Limit };
-                throw SshErrors.From(silent, new SshOperationTimeoutException());
+                throw await GiveUpAsync(line, client).ConfigureAwait(false);
             }
 
             return await starting.WaitAsync(cancellation).ConfigureAwait(false);
@@ -157,6 +170,16 @@ internal sealed class SshTransport : INodeTransport
             _ = AbandonAsync(line, client, starting);
             throw;
         }
+    }
+
+    private bool IsSilent(SshClient client) =>
+        _target.Value.ConnectTimeout == AccessSettings.DefaultConnectTimeout && SilenceLimit.IsUnanswered(client);
+
+    private async Task<DrException> GiveUpAsync(ReconnectingSshClient line, SshClient client)
+    {
+        await line.LeaveAsync(client, CancellationToken.None).ConfigureAwait(false);
+        var silent = _target.Value with { ConnectTimeout = SilentHost.Limit };
+        return SshErrors.From(silent, new SshOperationTimeoutException());
     }
 
     // The caller has given up before SSH.NET: a host without power must not keep its connection for the next command.
@@ -179,7 +202,7 @@ internal sealed class SshTransport : INodeTransport
     // sshd refuses a channel while MaxSessions programs run on the connection, and counts one for a moment after its
     // channel is closed. SSH.NET asks again without a pause, and gives up within milliseconds. No command was sent by
     // then.
-    private static SshProcess StartWhenAdmitted(SshClient client, StartLine line, CancellationToken cancellation)
+    private SshProcess StartWhenAdmitted(SshClient client, StartLine line, CancellationToken cancellation)
     {
         var clock = ElapsedTimer.StartNew();
         while (true)
@@ -191,6 +214,12 @@ internal sealed class SshTransport : INodeTransport
             catch (SshException refusal)
                 when (refusal.GetType() == typeof(SshException) && client.IsConnected && clock.Elapsed < s_loginLimit)
             {
+                // A burst of short commands soon makes room by itself, and would only start the shells again.
+                if (clock.Elapsed > 3 * s_admissionPause)
+                {
+                    _makeRoom?.Invoke();
+                }
+
                 cancellation.WaitHandle.WaitOne(s_admissionPause);
                 cancellation.ThrowIfCancellationRequested();
             }

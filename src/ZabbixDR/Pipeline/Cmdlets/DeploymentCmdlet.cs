@@ -12,6 +12,7 @@ namespace ZabbixDR.Pipeline.Cmdlets;
 public abstract class DeploymentCmdlet : AsyncCmdlet
 {
     private DeploymentSession? _own;
+    private DeploymentSession? _connected;
     private bool _isArchiveOutdated;
 
     /// <summary>
@@ -26,7 +27,7 @@ public abstract class DeploymentCmdlet : AsyncCmdlet
     /// <summary>The deployment.</summary>
     /// <exception cref="DrException"><c>NotConnected</c>, and those of reading the topology.</exception>
     protected DeploymentSession Deployment => Topology is null
-        ? DeploymentStore.Current ?? throw NotConnected()
+        ? _connected = DeploymentStore.Current ?? throw NotConnected()
         : _own ??= DeploymentSession.Open(FileSystemPath(Topology), Login.With(null, acceptNewHostKey: false));
 
     /// <summary>The value of a parameter if the user has given it; else the value of the topology.</summary>
@@ -67,6 +68,13 @@ public abstract class DeploymentCmdlet : AsyncCmdlet
     /// <inheritdoc/>
     protected override async Task CleanAsync()
     {
+        // The next cmdlet must see a changed login or sudo rule, and no shell of root's may stay open until then.
+        _connected?.Nodes.CloseShells();
+        if ((_own ?? _connected) is { Topology.Postgres: not null } used)
+        {
+            await used.Postgres.CloseIdleAsync();
+        }
+
         if (_own is not null)
         {
             await _own.DisposeAsync();

@@ -95,6 +95,9 @@ internal abstract record ExchangeFiles : NodeStep
         var entries = Folders.SelectMany(
             folder => folder.Entries.Count() < FolderToRestore.MostNamed ? folder.Entries : [folder.Folder]);
         await FinishAsync(Changed, entries, Mark, reload, cancellation).ConfigureAwait(false);
+
+        // The files may give the accounts other groups, sudo rules or another PATH.
+        Seen.CloseShells();
     }
 
     /// <summary>Gives exchanged files their SELinux labels, lets systemd read its units, and writes a mark.</summary>
