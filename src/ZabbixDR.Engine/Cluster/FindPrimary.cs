@@ -25,6 +25,19 @@ public static class FindPrimary
         return In(deployment, state);
     }
 
+    /// <summary>Finds the primary for a write to Zabbix's data. It waits for each server that is on.</summary>
+    /// <exception cref="DrException">Also those of <see cref="PrimaryRules.RequireNoLateWriter"/>.</exception>
+    public static async Task<PrimaryNode> ForWriteAsync(DeploymentSession deployment, CancellationToken cancellation)
+    {
+        _ = (deployment.Patroni, deployment.Postgres);
+        var state = await ReadDeployment.ForChangeAsync(deployment, StateParts.ServerRoles, cancellation)
+            .ConfigureAwait(false);
+        state.RequireProvenPrimary();
+        state = await ReadServerRoles.WithLateServersAsync(deployment, state, cancellation).ConfigureAwait(false);
+        state.RequireNoLateWriter();
+        return In(deployment, state);
+    }
+
     /// <summary>The primary of a state that was read already.</summary>
     /// <exception cref="DrException">Those of <see cref="PrimaryRules.RequireProvenPrimary"/>.</exception>
     internal static PrimaryNode In(DeploymentSession deployment, DeploymentState state)

@@ -24,7 +24,7 @@ public static class ResetGuard
         DeploymentSession deployment, ResetPatroniMember reset, bool discardWal, CancellationToken cancellation)
     {
         const StateParts Parts = StateParts.ServerDetails | StateParts.Nodes | StateParts.Backups;
-        var state = await ReadDeployment.PartsAsync(deployment, Parts, ReadDeployment.DefaultTimeLimit, cancellation)
+        var state = await ReadDeployment.PartsAsync(deployment, Parts, deployment.Limits().Usual, cancellation)
             .ConfigureAwait(false);
         state = await ReadDeployment.WithLateBackupsAsync(deployment, state, cancellation).ConfigureAwait(false);
         var primary = state.RequireProvenPrimary();

@@ -46,6 +46,11 @@ public sealed class DrException : Exception
     /// </summary>
     internal bool IsAway => Kind == DrErrorKind.Unreachable || Id == "NodeTimedOut";
 
+    /// <summary>Whether the failure fits a host without power. One that is connected, but slow, is on.</summary>
+    internal bool MayBeOff => IsAway && !WasConnected;
+
+    private bool WasConnected { get; set; }
+
     /// <summary>Creates the exception. The name of the calling method becomes the error's id.</summary>
     /// <param name="kind">The category of the failure.</param>
     /// <param name="node">The affected node; null if there is none.</param>
@@ -84,6 +89,13 @@ public sealed class DrException : Exception
         return this;
     }
 
+    /// <summary>Marks a new error of a host that has accepted the connection.</summary>
+    internal DrException AfterConnecting()
+    {
+        WasConnected = true;
+        return this;
+    }
+
     internal DrException EndingRun()
     {
         EndsRun = true;
@@ -116,6 +128,7 @@ public sealed class DrException : Exception
         {
             AdvisedCmdlets = AdvisedCmdlets,
             EndsRun = EndsRun,
+            WasConnected = WasConnected,
             ProgramError = ProgramError,
         };
 }

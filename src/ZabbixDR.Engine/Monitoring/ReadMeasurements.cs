@@ -77,7 +77,7 @@ internal static class ReadMeasurements
         var state = await deadline.AskAsync(
             null,
             "Reading the running database",
-            stop => ReadDeployment.PartsAsync(deployment, StateParts.ServerRoles, ReadDeployment.LongerTimeLimit, stop))
+            stop => ReadDeployment.PartsAsync(deployment, StateParts.ServerRoles, deployment.Limits().Longer, stop))
             .ConfigureAwait(false);
         var records = await reading.ConfigureAwait(false);
         return new(

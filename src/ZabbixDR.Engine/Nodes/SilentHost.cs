@@ -18,8 +18,9 @@ internal static class SilentHost
     /// <param name="host">The host. The time that its name takes to resolve does not count.</param>
     /// <param name="port">The port.</param>
     /// <param name="answered">Ends with the host's first answer, or with the attempt.</param>
+    /// <param name="accepted">Is called if the host accepts the connection of this method.</param>
     /// <returns>Whether the host is silent.</returns>
-    public static async Task<bool> IsSilentAsync(string host, int port, Task answered)
+    public static async Task<bool> IsSilentAsync(string host, int port, Task answered, Action? accepted = null)
     {
         if (await EndsFirstAsync(Clock.DelayAsync(s_usual, CancellationToken.None)).ConfigureAwait(false))
         {
@@ -37,6 +38,10 @@ internal static class SilentHost
         var connecting = socket.ConnectAsync(address, port);
         await Task.WhenAny(connecting, answered, Clock.DelayAsync(Limit - s_usual, CancellationToken.None))
             .ConfigureAwait(false);
+        if (connecting.IsCompletedSuccessfully)
+        {
+            accepted?.Invoke();
+        }
 
         // On a busy machine, the socket knows of an answer before its task does.
         return !answered.IsCompleted && !connecting.IsCompleted && !socket.Poll(0, SelectMode.SelectWrite);

@@ -4,34 +4,50 @@ using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Observation;
 
-/// <summary>One time limit for many questions. Whoever has not answered by then counts as silent.</summary>
+/// <summary>
+/// One time limit for many questions. With a longer limit, the open questions go on after the first one, except those
+/// to hosts that accept no connection.
+/// </summary>
 internal sealed class Deadline : IDisposable
 {
-    private static readonly TimeSpan s_greeting = TimeSpan.FromSeconds(0.7);
-    private readonly ConcurrentBag<string> _lateNodes = [];
-    private readonly TimeSpan _limit;
+    private readonly ConcurrentDictionary<object, string?> _open = new();
+    private readonly ConcurrentDictionary<string, Task<bool>> _isOn = new(StringComparer.Ordinal);
+    private readonly TaskCompletionSource<string?[]> _lateNodes = new();
+    private readonly ElapsedTimer _timer = ElapsedTimer.StartNew();
+    private readonly TimeSpan _longer;
     private readonly CancellationToken _cancellation;
-    private readonly CancellationTokenSource _late;
+    private readonly CancellationTokenSource _first;
+    private readonly CancellationTokenSource _last;
 
     public Deadline(TimeSpan limit, CancellationToken cancellation)
+        : this(limit, limit, cancellation)
     {
-        (_limit, _cancellation) = (limit, cancellation);
-        _late = Clock.Limit(limit, cancellation);
     }
 
-    /// <summary>The time for all answers.</summary>
-    public TimeSpan Limit => _limit;
-
-    /// <summary>The nodes that did not answer a question in time.</summary>
-    public IEnumerable<string> LateNodes => _lateNodes;
-
-    /// <summary>Notes a node whose answer was late for a question with a limit of its own.</summary>
-    public void NoteLate(string? node)
+    public Deadline(TimeSpan limit, TimeSpan longer, CancellationToken cancellation)
     {
-        if (node is not null)
-        {
-            _lateNodes.Add(node);
-        }
+        (Limit, _longer, _cancellation) = (limit, longer > limit ? longer : limit, cancellation);
+        _first = Clock.Limit(limit, cancellation);
+        _last = CanExtend ? Clock.Limit(_longer, cancellation) : _first;
+        _first.Token.Register(() => _lateNodes.SetResult([.. _open.Values]));
+    }
+
+    /// <summary>The first limit.</summary>
+    public TimeSpan Limit { get; }
+
+    /// <summary>The time until the longer limit.</summary>
+    public TimeSpan Left => TimeSpan.FromTicks(Math.Max(0, (_longer - _timer.Elapsed).Ticks));
+
+    public bool CanExtend => _longer > Limit;
+
+    /// <summary>Whether the first limit is over.</summary>
+    public bool HasPassed => _first.IsCancellationRequested;
+
+    /// <summary>Waits for the first limit, and returns whether a question got more time then.</summary>
+    public async Task<bool> IsExtendedAsync()
+    {
+        var late = CanExtend ? await _lateNodes.Task.ConfigureAwait(false) : [];
+        return (await Task.WhenAll(late.Select(MayBeSlowAsync)).ConfigureAwait(false)).Contains(true);
     }
 
     /// <summary>Asks a question.</summary>
@@ -39,9 +55,20 @@ internal sealed class Deadline : IDisposable
     public async Task<Fact<T>> AskAsync<T>(string? node, string tried, Func<CancellationToken, Task<T>> question)
         where T : class
     {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(_last.Token);
+        var limit = _longer;
+        _open[stop] = node;
         try
         {
-            return new(await question(_late.Token).ConfigureAwait(false));
+            var asking = question(stop.Token);
+            if (CanExtend && await Task.WhenAny(asking, _lateNodes.Task).ConfigureAwait(false) != asking
+                && !await MayBeSlowAsync(node).ConfigureAwait(false))
+            {
+                limit = Limit;
+                await stop.CancelAsync().ConfigureAwait(false);
+            }
+
+            return new(await asking.ConfigureAwait(false));
         }
         catch (DrException failure)
         {
@@ -53,8 +80,11 @@ internal sealed class Deadline : IDisposable
         }
         catch (OperationCanceledException cause) when (!_cancellation.IsCancellationRequested)
         {
-            NoteLate(node);
-            return new(null, AnswerLate(node, tried, cause));
+            return new(null, AnswerLate(node, tried, limit, cause));
+        }
+        finally
+        {
+            _open.TryRemove(stop, out _);
         }
     }
 
@@ -66,11 +96,17 @@ internal sealed class Deadline : IDisposable
     /// <returns>As <see cref="AskAsync"/>.</returns>
     public Task<Fact<T>> AskTwiceAsync<T>(
         string? node, string tried, Func<CancellationToken, Task<T>> question, Predicate<T> isGood)
-        where T : class => AskAsync(node, tried, async late =>
+        where T : class
+    {
+        return AskAsync(node, tried, late => CanExtend ? RaceAsync(InTimeAsync, Limit, late) : InTimeAsync(late));
+
+        Task<T> InTimeAsync(CancellationToken late) => RaceAsync(question, Limit * 2 / 3, late);
+
+        async Task<T> RaceAsync(Func<CancellationToken, Task<T>> begin, TimeSpan lead, CancellationToken late)
         {
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(late);
-            var first = question(stop.Token);
-            await Task.WhenAny(first, Clock.DelayAsync(_limit * 2 / 3, stop.Token)).ConfigureAwait(false);
+            var first = begin(stop.Token);
+            await Task.WhenAny(first, Clock.DelayAsync(lead, stop.Token)).ConfigureAwait(false);
             var second = first.IsCompleted || late.IsCancellationRequested ? first : question(stop.Token);
             await Task.WhenAny(first, second).ConfigureAwait(false);
             try
@@ -83,47 +119,56 @@ internal sealed class Deadline : IDisposable
                 await stop.CancelAsync().ConfigureAwait(false);
                 await ((Task)Task.WhenAll(first, second)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
-        });
+        }
+    }
 
     /// <summary>
-    /// Whether a host accepts connections at its SSH port. It is asked only if a login takes nearly all the time.
+    /// Whether a host accepts connections at its SSH port. That is tried only if the login fails, or has not ended when
+    /// just the time for a handshake is left.
     /// </summary>
-    public async Task<bool> IsOnAsync(INode node, Task<bool> login)
+    public async Task<bool> IsOnAsync(INode node, Task<bool> login, TimeSpan handshake) =>
+        (node.SshEndpoint is var (address, port)
+            && await (_isOn[node.Name] = AcceptsAsync(address, port, login, handshake)).ConfigureAwait(false))
+        || await login.ConfigureAwait(false);
+
+    public static bool IsLate(DrException? failure) => failure?.Id == nameof(AnswerLate);
+
+    public void Dispose()
     {
-        await Task.WhenAny(login, Clock.DelayAsync(_limit > s_greeting ? _limit - s_greeting : default, _cancellation))
+        _first.Dispose();
+        _last.Dispose();
+    }
+
+    // A host that was not probed, such as one behind a jump host, cannot be told from a slow one.
+    private Task<bool> MayBeSlowAsync(string? node) =>
+        node is not null && _isOn.TryGetValue(node, out var isOn) ? isOn : Task.FromResult(node is not null);
+
+    private async Task<bool> AcceptsAsync(string address, int port, Task<bool> login, TimeSpan handshake)
+    {
+        await Task.WhenAny(login, Clock.DelayAsync(Limit > handshake ? Limit - handshake : default, _cancellation))
             .ConfigureAwait(false);
         if (login.IsCompletedSuccessfully && await login.ConfigureAwait(false))
         {
             return true;
         }
 
-        if (node.SshEndpoint is not var (address, port))
-        {
-            return await login.ConfigureAwait(false);
-        }
-
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        using var stop = Clock.Limit(s_greeting, _cancellation);
-        try
-        {
-            await socket.ConnectAsync(address, port, stop.Token).ConfigureAwait(false);
-            return true;
-        }
-        catch (Exception error) when (error is SocketException or OperationCanceledException)
-        {
-            _cancellation.ThrowIfCancellationRequested();
-            return await login.ConfigureAwait(false);
-        }
+        var connecting = ConnectAsync();
+        await connecting.WaitAsync(handshake, Clock.Provider, _cancellation)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return connecting.IsCompletedSuccessfully
+            || (login.IsCompletedSuccessfully && await login.ConfigureAwait(false));
+
+        async Task ConnectAsync() => await socket.ConnectAsync(address, port, _cancellation).ConfigureAwait(false);
     }
 
-    public void Dispose() => _late.Dispose();
-
     /// <error>A part of the deployment did not answer within -Timeout.</error>
-    private DrException AnswerLate(string? node, string tried, Exception cause) => DrException.Of(
+    private static DrException AnswerLate(
+        string? node, string tried, TimeSpan limit, Exception cause) => DrException.Of(
         DrErrorKind.Timeout,
         node,
         tried,
-        $"there was no answer within {_limit.TotalSeconds:0.#} s",
+        $"there was no answer within {limit.TotalSeconds:0.#} s",
         "If the network link is slow, give it more time with -Timeout.",
         cause);
 }

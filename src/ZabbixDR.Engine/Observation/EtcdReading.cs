@@ -75,6 +75,26 @@ internal sealed record EtcdReading(EtcdEndpoint Endpoint, Fact<IReadOnlyList<Etc
                 > reading.Members.Value?.Count(member => !member.IsLearner) / 2;
     }
 
+    /// <summary>
+    /// Reads all members. An election may have ended while a late one was awaited. If the answers then contradict each
+    /// other, the members that proved no quorum are asked again.
+    /// </summary>
+    public static async Task<EtcdReading[]> ReadAllAsync(DeploymentSession deployment, Deadline deadline)
+    {
+        var nodes = deployment.Topology.Etcd is null ? [] : deployment.Nodes.With(NodeRole.Etcd);
+        var members = await Task.WhenAll(nodes.Select(node => ReadAsync(deployment, node, deadline)))
+            .ConfigureAwait(false);
+        return deadline.HasPassed && AreUnsettled(members) && await deadline.IsExtendedAsync().ConfigureAwait(false)
+            ? await Task.WhenAll(members.Zip(nodes, ReadAgainAsync)).ConfigureAwait(false)
+            : members;
+
+        async Task<EtcdReading> ReadAgainAsync(EtcdReading member, INode node) =>
+            member.Endpoint.Version is not null && !QuorumRules.IsProvenBy(member.Endpoint)
+            && await ReadAsync(deployment, node, deadline).ConfigureAwait(false) is { Endpoint.Version: not null } again
+                ? again
+                : member;
+    }
+
     public static async Task<EtcdReading> ReadAsync(DeploymentSession deployment, INode node, Deadline deadline)
     {
         var (reading, failure) = await deadline

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Runs.Journals;
@@ -48,7 +49,8 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
         var held = deadline.AskAsync(node.Name, "Reading the lock", stop => NodeLock.ReadAsync(node, stop));
         var units = deadline.AskAsync(
             node.Name, "Asking systemd", stop => ServiceReading.ReadAsync(topology, node, stop));
-        var isOn = await deadline.IsOnAsync(node, AnswersAsync()).ConfigureAwait(false);
+        var handshake = new AnswerLimits(topology.Access.ConnectTimeout).Handshake;
+        var isOn = await deadline.IsOnAsync(node, AnswersAsync(), handshake).ConfigureAwait(false);
         var (seen, failure) = await login.ConfigureAwait(false);
         await Task.WhenAll(held, units).ConfigureAwait(false);
         if (seen is not { State: NodeState.Reachable })

@@ -33,6 +33,21 @@ internal static class PrimaryRules
             ?? NoPrimary(state.Servers);
     }
 
+    /// <summary>For a write to Zabbix's data, which a second primary would lack. A host may be off, not late.</summary>
+    /// <exception cref="DrException"><c>SeveralPrimaries</c>; the failure of the late server.</exception>
+    public static void RequireNoLateWriter(this DeploymentState state)
+    {
+        if (state.Writers.Count > 1)
+        {
+            throw SeveralPrimaries(state.Writers);
+        }
+
+        if (state.Servers.FirstOrDefault(server => server.IsRoleLate) is { } late)
+        {
+            throw late.Postgres.Unknown!.With($"{late} may be a second primary: repair it, or switch it off.");
+        }
+    }
+
     /// <summary>
     /// The primary, or null if there is none, for a plan that stops or replaces servers. Patroni may be down, but each
     /// server's PostgreSQL must have answered or be stopped.

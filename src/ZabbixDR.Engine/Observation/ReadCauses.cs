@@ -18,7 +18,7 @@ internal static class ReadCauses
         using var deadline = new Deadline(timeLimit, cancellation);
 
         // A route that is cut always takes the whole time.
-        using var shorter = new Deadline(ReadDeployment.DefaultTimeLimit / 2, cancellation);
+        using var shorter = new Deadline(deployment.Limits().Handshake, cancellation);
         var routes = Routes(state).Where(route => state.Node(route.From).State == NodeState.Reachable);
         var nodes = Task.WhenAll(state.Nodes.Select(node => WithDisksAsync(deployment, state, node, deadline)));
         var cutOff = Task.WhenAll(routes.Select(route => FindCutOffAsync(deployment, route, shorter)));

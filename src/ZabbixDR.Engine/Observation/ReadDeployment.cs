@@ -8,15 +8,12 @@ namespace ZabbixDR.Engine.Observation;
 /// <summary>
 /// Reads the deployment or parts of it: all questions to all nodes at once, with one short time limit. A dead site
 /// therefore costs this limit once, and not the connect timeouts of its nodes. If a host is on but slow, or silent
-/// behind a jump host, everything is asked again with more time: a late answer must not look like a loss.
+/// behind a jump host, its open questions get more time: a late answer must not look like a loss.
 /// </summary>
 public static class ReadDeployment
 {
-    /// <summary>The default time limit. A dead site must not delay the answer by more.</summary>
-    public static TimeSpan DefaultTimeLimit { get; } = TimeSpan.FromSeconds(3.5);
-
-    /// <summary>The time limit for hosts that are on but slow.</summary>
-    public static TimeSpan LongerTimeLimit { get; } = TimeSpan.FromSeconds(15);
+    /// <summary>The time limit where the topology does not set access.connectTimeout.</summary>
+    public static TimeSpan DefaultTimeLimit { get; } = new AnswerLimits(null).Usual;
 
     /// <summary>Reads the state. A part that does not answer is unknown in the result, and never an error.</summary>
     /// <param name="deployment">The deployment.</param>
@@ -44,20 +41,19 @@ public static class ReadDeployment
             Etcd = parts.HasFlag(StateParts.Etcd) ? EtcdReading.ReadSettledAsync(deployment, cancellation) : null,
             Servers = areRolesAlone ? ReadServerRoles.RunAsync(deployment, parts, cancellation) : null,
         };
-        return ReadAsync(deployment, questions, DefaultTimeLimit, cancellation);
+        return ReadAsync(deployment, questions, deployment.Limits().Usual, cancellation);
     }
 
     /// <summary>Reads the backups again with more time if they were late, which a busy node can cause too.</summary>
     internal static async Task<DeploymentState> WithLateBackupsAsync(
         DeploymentSession deployment, DeploymentState state, CancellationToken cancellation)
     {
-        var failures = state.Backups.Value?.Failures ?? [state.Backups.Unknown!];
-        if (!failures.Any(failure => failure is { Kind: DrErrorKind.Timeout }))
+        if (!AreLate(state.Backups))
         {
             return state;
         }
 
-        using var deadline = new Deadline(LongerTimeLimit, cancellation);
+        using var deadline = new Deadline(deployment.Limits().Longer, cancellation);
         var backups = await ReadBackupsAsync(deployment, deadline).ConfigureAwait(false);
         return new DeploymentState(state.Readings with { Backups = backups });
     }
@@ -65,24 +61,24 @@ public static class ReadDeployment
     private static async Task<DeploymentState> ReadAsync(
         DeploymentSession deployment, Questions questions, TimeSpan timeLimit, CancellationToken cancellation)
     {
-        using var deadline = new Deadline(timeLimit, cancellation);
-        var state = await AskAsync(deployment, questions, deadline).ConfigureAwait(false);
-        if (timeLimit < LongerTimeLimit && deadline.LateNodes.Any(MayBeSlow))
+        using var deadline = new Deadline(timeLimit, deployment.Limits().Longer, cancellation);
+        var state = await AskAsync(deployment, questions, deadline, cancellation).ConfigureAwait(false);
+        cancellation.ThrowIfCancellationRequested();
+        if (deadline.HasPassed && await deadline.IsExtendedAsync().ConfigureAwait(false))
         {
-            return await ReadAsync(deployment, questions, LongerTimeLimit, cancellation).ConfigureAwait(false);
+            timeLimit = deployment.Limits().Longer;
         }
 
         return state.WasRead(StateParts.All)
             ? await ReadCauses.RunAsync(deployment, state, timeLimit, cancellation).ConfigureAwait(false)
             : state;
-
-        // Behind a jump host, or without the nodes' part, a slow host cannot be told from one that is off.
-        bool MayBeSlow(string node) => !state.WasRead(StateParts.Nodes) || state.Node(node).IsOn
-            || deployment.Nodes.Get(node).SshEndpoint is null;
     }
 
+    private static bool AreLate(Fact<StanzaContent> backups) =>
+        (backups.Value?.Failures ?? [backups.Unknown!]).Any(failure => failure is { Kind: DrErrorKind.Timeout });
+
     private static async Task<DeploymentState> AskAsync(
-        DeploymentSession deployment, Questions questions, Deadline deadline)
+        DeploymentSession deployment, Questions questions, Deadline deadline, CancellationToken cancellation)
     {
         var (topology, parts, all) = (deployment.Topology, questions.Parts, deployment.Nodes);
         var nodes = OnEachAsync(StateParts.Nodes, all.All, node => NodeReading.ReadAsync(topology, node, deadline));
@@ -92,16 +88,15 @@ public static class ReadDeployment
             node => parts.HasFlag(StateParts.ServerDetails)
                 ? ServerReading.ReadAsync(deployment, node, deadline)
                 : ServerReading.ReadRoleAsync(deployment, node, deadline));
-        var etcd = questions.Etcd ?? OnEachAsync(
-            StateParts.Etcd,
-            topology.Etcd is null ? [] : all.With(NodeRole.Etcd),
-            node => EtcdReading.ReadAsync(deployment, node, deadline));
+        var etcd = questions.Etcd ?? (parts.HasFlag(StateParts.Etcd)
+            ? EtcdReading.ReadAllAsync(deployment, deadline)
+            : Task.FromResult<EtcdReading[]>([]));
         var zabbix = OnEachAsync(
             StateParts.Zabbix,
             all.With(NodeRole.ZabbixServer),
             node => ZabbixReading.ReadAsync(topology, node, deadline));
         var backups = parts.HasFlag(StateParts.Backups)
-            ? ReadBackupsAsync(deployment, deadline)
+            ? BackupsAsync()
             : Task.FromResult<Fact<StanzaContent>>(default);
         await Task.WhenAll(nodes, servers, etcd, zabbix, backups).ConfigureAwait(false);
         return new DeploymentState(new Readings(topology, Clock.Now)
@@ -116,6 +111,19 @@ public static class ReadDeployment
 
         Task<T[]> OnEachAsync<T>(StateParts part, IReadOnlyList<INode> asked, Func<INode, Task<T>> read) =>
             Task.WhenAll((parts.HasFlag(part) ? asked : []).Select(read));
+
+        // A dead repository alone must not delay the state. It gets more time only where a host is awaited anyway.
+        async Task<Fact<StanzaContent>> BackupsAsync()
+        {
+            var first = await ReadBackupsAsync(deployment, deadline).ConfigureAwait(false);
+            if (!AreLate(first) || !await deadline.IsExtendedAsync().ConfigureAwait(false))
+            {
+                return first;
+            }
+
+            using var longer = new Deadline(deployment.Limits().Longer, cancellation);
+            return await ReadBackupsAsync(deployment, longer).ConfigureAwait(false);
+        }
     }
 
     private static async Task<Fact<StanzaContent>> ReadBackupsAsync(DeploymentSession deployment, Deadline deadline)
@@ -150,7 +158,7 @@ public static class ReadDeployment
         }
     }
 
-    /// <summary>The parts to read. Those that have time limits of their own are under way, and are read once.</summary>
+    /// <summary>The parts to read. Those that have time limits of their own are under way.</summary>
     private sealed record Questions(StateParts Parts)
     {
         public Task<EtcdReading[]>? Etcd { get; init; }

@@ -21,7 +21,7 @@ internal static class ReadRepositoryViews
 
         var servers = deployment.Nodes.With(NodeRole.Postgres)
             .Where(node => state.Node(node.Name).State == NodeState.Reachable).ToList();
-        var views = await RunAsync(deployment, servers, ReadDeployment.LongerTimeLimit, cancellation)
+        var views = await RunAsync(deployment, servers, deployment.Limits().Longer, cancellation)
             .ConfigureAwait(false);
         return new DeploymentState(state.Readings with { RepositoryViews = views });
     }

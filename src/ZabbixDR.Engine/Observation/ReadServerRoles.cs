@@ -14,9 +14,6 @@ namespace ZabbixDR.Engine.Observation;
 /// </summary>
 internal static class ReadServerRoles
 {
-    // The time that the other servers have to report that they accept writes too.
-    private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(3);
-
     public static async Task<ServerReading[]> RunAsync(
         DeploymentSession deployment, StateParts parts, CancellationToken cancellation)
     {
@@ -26,10 +23,20 @@ internal static class ReadServerRoles
             deployment.Topology.Postgres is null ? [] : deployment.Nodes.With(NodeRole.Postgres),
             (node, stop) => ReadAsync(deployment, node, parts, stop),
             server => !needsAll && server.IsProvenPrimary,
-            s_grace,
+            deployment.Limits().Grace,
             cancellation).ConfigureAwait(false);
         cancellation.ThrowIfCancellationRequested();
         return [.. outcomes.Select(one => one.Value ?? Silent(one.Node.Definition, one.Failure!))];
+    }
+
+    /// <summary>Gives the servers that the grace period has cut off the whole time limits of their clients.</summary>
+    public static async Task<DeploymentState> WithLateServersAsync(
+        DeploymentSession deployment, DeploymentState state, CancellationToken cancellation)
+    {
+        var servers = await Task.WhenAll(state.Servers.Select(server => server.IsRoleLate
+            ? ReadAsync(deployment, deployment.Nodes.Get(server.Name), StateParts.ServerRoles, cancellation)
+            : Task.FromResult(server))).ConfigureAwait(false);
+        return new DeploymentState(state.Readings with { Servers = servers });
     }
 
     private static ServerReading Silent(DrTopologyNode node, DrException failure) =>
@@ -71,7 +78,7 @@ internal static class ReadServerRoles
         catch (OperationCanceledException cause)
         {
             // A Patroni that hangs must not hide that its PostgreSQL accepts writes.
-            return PatroniView.Failed(node.Definition, FirstAnswer.NodeLate(node, s_grace, cause));
+            return PatroniView.Failed(node.Definition, FirstAnswer.NodeLate(node, deployment.Limits().Grace, cause));
         }
     }
 }

@@ -37,6 +37,9 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
     /// <summary>By the word of PostgreSQL, or of Patroni if PostgreSQL did not answer; null if neither did.</summary>
     public bool? IsWriter => AcceptsWrites ?? IsPrimaryByPatroni;
 
+    /// <summary>Whether its role is unknown because its host, which may be on, has not answered in time.</summary>
+    public bool IsRoleLate => IsWriter is null && Postgres.Unknown is { Kind: DrErrorKind.Timeout, MayBeOff: false };
+
     public bool IsProvenPrimary => AcceptsWrites is true && IsPrimaryByPatroni is true;
 
     public Fact<DatabaseSoftware> Software { get; init; }
@@ -112,12 +115,22 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
         }
 
         // Without etcd, the questions about the cluster hang. They end early, so that the member's own status counts.
-        var each = deadline.Limit * 0.8;
-        var (view, failure) = await deadline
-            .AskAsync(node.Name, "Asking Patroni", stop => deployment.Patroni.ReadViewAsync(node, each, stop))
-            .ConfigureAwait(false);
-        deadline.NoteLate(view?.Failure?.Kind == DrErrorKind.Timeout ? node.Name : null);
-        return view ?? PatroniView.Failed(node.Definition, failure);
+        var view = await AskAsync(deadline.Limit * 0.8).ConfigureAwait(false);
+        var isClusterLate = view.ClusterFailure?.Kind == DrErrorKind.Timeout
+            || view is { Cluster: not null, Config: null };
+        var isOpen = view.Failure?.Kind == DrErrorKind.Timeout
+            ? deadline.CanExtend
+            : isClusterLate && await deadline.IsExtendedAsync().ConfigureAwait(false);
+        var again = isOpen ? await AskAsync(deadline.Left * 0.9).ConfigureAwait(false) : null;
+        return again is null || (again.Status is null && view.Status is not null) ? view : again;
+
+        async Task<PatroniView> AskAsync(TimeSpan each)
+        {
+            var (answer, failure) = await deadline
+                .AskAsync(node.Name, "Asking Patroni", stop => deployment.Patroni.ReadViewAsync(node, each, stop))
+                .ConfigureAwait(false);
+            return answer ?? PatroniView.Failed(node.Definition, failure);
+        }
     }
 
     private static async Task<IReadOnlyList<string>> ReadPoolerAsync(

@@ -36,7 +36,7 @@ public static class PredictSurvival
         return await Task.WhenAll(Predict(state, evidence).Select(TryAsync)).ConfigureAwait(false);
 
         Task<DeploymentState> ReadAgainAsync() =>
-            ReadDeployment.RunAsync(deployment, ReadDeployment.DefaultTimeLimit, cancellation);
+            ReadDeployment.RunAsync(deployment, deployment.Limits().Usual, cancellation);
 
         async Task<DrSurvival> TryAsync(Prediction loss)
         {

@@ -27,7 +27,7 @@ internal static class ReadFailedJobs
             try
             {
                 var state = await reading.ConfigureAwait(false);
-                using var deadline = new Deadline(ReadDeployment.DefaultTimeLimit, cancellation);
+                using var deadline = new Deadline(deployment.Limits().Usual, cancellation);
                 return node == deployment.Nodes.Here || state.Node(node.Name).State == NodeState.Reachable
                     ? await deadline.AskAsync(node.Name, "Reading the scheduled jobs", late => jobs.WaitAsync(late))
                         .ConfigureAwait(false)

@@ -41,7 +41,7 @@ public static class ReadStatus
         DeploymentSession deployment, Task<DeploymentState> reading, CancellationToken cancellation)
     {
         var state = await reading.ConfigureAwait(false);
-        using var deadline = new Deadline(ReadDeployment.DefaultTimeLimit, cancellation);
+        using var deadline = new Deadline(deployment.Limits().Usual, cancellation);
         var records = await DrillRecords
             .ReadAsync(deployment, node => state.Node(node.Name).State == NodeState.Reachable, deadline)
             .ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Tests.Time;
 
@@ -31,6 +32,36 @@ public sealed class DeadlineTests
     public async Task Without_a_good_answer_or_a_second_one_the_node_is_late(string first, int seconds) =>
         Assert.Equal("AnswerLate of etcd-1", await AskTwiceAsync((first, seconds), ("second", Never)));
 
+    [Theory]
+    [InlineData("slow", 9, "good", true)]
+    [InlineData("slow", 1, "good", false)]
+    [InlineData("slow", Never, "within 15 s", true)]
+    [InlineData(null, Never, "within 4 s", false)]
+    public async Task An_open_question_to_a_host_goes_on_after_the_first_limit(
+        string? node, int seconds, string outcome, bool isExtended)
+    {
+        var time = new TestTime();
+        using var deadline = new Deadline(TimeSpan.FromSeconds(4), TimeSpan.FromSeconds(15), CancellationToken.None);
+
+        var asking = deadline.AskAsync(node, "Asking", stop => AnswerAsync(("good", seconds), stop));
+        await time.PassAsync(TimeSpan.FromSeconds(16));
+        var (value, failure) = await asking;
+
+        Assert.EndsWith(outcome, value ?? failure!.Finding, StringComparison.Ordinal);
+        Assert.Equal(isExtended, await deadline.IsExtendedAsync());
+    }
+
+    [Theory]
+    [InlineData(2, 3.5, 15)]
+    [InlineData(10, 3.5, 15)]
+    [InlineData(20, 7, 30)]
+    public void The_limits_grow_with_the_connect_timeout(int connectTimeout, double usual, double longer)
+    {
+        var limits = new AnswerLimits(TimeSpan.FromSeconds(connectTimeout));
+
+        Assert.Equal((usual, longer), (limits.Usual.TotalSeconds, limits.Longer.TotalSeconds));
+    }
+
     // Also asserts that exactly these attempts were made, and that none is left running.
     private static async Task<string> AskTwiceAsync(params (string Answer, int Seconds)[] attempts)
     {
@@ -43,7 +74,7 @@ public sealed class DeadlineTests
         var (value, failure) = await asking;
 
         Assert.Equal(attempts.Length, made.Count(attempt => attempt.IsCompleted));
-        return value ?? $"{failure!.Id} of {deadline.LateNodes.Single()}";
+        return value ?? $"{failure!.Id} of {failure.Node}";
 
         Task<string> Begin(CancellationToken stop)
         {

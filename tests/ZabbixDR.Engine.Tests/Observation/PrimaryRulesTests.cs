@@ -8,6 +8,20 @@ public sealed class PrimaryRulesTests
 {
     private static readonly SampleDeployment s_healthy = new();
 
+    [Theory]
+    [InlineData("NodeTimedOut", false, true)]
+    [InlineData("NodeTimedOut", true, false)]
+    [InlineData("LoginShellHangs", false, false)]
+    [InlineData("PostgresTimedOut", false, false)]
+    public void A_write_passes_over_a_server_that_is_off_but_not_a_slow_one(string id, bool isConnected, bool passes)
+    {
+        var failure = DrException.Of(DrErrorKind.Timeout, B, "Asking", "no answer", "Wait.", id: id);
+        failure = isConnected ? failure.AfterConnecting() : failure;
+        var state = s_healthy.Where(B, server => WithoutPatroni(server) with { Facts = new(null, failure) });
+
+        Assert.Equal(passes ? null : id, ((DrException?)Record.Exception(state.RequireNoLateWriter))?.Id);
+    }
+
     [Fact]
     public void A_primary_is_proven_although_its_standby_is_off() =>
         Assert.Equal(A, ((DeploymentState)s_healthy.Without(B)).RequireProvenPrimary().Name);

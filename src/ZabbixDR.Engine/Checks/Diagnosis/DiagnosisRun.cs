@@ -41,7 +41,7 @@ public static class DiagnosisRun
         var context = new CheckContext(deployment, new CheckThresholds { TimeLimit = timeLimit }, stop.Token)
         {
             Parts = StateParts.PatroniCluster | StateParts.Etcd | StateParts.Nodes,
-            StateTimeLimit = ReadDeployment.DefaultTimeLimit,
+            StateTimeLimit = deployment.Limits().Usual,
         };
         try
         {

@@ -21,9 +21,14 @@ internal sealed class NodeClockSkew : NodeCheck<NodeClock>
         var expected = $"at most {Seconds(limits.ClockSkew)} from the management host's clock";
         var direction = facts.Skew < TimeSpan.Zero ? "behind" : "ahead";
         var actual = $"{Seconds(facts.Skew.Duration())} {direction}, ± {Seconds(facts.Uncertainty)}";
-        return facts.AtLeast <= limits.ClockSkew
+        if (facts.AtLeast > limits.ClockSkew)
+        {
+            return Verdict.Fail(node.Name, expected, actual, $"its clock is {actual}", Remedy);
+        }
+
+        return facts.IsPrecise || facts.Skew.Duration() + facts.Uncertainty <= limits.ClockSkew
             ? Verdict.Pass(node.Name, expected, actual)
-            : Verdict.Fail(node.Name, expected, actual, $"its clock is {actual}", Remedy);
+            : Verdict.Unknown(node.Name, $"it answers too slowly to compare its clock: {actual}", Remedy);
     }
 
     protected override Task<NodeClock> ReadAsync(CheckContext context, INode node, CancellationToken cancellation) =>

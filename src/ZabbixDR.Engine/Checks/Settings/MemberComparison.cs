@@ -20,7 +20,7 @@ internal static class MemberComparison
         DeploymentSession deployment, CancellationToken cancellation)
     {
         const StateParts Parts = StateParts.PatroniCluster | StateParts.Etcd;
-        var state = await ReadDeployment.PartsAsync(deployment, Parts, ReadDeployment.LongerTimeLimit, cancellation)
+        var state = await ReadDeployment.PartsAsync(deployment, Parts, deployment.Limits().Longer, cancellation)
             .ConfigureAwait(false);
         var checks = await Task.WhenAll(PatroniAsync(state, cancellation), EtcdAsync(state, cancellation))
             .ConfigureAwait(false);

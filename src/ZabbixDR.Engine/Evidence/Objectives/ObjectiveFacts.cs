@@ -25,7 +25,7 @@ internal sealed record ObjectiveFacts
     public static Task<ObjectiveFacts> ReadAsync(DeploymentSession deployment, CancellationToken cancellation) =>
         OfAsync(
             deployment,
-            ReadDeployment.RunAsync(deployment, ReadDeployment.LongerTimeLimit, cancellation),
+            ReadDeployment.RunAsync(deployment, deployment.Limits().Longer, cancellation),
             DrillRecords.ReadAsync(deployment, cancellation),
             KnownRuns.ReadAsync(deployment, cancellation),
             cancellation);

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Checks;
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Evidence.Objectives;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
@@ -48,7 +49,7 @@ internal sealed record ReportFacts(DrTopology Topology, DateTimeOffset At, IRead
         var drills = DrillRecords.ReadAsync(deployment, cancellation);
         var runs = KnownRuns.ReadAsync(deployment, cancellation);
         var status = DrException.TryAsync(
-            () => ReadStatus.OfAsync(deployment, state, ReadDeployment.LongerTimeLimit, cancellation));
+            () => ReadStatus.OfAsync(deployment, state, deployment.Limits().Longer, cancellation));
         var objectives = DrException.TryAsync(async () => ReadObjectives.Judge(
             await ObjectiveFacts.OfAsync(deployment, state, drills, runs, cancellation).ConfigureAwait(false)));
         var listing = DrException.TryAsync(() => WindowsAsync(context, cancellation));

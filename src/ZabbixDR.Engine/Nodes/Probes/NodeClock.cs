@@ -7,12 +7,30 @@ namespace ZabbixDR.Engine.Nodes.Probes;
 /// <param name="Uncertainty">The possible error of the skew in both directions: half the time of the request.</param>
 public sealed record NodeClock(TimeSpan Skew, TimeSpan Uncertainty)
 {
+    private const int Attempts = 10;
+    private static readonly TimeSpan s_precise = TimeSpan.FromSeconds(0.5);
+
+    /// <summary>Whether the answer came fast enough for a verdict near a limit.</summary>
+    public bool IsPrecise => Uncertainty <= s_precise;
+
     /// <summary>The minimum difference between the clocks.</summary>
     public TimeSpan AtLeast => Skew.Duration() > Uncertainty ? Skew.Duration() - Uncertainty : TimeSpan.Zero;
 
-    /// <summary>Reads the node's time.</summary>
+    /// <summary>Reads the node's time. A login or a busy node delays an answer, so the fastest one counts.</summary>
     /// <exception cref="DrException"><c>ClockUnreadable</c>, and those of <see cref="INode"/>.</exception>
     public static async Task<NodeClock> ReadAsync(INode node, CancellationToken cancellation)
+    {
+        var best = await ReadOnceAsync(node, cancellation).ConfigureAwait(false);
+        for (var attempt = 1; attempt < Attempts && !best.IsPrecise; attempt++)
+        {
+            var next = await ReadOnceAsync(node, cancellation).ConfigureAwait(false);
+            best = next.Uncertainty < best.Uncertainty ? next : best;
+        }
+
+        return best;
+    }
+
+    private static async Task<NodeClock> ReadOnceAsync(INode node, CancellationToken cancellation)
     {
         var asked = Clock.Now;
         var watch = ElapsedTimer.StartNew();

@@ -79,14 +79,17 @@ internal sealed class SshConnection : IDisposable
 
         // SSH.NET's timeout applies to each step. A host that hangs between two steps needs a limit for all of them.
         using var limit = Clock.Limit(target.ConnectTimeout, cancellation);
+        var greeted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var isAccepted = false;
         try
         {
-            var greeted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             client.ServerIdentificationReceived += (_, _) => greeted.TrySetResult();
             var connecting = client.ConnectAsync(limit.Token);
             var answered = Task.WhenAny(greeted.Task, connecting);
-            if (blocked is null && target.ConnectTimeout == AccessSettings.DefaultConnectTimeout
-                && await SilentHost.IsSilentAsync(address, port, answered).ConfigureAwait(false))
+            if (blocked is null
+                && await SilentHost.IsSilentAsync(address, port, answered, () => isAccepted = true)
+                    .ConfigureAwait(false)
+                && target.ConnectTimeout == AccessSettings.DefaultConnectTimeout)
             {
                 target = target with { ConnectTimeout = SilentHost.Limit };
                 await limit.CancelAsync().ConfigureAwait(false);
@@ -109,7 +112,11 @@ internal sealed class SshConnection : IDisposable
                 throw new OperationCanceledException("Connecting was cancelled.", error, cancellation);
             }
 
-            throw distrust ?? SshErrors.From(target, cause, identities.Problem);
+            // A jump host that is on says nothing about the node behind it.
+            var failure = distrust ?? SshErrors.From(target, cause, identities.Problem);
+            throw failure.IsAway && !target.IsJump && (isAccepted || greeted.Task.IsCompleted)
+                ? failure.AfterConnecting().With("The host has accepted the connection, so it is on.")
+                : failure;
         }
     }
 }

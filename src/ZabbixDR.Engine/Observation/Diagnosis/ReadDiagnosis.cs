@@ -16,7 +16,7 @@ public static class ReadDiagnosis
         state = state.Primary is null || state.Nodes.Any(node => !state.Answers(node.Name))
             ? state
             : await ReadDeployment.WithLateBackupsAsync(deployment, state, cancellation).ConfigureAwait(false);
-        var limit = timeLimit > ReadDeployment.LongerTimeLimit ? timeLimit : ReadDeployment.LongerTimeLimit;
+        var limit = timeLimit > deployment.Limits().Longer ? timeLimit : deployment.Limits().Longer;
         using var deadline = new Deadline(limit, cancellation);
         state = await ReadPageDamage.RunAsync(deployment, state, deadline).ConfigureAwait(false);
         var nodes = Task.WhenAll(state.Nodes.Select(one => NodeDiagnosis.ReadAsync(deployment, state, one, deadline)));

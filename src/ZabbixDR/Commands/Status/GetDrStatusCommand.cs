@@ -46,13 +46,13 @@ public sealed class GetDrStatusCommand : StatusCmdlet
     {
         if (!Watch)
         {
-            WriteObject(await ReadStatus.RunAsync(Deployment, Timeout, cancellation));
+            WriteObject(await ReadStatus.RunAsync(Deployment, TimeLimit, cancellation));
             return;
         }
 
         for (var screen = new RefreshedScreen(Host, InvokeCommand); ; await Task.Delay(s_pause, cancellation))
         {
-            screen.Show(await ReadStatus.RunAsync(Deployment, Timeout, cancellation));
+            screen.Show(await ReadStatus.RunAsync(Deployment, TimeLimit, cancellation));
         }
     }
 }

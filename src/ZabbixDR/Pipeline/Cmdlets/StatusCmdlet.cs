@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Pipeline.Parameters;
 
@@ -9,13 +10,15 @@ public abstract class StatusCmdlet : DeploymentCmdlet
 {
     /// <summary>
     /// Maximum time to wait for all answers together, such as 10s; up to 49d. Default: 3.5 seconds. If a host is on but
-    /// answers later, the command asks everything again and waits up to 15 seconds.
+    /// answers later, its open questions get up to 15 seconds. Both defaults grow with access.connectTimeout.
     /// </summary>
     [Parameter]
     [Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = ReadDeployment.DefaultTimeLimit;
 
+    private protected TimeSpan TimeLimit => GivenOr(Timeout, Deployment.Limits().Usual);
+
     /// <summary>Reads the state.</summary>
     protected Task<DeploymentState> ReadAsync(CancellationToken cancellation) =>
-        ReadDeployment.RunAsync(Deployment, Timeout, cancellation);
+        ReadDeployment.RunAsync(Deployment, TimeLimit, cancellation);
 }

@@ -4,7 +4,7 @@ using ZabbixDR.Engine.Nodes.Files;
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
 /// <summary>A node that one operator does not reach.</summary>
-internal sealed class UnseenNode(DrTopologyNode definition) : IChangingNode
+internal sealed class UnseenNode(DrTopologyNode definition, DrException? failure = null) : IChangingNode
 {
     public DrTopologyNode Definition => definition;
 
@@ -36,6 +36,6 @@ internal sealed class UnseenNode(DrTopologyNode definition) : IChangingNode
         TimeSpan timeLimit,
         CancellationToken cancellation) => Task.FromException(Failure());
 
-    private DrException Failure() => DrException.Of(
+    private DrException Failure() => failure ?? DrException.Of(
         DrErrorKind.Unreachable, definition.Name, "Connecting", "nothing answers", "It is out of sight.");
 }

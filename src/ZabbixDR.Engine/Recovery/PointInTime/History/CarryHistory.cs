@@ -38,7 +38,7 @@ internal sealed class CarryHistory(
     public static async Task<INode> RequirePrimaryAsync(
         DeploymentSession deployment, HistorySource source, CancellationToken cancellation)
     {
-        var primary = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
+        var primary = (await FindPrimary.ForWriteAsync(deployment, cancellation).ConfigureAwait(false)).Node;
         return primary.Name == source.Node ? primary : throw HistoryErrors.KeptDataNotOnPrimary(source, primary.Name);
     }
 

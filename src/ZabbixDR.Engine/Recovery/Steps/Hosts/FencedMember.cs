@@ -44,7 +44,9 @@ internal sealed record FencedMember(string Name, IReadOnlyList<string> Doors)
     /// <returns>
     /// The first member that accepts a connection, and which node reaches which port; null if none does.
     /// </returns>
-    /// <exception cref="DrException"><c>CommandFailed</c> if a node has no bash or no timeout.</exception>
+    /// <exception cref="DrException">
+    /// <c>CommandFailed</c> if a node has no bash or no timeout. A node's own failure if none could try the ports.
+    /// </exception>
     public static async Task<(string Member, string Seen)?> FindAnswerAsync(
         DeploymentSession deployment, IReadOnlyCollection<FencedMember> members, CancellationToken cancellation)
     {
@@ -54,11 +56,17 @@ internal sealed record FencedMember(string Name, IReadOnlyList<string> Doors)
         var others = deployment.Nodes.All.Where(node => members.All(member => member.Name != node.Name)).ToList();
         var probes = others.ForEachAsync(
             (node, stop) => node.RunAsync(probe, stop), NodeFanOut.DefaultThrottleLimit, cancellation);
+        var silent = new List<DrException>();
         await foreach (var outcome in probes.ConfigureAwait(false))
         {
             if (outcome.Failure is { Kind: not (DrErrorKind.Unreachable or DrErrorKind.Timeout) } failure)
             {
                 throw failure;
+            }
+
+            if (outcome.Failure is not null)
+            {
+                silent.Add(outcome.Failure);
             }
 
             if (outcome.Value?.Lines is [{ Length: > 0 } open, ..])
@@ -68,7 +76,9 @@ internal sealed record FencedMember(string Name, IReadOnlyList<string> Doors)
             }
         }
 
-        return answer;
+        return members.Count > 0 && silent.Count > 0 && silent.Count == others.Count
+            ? throw silent[0].With("No node could check that the other hosts are off.")
+            : answer;
     }
 
     private static string Door(string host, int port) => string.Create(CultureInfo.InvariantCulture, $"{host}:{port}");

@@ -26,12 +26,13 @@ internal static class FencedNodes
         // This machine may reach a node that the others do not reach, and the other way round.
         var probing = FencedMember.FindAnswerAsync(deployment, Members(deployment, nodes), cancellation);
         var reached = await FindReachedAsync(nodes, cancellation).ConfigureAwait(false);
-        var answer = await probing.ConfigureAwait(false);
+        await ((Task)probing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (reached is not null)
         {
             throw FencedNodeAnswers(reached, "the management host reaches it");
         }
 
+        var answer = await probing.ConfigureAwait(false);
         return answer is var (name, seen) ? throw FencedNodeAnswers(name, seen) : nodes;
     }
 
@@ -73,8 +74,8 @@ internal static class FencedNodes
         string? reached = null;
         await foreach (var outcome in outcomes.ConfigureAwait(false))
         {
-            // A node that refuses our login is on, too.
-            if (outcome.Failure is not { Kind: DrErrorKind.Unreachable or DrErrorKind.Timeout })
+            // A node that refuses our login, or is slow to let us in, is on, too.
+            if (outcome.Failure is not { MayBeOff: true })
             {
                 reached ??= outcome.Node.Name;
             }
