@@ -22,9 +22,9 @@ public sealed class QuotingTests(EngineLabFixture fixture)
     {
         for (var length = 69_000; ; length -= 8)
         {
-            var command = new ObservingCommand(Echo, "%s", new string('a', length));
+            var command = new ChangingCommand(Echo, "%s", new string('a', length));
             var (result, failure) = await DrException.TryAsync(
-                () => fixture.Nodes.Get(Host).RunAsync(command, CancellationToken.None));
+                () => EngineLabFixture.Changing(fixture.Nodes, Host).RunAsync(command, CancellationToken.None));
             if (result is not null)
             {
                 Assert.Equal(length, result.Output.Length);
