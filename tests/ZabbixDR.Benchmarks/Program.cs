@@ -30,8 +30,9 @@ if (args is ["--help"] or ["-h"])
     Console.WriteLine("""
         Measures the figures of docs/benchmarks.md. Run as root. snapshot, snapshot-status and info need the lab's
         root tree (ZabbixDR.Lab up, once), and import needs no lab. readiness, report, first-command, configuration,
-        recovery, history, undo, undo-hosts, search, failover, site, cluster and ssh need a lab that is up: default, or
-        the one that ZABBIXDR_LAB names. history, undo, undo-hosts, search, failover, site and cluster reset it.
+        recovery, distance, history, undo, undo-hosts, search, failover, site, cluster and ssh need a lab that is up:
+        default, or the one that ZABBIXDR_LAB names. history, undo, undo-hosts, search, failover, site and
+        cluster reset it.
 
           --only A[,B]     those only; all by default
           --rounds N       how many pairs of runs; 5 by default, and one before that is thrown away
@@ -63,6 +64,7 @@ foreach (var (name, run) in new (string, Func<int, Task<bool>>)[]
     ("configuration", ConfigurationBenchmark.RunAsync),
     ("import", ImportBenchmark.RunAsync),
     ("recovery", rounds => RecoveryBenchmark.RunAsync(rounds, lab => new DataDeleted(lab, gibibytes, onXfs))),
+    ("distance", DistanceBenchmark.RunAsync),
     ("history", rounds => HistoryBenchmark.RunAsync(rounds, rows)),
     ("undo", rounds => UndoBenchmark.RunAsync(rounds, history, Option("--module"))),
     ("undo-hosts", UndoHostsBenchmark.RunAsync),

@@ -184,16 +184,28 @@ internal static class CommandLine
     private static Command Heal() =>
         OnLab(new Command("heal", "Undoes every cut."), (lab, _, cancellation) => lab.HealAsync(cancellation));
 
-    private static Command Delay()
+    private static Command Delay() => OnLink(
+        new Command("delay", "Makes every packet between sites take so many milliseconds longer, each way."),
+        (lab, link, cancellation) => lab.DelayAsync(link, cancellation));
+
+    private static Command OnLink(Command command, Func<TwoSiteLab, LinkDelay, CancellationToken, Task> act)
     {
         var milliseconds = new Argument<int>("ms") { Description = "Milliseconds; 0 ends it." };
-        return OnLab(
-            new Command("delay", "Makes every packet between sites take so many milliseconds longer, each way.")
-            {
-                milliseconds,
-            },
-            (lab, parsed, cancellation) => lab.DelayAsync(
-                TimeSpan.FromMilliseconds(parsed.GetRequiredValue(milliseconds)), cancellation));
+        var loss = new Option<int>("--loss") { Description = "The percentage of those packets that is dropped." };
+        var management = new Option<bool>("--management")
+        {
+            Description = "Delays the packets that the management host sends instead.",
+        };
+        command.Add(milliseconds);
+        command.Add(loss);
+        command.Add(management);
+        return OnLab(command, (lab, parsed, cancellation) =>
+        {
+            var delay = TimeSpan.FromMilliseconds(parsed.GetRequiredValue(milliseconds));
+            return parsed.GetValue(loss) is >= 0 and <= 100 and var percent
+                ? act(lab, new LinkDelay(delay, percent, parsed.GetValue(management)), cancellation)
+                : throw new LabException("--loss takes a percentage from 0 to 100.");
+        });
     }
 
     private static Command Hang()
@@ -342,15 +354,9 @@ internal static class CommandLine
             parsed.GetValue(Servers));
 
     /// <summary>What delay leaves running; not for people.</summary>
-    private static Command DelayProcess()
-    {
-        var milliseconds = new Argument<int>("ms");
-        var command = OnLab(new Command("delay-line") { milliseconds },
-            (lab, parsed, cancellation) => lab.DelayLine.RunAsync(
-                TimeSpan.FromMilliseconds(parsed.GetRequiredValue(milliseconds)), cancellation));
-        command.Hidden = true;
-        return command;
-    }
+    private static Command DelayProcess() => OnLink(
+        new Command("delay-line") { Hidden = true },
+        (lab, link, cancellation) => lab.DelayLine.RunAsync(link, cancellation));
 
     private static Command OnLab(Command command, Func<TwoSiteLab, ParseResult, CancellationToken, Task> act)
     {

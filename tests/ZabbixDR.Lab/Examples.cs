@@ -20,7 +20,7 @@ internal static class Examples
         ["certify"] = ["certify pg-siteA", "certify A"],
         ["cut"] = ["cut A B"],
         ["heal"] = ["heal"],
-        ["delay"] = ["delay 40", "delay 0"],
+        ["delay"] = ["delay 40", "delay 150 --management --loss 1", "delay 0"],
         ["hang"] = ["hang pg-siteB"],
         ["resume"] = ["resume pg-siteB"],
         ["s3"] = ["s3", "s3 --hang", "s3 --stop"],

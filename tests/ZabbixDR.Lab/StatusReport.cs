@@ -34,8 +34,8 @@ internal static class StatusReport
 
         foreach (var (from, to) in await lab.Network.CutsAsync(cancellation))
             Console.WriteLine($"  cut: {from} -> {to}");
-        if (lab.DelayLine.Current > TimeSpan.Zero)
-            Console.WriteLine($"  delay between sites: {lab.DelayLine.Current.TotalMilliseconds} ms each way");
+        if (lab.DelayLine.Current is { } delay)
+            Console.WriteLine($"  delay {delay}");
         if (lab.FileServer.IsRunning) Console.WriteLine($"  NFS server: {FileServer.Address}:{FileServer.Export}");
         if (lab.ObjectStore.IsRunning) Console.WriteLine($"  S3 server: https://{LabS3.Host}:{LabS3.Port}");
         var missing = await lab.Health.MissingAsync(cancellation);

@@ -170,7 +170,11 @@ public sealed class TwoSiteLab
 
     /// <summary>Makes every packet between sites take that much longer, each way; zero ends it.</summary>
     public Task DelayAsync(TimeSpan delay, CancellationToken cancellation = default) =>
-        DelayLine.SetAsync(delay, cancellation);
+        DelayAsync(new LinkDelay(delay), cancellation);
+
+    /// <summary>Slows one link down, in place of any other.</summary>
+    public Task DelayAsync(LinkDelay link, CancellationToken cancellation = default) =>
+        DelayLine.SetAsync(link, cancellation);
 
     /// <summary>
     /// Starts the lab's object store, an S3 server over TLS that <see cref="LabS3"/> describes; the first time on a

@@ -4,6 +4,29 @@ namespace ZabbixDR.Lab.Tests;
 public sealed class StatusTests(LabFixture fixture)
 {
     [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task First_calls_over_a_slow_link_with_packet_loss_name_no_fault()
+    {
+        var lab = fixture.Lab;
+        await lab.WaitHealthyAsync();
+        await lab.DelayAsync(new LinkDelay(TimeSpan.FromMilliseconds(150), LossPercent: 1, IsOfManagementHost: true));
+        try
+        {
+            // With -Topology, each call makes its own connections.
+            var run = Enumerable.Range(0, 30)
+                .Select(_ => fixture.Session.Run("param($t) Get-DrScenario -Topology $t", lab.TopologyFile));
+
+            Assert.All(
+                run.Select(call => call.Require().As<DrScenario>().Single()).ToList(),
+                scenario => Assert.True(scenario.IsHealthy, $"{scenario.Title}: {scenario.Cause}"));
+        }
+        finally
+        {
+            await lab.DelayAsync(TimeSpan.Zero);
+        }
+    }
+
+    [Fact]
     public async Task A_host_that_answers_late_is_not_a_lost_one()
     {
         await fixture.Lab.WaitHealthyAsync();

@@ -5,8 +5,8 @@ using System.Globalization;
 namespace ZabbixDR.Lab;
 
 /// <summary>
-/// Makes the line between the sites slow. The usual means, the kernel's netem, is not in every kernel, so packets from
-/// site to site are routed into a TUN device, and a process of ours hands each back when it is due
+/// Makes the line between the sites slow, or that from the management host. The usual means, the kernel's netem, is not
+/// in every kernel, so packets are routed into a TUN device, and a process of ours hands each back when it is due
 /// (the kernel's Documentation/networking/tuntap.rst).
 /// </summary>
 internal sealed class DelayLine(TwoSiteLab lab)
@@ -25,14 +25,11 @@ internal sealed class DelayLine(TwoSiteLab lab)
 
     private string LogFile => Path.Combine(lab.Folder, "delay.log");
 
-    /// <summary>How long a packet takes from site to site, each way; zero where nothing holds it up.</summary>
-    public TimeSpan Current => _cgroup.IsPopulated && File.Exists(RecordFile)
-        && int.TryParse(File.ReadAllText(RecordFile), CultureInfo.InvariantCulture, out var milliseconds)
-        ? TimeSpan.FromMilliseconds(milliseconds)
-        : TimeSpan.Zero;
+    /// <summary>The delay in effect, in words; null if there is none.</summary>
+    public string? Current => _cgroup.IsPopulated && File.Exists(RecordFile) ? File.ReadAllText(RecordFile) : null;
 
     /// <summary>Sets it, in place of whatever was set before; zero takes it away.</summary>
-    public async Task SetAsync(TimeSpan delay, CancellationToken cancellation)
+    public async Task SetAsync(LinkDelay link, CancellationToken cancellation)
     {
         await _cgroup.KillAsync(cancellation);
         File.Delete(RecordFile);
@@ -41,22 +38,26 @@ internal sealed class DelayLine(TwoSiteLab lab)
             // One rule goes with each turn.
         }
 
-        if (delay <= TimeSpan.Zero) return;
-        var milliseconds = delay.TotalMilliseconds.ToString("0", CultureInfo.InvariantCulture);
+        if (link is { Delay.Ticks: <= 0, LossPercent: <= 0 }) return;
+        string[] arguments =
+        [
+            link.Delay.TotalMilliseconds.ToString("0", CultureInfo.InvariantCulture),
+            $"--loss={link.LossPercent}", $"--management={link.IsOfManagementHost}",
+        ];
         await new ExternalCommand(["setsid", "--fork", "sh", "-c", """exec "$@" </dev/null >"$LAB_LOG" 2>&1""", "sh",
-            .. lab.Network.Inside([.. ThisProgram.Argv, "delay-line", milliseconds, "--name", lab.Plan.Name]).Argv])
+            .. lab.Network.Inside([.. ThisProgram.Argv, "delay-line", .. arguments, "--name", lab.Plan.Name]).Argv])
         {
             Variables = new Dictionary<string, string> { ["LAB_LOG"] = LogFile },
         }.RunCheckedAsync(cancellation);
         await Wait.UntilAsync("the delaying process", TimeSpan.FromSeconds(15),
-            () => Current > TimeSpan.Zero
+            () => Current is not null
                 ? null
                 : $"it says: {(File.Exists(LogFile) ? File.ReadAllText(LogFile) : "(nothing)")}",
             cancellation);
     }
 
     /// <summary>The process itself, inside the router's namespace; it runs until it is killed.</summary>
-    public async Task RunAsync(TimeSpan delay, CancellationToken cancellation)
+    public async Task RunAsync(LinkDelay link, CancellationToken cancellation)
     {
         _cgroup.Create();
         _cgroup.Enter();
@@ -68,6 +69,28 @@ internal sealed class DelayLine(TwoSiteLab lab)
         foreach (var scope in new[] { "all", Device })
             await new ExternalCommand("sysctl", "-qw", $"net.ipv4.conf.{scope}.rp_filter=0")
                 .RunCheckedAsync(cancellation);
+        await (link.IsOfManagementHost ? RouteManagementHostAsync(cancellation) : RouteSitesAsync(cancellation));
+        await File.WriteAllTextAsync(RecordFile, $"{link}", cancellation);
+        Relay(device, link);
+    }
+
+    // The router is the management host. Its own packets come back with one of its addresses as their source.
+    private async Task RouteManagementHostAsync(CancellationToken cancellation)
+    {
+        await new ExternalCommand("sysctl", "-qw", $"net.ipv4.conf.{Device}.accept_local=1")
+            .RunCheckedAsync(cancellation);
+        foreach (var site in lab.Plan.Sites)
+        {
+            var (subnet, source) = (lab.Plan.Addresses.Subnet(site), lab.Plan.Addresses.Gateway(site));
+            await Ip("route", "add", subnet, "dev", Device, "src", source, "table", RoutingTable)
+                .RunCheckedAsync(cancellation);
+            await Ip("rule", "add", "pref", Preference, "iif", "lo", "to", subnet, "lookup", RoutingTable)
+                .RunCheckedAsync(cancellation);
+        }
+    }
+
+    private async Task RouteSitesAsync(CancellationToken cancellation)
+    {
         foreach (var (from, to) in from a in lab.Plan.Sites from b in lab.Plan.Sites where a != b select (a, b))
         {
             await Ip(
@@ -85,13 +108,9 @@ internal sealed class DelayLine(TwoSiteLab lab)
                 RoutingTable)
                 .RunCheckedAsync(cancellation);
         }
-
-        await File.WriteAllTextAsync(
-            RecordFile, delay.TotalMilliseconds.ToString("0", CultureInfo.InvariantCulture), cancellation);
-        Relay(device, delay);
     }
 
-    private static void Relay(FileStream device, TimeSpan delay)
+    private static void Relay(FileStream device, LinkDelay link)
     {
         using var waiting = new BlockingCollection<(long Due, byte[] Packet)>();
         new Thread(() => Deliver(device, waiting)) { IsBackground = true }.Start();
@@ -99,8 +118,9 @@ internal sealed class DelayLine(TwoSiteLab lab)
         while (true)
         {
             var length = device.Read(buffer);
+            if (Random.Shared.Next(100) < link.LossPercent) continue;
             waiting.Add(
-                (Stopwatch.GetTimestamp() + (long)(delay.TotalSeconds * Stopwatch.Frequency), buffer[..length]));
+                (Stopwatch.GetTimestamp() + (long)(link.Delay.TotalSeconds * Stopwatch.Frequency), buffer[..length]));
         }
     }
 
