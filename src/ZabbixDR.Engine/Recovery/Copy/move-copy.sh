@@ -5,7 +5,7 @@
 set -eu
 commit=$1 xid=$2 side=$3
 : "${COPY_PSQL:?} ${COPY_SERVER:?} ${WAL_PAGE:?}"
-read -r limit size <limit
+read -r limit size <./limit
 fail() { echo "$1"; exit 1; }
 find_segment() { for segment in "segment.$((commit / size))."*; do [ -e "$segment" ]; done; }
 

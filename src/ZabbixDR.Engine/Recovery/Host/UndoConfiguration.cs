@@ -89,7 +89,8 @@ internal sealed class UndoConfiguration
     {
         for (var attempt = 1; ; attempt++)
         {
-            await WaitForHousekeeper.RunAsync(Writer.Deployment, includesExpiry: false, operation.Progress, cancellation)
+            await WaitForHousekeeper
+                .RunAsync(Writer.Deployment, includesExpiry: false, operation.Progress, cancellation)
                 .ConfigureAwait(false);
             operation.Show("Restoring the configuration");
             using var transaction = await Writer.OpenAsync(_source.Options.Copy.TimeLimit, operation, cancellation)

@@ -28,6 +28,9 @@ internal sealed class ArchivedCluster
 
     public ClusterTimeline Cluster { get; set; } = new();
 
+    /// <summary>The size of each segment after compression.</summary>
+    public long ArchivedSize { get; init; } = 1;
+
     /// <summary>What waits on the primary to be archived.</summary>
     public IReadOnlyList<PgWaitingWal>? Waiting { get; set; } = [];
 
@@ -179,7 +182,7 @@ internal sealed class ArchivedCluster
             pair => pair.Key,
             pair => new RepositoryFile(
                 pair.Key.Name(Size),
-                1,
+                ArchivedSize,
                 pair.Value.Select(commit => commit.Time).DefaultIfEmpty(s_start).Max().AddSeconds(1)));
         var archive = new WalArchive
         {

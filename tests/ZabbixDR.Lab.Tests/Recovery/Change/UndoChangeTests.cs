@@ -45,27 +45,21 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         Assert.NotEqual("0", $"{log}");
     }
 
-    // A script logs the calls of pgBackRest. On Rocky Linux, sudo does not search /usr/local/bin. So the script is in
-    // /usr/sbin, which sudo searches before /usr/bin on each lab.
     [Fact]
-    public async Task The_copies_of_several_transactions_are_planned_on_one_reading_of_the_archive()
+    public async Task Several_transactions_need_one_reading_of_the_archive_and_one_restore()
     {
-        const string Wrapper = "/usr/sbin/pgbackrest";
-        const string Log = "/tmp/pgbackrest-calls";
         var hosts = await _frontend.CreateHostsAsync("once01", "once02");
+        var item = await _frontend.CreateTrapperItemAsync(hosts[0], "load");
+        await QueryAsync($"INSERT INTO history_uint VALUES ({item}, extract(epoch FROM now()) - 5, 1, 0)");
         var since = $"{DateTimeOffset.UtcNow:O}";
         foreach (var host in hosts) await _frontend.DeleteAsync("host", host);
         var found = fixture.Session.Run($"param($since) {Find} -Name once0*", since).Require().As<PgWalTransaction>();
         Assert.Equal(2, found.Count);
-        await OnServersAsync(
-            $"install -o postgres /dev/null {Log}; "
-                + $"printf '#!/bin/sh\\necho \"$*\" >>{Log}\\nexec /usr/bin/pgbackrest \"$@\"\\n' >{Wrapper}; "
-                + $"chmod 755 {Wrapper}");
+        await using var recorder = await PgBackRestCalls.StartAsync(Lab);
 
-        var planned = fixture.Session.Run("param($found) $found | Undo-ZabbixChange -WhatIf", found);
+        fixture.Session.Run("param($found) $found | Undo-ZabbixChange -WhatIf", found).Require();
 
-        var calls = await OnServersAsync($"rm {Wrapper}; cat {Log}");
-        planned.Require();
+        var calls = await recorder.ReadAsync();
         Assert.Single(calls, call => call.Contains("repo-ls archive/", StringComparison.Ordinal));
         var earlier = await QueryAsync($"SELECT pg_walfile_name('{found[0].Lsn}'::pg_lsn - 16777216)");
         Assert.DoesNotContain(calls, call => call.EndsWith($"{earlier} /dev/stdout", StringComparison.Ordinal));
@@ -73,16 +67,16 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         var wildcard = fixture.Session.Run("'once0*', 'once02' | Restore-ZabbixHost -WhatIf").Require();
         var newcomer = await _frontend.CreateHostsAsync("once01");
         var taken = fixture.Session.Run("param($one) $one | Undo-ZabbixChange -WhatIf", found[0]);
-        await _frontend.DeleteAsync("host", newcomer);
+        var undone = fixture.Session.Run($"param($found) $found | {Undo} -RenameNewHost", found).Require()
+            .As<ZabbixChangeUndo>();
+        var names = await QueryAsync("SELECT host FROM hosts WHERE host ~ '^once' ORDER BY hostid");
+        await _frontend.DeleteAsync("host", [.. hosts, .. newcomer]);
+
         Assert.Contains(wildcard.Warnings, text => text.Contains("stay deleted: once01.", StringComparison.Ordinal));
         Assert.StartsWith("HostNameTaken,", taken.SingleError.FullyQualifiedErrorId, StringComparison.Ordinal);
-
-        async Task<string[]> OnServersAsync(string script)
-        {
-            var outcomes = await Task.WhenAll(Lab.Hosts.Where(host => host.Has("postgres"))
-                .Select(host => Lab.ExecCheckedAsync(host.Name, "sh", "-c", script)));
-            return [.. outcomes.SelectMany(outcome => outcome.Output.Split('\n'))];
-        }
+        Assert.Equal($"once01\nonce02\nonce01-new-{newcomer[0]}", names);
+        Assert.Equal([(found[1].Xid, 0L), (found[0].Xid, 1L)], undone.Select(one => (one.Transaction, one.Values)));
+        Assert.Single(await recorder.ReadAsync(), call => call.EndsWith(" restore", StringComparison.Ordinal));
     }
 
     [Fact]
