@@ -26,7 +26,7 @@ internal sealed record CopyPlace(
     FreeSpace Leaves,
     IReadOnlyList<string> PassedOver)
 {
-    private const string Finding = "Finding a node for the drill";
+    private const string Finding = "Finding a node for the copy";
 
     // Prints the nearest existing directory, the space on its file system, and a line for each missing program.
     private const string Script =
@@ -184,5 +184,6 @@ internal sealed record CopyPlace(
         Finding,
         reasons.Count == 0 ? "the topology has no node of role postgres or scratch" : string.Join("; ", reasons),
         "Free some space, or give another node the role scratch in the topology. It needs PostgreSQL's programs "
-            + "and extensions, and pgBackRest with its configuration. Nothing was changed.");
+            + "and extensions, and pgBackRest with its configuration. "
+            + "-Node and -Directory choose another place. Nothing was changed.");
 }

@@ -77,7 +77,7 @@ internal sealed record TemporaryCopy(
             if (failure is not null && plan.LeftOut.MayExplain(failure))
             {
                 (isFull, isStandby) = (true, plan.IsStandby);
-                operation.Warn($"The copy is made again with all tables. Without the large ones: {failure}");
+                operation.Warn($"The copy needs a table that was left out, so it is made again with all: {failure}");
             }
             else if (failure is not null)
             {

@@ -20,6 +20,7 @@ internal sealed class FindHostMistakes(
     private readonly AuditLog _log = new(primary, server, schema);
     private readonly HostClues _clues = new(primary, server, schema);
     private readonly HashSet<string> _renamed = [];
+    private readonly List<string> _namesakes = [];
     private Hosts? _hosts;
 
     public required UndoOptions Options { get; init; }
@@ -30,6 +31,11 @@ internal sealed class FindHostMistakes(
     /// <summary>The new hosts that have the names of deleted ones, and will be renamed.</summary>
     public QuestionPart Renames => new(
         "Renames", _renamed.Count == 0 ? [] : [$"the new host {HostMistake.List(_renamed)}, to NAME-new-ID"]);
+
+    /// <summary>
+    /// Earlier hosts with the chosen names. A user may have deleted a newcomer to free its name, and mean the original.
+    /// </summary>
+    public QuestionPart Namesakes => new("Beware", _namesakes);
 
     /// <summary>Finds the last deletion or unlinking of each name. The newest transaction comes first.</summary>
     /// <exception cref="DrException"><c>DeletionUnknown</c>, <c>HostExists</c>, <c>VisibleNameTaken</c>.</exception>
@@ -60,9 +66,14 @@ internal sealed class FindHostMistakes(
                     : HostErrors.ValuesWithoutItem($"restored host {name.Text}");
             }
 
-            if (last is null || !IsWanted(hosts, last))
+            if (!Options.IsValuesOnly && hosts.NameOf(last ?? matches.LastOrDefault()) is { } back)
             {
-                var taken = hosts.Names.FirstOrDefault(name.Matches) ?? hosts.NameOf(last);
+                throw HostErrors.HostExists(primary, name.Text, back, isBack: true);
+            }
+
+            if (last is null)
+            {
+                var taken = hosts.Names.FirstOrDefault(name.Matches);
                 throw taken is null || matches.Count == 0 && name.Pattern is not null
                     ? HostErrors.DeletionUnknown(primary, name.Text)
                     : HostErrors.HostExists(primary, name.Text, taken);
@@ -74,6 +85,11 @@ internal sealed class FindHostMistakes(
                 ?? await wal.FindDeletionAsync(last.Time, cancellation).ConfigureAwait(false)
                 ?? throw HostErrors.DeletionUnplaced(primary, last.Name, last.Time);
             found.Add((transaction, last.Time, name, missing));
+            _namesakes.AddRange(
+                from entry in Enumerable.Reverse(matches).DistinctBy(one => one.ResourceId)
+                where !hosts.Has(entry) && entry.Xid is not null
+                    && Array.Exists(missing, host => host.Name == entry.Name && host.ResourceId != entry.ResourceId)
+                select $"an earlier {entry.Name} was deleted at {entry.Time:u}; for that one: -TargetXid {entry.Xid}");
         }
 
         await RequirePossibleAsync([.. found.SelectMany(one => one.Hosts)], cancellation).ConfigureAwait(false);

@@ -14,6 +14,8 @@ internal static class HostErrors
         + "Disable the rule first, or undo its change together with the deletions: pipe Find-PgRecoveryTarget with "
         + "-IncludeDiscovery into Undo-ZabbixChange.";
 
+    private const string BackAlready = "It is back already. If it lacks values, add -ValuesOnly.";
+
     // After a rename by hand, an agent registers again within minutes, which is sooner than a copy is made.
     private const string StopRegistration =
         "If autoregistration has created it, add -RenameNewHost instead, or it takes the name again.";
@@ -41,7 +43,7 @@ internal static class HostErrors
         null,
         "Finding the items for the values",
         $"Zabbix has no {what}",
-        "If it was deleted, bring it back first, without -ValuesOnly and -ItemId. Nothing was changed.");
+        "If it was deleted, bring it back first: undo its deletion without -ValuesOnly. Nothing was changed.");
 
     /// <error>Zabbix's audit log has no deletion of this host.</error>
     public static DrException DeletionUnknown(INode primary, string host) => DrException.Of(
@@ -65,13 +67,16 @@ internal static class HostErrors
     /// <param name="primary">The primary.</param>
     /// <param name="host">The name that was asked for.</param>
     /// <param name="taken">The name of the host that exists.</param>
+    /// <param name="isBack">Whether that is the deleted host itself.</param>
     /// <error>Zabbix has a host with this name.</error>
-    public static DrException HostExists(INode primary, string host, string taken) => DrException.Of(
+    public static DrException HostExists(
+        INode primary, string host, string taken, bool isBack = false) => DrException.Of(
         DrErrorKind.Precondition,
         primary.Name,
         $"Finding the deletion of host {host}",
         $"there is a host with the name {taken}",
-        $"If it is a new one, rename it first. {StopRegistration} To undo an unlinking of the past 24 hours, name the "
+        (isBack ? BackAlready : $"If it is a new one, rename it first. {StopRegistration}")
+            + " To undo an unlinking of the past 24 hours, name the "
             + $"template, once the WAL is archived. For an earlier one, give -TargetXid: {FindUnlinking} shows it. "
             + "Nothing was changed.");
 

@@ -67,8 +67,9 @@ public static class RestoreHost
             messages?.Report(new OperationMessage(IsWarning: true, HostErrors.DiscoveryDeletesAgain));
         }
 
+        QuestionPart[] notes = [find.Namesakes, find.Renames];
         return await new ZabbixUndo<ZabbixHostRestore>(source, parts, (part, time) => ResultOf(writer, part, time))
-            .PlanAsync(copy => Ask(source, mistakes, [find.Renames, .. copy]), mayHaveValues: true, clock, cancellation)
+            .PlanAsync(copy => Ask(source, mistakes, [.. notes, .. copy]), mayHaveValues: true, clock, cancellation)
             .ConfigureAwait(false);
     }
 
@@ -133,6 +134,8 @@ public static class RestoreHost
             [var only] => $"transaction {only.Xid}",
             _ => $"{mistakes.Count} transactions: {NameList.Of(mistakes.Select(one => $"{one.Xid}"), most: 5)}",
         };
+        var rollback =
+            source.Options.IsValuesOnly ? "none: added values stay" : "until it commits; then delete them again";
         var details = deletions.Select(entry => $"{entry.Time:u} {entry.User} deleted {entry.Name}");
         return new(headline, "Bring them back?")
         {
@@ -142,8 +145,7 @@ public static class RestoreHost
                 new("Before", before),
                 .. copy,
                 new("Into", $"database {source.Writer.Server.Database} on {source.Writer.Primary.Name}"),
-                .. QuestionPart.Essentials(
-                    "nothing", "all later changes", PlanOutline.NoDowntime, "until it commits; then delete them again"),
+                .. QuestionPart.Essentials("nothing", "all later changes", PlanOutline.NoDowntime, rollback),
             ],
         };
     }

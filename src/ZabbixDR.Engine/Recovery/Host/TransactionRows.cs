@@ -1,6 +1,5 @@
 using System.Text;
 using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Zabbix;
 

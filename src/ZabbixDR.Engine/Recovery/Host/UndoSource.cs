@@ -29,6 +29,8 @@ internal sealed record UndoSource(ZabbixWriter Writer, UndoOptions Options, Reco
             {
                 Near = one.Time,
                 Commit = one.Commit,
+                IsRecent = one.Commit is null
+                    && windows.Windows.All(window => window.UpperEdge < one.Time?.AddSeconds(1)),
                 IsOneOfSeveral = targets.Count > 1,
             };
             paths.Add(await reads.Start(() => RecoveryJudge.RequireAsync(

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using ZabbixDR.Engine.Files;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Host.Change;
 using ZabbixDR.Engine.Zabbix;

@@ -102,7 +102,9 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
         var (_, archive, span) = SpanOf(window);
         var sets = span.Backups.Where(set => window.Sets.Contains(set.Label)).ToList();
         var first = Math.Max(archive.NeededBy(sets[0])!.Value.Last.Number, from.Position / archive.SegmentSize);
-        var numbers = InOrder(first, span.Last.Number, search.Near - s_clockDifference, ArchivedAt);
+        var numbers = InOrder(first, span.Last.Number, search.Near - s_clockDifference, ArchivedAt)
+            .TakeWhile((number, index) =>
+                !search.IsRecent || index == 0 || ArchivedAt(number) >= search.Near - s_clockDifference);
         var known = search.Commit?.Position / archive.SegmentSize;
         foreach (var number in numbers.Where(number => known is null || number == known))
         {

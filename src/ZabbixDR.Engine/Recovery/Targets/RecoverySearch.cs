@@ -16,6 +16,9 @@ internal sealed record RecoverySearch(RecoveryTarget Target, string? Set, int? R
     /// <summary>Whether other transactions are searched in the same WAL. None may drop a database.</summary>
     public bool IsOneOfSeveral { get; init; }
 
+    /// <summary>Whether <see cref="Near"/> is after the last archived commit, so older WAL is not searched.</summary>
+    public bool IsRecent { get; init; }
+
     /// <summary>Whether the latest state may be the one before a WAL gap.</summary>
     public bool StopsAtGap { get; init; }
 

@@ -180,6 +180,7 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
         {
             All = All || IncludeDiscovery,
             IncludeDiscovery = IncludeDiscovery,
+            ExcludeCreations = IncludeDiscovery && !All,
             ArchiveWal = ArchiveWal,
             Table = NameFilter.Matcher(Table),
             Name = NameFilter.Matcher(Name),

@@ -1,7 +1,5 @@
 using System.Management.Automation;
-using ZabbixDR.Completers;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
-using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Output;
 using ZabbixDR.Pipeline.Parameters;
 

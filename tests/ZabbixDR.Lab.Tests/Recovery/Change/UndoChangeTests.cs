@@ -67,16 +67,45 @@ public sealed class UndoChangeTests(LabFixture fixture) : IAsyncLifetime
         var wildcard = fixture.Session.Run("'once0*', 'once02' | Restore-ZabbixHost -WhatIf").Require();
         var newcomer = await _frontend.CreateHostsAsync("once01");
         var taken = fixture.Session.Run("param($one) $one | Undo-ZabbixChange -WhatIf", found[0]);
+        var early = fixture.Session.Run("param($one) $one | Undo-ZabbixChange -ValuesOnly -WhatIf", found[0]);
         var undone = fixture.Session.Run($"param($found) $found | {Undo} -RenameNewHost", found).Require()
             .As<ZabbixChangeUndo>();
+        var repeated = fixture.Session.Run("Restore-ZabbixHost once0* -WhatIf").SingleError;
         var names = await QueryAsync("SELECT host FROM hosts WHERE host ~ '^once' ORDER BY hostid");
         await _frontend.DeleteAsync("host", [.. hosts, .. newcomer]);
 
         Assert.Contains(wildcard.Warnings, text => text.Contains("stay deleted: once01.", StringComparison.Ordinal));
         Assert.StartsWith("HostNameTaken,", taken.SingleError.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.StartsWith("ValuesWithoutItem,", early.SingleError.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.Contains("back already", repeated.Exception.Message, StringComparison.Ordinal);
         Assert.Equal($"once01\nonce02\nonce01-new-{newcomer[0]}", names);
         Assert.Equal([(found[1].Xid, 0L), (found[0].Xid, 1L)], undone.Select(one => (one.Transaction, one.Values)));
         Assert.Single(await recorder.ReadAsync(), call => call.EndsWith(" restore", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task A_conflict_a_short_storage_period_and_a_namesake_are_named_before_a_copy_is_made()
+    {
+        await _frontend.DeleteAsync("host", await _frontend.CreateHostsAsync("twice"));
+        await _frontend.DeleteAsync("host", await _frontend.CreateHostsAsync("twice"));
+        var since = $"{DateTimeOffset.UtcNow:O}";
+        var host = (await _frontend.CreateHostsAsync("brief"))[0];
+        var item = await _frontend.CreateTrapperItemAsync(host, "brief");
+        await _frontend.AskAsync("item.update", $$"""{"itemid":"{{item}}","history":"2h"}""");
+        await _frontend.AskAsync("item.update", $$"""{"itemid":"{{item}}","history":"1h"}""");
+        var found = fixture.Session.Run($"Find-PgRecoveryTarget '{since}' -Name brief -IncludeDiscovery -ArchiveWal")
+            .Require().As<PgWalTransaction>();
+
+        var conflict = fixture.Session.Run("param($one) $one | Undo-ZabbixChange -WhatIf", found[^2]).SingleError;
+        var values = fixture.Session.Run("param($one) $one | Undo-ZabbixChange -ValuesOnly -WhatIf", found[^1]);
+        fixture.Session.Run("Restore-ZabbixHost twice -WhatIf").Require();
+        await _frontend.DeleteAsync("host", host);
+
+        Assert.DoesNotContain(found, one => one.Audit.All(entry => entry.Action == ZabbixAuditAction.Add));
+        Assert.Contains("again since: item brief (history)", conflict.Exception.Message, StringComparison.Ordinal);
+        Assert.StartsWith("The housekeeper", Assert.Single(values.Require().Warnings), StringComparison.Ordinal);
+        Assert.Contains(fixture.Session.Shown, text => text.Contains("an earlier twice", StringComparison.Ordinal));
     }
 
     [Fact]

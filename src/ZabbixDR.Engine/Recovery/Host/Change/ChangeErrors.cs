@@ -25,7 +25,7 @@ internal static class ChangeErrors
 
     /// <error>The change only created objects.</error>
     public static DrException ChangeOnlyCreates(uint transaction, string what) =>
-        Of(transaction, what, "Delete the new objects in Zabbix's frontend.");
+        Of(transaction, what, "Leave it out. If the new objects are the mistake, delete them in Zabbix's frontend.");
 
     /// <error>The transaction changed nothing in Zabbix's configuration.</error>
     public static DrException ChangeWithoutConfiguration(uint transaction) => Of(

@@ -62,9 +62,9 @@ internal sealed class DescribeChanges(ZabbixWriter writer, UndoOptions options, 
             return false;
         }
 
-        var warning = transactions > 1
-            ? ChangeErrors.LeftOut(one.Change.Xid)
-            : throw ChangeErrors.ChangeWithoutConfiguration(one.Change.Xid);
+        var refusal = ChangeErrors.ChangeWithoutConfiguration(one.Change.Xid);
+        refusal = options.SkipsValues ? refusal.With("If it deleted values, leave out -SkipValues.") : refusal;
+        var warning = transactions > 1 ? ChangeErrors.LeftOut(one.Change.Xid) : throw refusal;
         messages?.Report(new OperationMessage(IsWarning: true, warning));
         return true;
     }

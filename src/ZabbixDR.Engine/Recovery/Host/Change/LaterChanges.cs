@@ -1,5 +1,4 @@
 using System.Text.Json;
-using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Host.Change;
@@ -44,24 +43,40 @@ internal static class LaterChanges
             join last in later.Reverse().SelectMany(FieldsOf).DistinctBy(one => one.Place)
                 on mine.Place equals last.Place
             where last.New != mine.New && last.New != mine.Old && mine is not ({ New: Secret } or { Old: Secret })
-            select mine with { New = last.New }).Take(100).ToList();
-        if (suspects.Count == 0)
-        {
-            return;
-        }
-
-        var queries = suspects.Select((one, index) =>
-            $"SELECT '{index}'::text FROM {writer.Schema.Quoted}.{one.Table} now "
-            + $"WHERE {one.Key} = {one.Entry.ResourceId ?? 0} "
-            + $"AND to_jsonb(now.*)->>{SqlText.Literal(one.Column)} = {SqlText.Literal(one.New)}");
-        var proven = await writer.SelectAsync(string.Join(" UNION ALL ", queries), cancellation).ConfigureAwait(false);
-        if (suspects.Where((_, index) => proven.Contains($"{index}")).ToList() is [var first, ..] conflicts)
+            select mine with { New = last.New }).ToList();
+        if (await StillSetAsync(writer, suspects, cancellation).ConfigureAwait(false) is [var first, ..] conflicts)
         {
             throw ChangeErrors.ChangeConflicts(
                 first.Entry.Xid ?? 0,
                 conflicts.Where(one => one.Entry.Xid == first.Entry.Xid).Select(one =>
                     $"{$"{one.Entry.Resource}".ToLowerInvariant()} {one.Entry.Name} ({one.Column})"));
         }
+    }
+
+    /// <summary>Whether an item still has a storage period that one of some changes has set.</summary>
+    public static async Task<bool> IsPeriodInForceAsync(
+        ZabbixWriter writer, IEnumerable<ZabbixChange> changes, CancellationToken cancellation)
+    {
+        var periods = changes.SelectMany(change => change.Entries).SelectMany(FieldsOf)
+            .Where(one => one.Column is "history" or "trends");
+        return (await StillSetAsync(writer, [.. periods], cancellation).ConfigureAwait(false)).Count > 0;
+    }
+
+    // A hundred fields are enough for a refusal or a warning.
+    private static async Task<List<Field>> StillSetAsync(
+        ZabbixWriter writer, List<Field> fields, CancellationToken cancellation)
+    {
+        if (fields.Count == 0)
+        {
+            return [];
+        }
+
+        var queries = fields.Take(100).Select((one, index) =>
+            $"SELECT '{index}'::text FROM {writer.Schema.Quoted}.{one.Table} now "
+            + $"WHERE {one.Key} = {one.Entry.ResourceId ?? 0} "
+            + $"AND to_jsonb(now.*)->>{SqlText.Literal(one.Column)} = {SqlText.Literal(one.New)}");
+        var found = await writer.SelectAsync(string.Join(" UNION ALL ", queries), cancellation).ConfigureAwait(false);
+        return [.. fields.Where((_, index) => found.Contains($"{index}"))];
     }
 
     private static IEnumerable<Field> FieldsOf(DetailedAuditEntry one) =>

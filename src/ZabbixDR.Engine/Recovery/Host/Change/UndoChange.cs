@@ -35,7 +35,14 @@ public static class UndoChange
 
         var changes = parts.Where(part => part.HasConfiguration).Select(ChangeOf).ToList();
         var renames = await RequirePossibleAsync(source, changes, cancellation).ConfigureAwait(false);
-        foreach (var warning in UndoWarnings.Of(parts))
+        if (changes.Count == 0)
+        {
+            await RequireItemsAsync(source, parts.Select(ChangeOf), cancellation).ConfigureAwait(false);
+        }
+
+        var keepsPeriod = options.IsValuesOnly && await LaterChanges
+            .IsPeriodInForceAsync(writer, parts.Select(ChangeOf), cancellation).ConfigureAwait(false);
+        foreach (var warning in UndoWarnings.Of(parts, keepsPeriod))
         {
             messages?.Report(new OperationMessage(IsWarning: true, warning));
         }
@@ -56,22 +63,34 @@ public static class UndoChange
             await LaterChanges.RequireNoneAsync(writer, changes, cancellation).ConfigureAwait(false);
         }
 
-        if (options.Items.Count > 0 && changes.Count == 0)
-        {
-            var query = $"SELECT id::text FROM unnest(ARRAY[{string.Join(',', options.Items)}]) id "
-                + $"WHERE NOT EXISTS (SELECT FROM {writer.Schema.Quoted}.items WHERE itemid = id)";
-            if (await writer.SelectAsync(query, cancellation).ConfigureAwait(false) is [_, ..] unknown)
-            {
-                throw HostErrors.ValuesWithoutItem($"item with the id {HostMistake.List(unknown)}");
-            }
-        }
-
         // The undo of a newer change may free a name. From there on, only the transaction itself can tell.
         var deletions = changes.TakeWhile(change => !change.MayHaveTakenName).SelectMany(change => change.DeletedHosts);
         var wal = new HostsInWal(writer.Deployment, writer.Schema.Name, null, null);
         var find = new FindHostMistakes(writer.Primary, writer.Server, writer.Schema, wal, null) { Options = options };
         await find.RequireFreeNamesAsync([.. deletions], cancellation).ConfigureAwait(false);
         return find.Renames;
+    }
+
+    // Each named item must exist. Of the items and hosts in the audit log, one is enough.
+    private static async Task RequireItemsAsync(
+        UndoSource source, IEnumerable<ZabbixChange> changes, CancellationToken cancellation)
+    {
+        var (writer, named) = (source.Writer, source.Options.Items);
+        var logged = changes.SelectMany(change => change.Entries.Concat(change.Cleared))
+            .ToLookup(one => one.Entry.Resource, one => one.Entry.ResourceId ?? 0);
+        var (items, hosts) = named.Count > 0
+            ? (named, [])
+            : (logged[ZabbixAuditResource.Item], logged[ZabbixAuditResource.Host]);
+        var query = $"{Missing("host", hosts)} UNION ALL {Missing("item", items)}";
+        var missing = await writer.SelectAsync(query, cancellation).ConfigureAwait(false);
+        if (missing.Count > 0 && (named.Count > 0 || missing.Count == items.Count() + hosts.Count()))
+        {
+            throw HostErrors.ValuesWithoutItem(NameList.Of(missing, most: 5));
+        }
+
+        string Missing(string kind, IEnumerable<long> ids) =>
+            $"SELECT '{kind} ' || id FROM unnest('{{{string.Join(',', ids)}}}'::bigint[]) id "
+            + $"WHERE NOT EXISTS (SELECT FROM {writer.Schema.Quoted}.{kind}s WHERE {kind}id = id)";
     }
 
     private static ZabbixChange ChangeOf(UndoPart part) => (ZabbixChange)part.Mistake;

@@ -5,7 +5,9 @@ internal static class UndoWarnings
 {
     private const long LongestScan = 1L << 40;
 
-    public static IEnumerable<string> Of(IReadOnlyList<UndoPart> parts)
+    /// <param name="parts">The transactions.</param>
+    /// <param name="keepsPeriod">Whether one has set a storage period that will still be in force.</param>
+    public static IEnumerable<string> Of(IReadOnlyList<UndoPart> parts, bool keepsPeriod)
     {
         var changes = parts.Where(part => part.HasConfiguration).Select(part => (ZabbixChange)part.Mistake).ToList();
         if (changes.Exists(change => change.IsOfDiscovery) && !changes.Exists(change => change.ChangesDiscoveryRule))
@@ -13,12 +15,13 @@ internal static class UndoWarnings
             yield return HostErrors.DiscoveryDeletesAgain;
         }
 
-        var setsPeriodBack = changes.Exists(change => change.ChangesStoragePeriod);
+        var setsPeriodBack = changes.Exists(change => change.ChangesStoragePeriod)
+            || parts.Any(part => part.Mistake is ZabbixChange { ChangesPeriodOfItems: true });
         var hasHousekeeper = parts.Any(part => part.IsOfHousekeeper);
-        if (hasHousekeeper && !setsPeriodBack)
+        if (keepsPeriod || (hasHousekeeper && !setsPeriodBack))
         {
             yield return "The housekeeper deletes the restored values again if they are older than the storage period "
-                + "of their items. If that period was shortened by mistake, set it back first, or pipe in that change.";
+                + "of their items. If that period was shortened by mistake, undo that change too.";
         }
 
         var scans = parts.Where(part => part.Values?.DeletedRows is not null).ToList();

@@ -36,8 +36,10 @@ internal sealed record ZabbixChange : IMistake
     public bool ChangesStoragePeriod => Entries.Any(one => one.Entry.Resource == ZabbixAuditResource.Housekeeping
         || Fields(one).Any(set => set.Name is "history" or "trends"));
 
-    public bool MayHaveLostValues => Entries.Count == 0 || DeletedHosts.Any()
-        || (ChangesStoragePeriod && Entries.Any(one => one.Entry.Resource == ZabbixAuditResource.Item))
+    public bool ChangesPeriodOfItems =>
+        ChangesStoragePeriod && Entries.Any(one => one.Entry.Resource == ZabbixAuditResource.Item);
+
+    public bool MayHaveLostValues => Entries.Count == 0 || DeletedHosts.Any() || ChangesPeriodOfItems
         || Entries.Any(one => one.Entry is
         {
             Action: ZabbixAuditAction.Delete,

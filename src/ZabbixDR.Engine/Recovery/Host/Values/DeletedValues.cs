@@ -28,10 +28,8 @@ internal static class DeletedValues
             { Housekeeping: PgHousekeeping.Retention }
             or { Housekeeping: PgHousekeeping.Compression, IsDestructive: true })))
         {
-            // An undo writes to the audit log through a view that it then drops. Zabbix itself drops nothing there.
-            var isLogged = zabbix.Logged(transaction) > 0;
             var losses = transaction.Changes
-                .Where(change => change.Deleted > 0 || (change.Fate != PgRelationFate.Kept && !isLogged)).ToList();
+                .Where(change => change.Deleted > 0 || change.Fate != PgRelationFate.Kept).ToList();
             if (losses.Exists(change => change.Table == change.File
                 || change.Table.StartsWith("_timescaledb_internal.compress", StringComparison.Ordinal)))
             {

@@ -32,6 +32,7 @@ internal sealed class TransactionFilter(TransactionSearch search)
         IEnumerable<PgWalTransaction> audited, ZabbixTables? tables, Func<ZabbixAuditEntry, bool>? isSought = null) =>
     [
         .. audited.Where(one => !search.IsByAudit || one.Audit.Any(isSought ?? search.Matches))
+            .Where(one => !search.ExcludeCreations || !IsCreation(one))
             .Select(one => one with
             {
                 Changes =
@@ -39,6 +40,15 @@ internal sealed class TransactionFilter(TransactionSearch search)
                 Activity = tables is null ? null : ZabbixWords.Of(one, tables, search.Name ?? (_ => false)),
             }),
     ];
+
+    private static bool IsCreation(PgWalTransaction transaction) =>
+        transaction.Audit.Count > 0 && transaction.Audit.All(entry => entry.Action == ZabbixAuditAction.Add);
+
+    // An undo writes its audit entries through a view of one row, which it drops in the same transaction.
+    private static bool IsUndo(PgWalTransaction transaction) =>
+        transaction.Changes.Any(change => change.Table.EndsWith(".auditlog", StringComparison.Ordinal))
+        && transaction.Changes.Where(change => change.Table == change.File)
+            .All(change => change is { Fate: PgRelationFate.Kept, Deleted: 0, Updated: 0 });
 
     // Dropped or emptied relations always match. Otherwise the number of changed rows decides.
     private bool IsLargeEnough(PgWalTransaction transaction)
@@ -62,6 +72,6 @@ internal sealed class TransactionFilter(TransactionSearch search)
 
     // The indexes of a dropped partition have no name either, and say nothing more.
     private static bool HasNameless(PgWalTransaction transaction) =>
-        transaction.Changes.Any(change => change.Table == change.File)
+        transaction.Changes.Any(change => change.Table == change.File) && !IsUndo(transaction)
         && (transaction.Housekeeping == PgHousekeeping.None || transaction.Changes.All(one => one.Parent is null));
 }

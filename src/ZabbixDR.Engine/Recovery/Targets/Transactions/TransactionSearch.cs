@@ -32,6 +32,9 @@ public sealed record TransactionSearch(DateTimeOffset After, DateTimeOffset Befo
     /// <summary>Whether the change of an LLD rule and the deletions after it select each other.</summary>
     public bool IncludeDiscovery { get; init; }
 
+    /// <summary>Whether a transaction is left out if its audit entries only add objects.</summary>
+    public bool ExcludeCreations { get; init; }
+
     /// <summary>Whether only transactions with an entry in the audit log can match.</summary>
     internal bool IsByAudit => Name is not null || User is not null;
 

@@ -166,7 +166,7 @@ public sealed class DrillReportTests
         }
 
         var script = Script();
-        return new DrillReport(script, output, new UnitReading(script.Unit, end) { ExitCode = 1 }, "zabbix");
+        return new DrillReport(script, output, new UnitReading(script.Unit.Name, end) { ExitCode = 1 }, "zabbix");
     }
 
     private static DrillScript Script()
