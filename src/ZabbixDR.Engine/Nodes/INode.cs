@@ -23,6 +23,9 @@ public interface INode
     /// <summary>Where this machine connects to the node's SSH server; null behind a jump host.</summary>
     (string Address, int Port)? SshEndpoint => (Definition.Address, Definition.SshPort ?? 22);
 
+    /// <summary>How many new connections its SSH server has answered. A rise proves that the host is on.</summary>
+    int Greetings => 0;
+
     /// <summary>
     /// Makes the next observing commands pass the login shell and sudo again. They share shells, which keep the groups,
     /// PATH and privileges of their start. Running commands are not disturbed.

@@ -44,6 +44,8 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
     public (string Address, int Port)? SshEndpoint =>
         _transport is Ssh.SshTransport ssh ? ssh.SshEndpoint : (Definition.Address, 22);
 
+    public int Greetings => (_transport as Ssh.SshTransport)?.Greetings ?? 0;
+
     private string Name => Definition.Name;
 
     public async Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Net.Sockets;
 using ZabbixDR.Engine.Nodes;
 
@@ -128,7 +129,7 @@ internal sealed class Deadline : IDisposable
     /// </summary>
     public async Task<bool> IsOnAsync(INode node, Task<bool> login, TimeSpan handshake) =>
         (node.SshEndpoint is var (address, port)
-            && await (_isOn[node.Name] = AcceptsAsync(address, port, login, handshake)).ConfigureAwait(false))
+            && await (_isOn[node.Name] = AcceptsAsync(node, address, port, login, handshake)).ConfigureAwait(false))
         || await login.ConfigureAwait(false);
 
     public static bool IsLate(DrException? failure) => failure?.Id == nameof(AnswerLate);
@@ -143,11 +144,12 @@ internal sealed class Deadline : IDisposable
     private Task<bool> MayBeSlowAsync(string? node) =>
         node is not null && _isOn.TryGetValue(node, out var isOn) ? isOn : Task.FromResult(node is not null);
 
-    private async Task<bool> AcceptsAsync(string address, int port, Task<bool> login, TimeSpan handshake)
+    private async Task<bool> AcceptsAsync(INode node, string address, int port, Task<bool> login, TimeSpan handshake)
     {
+        var (greetings, isSent) = (node.Greetings, false);
         await Task.WhenAny(login, Clock.DelayAsync(Limit > handshake ? Limit - handshake : default, _cancellation))
             .ConfigureAwait(false);
-        if (login.IsCompletedSuccessfully && await login.ConfigureAwait(false))
+        if (HasAnswered())
         {
             return true;
         }
@@ -156,10 +158,24 @@ internal sealed class Deadline : IDisposable
         var connecting = ConnectAsync();
         await connecting.WaitAsync(handshake, Clock.Provider, _cancellation)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return connecting.IsCompletedSuccessfully
-            || (login.IsCompletedSuccessfully && await login.ConfigureAwait(false));
 
-        async Task ConnectAsync() => await socket.ConnectAsync(address, port, _cancellation).ConfigureAwait(false);
+        // On a busy machine, the socket knows the outcome before its task does.
+        if (isSent && !connecting.IsCompleted && socket.Poll(0, SelectMode.SelectWrite))
+        {
+            await connecting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return connecting.IsCompletedSuccessfully || HasAnswered();
+
+        bool HasAnswered() => node.Greetings != greetings || login is { IsCompletedSuccessfully: true, Result: true };
+
+        async Task ConnectAsync()
+        {
+            var addresses = await Dns.GetHostAddressesAsync(address, _cancellation).ConfigureAwait(false);
+            var sent = socket.ConnectAsync(addresses, port, _cancellation);
+            isSent = addresses.Length == 1;
+            await sent.ConfigureAwait(false);
+        }
     }
 
     /// <error>A part of the deployment did not answer within -Timeout.</error>

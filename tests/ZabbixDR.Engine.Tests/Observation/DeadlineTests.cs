@@ -1,5 +1,8 @@
+using System.Net;
+using System.Net.Sockets;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Tests.Recovery.Simulation;
 using ZabbixDR.Engine.Tests.Time;
 
 namespace ZabbixDR.Engine.Tests.Observation;
@@ -60,6 +63,26 @@ public sealed class DeadlineTests
         var limits = new AnswerLimits(TimeSpan.FromSeconds(connectTimeout));
 
         Assert.Equal((usual, longer), (limits.Usual.TotalSeconds, limits.Longer.TotalSeconds));
+    }
+
+    [Theory]
+    [InlineData(0, false, false)]
+    [InlineData(0, true, true)]
+    [InlineData(1, false, true)]
+    public async Task A_host_is_on_if_it_has_greeted_the_login_or_accepts_the_probe(int greets, bool listens, bool isOn)
+    {
+        using var port = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        port.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        if (listens) port.Listen();
+        var node = new UnseenNode(new("a", "A", "127.0.0.1", ((IPEndPoint)port.LocalEndPoint!).Port, []));
+        using var deadline = new Deadline(TimeSpan.FromMinutes(2), CancellationToken.None);
+        var login = new TaskCompletionSource<bool>();
+
+        var asking = deadline.IsOnAsync(node, login.Task, TimeSpan.FromMinutes(1));
+        node.Greetings += greets;
+        login.SetResult(false);
+
+        Assert.Equal(isOn, await asking);
     }
 
     // Also asserts that exactly these attempts were made, and that none is left running.

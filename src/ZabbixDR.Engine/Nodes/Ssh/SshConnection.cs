@@ -84,6 +84,7 @@ internal sealed class SshConnection : IDisposable
         try
         {
             client.ServerIdentificationReceived += (_, _) => greeted.TrySetResult();
+            client.ServerIdentificationReceived += (_, _) => target.Greeted?.Invoke();
             var connecting = client.ConnectAsync(limit.Token);
             var answered = Task.WhenAny(greeted.Task, connecting);
             if (blocked is null

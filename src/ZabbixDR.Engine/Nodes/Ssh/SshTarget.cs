@@ -50,4 +50,7 @@ internal sealed record SshTarget(
     public string Title => $"{(IsJump ? "the jump host " : "")}{Address} port {Port}{Via}";
 
     private string Via => Through is null ? "" : $" through {Through.Address}";
+
+    /// <summary>Is called when its SSH server answers a new connection, long before the login ends.</summary>
+    public Action? Greeted { get; init; }
 }

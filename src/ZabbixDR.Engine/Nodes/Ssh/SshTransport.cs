@@ -28,12 +28,15 @@ internal sealed class SshTransport : INodeTransport
     /// </summary>
     public SshTransport(Func<SshTarget> target)
     {
-        _target = new Lazy<SshTarget>(target, LazyThreadSafetyMode.PublicationOnly);
+        _target = new Lazy<SshTarget>(
+            () => target() with { Greeted = () => Greetings++ }, LazyThreadSafetyMode.PublicationOnly);
         _commands = new ReconnectingSshClient(() => _target.Value, _penalty);
         _bulk = new ReconnectingSshClient(() => _target.Value, _penalty);
     }
 
     public string LoginUser => _target.Value.User;
+
+    public int Greetings { get; private set; }
 
     public string LoginOutput => LoginText.FirstLines(_last?.Preamble ?? "");
 

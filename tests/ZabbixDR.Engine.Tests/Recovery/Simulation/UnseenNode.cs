@@ -8,6 +8,8 @@ internal sealed class UnseenNode(DrTopologyNode definition, DrException? failure
 {
     public DrTopologyNode Definition => definition;
 
+    public int Greetings { get; set; }
+
     public Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation) =>
         Task.FromException<CommandResult>(Failure());
 
