@@ -24,6 +24,8 @@ public sealed partial class RootScriptsTests
         ["standalone-server.sh"] = "run by the database's user",
         ["carry-history.sh"] = "run by the database's user",
         ["seed-copy.sh"] = "run by the database's user",
+        ["temporary-copy.sh"] = "run by the database's user",
+        ["wal-gate.sh"] = "run by PostgreSQL",
         ["RestoreCommand.cs"] = "run by PostgreSQL",
         ["ArchiveCommand.cs"] = "run by PostgreSQL",
         ["WalDumpScript.cs"] = "run by the database's user",
