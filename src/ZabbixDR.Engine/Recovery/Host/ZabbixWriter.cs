@@ -28,7 +28,8 @@ internal sealed record ZabbixWriter(
     /// </exception>
     public static async Task<ZabbixWriter> FindAsync(DeploymentSession deployment, CancellationToken cancellation)
     {
-        var (primary, timeline, lsn, _) = await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false);
+        var (primary, timeline, lsn, _) = await FindPrimary.ForWriteAsync(deployment, cancellation)
+            .ConfigureAwait(false);
         var server = deployment.Topology.Postgres!;
         var schema = await ZabbixSchema.FindAsync(AskAsync).ConfigureAwait(false)
             ?? throw ZabbixContent.ZabbixTablesMissing(primary, server.Database);

@@ -60,7 +60,7 @@ public sealed class RestoreTable
             throw TableErrors.TableNameTooLong(tooLong);
         }
 
-        var primary = (await FindPrimary.RunAsync(deployment, cancellation).ConfigureAwait(false)).Node;
+        var primary = (await FindPrimary.ForWriteAsync(deployment, cancellation).ConfigureAwait(false)).Node;
         if (await FindSchemaAsync(deployment, primary, cancellation).ConfigureAwait(false) is { } schema)
         {
             request = request with { DefaultSchema = schema.Name };
