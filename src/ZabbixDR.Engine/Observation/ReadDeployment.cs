@@ -61,7 +61,9 @@ public static class ReadDeployment
     private static async Task<DeploymentState> ReadAsync(
         DeploymentSession deployment, Questions questions, TimeSpan timeLimit, CancellationToken cancellation)
     {
-        using var deadline = new Deadline(timeLimit, deployment.Limits().Longer, cancellation);
+        // On a slow host, the logins alone can take the first limit. So the longer one counts from its end.
+        var more = timeLimit < deployment.Limits().Longer ? deployment.Limits().Longer : TimeSpan.Zero;
+        using var deadline = new Deadline(timeLimit, timeLimit + more, cancellation);
         var state = await AskAsync(deployment, questions, deadline, cancellation).ConfigureAwait(false);
         cancellation.ThrowIfCancellationRequested();
         if (deadline.HasPassed && await deadline.IsExtendedAsync().ConfigureAwait(false))

@@ -10,7 +10,7 @@ public abstract class StatusCmdlet : DeploymentCmdlet
 {
     /// <summary>
     /// Maximum time to wait for all answers together, such as 10s; up to 49d. Default: 3.5 seconds. If a host is on but
-    /// answers later, its open questions get up to 15 seconds. Both defaults grow with access.connectTimeout.
+    /// answers later, its open questions get 15 seconds more. Both defaults grow with access.connectTimeout.
     /// </summary>
     [Parameter]
     [Duration(IsLimit = true)]
