@@ -59,7 +59,7 @@ internal sealed record TemporaryCopy(
         operation.Warn(plan.Unit.Place.PassedOver.Select(reason => $"The copy is not made on {reason}"));
         if (plan.LeftOut.WhyNone is { } why)
         {
-            operation.Messages?.Report(new OperationMessage(false, $"All tables are restored, because {why}."));
+            operation.Warn($"All tables are restored, because {why}.");
         }
 
         var (pending, isFull, failedStandbys) = (Stops.ToList(), Request.IsFull, 0);
