@@ -178,9 +178,8 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
         var before = Before is null ? now : TargetTime.ParseOrAge(Before, TimeZone, now);
         var search = new TransactionSearch(TargetTime.ParseOrAge(After, TimeZone, now), before)
         {
-            All = All || IncludeDiscovery,
+            All = All,
             IncludeDiscovery = IncludeDiscovery,
-            ExcludeCreations = IncludeDiscovery && !All,
             ArchiveWal = ArchiveWal,
             Table = NameFilter.Matcher(Table),
             Name = NameFilter.Matcher(Name),

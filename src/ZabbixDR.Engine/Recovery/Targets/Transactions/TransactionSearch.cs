@@ -5,8 +5,10 @@ namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
 /// <param name="Before">The latest commit time.</param>
 public sealed record TransactionSearch(DateTimeOffset After, DateTimeOffset Before)
 {
+    private readonly bool _all;
+
     /// <summary>Whether to include transactions that destroyed nothing.</summary>
-    public bool All { get; init; }
+    public bool All { get => _all || IncludeDiscovery; init => _all = value; }
 
     /// <summary>
     /// The minimum number of deleted rows (with <see cref="All"/>: inserted, updated or deleted rows). It does not
@@ -33,7 +35,7 @@ public sealed record TransactionSearch(DateTimeOffset After, DateTimeOffset Befo
     public bool IncludeDiscovery { get; init; }
 
     /// <summary>Whether a transaction is left out if its audit entries only add objects.</summary>
-    public bool ExcludeCreations { get; init; }
+    internal bool ExcludeCreations => IncludeDiscovery && !_all;
 
     /// <summary>Whether only transactions with an entry in the audit log can match.</summary>
     internal bool IsByAudit => Name is not null || User is not null;
