@@ -109,8 +109,8 @@ internal sealed class UndoConfiguration
         }
     }
 
-    // A run of discovery that began before the commit has the wrong filter still, and may have waited for our locks.
-    // It deletes what has just come back. The next run has the right filter, so one repeat is enough.
+    // A long run of discovery can outlast pause-discovery.sql with the wrong filter, and delete what has just come
+    // back. The next run has the right filter, so one repeat is enough.
     private async Task VerifyDiscoveredAsync(Operation operation, CancellationToken cancellation)
     {
         var deletions = _parts.Where(part => part is { Mistake.IsOfDiscovery: true, Result.Discovered.Count: > 0 })

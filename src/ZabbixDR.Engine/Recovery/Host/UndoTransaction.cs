@@ -15,6 +15,7 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
     private static readonly string s_begin =
         EmbeddedText.Read("begin-undo.sql") + TableKinds.SetVariables + EmbeddedText.Read("describe-schema.sql");
 
+    private static readonly string s_pauseDiscovery = EmbeddedText.Read("pause-discovery.sql");
     private static readonly string s_lockTables = EmbeddedText.Read("lock-tables.sql");
     private static readonly string s_pairRows = EmbeddedText.Read("pair-rows.sql");
     private static readonly string s_examineDeleted = OwnerFunctions.ReadWith("examine-deleted.sql");
@@ -40,6 +41,11 @@ internal sealed class UndoTransaction(CopyTransaction transaction, ZabbixSchema 
         async Task FillAsync(CancellationToken stop)
         {
             var begin = $"\\set renames {options.RenamesNewHost}\n{schema.SetVariable}{s_begin}";
+            if (mistakes.Any(one => one.Mistake.IsOfDiscovery) && mistakes.Any(one => !one.Mistake.IsOfDiscovery))
+            {
+                begin += s_pauseDiscovery;
+            }
+
             if (mistakes.Count > 1)
             {
                 var tables = JsonSerializer.Serialize(mistakes.SelectMany(one => one.Rows.Tables).Distinct());
