@@ -9,12 +9,6 @@ public record CopyRequest
     /// <summary>The recovery target; null for a random time.</summary>
     public RecoveryTarget? Target { get; init; }
 
-    /// <summary>The time of a target that is a transaction, roughly; null if unknown.</summary>
-    public DateTimeOffset? Near { get; init; }
-
-    /// <summary>The position of that transaction's commit, if a search has found it already.</summary>
-    public PgLsn? Commit { get; init; }
-
     /// <summary>
     /// The label of the backup set; null for the last set that reaches the target, or for a random one.
     /// </summary>

@@ -77,10 +77,7 @@ public sealed class RestoreTable
         var windows = await ReadRecoveryWindows.RunAsync(
             deployment, options.Repository, options.Set, ReadRepositories.DefaultTimeLimit, cancellation)
             .ConfigureAwait(false);
-        var search = new RecoverySearch(options.Target!, options.Set, options.Repository, options.Timeline)
-        {
-            Commit = options.Commit,
-        };
+        var search = new RecoverySearch(options.Target!, options.Set, options.Repository, options.Timeline);
         var path = await RecoveryJudge.RequireAsync(deployment, search, windows, isArchiving: false, cancellation)
             .ConfigureAwait(false);
 

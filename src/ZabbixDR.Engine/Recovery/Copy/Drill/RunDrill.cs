@@ -66,7 +66,6 @@ public sealed class RunDrill
         search ??= new RecoverySearch(
             request.Target ?? new RecoveryTarget(RecoveryTargetKind.Immediate, null, IsExclusive: false),
             request.Set, request.Repository, request.Timeline);
-        search = search with { Near = request.Near, Commit = request.Commit };
         var path = await RecoveryJudge.RequireAsync(deployment, search, windows, isArchiving: false, cancellation)
             .ConfigureAwait(false);
         var place = await CopyPlace.FindAsync(deployment, request, path.Set, RoomToRecover.Of(path.Set), cancellation)
