@@ -31,16 +31,14 @@ public static class CreateRestorePoint
 
         var changing = await deployment.Nodes.ChangingAsync(primary, permit, cancellation).ConfigureAwait(false);
         var node = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
-        var postgres = deployment.Topology.Postgres!;
         var hex = Convert.ToHexString(Encoding.UTF8.GetBytes(name));
-        var psql = Psql.Arguments(
-            postgres,
-            Psql.MaintenanceDatabase,
+        var psql = Psql.OnCluster(
+            deployment.Topology.Postgres!,
             $"SELECT pg_create_restore_point(convert_from(decode('{hex}', 'hex'), 'UTF8'))",
             "SELECT clock_timestamp()",
             "SELECT pg_logical_emit_message(true, 'zabbixdr', 'restore point')",
             "SELECT pg_walfile_name(pg_switch_wal())");
-        var said = (await node.RunAsync(Psql.Command(postgres.User, psql), cancellation).ConfigureAwait(false)).Lines;
+        var said = (await psql.RunAsync(node, cancellation).ConfigureAwait(false)).Lines;
         if (!await WalArchiver.WaitAsync(deployment.Postgres, primary, said[^1], limit, cancellation)
             .ConfigureAwait(false))
         {

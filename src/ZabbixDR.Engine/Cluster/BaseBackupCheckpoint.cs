@@ -13,9 +13,6 @@ internal static class BaseBackupCheckpoint
         + "WHERE phase = ''waiting for checkpoint to finish'') THEN CHECKPOINT; END IF; END'";
 
     /// <summary>Requests a checkpoint if a base backup waits for one. If that fails, it only waits longer.</summary>
-    public static Task HurryAsync(IChangingNode primary, PostgresSettings postgres, CancellationToken cancellation)
-    {
-        var command = Psql.Command(postgres.User, Psql.Arguments(postgres, Psql.MaintenanceDatabase, Statement));
-        return DrException.TryAsync(() => primary.RunAsync(command, cancellation));
-    }
+    public static Task HurryAsync(IChangingNode primary, PostgresSettings postgres, CancellationToken cancellation) =>
+        DrException.TryAsync(() => Psql.OnCluster(postgres, Statement).RunAsync(primary, cancellation));
 }

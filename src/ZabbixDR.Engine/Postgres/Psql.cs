@@ -1,13 +1,19 @@
+using System.Text;
+using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Postgres;
 
 /// <summary>
-/// Runs psql on a node for statements that change something. The sessions of <see cref="PostgresClient"/> are
-/// read-only.
+/// A call of psql on a node, as the user that owns the server. It serves changes, and scripts with psql's own commands:
+/// the sessions of <see cref="PostgresClient"/> are read-only. Running it throws the errors of <see cref="INode"/>.
 /// </summary>
-internal static class Psql
+/// <param name="Server">The server and the database.</param>
+/// <param name="Statements">They become arguments, which every user of the node can read.</param>
+internal sealed partial record Psql(PostgresSettings Server, params string[] Statements)
 {
+    public const string Program = "psql";
+
     /// <summary>
     /// The database for what concerns the whole cluster. Every cluster has it, and Zabbix's may be the one that was
     /// lost.
@@ -21,16 +27,54 @@ internal static class Psql
         (14, "idle_session_timeout=0"), (17, "transaction_timeout=0"),
     ];
 
-    /// <summary>
-    /// The arguments with which psql prints only results and stops at the first error. Names are resolved only in the
-    /// system schema: in any other, a database's owner can create functions with known names, and a superuser would run
-    /// them.
-    /// </summary>
-    public static string[] Arguments(PostgresSettings postgres, string database, params string[] statements) =>
+    /// <summary>The role that logs in; null for the superuser.</summary>
+    public string? Role { get; init; }
+
+    public (string Name, string Value)[] Variables { get; init; } = [];
+
+    public string? Title { get; init; }
+
+    public TimeSpan TimeLimit { get; init; } = TimeSpan.FromSeconds(30);
+
+    public bool NeverAsksForPassword { get; init; }
+
+    /// <summary>With these, psql prints only results and stops at the first error. Plans and jobs store them.</summary>
+    public string[] Arguments =>
     [
-        "-XAtq", "-v", "ON_ERROR_STOP=1",
-        "-h", postgres.SocketDirectory, "-p", $"{postgres.Port}", "-d", Connection(postgres, database),
-        .. statements.SelectMany(statement => new[] { "-c", statement }),
+        NeverAsksForPassword ? "-XAtqw" : "-XAtq", "-v", "ON_ERROR_STOP=1",
+        "-h", Server.SocketDirectory, "-p", $"{Server.Port}", "-d", Connection(Server, Server.Database),
+        .. Each("-c", Statements), .. Each("-U", Role),
+        .. Each("-v", Variables.Select(variable => $"{variable.Name}={variable.Value}")),
+    ];
+
+    /// <summary>The short command that a person types, without the module's session settings.</summary>
+    public string[] ByHand => [.. ShortLogin, .. Statements is [] ? [Server.Database] : Each("-c", Statements)];
+
+    /// <summary>The same for a person's script, which appends a query and reads its rows.</summary>
+    public string[] ByHandForRows => [.. ShortLogin, "-d", Server.Database, "-XAtc"];
+
+    private string? Script { get; init; }
+
+    private string[] ShortLogin =>
+    [
+        Program, .. Each("-h", new[] { Server.SocketDirectory }.Except(["/var/run/postgresql", "/run/postgresql"])),
+        "-p", $"{Server.Port}", .. Each("-U", Role),
+    ];
+
+    /// <summary>Statements in the <see cref="MaintenanceDatabase"/>.</summary>
+    public static Psql OnCluster(PostgresSettings server, params string[] statements) =>
+        new(server with { Database = MaintenanceDatabase }, statements);
+
+    /// <summary>The command for the arguments in a plan, which an earlier release may have made.</summary>
+    public static ChangingCommand Stored(string user, IEnumerable<string> arguments) =>
+        new(Program, [.. arguments]) { User = user };
+
+    /// <summary>The arguments for another program's login. libpq-login.py depends on their order.</summary>
+    public static string[] ArgumentsOf(PsqlLogin login, string query) =>
+    [
+        "-XAtqw", .. login.Host is null ? [] : new[] { $"--host={login.Host}" },
+        .. login.User is null ? [] : new[] { $"--username={login.User}" }, $"--port={login.Port}",
+        "-d", $"{login.Connection} connect_timeout={LoginResult.TimeoutSeconds}", "-c", query,
     ];
 
     /// <summary>The connection string for a database, for the -d of PostgreSQL's programs.</summary>
@@ -44,10 +88,43 @@ internal static class Psql
     public static string Address(PostgresSettings postgres) =>
         $"host='{Escape(postgres.SocketDirectory)}' port={postgres.Port} {Connection(postgres, postgres.Database)}";
 
-    /// <summary>The psql command, as the user that owns the server.</summary>
-    public static ChangingCommand Command(string user, params IEnumerable<string> arguments) =>
-        new("psql", [.. arguments]) { User = user };
+    /// <summary>The warnings and errors that did not end a script.</summary>
+    public static IEnumerable<string> Warnings(CommandResult result) =>
+        Complaint().Matches(result.Error).Select(match => match.Groups["text"].Value);
+
+    /// <summary>Sends a script through standard input, so it may be long and have secrets. Default: 5 min.</summary>
+    public Psql WithScript(string title, string script, TimeSpan? limit = null) =>
+        this with { Title = title, Script = script, TimeLimit = limit ?? TimeSpan.FromMinutes(5) };
+
+    public ObservingCommand ToObserving() => (ObservingCommand)Complete(new ObservingCommand(Program, Arguments));
+
+    public ChangingCommand ToChanging() => (ChangingCommand)Complete(new ChangingCommand(Program, Arguments));
+
+    /// <summary>Runs a call that only reads, and returns its trimmed output.</summary>
+    public async Task<string> ReadAsync(INode node, CancellationToken cancellation) =>
+        (await node.RunAsync(ToObserving(), cancellation).ConfigureAwait(false)).Output.Trim();
+
+    public Task<CommandResult> RunAsync(IChangingNode node, CancellationToken cancellation) =>
+        node.RunAsync(ToChanging(), cancellation);
+
+    /// <summary>The command, quoted for a shell, without its script.</summary>
+    public override string ToString() => ShellQuoting.Quote([Program, .. Arguments]);
+
+    private NodeCommand Complete(NodeCommand command) => command with
+    {
+        User = Server.User,
+        Title = Title,
+        TimeLimit = TimeLimit,
+        Input = Script is null ? null : new MemoryStream(Encoding.UTF8.GetBytes(Script)),
+    };
+
+    private static IEnumerable<string> Each(string option, params IEnumerable<string?> values) =>
+        values.OfType<string>().SelectMany(value => new[] { option, value });
 
     private static string Escape(string value) =>
         value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("'", "\\'", StringComparison.Ordinal);
+
+    // With the details that follow an error.
+    [GeneratedRegex(@"(WARNING|ERROR|DETAIL): +(?<text>.+)")]
+    private static partial Regex Complaint();
 }

@@ -38,7 +38,7 @@ internal sealed record PsqlLogin(string Account, string? Host, int Port, string?
     {
         try
         {
-            return await RunAsync(node, ["psql"], query, cancellation).ConfigureAwait(false);
+            return await RunAsync(node, [Psql.Program], query, cancellation).ConfigureAwait(false);
         }
         catch (DrException failure) when (NodeErrors.IsProgramMissing(failure))
         {
@@ -49,12 +49,10 @@ internal sealed record PsqlLogin(string Account, string? Host, int Port, string?
 
     private async Task<LoginResult> RunAsync(INode node, string[] client, string query, CancellationToken cancellation)
     {
-        string?[] options = [Host is null ? null : $"--host={Host}", User is null ? null : $"--username={User}"];
         string[] words =
         [
             .. Variables.ContainsKey(KeyPassword) ? new[] { "sh", "-c", WithKeyPassword, "zabbixdr" } : [],
-            .. client, "-XAtqw", .. options.OfType<string>(), $"--port={Port}",
-            "-d", $"{Connection} connect_timeout={LoginResult.TimeoutSeconds}", "-c", query,
+            .. client, .. Psql.ArgumentsOf(this, query),
         ];
 
         // A pooler lets a query wait for minutes while it cannot log in to its server.

@@ -238,33 +238,15 @@ internal sealed record StandaloneServer(
     };
 
     /// <summary>Runs statements in a database of the server and returns their output.</summary>
-    public Task<string> AskAsync(
+    public async Task<string> AskAsync(
         IChangingNode node,
         string database,
         TimeSpan limit,
         CancellationToken cancellation,
-        params string[] statements) =>
-        AskAsync(node, Psql.Arguments(Reached, database, statements), limit, cancellation);
-
-    /// <summary>Runs one statement as another role. An error has its SQLSTATE.</summary>
-    public Task<string> AskAsAsync(
-        IChangingNode node,
-        string role,
-        string database,
-        TimeSpan limit,
-        string statement,
-        CancellationToken cancellation) =>
-        AskAsync(
-            node,
-            [.. Psql.Arguments(Reached, database, statement), "-v", "VERBOSITY=verbose", "-U", role],
-            limit,
-            cancellation);
-
-    private async Task<string> AskAsync(
-        IChangingNode node, string[] arguments, TimeSpan limit, CancellationToken cancellation)
+        params string[] statements)
     {
-        var command = Psql.Command(Settings.User, arguments) with { TimeLimit = limit };
-        return (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Output.Trim();
+        var psql = new Psql(Reached with { Database = database }, statements) { TimeLimit = limit };
+        return (await psql.RunAsync(node, cancellation).ConfigureAwait(false)).Output.Trim();
     }
 
     /// <summary>The server's command line for display in a plan.</summary>

@@ -87,8 +87,8 @@ internal sealed class JobPrograms(DeploymentSession deployment)
         {
             var (topology, postgres) = (deployment.Topology, deployment.Topology.Postgres!);
             var unit = topology.Patroni?.Unit ?? PlatformLayout.Debian.PatroniUnit;
-            var arguments = Psql.Arguments(postgres, Psql.MaintenanceDatabase, "SELECT pg_is_in_recovery()");
-            return ShellQuoting.Quote(["primary_only", unit, AsUser(Psql.Command(postgres.User, arguments))]);
+            var psql = Psql.OnCluster(postgres, "SELECT pg_is_in_recovery()");
+            return ShellQuoting.Quote(["primary_only", unit, AsUser(psql.ToChanging())]);
         }
     }
 

@@ -171,7 +171,6 @@ internal sealed class JobTrial(DeploymentSession deployment, ScheduledHost host,
     private async Task TryPgBackRestAsync(CancellationToken cancellation)
     {
         var (node, postgres) = (host.Node, Topology.Postgres!);
-        var psql = Psql.Command(postgres.User, Psql.Arguments(postgres, Psql.MaintenanceDatabase, "SELECT 1"));
         foreach (var program in new[] { "flock", "setpriv", deployment.PgBackRest.StanzasCommand(node).Program })
         {
             await FindAsync([], program, "a job", cancellation).ConfigureAwait(false);
@@ -179,8 +178,8 @@ internal sealed class JobTrial(DeploymentSession deployment, ScheduledHost host,
 
         if (node.Definition.Roles.Contains(NodeRole.Postgres))
         {
-            var query = new ObservingCommand(psql.Program, [.. psql.Arguments]) { User = psql.User };
-            await TryAsync([], () => node.RunAsync(query, cancellation)).ConfigureAwait(false);
+            var query = Psql.OnCluster(postgres, "SELECT 1");
+            await TryAsync([], () => query.ReadAsync(node, cancellation)).ConfigureAwait(false);
         }
 
         await TryAsync([], async () =>

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Status;
@@ -87,7 +88,7 @@ internal static class LostStandby
         if (server.Facts.Value is { IsReplayPaused: true })
         {
             var postgres = now.State.Topology.Postgres!;
-            string[] resume = ["psql", "-p", $"{postgres.Port}", "-c", "SELECT pg_wal_replay_resume()"];
+            var resume = new Psql(postgres, "SELECT pg_wal_replay_resume()").ByHand;
             return Of(now, $"The standby {server} does not follow") with
             {
                 Cause = "its replay of WAL is paused",

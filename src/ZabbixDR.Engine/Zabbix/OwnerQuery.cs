@@ -1,4 +1,3 @@
-using System.Text;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 
@@ -35,14 +34,7 @@ internal sealed class OwnerQuery(INode primary, PostgresSettings server, ZabbixS
     public async Task<IReadOnlyList<string>> RunAsync(string title, string preparation, CancellationToken cancellation)
     {
         // Through standard input: a list of ids can be too long for an argument.
-        using var script = new MemoryStream(Encoding.UTF8.GetBytes(schema.SetVariable + preparation + s_script));
-        var psql = new ObservingCommand("psql", Psql.Arguments(server, server.Database))
-        {
-            User = server.User,
-            Input = script,
-            TimeLimit = s_limit,
-            Title = title,
-        };
-        return [.. (await primary.RunAsync(psql, cancellation).ConfigureAwait(false)).Lines];
+        var psql = new Psql(server).WithScript(title, schema.SetVariable + preparation + s_script, s_limit);
+        return [.. (await primary.RunAsync(psql.ToObserving(), cancellation).ConfigureAwait(false)).Lines];
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Zabbix;
@@ -10,6 +11,11 @@ namespace ZabbixDR.Engine.Zabbix;
 internal static class ValueTables
 {
     private static readonly string s_query = Hypertables.Script + EmbeddedText.Read("find-value-tables.sql");
+
+    public static async Task<IReadOnlyList<ValueTable>> ReadAsync(
+        INode node, PostgresSettings server, ZabbixSchema schema, CancellationToken cancellation) =>
+        Parse(await new Psql(server).WithScript("the list of Zabbix's tables of values", Script(schema))
+            .ReadAsync(node, cancellation).ConfigureAwait(false));
 
     /// <summary>The script for psql whose output <see cref="Parse"/> reads. It reads only the catalog.</summary>
     public static string Script(ZabbixSchema schema) => schema.SetVariable + s_query;

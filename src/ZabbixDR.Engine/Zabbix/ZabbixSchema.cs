@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Zabbix;
@@ -40,6 +41,13 @@ internal sealed record ZabbixSchema(uint Oid, string Name, bool HasReports, stri
                 $"{schema.Quoted}.ha_node", "lastaccess", row => row.Read<int?>() ?? 0, cancellation))
             .ConfigureAwait(false);
     }
+
+    /// <summary>Finds it with a psql that only reads.</summary>
+    /// <exception cref="DrException"><c>ZabbixTablesMissing</c>, and those of <see cref="INode"/>.</exception>
+    public static async Task<ZabbixSchema> RequireAsync(INode node, PostgresSettings server, CancellationToken stop) =>
+        await FindAsync(sql => new Psql(server).WithScript("the search for Zabbix's schema", string.Join(";\n", sql))
+            .ReadAsync(node, stop)).ConfigureAwait(false)
+        ?? throw ZabbixContent.ZabbixTablesMissing(node, server.Database);
 
     /// <summary>Finds it through psql; null if there is none.</summary>
     /// <param name="ask">Runs statements in Zabbix's database, and returns their output.</param>

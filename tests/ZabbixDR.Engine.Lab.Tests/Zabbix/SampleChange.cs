@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Host;
 using ZabbixDR.Engine.Recovery.Host.Change;
@@ -113,8 +114,8 @@ internal sealed class SampleChange(PlainPostgres postgres, PostgresSettings live
     private async Task<byte[]> ReadAsync(PostgresSettings server, string script)
     {
         var text = $"SET default_transaction_read_only = on; SET jit = off;\n{script}";
-        var read = new PsqlScript("the test", text) { Role = "zabbix" };
-        return (await read.RunAsync(postgres.Node, server, default)).Bytes.ToArray();
+        var read = new Psql(server) { Role = "zabbix" }.WithScript("the test", text);
+        return (await read.RunAsync(postgres.Node, default)).Bytes.ToArray();
     }
 
     private async Task<ZabbixSchema> SchemaAsync() => ZabbixSchema.Parse([await QueryAsync(ZabbixSchema.Query)])[0];

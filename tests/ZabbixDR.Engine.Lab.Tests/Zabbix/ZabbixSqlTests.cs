@@ -518,8 +518,8 @@ public sealed class ZabbixSqlTests(PlainPostgres postgres) : IClassFixture<Plain
             """,
             "postgres");
 
-        var found = await new PsqlScript("the test", OwnerFunctions.Script, ("tables", """["public.history_uint"]"""))
-            .ReadAsync(postgres.Node, server, default);
+        var found = await new Psql(server) { Variables = [("tables", """["public.history_uint"]""")] }
+            .WithScript("the test", OwnerFunctions.Script).ReadAsync(postgres.Node, default);
         const string Compress =
             "ALTER TABLE _timescaledb_internal.own_1_chunk_compressed ADD value _timescaledb_internal.compressed_data";
         await postgres.QueryAsync(server.Database, Compress, "postgres");

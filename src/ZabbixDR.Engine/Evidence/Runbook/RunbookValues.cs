@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Etcd.Config;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Patroni;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.EtcdQuorum;
 using ZabbixDR.Engine.Topology;
 
@@ -97,7 +98,7 @@ internal sealed record RunbookValues(RunbookFacts Facts)
         "pg_ctl" => host.Paths?.PostgresBinDirectory is { } programs
             ? As(Topology.Postgres?.User, $"{programs}/pg_ctl", "-D", DataDirectory(host))
             : null,
-        "psql" => Topology.Postgres is { } postgres ? Psql(postgres) : null,
+        "psql" => Topology.Postgres is { } postgres ? As(postgres.User, new Psql(postgres).ByHand) : null,
         "pgbackrest" => Topology.PgBackRest is { } settings ? PgBackRest(settings, host) : null,
         _ => host.Etcd is { } etcd ? OfMember(name, etcd) : null,
     };
@@ -132,14 +133,6 @@ internal sealed record RunbookValues(RunbookFacts Facts)
 
     private static string? DataDirectory(RunbookHost host) =>
         host.Patroni?.DataDirectory?.TrimEnd('/') ?? host.Paths?.PostgresDataDirectory;
-
-    private static string[]? Psql(PostgresSettings postgres)
-    {
-        string[] socket = postgres.SocketDirectory is "/var/run/postgresql" or "/run/postgresql"
-            ? []
-            : ["-h", postgres.SocketDirectory];
-        return As(postgres.User, ["psql", .. socket, "-p", $"{postgres.Port}", postgres.Database]);
-    }
 
     private string[]? PgBackRest(PgBackRestSettings settings, RunbookHost host)
     {

@@ -55,7 +55,7 @@ internal sealed record CopyPlan(
             server.Settings.User, "sh", $"{scratch.Directory}/temporary-copy.sh", scratch.Directory, bin,
             ShellQuoting.Quote(LeftOut.Files.Count > 0 ? RestoreCommands.KeepingFiles(restore) : restore),
             ShellQuoting.Quote(server.Command),
-            ShellQuoting.Quote([$"{bin}/psql", .. Psql.Arguments(server.Reached, server.Settings.Database)]),
+            ShellQuoting.Quote([$"{bin}/{Psql.Program}", .. new Psql(server.Reached).Arguments]),
             .. firstCommit,
         ];
         return Unit.Request(AsOwner.Arguments("as_user \"$@\"", arguments), request.TimeLimit);

@@ -43,13 +43,8 @@ internal sealed class CopyTransaction(
     {
         using var stopping = cancellation.Register(_stop.Cancel);
         _pipe = new NodePipe(long.MaxValue, _stop);
-        var psql = Psql.Command(server.User, Psql.Arguments(server, server.Database)) with
-        {
-            Input = _pipe,
-            TimeLimit = timeLimit,
-            Title = "the transaction that restores the rows",
-        };
-        var loading = primary.RunAsync(psql, TakeLine, _stop.Token);
+        var psql = new Psql(server) { TimeLimit = timeLimit, Title = "the transaction that restores the rows" };
+        var loading = primary.RunAsync(psql.ToChanging() with { Input = _pipe }, TakeLine, _stop.Token);
         var filling = FillAsync(fill, _stop.Token);
 
         // If one side fails, the other would wait for it.
@@ -62,7 +57,7 @@ internal sealed class CopyTransaction(
             await first.ConfigureAwait(false);
         }
 
-        return PsqlScript.Warnings(await loading.ConfigureAwait(false));
+        return Psql.Warnings(await loading.ConfigureAwait(false));
     }
 
     /// <inheritdoc/>

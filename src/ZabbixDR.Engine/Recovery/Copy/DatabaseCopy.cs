@@ -19,8 +19,8 @@ internal sealed record DatabaseCopy(
     public async Task<string> AskAsync(
         string script, CancellationToken cancellation, params (string Name, string Value)[] variables)
     {
-        var ask = new PsqlScript("the search in the copy", script, variables) { Role = Role, TimeLimit = TimeLimit };
-        var result = await ask.RunAsync(Node, Server, cancellation).ConfigureAwait(false);
+        var ask = Script("the search in the copy", script) with { Variables = variables };
+        var result = await ask.RunAsync(Node, cancellation).ConfigureAwait(false);
         return Encoding.UTF8.GetString(result.Bytes).TrimEnd('\n');
     }
 
@@ -28,17 +28,11 @@ internal sealed record DatabaseCopy(
     /// <param name="source">A table, or a query in parentheses.</param>
     /// <param name="destination">The stream.</param>
     /// <param name="cancellation">Ends it.</param>
-    public async Task ReadAsync(string source, Stream destination, CancellationToken cancellation)
+    public Task ReadAsync(string source, Stream destination, CancellationToken cancellation)
     {
-        using var script = new MemoryStream(Encoding.UTF8.GetBytes($"COPY {source} TO STDOUT;\n"));
-        string[] role = Role is null ? [] : ["-U", Role];
-        var command = new ObservingCommand("psql", [.. Psql.Arguments(Server, Server.Database), .. role])
-        {
-            User = Server.User,
-            Input = script,
-            TimeLimit = TimeLimit,
-            Title = "the query that reads the rows of the copy",
-        };
-        await Node.RunAsync(command, destination, cancellation).ConfigureAwait(false);
+        var psql = Script("the query that reads the rows of the copy", $"COPY {source} TO STDOUT;\n");
+        return Node.RunAsync(psql.ToObserving(), destination, cancellation);
     }
+
+    private Psql Script(string title, string sql) => new Psql(Server) { Role = Role }.WithScript(title, sql, TimeLimit);
 }

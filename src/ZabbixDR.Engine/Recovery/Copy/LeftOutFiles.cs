@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Copy;
 
@@ -47,8 +48,8 @@ internal sealed partial record LeftOutFiles(IReadOnlyList<LeftOutFiles.SparseFil
     {
         var server = deployment.Topology.Postgres!;
         var script = $"{FindObstacle}{Variables(tables, isRead: false)}SELECT file FROM (\n{s_list}) files";
-        var unread = (await new PsqlScript("the list of the tables' files", script)
-            .ReadAsync(primary, server, cancellation).ConfigureAwait(false)).Split('\n');
+        var unread = (await new Psql(server).WithScript("the list of the tables' files", script)
+            .ReadAsync(primary, cancellation).ConfigureAwait(false)).Split('\n');
         if (unread[0] != "none")
         {
             return new([], unread[0]);

@@ -75,7 +75,7 @@ internal sealed record PromoteSurvivor : RunStep
                 PatroniLogins.Command,
                 ArchiveBypass.Command,
                 .. mayRequest ? [failover] : Array.Empty<string>(),
-                Psql.Command(postgres.User, write).ToString(),
+                Psql.Stored(postgres.User, write).ToString(),
             ],
             Idempotent = true,
             Proof = "psql on the server that Patroni reports as a running primary prints the position of a commit.",
@@ -231,7 +231,7 @@ internal sealed record PromoteSurvivor : RunStep
             return false;
         }
 
-        var write = Psql.Command(User, Write) with { TimeLimit = TimeLimit };
+        var write = Psql.Stored(User, Write) with { TimeLimit = TimeLimit };
         var written = await RunNodes.Change(name).RunAsync(write, cancellation).ConfigureAwait(false);
         _committed = $"{name} is the primary, committed at {written.Output.Trim()}";
         return true;

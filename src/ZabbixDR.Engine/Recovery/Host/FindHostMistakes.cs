@@ -1,6 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Copy;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Host;
@@ -260,8 +260,8 @@ internal sealed class FindHostMistakes(
         }
 
         var copy = $"COPY {schema.Quoted}.hosts (hostid, flags, status, host) TO STDOUT";
-        var text = await new PsqlScript("the list of Zabbix's hosts", copy).ReadAsync(primary, server, cancellation)
-            .ConfigureAwait(false);
+        var text = await new Psql(server).WithScript("the list of Zabbix's hosts", copy)
+            .ReadAsync(primary, cancellation).ConfigureAwait(false);
 
         // Flags 2 and 6 mark a host prototype, and status 3 a template. Status 5 and 6 are the proxies of Zabbix 6.0.
         var rows = text.Split('\n').Select(line => line.Split('\t'))

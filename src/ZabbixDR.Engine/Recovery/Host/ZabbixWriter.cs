@@ -2,6 +2,7 @@ using System.Text.Json;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Targets.Transactions;
 using ZabbixDR.Engine.Runs.Locks;
@@ -31,16 +32,11 @@ internal sealed record ZabbixWriter(
         var (primary, timeline, lsn, _) = await FindPrimary.ForWriteAsync(deployment, cancellation)
             .ConfigureAwait(false);
         var server = deployment.Topology.Postgres!;
-        var schema = await ZabbixSchema.FindAsync(AskAsync).ConfigureAwait(false)
-            ?? throw ZabbixContent.ZabbixTablesMissing(primary, server.Database);
+        var schema = await ZabbixSchema.RequireAsync(primary, server, cancellation).ConfigureAwait(false);
         const string Instead = "Or use Restore-PgTable with -NewName, or Restore-PgPointInTime.";
         await ZabbixVersion.RequireKnownAsync(deployment.Postgres, primary, Instead, cancellation)
             .ConfigureAwait(false);
         return new ZabbixWriter(deployment, primary, timeline, lsn, schema);
-
-        Task<string> AskAsync(string[] statements) =>
-            new PsqlScript("the search for Zabbix's schema", string.Join(";\n", statements))
-                .ReadAsync(primary, server, cancellation);
     }
 
     /// <summary>Refuses before a copy is made what the transaction checks again, while the tables are locked.</summary>
@@ -52,17 +48,16 @@ internal sealed record ZabbixWriter(
         var tables = TableKinds.Usual.Concat(values.Select(table => table.Name))
             .Select(table => $"{Schema.Quoted}.{table}");
         var script = OwnerFunctions.ChunkRefusal + OwnerFunctions.Script;
-        var functions = await new PsqlScript(Title, script, ("tables", JsonSerializer.Serialize(tables)))
-            .ReadAsync(Primary, Server, cancellation).ConfigureAwait(false);
+        var functions = await new Psql(Server) { Variables = [("tables", JsonSerializer.Serialize(tables))] }
+            .WithScript(Title, script).ReadAsync(Primary, cancellation).ConfigureAwait(false);
         if (functions.Length > 0)
         {
             throw HostErrors.HostTablesRunFunctions(Primary, functions.ReplaceLineEndings(", "));
         }
     }
 
-    public async Task<IReadOnlyList<ValueTable>> ReadValueTablesAsync(CancellationToken cancellation) =>
-        ValueTables.Parse(await new PsqlScript("the list of Zabbix's tables of values", ValueTables.Script(Schema))
-            .ReadAsync(Primary, Server, cancellation).ConfigureAwait(false));
+    public Task<IReadOnlyList<ValueTable>> ReadValueTablesAsync(CancellationToken cancellation) =>
+        ValueTables.ReadAsync(Primary, Server, Schema, cancellation);
 
     /// <summary>Runs a query for one column of text, as the owner of the tables.</summary>
     public Task<IReadOnlyList<string>> SelectAsync(string query, CancellationToken cancellation) =>

@@ -17,8 +17,8 @@ internal sealed class TableCatalog(INode node, Func<string, (string Name, string
 
     /// <summary>The catalog of production.</summary>
     public static TableCatalog Of(INode primary, PostgresSettings server, CancellationToken cancellation) =>
-        new(primary, (script, variables) => new PsqlScript("the search in the catalog", script, variables)
-            .ReadAsync(primary, server, cancellation));
+        new(primary, (script, variables) => new Psql(server) { Variables = variables }
+            .WithScript("the search in the catalog", script).ReadAsync(primary, cancellation));
 
     /// <summary>The request, or the one for public if a table without a schema is only there.</summary>
     public async Task<TableRequest> LocateAsync(TableRequest request) =>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Copy;
 
 namespace ZabbixDR.Engine.Recovery.Table;
@@ -97,15 +98,12 @@ internal sealed class TableLoad(DatabaseCopy database, TableRequest request, Tab
         IChangingNode primary, PostgresSettings server, PreparedTable table, CancellationToken cancellation)
     {
         var text = s_finish.Replace("@statements@", Joined(table.Afterwards), StringComparison.Ordinal);
-        var script = new PsqlScript(
-            "the check of the table's foreign keys", text,
-            ("table", Name), ("tables", JsonSerializer.Serialize(facts.Partners.Append(Name))))
-        {
-            TimeLimit = request.Copy.TimeLimit,
-        };
+        var tables = JsonSerializer.Serialize(facts.Partners.Append(Name));
+        var script = new Psql(server) { Variables = [("table", Name), ("tables", tables)] }
+            .WithScript("the check of the table's foreign keys", text, request.Copy.TimeLimit);
         try
         {
-            return PsqlScript.Warnings(await script.RunAsync(primary, server, cancellation).ConfigureAwait(false));
+            return Psql.Warnings(await script.RunAsync(primary, cancellation).ConfigureAwait(false));
         }
         catch (DrException failure)
         {

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 
@@ -28,25 +27,13 @@ internal static class PrimaryTimes
     public static async Task<Dictionary<string, string>> ReadAsync(
         IEnumerable<INode> servers, PostgresSettings postgres, CancellationToken cancellation)
     {
-        var answers = await Task.WhenAll(servers.Select(AskAsync)).ConfigureAwait(false);
-        var rows = answers.Select(answer => answer.Split('|')).Where(row => row.Length == s_columns.Length).ToList();
+        var psql = Psql.OnCluster(postgres).WithScript("the query for the primary's times", Query, s_limit);
+        var asked = servers.Select(server => DrException.TryAsync(() => psql.ReadAsync(server, cancellation)));
+        var rows = (await Task.WhenAll(asked).ConfigureAwait(false)).Select(answer => answer.Value?.Split('|') ?? [])
+            .Where(row => row.Length == s_columns.Length).ToList();
         return (rows is [var only] ? s_columns.Zip(only) : [])
             .Select(column => (Name: column.First, Time: Parse(column.Second))).Where(fact => fact.Time is not null)
             .ToDictionary(fact => fact.Name, fact => $"{fact.Time:O}", StringComparer.Ordinal);
-
-        async Task<string> AskAsync(INode server)
-        {
-            using var script = new MemoryStream(Encoding.UTF8.GetBytes(Query));
-            var psql = new ObservingCommand("psql", Psql.Arguments(postgres, Psql.MaintenanceDatabase))
-            {
-                User = postgres.User,
-                Input = script,
-                TimeLimit = s_limit,
-            };
-            var (result, _) = await DrException.TryAsync(() => server.RunAsync(psql, cancellation))
-                .ConfigureAwait(false);
-            return result?.Output.Trim() ?? "";
-        }
     }
 
     private static DateTimeOffset? Parse(string seconds) =>

@@ -50,7 +50,7 @@ internal sealed record DrillScript(
         string[] amcheck =
         [
             $"{Place.BinDirectory}/pg_amcheck", .. Connection(postgres), "--all", "--install-missing", jobs,
-            $"--maintenance-db={Postgres.Psql.Connection(postgres, Postgres.Psql.MaintenanceDatabase)}",
+            $"--maintenance-db={Psql.Connection(postgres, Psql.MaintenanceDatabase)}",
         ];
         string[] checksums = [$"{Place.BinDirectory}/pg_checksums", "--check", "-D", Scratch.DataDirectory];
         var stop = server.StopCommand();
@@ -59,10 +59,10 @@ internal sealed record DrillScript(
             Scratch.Directory, postgres.User, Place.BinDirectory, Request.Keep ? "yes" : "no",
             $"{new UnitFolder(Unit.Name).Path}/said",
             Restore(deployment), ShellQuoting.Quote(server.Command),
-            Psql(server, postgres, ZabbixContent.AdmitOwner, ZabbixSchema.Query),
+            new Psql(server.Reached, ZabbixContent.AdmitOwner, ZabbixSchema.Query).ToString(),
             ShellQuoting.Quote(["-c", ZabbixContent.Query]),
             Unless(PgDrillSubject.Amcheck, amcheck), ShellQuoting.Quote([stop.Program, .. stop.Arguments]),
-            Unless(PgDrillSubject.Checksums, checksums), Psql(server, postgres));
+            Unless(PgDrillSubject.Checksums, checksums), new Psql(server.Reached).ToString());
         return Unit.Request(arguments, Request.TimeLimit);
     }
 
@@ -83,7 +83,8 @@ internal sealed record DrillScript(
         var dump = ShellQuoting.Quote([$"{Place.BinDirectory}/pg_dump", .. database, "-Fc", "-t"]);
         if (owner is not null)
         {
-            var psql = ShellQuoting.Quote(["psql", .. database, "-U", owner, "-XAtc"]);
+            var kept = postgres with { SocketDirectory = StandaloneServer.FolderOf(Id) };
+            var psql = ShellQuoting.Quote(new Psql(kept) { Role = owner }.ByHandForRows);
             string[] script =
             [
                 $$"""ask() { {{psql}} "$1"; }""",
@@ -103,9 +104,6 @@ internal sealed record DrillScript(
 
     private string Unless(PgDrillSubject subject, IEnumerable<string> command) =>
         Request.Skipped.Contains(subject) ? "" : ShellQuoting.Quote(command);
-
-    private static string Psql(StandaloneServer server, PostgresSettings postgres, params string[] statements) =>
-        ShellQuoting.Quote(["psql", .. Postgres.Psql.Arguments(server.Reached, postgres.Database, statements)]);
 
     private StandaloneServer Server(DeploymentSession deployment)
     {

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Recovery.Targets.Transactions;
 using ZabbixDR.Engine.Zabbix;
@@ -72,8 +71,7 @@ internal static partial class UndoneChanges
 
         async Task<IReadOnlyList<string>> ListAsync()
         {
-            var schema = await ZabbixSchema.FindAsync(AskAsync).ConfigureAwait(false)
-                ?? throw ZabbixContent.ZabbixTablesMissing(primary, server.Database);
+            var schema = await ZabbixSchema.RequireAsync(primary, server, cancellation).ConfigureAwait(false);
             var (entries, isOff) = await new AuditLog(primary, server, schema)
                 .OfUsersAsync(from - s_beforeCommit, cancellation).ConfigureAwait(false);
             var undone = Describe(entries.Where(one => isUndone(one.Entry)));
@@ -88,10 +86,6 @@ internal static partial class UndoneChanges
 
             return isOff ? [.. undone, "perhaps more: Zabbix's audit log is switched off"] : undone;
         }
-
-        Task<string> AskAsync(string[] statements) =>
-            new PsqlScript("the search for Zabbix's schema", string.Join(";\n", statements))
-                .ReadAsync(primary, server, cancellation);
     }
 
     // Zabbix also logs what goes with an object, such as the items of a deleted host.

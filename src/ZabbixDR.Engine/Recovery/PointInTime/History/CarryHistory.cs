@@ -4,7 +4,6 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs;
@@ -105,9 +104,8 @@ internal sealed class CarryHistory(
     private async Task SendScriptsAsync(
         IChangingNode node, StandaloneServer server, string scripts, CancellationToken cancellation)
     {
-        var schema = await ZabbixSchema.FindAsync(statements => AskAsync(string.Join(";\n", statements)))
-            .ConfigureAwait(false) ?? throw ZabbixContent.ZabbixTablesMissing(node, Postgres.Database);
-        var tables = ValueTables.Parse(await AskAsync(ValueTables.Script(schema)).ConfigureAwait(false));
+        var schema = await ZabbixSchema.RequireAsync(node, Postgres, cancellation).ConfigureAwait(false);
+        var tables = await ValueTables.ReadAsync(node, Postgres, schema, cancellation).ConfigureAwait(false);
         var settings = HistoryScript.Settings(source, tables, mayRestart: zabbix.Count > 0);
         using var archive = HistoryScript.Archive(scripts[(server.Folder.Length + 1)..], schema, settings);
         var unpack = new ChangingCommand("tar", "-xmf", "-", "-C", server.Folder)
@@ -117,9 +115,6 @@ internal sealed class CarryHistory(
         };
         await server.MakeFolderAsync(node, cancellation).ConfigureAwait(false);
         await node.RunAsync(unpack, cancellation).ConfigureAwait(false);
-
-        Task<string> AskAsync(string script) =>
-            new PsqlScript("the search for Zabbix's tables", script).ReadAsync(node, Postgres, cancellation);
     }
 
     private async Task<(HistoryOutput Output, string? Restarted)> FollowAsync(

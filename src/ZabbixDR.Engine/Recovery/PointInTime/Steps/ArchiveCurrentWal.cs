@@ -34,13 +34,12 @@ internal sealed record ArchiveCurrentWal : NodeStep
 
     public static ArchiveCurrentWal Plan(INode primary, PostgresSettings postgres, string run)
     {
-        var write = Psql.Arguments(
+        var write = Psql.OnCluster(
             postgres,
-            Psql.MaintenanceDatabase,
             $"SELECT pg_logical_emit_message(true, 'zabbixdr', '{run}')",
             "SELECT clock_timestamp() AT TIME ZONE 'UTC'",
             "SELECT pg_walfile_name(pg_switch_wal())");
-        var waiting = Psql.Arguments(postgres, Psql.MaintenanceDatabase, ArchivedWal.Query);
+        var waiting = Psql.OnCluster(postgres, ArchivedWal.Query);
         return new ArchiveCurrentWal
         {
             Id = "archive-wal",
@@ -48,20 +47,15 @@ internal sealed record ArchiveCurrentWal : NodeStep
             What = "Commit a message, switch the WAL segment, and wait until it is archived",
             Why = "PostgreSQL stops a recovery only at a commit. Without a later commit in the archive, "
                 + "the newest changes could not be recovered. WAL after the target stays in the archive.",
-            Commands =
-            [
-                Psql.Command(postgres.User, write).ToString(),
-                Psql.Command(postgres.User, waiting).ToString(),
-                ArchiveBypass.Command,
-            ],
+            Commands = [$"{write}", $"{waiting}", ArchiveBypass.Command],
             Preparatory = true,
             Idempotent = true,
             Proof = "The closed segment has no .ready file any more, or the repository has the WAL for the target.",
             Undo = "Nothing to undo: the message is in the WAL only.",
             TimeLimit = s_limit,
             User = postgres.User,
-            Write = [.. write],
-            Waiting = [.. waiting],
+            Write = [.. write.Arguments],
+            Waiting = [.. waiting.Arguments],
         };
     }
 
@@ -71,14 +65,14 @@ internal sealed record ArchiveCurrentWal : NodeStep
     {
         await using var bypass = Begin(
             new([Node!]) { NeedsPush = true, Patience = ArchiveBypass.LongPatience }, messages);
-        var written = await Changed.RunAsync(Psql.Command(User, Write), cancellation).ConfigureAwait(false);
+        var written = await Changed.RunAsync(Psql.Stored(User, Write), cancellation).ConfigureAwait(false);
         var (time, segment) = (written.Lines[^2], written.Lines[^1]);
         var (stalled, first, nextLook) = (ElapsedTimer.StartNew(), "", s_usual);
         await Poll.UpTo(s_pause).UntilAsync(IsEnoughArchivedAsync, cancellation).ConfigureAwait(false);
 
         async Task<bool> IsEnoughArchivedAsync()
         {
-            var waiting = (await Changed.RunAsync(Psql.Command(User, Waiting), cancellation).ConfigureAwait(false))
+            var waiting = (await Changed.RunAsync(Psql.Stored(User, Waiting), cancellation).ConfigureAwait(false))
                 .Lines;
             if (ArchivedWal.IsIn(segment, waiting))
             {

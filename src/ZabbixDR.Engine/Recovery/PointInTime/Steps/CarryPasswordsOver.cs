@@ -1,4 +1,3 @@
-using System.Text;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -43,16 +42,14 @@ internal sealed record CarryPasswordsOver : StandaloneServerStep
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         await EnsureAsync(cancellation).ConfigureAwait(false);
-        var server = Server.Settings;
         var before = await NodeFiles.ReadTextAsync(Seen, File, cancellation).ConfigureAwait(false) ?? "";
         var recovered = await Server.AskAsync(
             Changed, Psql.MaintenanceDatabase, s_limit, cancellation, RolePasswords.Query).ConfigureAwait(false);
         var difference = RolePasswords.Compare(before.Split('\n'), recovered.Split('\n'));
         if (difference.Changed.Count > 0)
         {
-            using var statements = new MemoryStream(Encoding.UTF8.GetBytes(difference.Statements));
-            var psql = Psql.Command(server.User, Psql.Arguments(Server.Reached, Psql.MaintenanceDatabase));
-            await Changed.RunAsync(psql with { Input = statements }, cancellation).ConfigureAwait(false);
+            await Psql.OnCluster(Server.Reached).WithScript("the statements that set passwords", difference.Statements)
+                .RunAsync(Changed, cancellation).ConfigureAwait(false);
         }
 
         Warn(difference.Missing, "created after the target, missing now. Create them again if a service needs them.");

@@ -149,9 +149,7 @@ internal sealed record ConfirmExchange : ExaminingStep
     // As the owner of Zabbix's tables. A superuser would run functions of that owner.
     private static string Look(StandaloneServer server, string owner)
     {
-        var settings = server.Settings;
-        string[] role = owner.Length == 0 ? [] : ["-U", owner];
-        string[] psql = ["psql", "-h", server.Folder, "-p", $"{settings.Port}", .. role, settings.Database];
-        return $"sudo -u {settings.User} {ShellQuoting.Quote(psql)}";
+        var psql = new Psql(server.Reached) { Role = owner.Length == 0 ? null : owner };
+        return $"sudo -u {server.Settings.User} {ShellQuoting.Quote(psql.ByHand)}";
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.PointInTime.History;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
@@ -50,7 +51,7 @@ internal sealed record KeepHistory : NodeStep
         };
 
     public override IEnumerable<Prerequisite> Needs() =>
-        [new ProgramNeeded(Node!, User, "psql"), new ProgramNeeded(Node!, User, "tar")];
+        [new ProgramNeeded(Node!, User, Psql.Program), new ProgramNeeded(Node!, User, "tar")];
 
     public override Task<StepState> LookAsync(CancellationToken cancellation) =>
         Task.FromResult(_done ?? StepState.NotDone("not all values are carried yet"));

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 
@@ -81,9 +80,8 @@ internal sealed record SetServicePasswords : StandaloneServerStep
         var changed = string.Join(", ", choice.Changes.Select(login => login.Role));
         if (changed.Length > 0)
         {
-            await new PsqlScript("the statements that set passwords", choice.Statements())
-                .RunAsync(Changed, Server.Reached with { Database = Psql.MaintenanceDatabase }, cancellation)
-                .ConfigureAwait(false);
+            await Psql.OnCluster(Server.Reached).WithScript("the statements that set passwords", choice.Statements())
+                .RunAsync(Changed, cancellation).ConfigureAwait(false);
             Warn($"Database roles {changed}: their passwords are now those of the configuration files. "
                 + "All other roles have the passwords of the target time.");
         }
@@ -126,6 +124,7 @@ internal sealed record SetServicePasswords : StandaloneServerStep
         "Comparing the logins of the services with the roles of the recovered database",
         SafeText.Of(string.Join("; ", obstacles)),
         $"Correct the files on each host, or the role. This opens the recovered database on {Node}: "
-            + $"sudo -u {Server.Settings.User} psql -d options=--default_transaction_read_only=off "
-            + $"-h {Server.Reached.SocketDirectory} -p {Server.Reached.Port}");
+            + $"sudo -u {Server.Settings.User} {ShellQuoting.Quote(Writable().ByHand)}");
+
+    private Psql Writable() => new(Server.Reached with { Database = "options=--default_transaction_read_only=off" });
 }

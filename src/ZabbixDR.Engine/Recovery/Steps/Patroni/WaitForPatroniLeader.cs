@@ -61,7 +61,7 @@ internal sealed record WaitForPatroniLeader : RunStep
                 ArchiveBypass.Command,
                 $"(etcd) read {syncKey}",
                 "(Patroni) GET /patroni on each node",
-                $"(on the leader) {Psql.Command(postgres.User, write)}",
+                $"(on the leader) {Psql.Stored(postgres.User, write)}",
             ],
             Idempotent = true,
             Proof = "psql on the server that Patroni reports as a running primary prints the position of the commit. "
@@ -150,7 +150,7 @@ internal sealed record WaitForPatroniLeader : RunStep
             return unproven;
         }
 
-        var write = Psql.Command(User, Write) with { TimeLimit = s_limit };
+        var write = Psql.Stored(User, Write) with { TimeLimit = s_limit };
         var written = await RunNodes.Change(leader).RunAsync(write, cancellation).ConfigureAwait(false);
         return $"{leader} is the leader, committed at {written.Output.Trim()}";
     }

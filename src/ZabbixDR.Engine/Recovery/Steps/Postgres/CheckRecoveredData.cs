@@ -105,8 +105,14 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
         }
 
         var query = $"SET search_path = {schema.Quoted}; {ZabbixContent.Query}";
-        var answer = await Server.AskAsAsync(Changed, owner, database, s_limit, query, cancellation)
-            .ConfigureAwait(false);
-        return ZabbixContent.Parse(answer);
+        var psql = new Psql(Server.Reached with { Database = database }, query)
+        {
+            Role = owner,
+            TimeLimit = s_limit,
+
+            // An error then has its SQLSTATE.
+            Variables = [("VERBOSITY", "verbose")],
+        };
+        return ZabbixContent.Parse((await psql.RunAsync(Changed, cancellation).ConfigureAwait(false)).Output.Trim());
     }
 }

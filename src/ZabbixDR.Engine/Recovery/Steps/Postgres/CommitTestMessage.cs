@@ -27,7 +27,7 @@ internal sealed record CommitTestMessage : RunStep
         Id = "test-commit",
         What = "Commit a test message on the primary",
         Why = "The run has succeeded when the primary can commit, with its synchronous standby if it has one.",
-        Commands = [Psql.Command(postgres.User, Arguments(postgres, run)).ToString()],
+        Commands = [Psql.Stored(postgres.User, Arguments(postgres, run)).ToString()],
         Idempotent = true,
         Proof = "psql prints the LSN of the commit.",
         Undo = "Nothing to undo: the message is in the WAL only.",
@@ -45,7 +45,7 @@ internal sealed record CommitTestMessage : RunStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        var command = Psql.Command(User, Statement) with { TimeLimit = TimeLimit };
+        var command = Psql.Stored(User, Statement) with { TimeLimit = TimeLimit };
         foreach (var server in Servers)
         {
             var node = RunNodes.Observe(server);
@@ -62,8 +62,7 @@ internal sealed record CommitTestMessage : RunStep
 
     /// <summary>The arguments of psql for a commit that adds no row.</summary>
     public static new string[] Arguments(PostgresSettings postgres, string run) =>
-        Psql.Arguments(
-            postgres, Psql.MaintenanceDatabase, $"SELECT pg_logical_emit_message(true, 'zabbixdr', '{run}')");
+        Psql.OnCluster(postgres, $"SELECT pg_logical_emit_message(true, 'zabbixdr', '{run}')").Arguments;
 
     /// <error>No server accepted the test commit.</error>
     private DrException NoServerWrites() => DrException.Of(

@@ -2,7 +2,6 @@ using System.Text.Json;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Recovery.Copy;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -81,10 +80,9 @@ internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settin
 
     private async Task<string> RunAsync(string database, string? role, string sql, CancellationToken cancellation)
     {
-        var script = new PsqlScript($"a query in database {database}", $"{ShortWaits}{sql}\n") { Role = role };
-        var result = await script.RunAsync(Node, Settings with { Database = database }, cancellation)
-            .ConfigureAwait(false);
-        return result.Output.Trim();
+        var script = new Psql(Settings with { Database = database }) { Role = role }
+            .WithScript($"a query in database {database}", $"{ShortWaits}{sql}\n");
+        return (await script.RunAsync(Node, cancellation).ConfigureAwait(false)).Output.Trim();
     }
 
     private T? Parse<T>(string answer)

@@ -30,14 +30,14 @@ internal sealed record SavePasswords : NodeStep
     /// <param name="run">The run.</param>
     public static SavePasswords Plan(INode node, INode primary, PostgresSettings postgres, string run)
     {
-        var ask = Psql.Arguments(postgres, Psql.MaintenanceDatabase, RolePasswords.Query);
+        var ask = Psql.OnCluster(postgres, RolePasswords.Query);
         return new SavePasswords
         {
             Id = "save-passwords",
             Node = node.Name,
             What = "Save the password hashes of the database roles",
             Why = "Zabbix and Patroni log in with the current passwords. The recovered database has older ones.",
-            Commands = [$"(on {primary.Name}) {Psql.Command(postgres.User, ask)}", $"(write) {FileOf(run)}"],
+            Commands = [$"(on {primary.Name}) {ask}", $"(write) {FileOf(run)}"],
             Preparatory = true,
             Idempotent = true,
             Proof = $"{FileOf(run)} exists.",
@@ -45,7 +45,7 @@ internal sealed record SavePasswords : NodeStep
             TimeLimit = TimeSpan.FromMinutes(1),
             Primary = primary.Name,
             User = postgres.User,
-            Ask = [.. ask],
+            Ask = [.. ask.Arguments],
             File = FileOf(run),
         };
     }
@@ -57,7 +57,7 @@ internal sealed record SavePasswords : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        var ask = Psql.Command(User, Ask);
+        var ask = Psql.Stored(User, Ask);
         var hashes = (await RunNodes.Change(Primary).RunAsync(ask, cancellation).ConfigureAwait(false)).Output;
         await NodeFiles.WriteAsync(Changed, File, Encoding.UTF8.GetBytes(hashes), s_secret, cancellation)
             .ConfigureAwait(false);

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Recovery.Targets.Transactions;
@@ -36,11 +35,8 @@ internal static class SwitchWalSegment
             return $"archive_mode is off on {primary.Name}: see Enable-PgWalArchiving.";
         }
 
-        var server = deployment.Topology.Postgres!;
-        var arguments = Psql.Arguments(server, Psql.MaintenanceDatabase, "SELECT pg_walfile_name(pg_switch_wal())");
-        var said = await primary.RunAsync(new ObservingCommand("psql", arguments) { User = server.User }, cancellation)
-            .ConfigureAwait(false);
-        var segment = said.Lines[^1];
+        var segment = await Psql.OnCluster(deployment.Topology.Postgres!, "SELECT pg_walfile_name(pg_switch_wal())")
+            .ReadAsync(primary, cancellation).ConfigureAwait(false);
         var isArchived = await WalArchiver.WaitAsync(deployment.Postgres, primary, segment, s_limit, cancellation)
             .ConfigureAwait(false);
         return isArchived ? null : $"{segment} still waits on {primary.Name}: Debug-DrDeployment finds the cause.";
