@@ -47,7 +47,9 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
 
         if (tables.Where(table => lacking?.Contains(table.Name) == false).ToList() is [_, ..] complete)
         {
-            await CountAsync(restored, complete, cancellation).ConfigureAwait(false);
+            var uncounted = await CountAsync(Writer.SelectAsync, Writer.Schema, restored, complete, cancellation)
+                .ConfigureAwait(false);
+            operation.Warn(uncounted);
         }
 
         operation.Warn(parts.Where(part => part.ValuesFound < part.Values?.DeletedRows).Select(part =>
@@ -105,21 +107,28 @@ internal sealed class RestoreValues(UndoSource source, IReadOnlyList<UndoPart> p
     }
 
     // A script takes the number of values for a sign that they are there, whether or not a copy was needed.
-    private async Task CountAsync(List<UndoPart> restored, List<ValueTable> tables, CancellationToken cancellation)
+    // These tables have lost nothing, so a count that fails gives a warning and no error.
+    internal static async Task<string[]> CountAsync(
+        Func<string, CancellationToken, Task<IReadOnlyList<string>>> select, ZabbixSchema schema,
+        List<UndoPart> restored, IReadOnlyList<ValueTable> tables, CancellationToken cancellation)
     {
         var counts = tables.Select(table =>
-            $"(SELECT count(*) FROM {Writer.Schema.Quoted}.{table.Name} WHERE itemid = ANY (items) AND clock <= time)");
+            $"(SELECT count(*) FROM {schema.Quoted}.{table.Name} WHERE itemid = ANY (items) AND clock <= time)");
         var rows = restored.Select((part, index) =>
             $"({index}, '{{{string.Join(',', part.Result.Items)}}}'::bigint[], "
             + $"{part.Path.CommittedAt!.Value.ToUnixTimeSeconds()})");
         var query = $"SELECT ({string.Join(" + ", counts)})::text "
             + $"FROM (VALUES {string.Join(", ", rows)}) parts (number, items, time) ORDER BY number";
-        var (lines, _) = await DrException.TryAsync(() => Writer.SelectAsync(query, cancellation))
-            .ConfigureAwait(false);
+        var (lines, failure) = await DrException.TryAsync(() => select(query, cancellation)).ConfigureAwait(false);
         foreach (var (part, line) in restored.Zip(lines ?? []))
         {
             part.ValuesFound += long.Parse(line, CultureInfo.InvariantCulture);
         }
+
+        var names = string.Join(", ", tables.Select(table => table.Name));
+        return failure is null
+            ? []
+            : [$"The number of values is unknown: Values leaves out {names}, which have lost none. {failure.Finding}."];
     }
 
     private sealed record Reading(UndoPart Part, CopyStop Stop, List<string> Tables);
