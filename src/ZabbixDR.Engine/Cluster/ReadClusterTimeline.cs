@@ -1,9 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Cluster;
 
@@ -91,18 +89,8 @@ internal static class ReadClusterTimeline
     private static async Task<ServerTimeline?> ControlFileAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
-        var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
-        var paths = new NodePaths(deployment.Topology, platform);
-        var program = $"{paths.PostgresBinDirectory}/pg_controldata";
-        var command = new ObservingCommand(program, "-D", paths.PostgresDataDirectory!)
-        {
-            User = deployment.Topology.Postgres!.User,
-
-            // A new host has no data.
-            AcceptedExitCodes = [0, 1],
-        };
-        var output = await node.RunAsync(command, cancellation).ConfigureAwait(false);
-        return ControlFile.Parse(output.Lines) is { End: var (timeline, lsn) } control
+        var control = await StandbyDivergence.ReadControlAsync(deployment, node, cancellation).ConfigureAwait(false);
+        return control is { End: var (timeline, lsn) }
             ? new ServerTimeline(node.Name, timeline, lsn) { Control = control }
             : null;
     }

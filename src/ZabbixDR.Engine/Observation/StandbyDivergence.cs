@@ -1,10 +1,8 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
-using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation;
 
@@ -31,7 +29,7 @@ internal static class StandbyDivergence
     public static async Task<ControlFile?> ReadControlAsync(
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
-        var paths = await PathsAsync(deployment, node, cancellation).ConfigureAwait(false);
+        var paths = await ServiceFiles.PathsAsync(deployment.Topology, node, cancellation).ConfigureAwait(false);
         var read = new ObservingCommand(
             $"{paths.PostgresBinDirectory}/pg_controldata", "-D", paths.PostgresDataDirectory!)
         {
@@ -50,7 +48,7 @@ internal static class StandbyDivergence
     public static async Task<TimelinePath?> ReadHistoryAsync(
         DeploymentSession deployment, INode node, int timeline, CancellationToken cancellation)
     {
-        var paths = await PathsAsync(deployment, node, cancellation).ConfigureAwait(false);
+        var paths = await ServiceFiles.PathsAsync(deployment.Topology, node, cancellation).ConfigureAwait(false);
         var file = $"{paths.PostgresDataDirectory}/pg_wal/{timeline:X8}.history";
         var history = await NodeFiles.ReadTextAsync(node, file, cancellation, deployment.Topology.Postgres!.User)
             .ConfigureAwait(false);
@@ -71,7 +69,4 @@ internal static class StandbyDivergence
             ? $"it has timeline {timeline} up to {end}, which the primary left at {fork}"
             : null;
     }
-
-    private static async Task<NodePaths> PathsAsync(DeploymentSession deployment, INode node, CancellationToken stop) =>
-        new(deployment.Topology, await NodePlatform.ReadAsync(node, stop).ConfigureAwait(false));
 }

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Nodes.Sudo;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Info;
@@ -267,7 +268,7 @@ public sealed class PgBackRestClient
     /// <summary>The free bytes of the file system with this directory; null if they are unknown.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     internal Task<long?> FreeSpaceAsync(INode node, string directory, CancellationToken cancellation) =>
-        StorageSpace.FreeAsync(node, UserOn(node.Definition), directory, cancellation);
+        DiskSpace.FreeAsync(node, UserOn(node.Definition), directory, cancellation);
 
     /// <summary>Reads the listings and timeline histories of one repository, but no file content.</summary>
     /// <param name="node">The node on which pgBackRest runs.</param>

@@ -329,10 +329,6 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
             null,
             [.. Repository(repository), "--output=json", .. Quiet, "repo-ls", $"archive/{Stanza}/{archive}/{folder}"]);
 
-    /// <summary>Prints the free bytes of the file system with this directory: a heading, then the number.</summary>
-    public static ObservingCommand FreeSpace(string user, string directory) =>
-        new("df", "-B1", "--output=avail", "--", directory) { User = user };
-
     // Standard output carries only the answer, standard error the warnings and errors.
     private static string[] Quiet => ["--log-level-console=off", "--log-level-stderr=warn", ShortWait];
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Schedules;
@@ -46,10 +47,9 @@ internal sealed class SystemdTimers(string deployment) : JobTimers(deployment)
         }
 
         var units = times.SelectMany(time => new[] { $"{Unit(time.Job)}.timer", $"{Unit(time.Job)}.service" });
-        const string Properties = "--property=ActiveState,SubState,UnitFileState,NextElapseUSecRealtime,Result";
-        var command = new ObservingCommand(Systemctl, ["show", Properties, .. units]);
-        var result = await node.RunAsync(command, cancellation).ConfigureAwait(false);
-        var shown = result.Output.Split("\n\n").Select(Read).Chunk(2);
+        const string Properties = "ActiveState,SubState,UnitFileState,NextElapseUSecRealtime,Result";
+        var shown = (await UnitProperties.ReadAsync(node, units, Properties, cancellation).ConfigureAwait(false))
+            .Chunk(2);
         return times.Zip(shown).ToDictionary(one => one.First.Job, one => StateOf(one.Second[0], one.Second[1]));
     }
 
@@ -92,16 +92,12 @@ internal sealed class SystemdTimers(string deployment) : JobTimers(deployment)
     private static ChangingCommand AsRoot(string verb, params string[] arguments) =>
         new(Systemctl, ["--quiet", verb, .. arguments]) { User = "root" };
 
-    private static Dictionary<string, string> Read(string block) =>
-        block.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split('=', 2))
-            .ToDictionary(pair => pair[0], pair => pair[^1], StringComparer.Ordinal);
-
-    private static TimerState StateOf(Dictionary<string, string> timer, Dictionary<string, string> service)
+    private static TimerState StateOf(UnitProperties timer, UnitProperties service)
     {
         // A timer whose last time is past stays active.
         var isActive = timer["ActiveState"] == "active" && timer["UnitFileState"] == "enabled"
-            && timer.GetValueOrDefault("SubState") != "elapsed";
-        var next = timer.GetValueOrDefault("NextElapseUSecRealtime");
+            && timer["SubState"] != "elapsed";
+        var next = timer["NextElapseUSecRealtime"];
         DateTimeOffset? nextRun = DateTimeOffset.TryParseExact(
             next, Time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;
         var result = service["Result"];

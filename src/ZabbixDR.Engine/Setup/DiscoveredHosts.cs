@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.Setup;
 
@@ -25,17 +26,9 @@ internal sealed class DiscoveredHosts(DiscoveryRequest request, SessionAccess se
 
     /// <summary>The IP address of a name, as the first node resolves it; the name itself if it does not.</summary>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
-    public async Task<string> ResolveAsync(string address, CancellationToken cancellation)
-    {
-        if (IPAddress.TryParse(address, out _))
-        {
-            return address;
-        }
-
-        var command = new ObservingCommand("getent", "ahosts", "--", address);
-        var (found, _) = await DrException.TryAsync(() => First.RunAsync(command, cancellation)).ConfigureAwait(false);
-        return found?.Lines.Select(line => line.Split(' ')[0]).FirstOrDefault(IsRemote) ?? address;
-    }
+    public async Task<string> ResolveAsync(string address, CancellationToken cancellation) =>
+        (await NameLookup.ReadAsync(First, address, TimeSpan.FromSeconds(30), cancellation).ConfigureAwait(false))
+            .FirstOrDefault(IsRemote, address);
 
     /// <summary>Finds the first host that SSH reaches, by name or by IP address, and that is the wanted one.</summary>
     /// <returns>The host; or else the first failure, if there was one.</returns>

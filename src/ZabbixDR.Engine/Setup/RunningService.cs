@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Units;
 
 namespace ZabbixDR.Engine.Setup;
 
@@ -11,27 +12,23 @@ internal sealed record RunningService(string Unit, IReadOnlyList<string> Argumen
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<RunningService?> FindAsync(INode node, string program, CancellationToken cancellation)
     {
-        var command = new ObservingCommand(
-            "systemctl", "show", "--property=Id,ActiveState,ExecStart", $"*{program.Replace('_', '?')}*.service");
-        var shown = await node.RunAsync(command, cancellation).ConfigureAwait(false);
-        return shown.Output.Split("\n\n").Select(unit => Parse(unit.Split('\n'), program)).OfType<RunningService>()
-            .MinBy(service => service.Unit.Length);
+        string[] pattern = [$"*{program.Replace('_', '?')}*.service"];
+        var shown = await UnitProperties.ReadAsync(node, pattern, "Id,ActiveState,ExecStart", cancellation)
+            .ConfigureAwait(false);
+        return shown.Select(unit => Parse(unit, program)).OfType<RunningService>().MinBy(one => one.Unit.Length);
     }
 
     /// <summary>The absolute path among the arguments that has this extension; null if there is none.</summary>
     public string? File(string extension) => Arguments.LastOrDefault(
         argument => argument.StartsWith('/') && argument.EndsWith(extension, StringComparison.Ordinal));
 
-    private static RunningService? Parse(string[] lines, string program)
+    private static RunningService? Parse(UnitProperties unit, string program)
     {
-        var words = (Value(lines.SelectMany(line => line.Split(" ; ")), "argv[]=") ?? "").Split(' ', '=');
+        var words = (unit["ExecStart"].Split(" ; argv[]=").ElementAtOrDefault(1) ?? "").Split(" ; ")[0].Split(' ', '=');
         var index = Array.FindIndex(words, word => UnixPath.Name(word) is var name
             && (name == program || name == $"{program}_pgsql"));
-        return index >= 0 && lines.Contains("ActiveState=active") && Value(lines, "Id=") is { } unit
-            ? new RunningService(unit, words[(index + 1)..])
+        return index >= 0 && unit["ActiveState"] == "active"
+            ? new RunningService(unit["Id"], words[(index + 1)..])
             : null;
-
-        static string? Value(IEnumerable<string> texts, string prefix) =>
-            texts.FirstOrDefault(text => text.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..];
     }
 }

@@ -11,7 +11,6 @@ public sealed class InlineScriptTests
         ("ArchiveCommand.cs", 2086, "$new is a list of options"),
         ("RestoreCommand.cs", 2046, "find prints nothing, or one path without spaces"),
         ("StdinSecrets.cs", 2163, "the line is an assignment"),
-        ("StorageDiagnosis.cs", 3025, "bash runs it"),
         ("TerminalLifeline.cs", 2034, "it reads only to see the end of the input"),
         ("MakeSeed.cs", 2154, "owner_of in as-owner.sh sets $owner"),
         ("GuardedNode.cs", 2034, "the check of a derived class uses $argument"),

@@ -68,6 +68,24 @@ public sealed class DiagnosisTests(LabFixture fixture)
         }
     }
 
+    // Like Btrfs, this file system reports 0 inodes, of which 0 are free.
+    [Fact]
+    public async Task A_file_system_without_a_fixed_number_of_inodes_is_not_full()
+    {
+        const string Mount =
+            "mount -t tmpfs -o size=100m,nr_inodes=0 tmpfs /mnt/backup; install -d -o postgres /mnt/backup/pgbackrest";
+        var standby = await fixture.Lab.LeaderAsync() == "pg-siteA" ? "pg-siteB" : "pg-siteA";
+        await fixture.Lab.ExecCheckedAsync(standby, "sh", "-ec", Mount);
+        try
+        {
+            Assert.Equal(["storage.ok", "storage.ok"], Debug("Debug-DrDeployment Storage").Select(one => one.Id));
+        }
+        finally
+        {
+            await fixture.Lab.ExecCheckedAsync(standby, "umount", "/mnt/backup");
+        }
+    }
+
     [Theory]
     [InlineData("    mount: /mnt", "storage.not-mounted")]
     [InlineData("    mount: /mnt/backup\n    fileSystem: tmpfs", "storage.mount-differs")]

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using ZabbixDR.Tests.Hosting;
 
 namespace ZabbixDR.Tests.Architecture;
@@ -26,6 +27,21 @@ public sealed class SourceTests
         var wide = new string('x', Columns + 1);
 
         Assert.Equal([1, 5], LongLines([wide, RawQuotes, wide, RawQuotes, wide, RawQuotes + wide + RawQuotes]));
+    }
+
+    // An arm of a switch only recognises the name, as in a user's cron job.
+    [Theory]
+    [InlineData("Psql.cs", """["/]psql"(?! =>)|psql -|Command\(\s*Psql\.Program|-XA|ON_ERROR_STOP|"--username""")]
+    [InlineData("UnitProperties.cs", "\"show\",")]
+    [InlineData("NameLookup.cs", "\"ahosts\"")]
+    [InlineData("NodeClock.cs", "\\(\"date\",")]
+    public void Only_one_file_names_the_options_of_a_program(string owner, string options)
+    {
+        var files = Directory
+            .EnumerateFiles(Path.Combine(ModuleSession.RepositoryRoot, "src"), "*.cs", SearchOption.AllDirectories)
+            .Where(file => Regex.IsMatch(File.ReadAllText(file), options));
+
+        Assert.Equal([owner], files.Select(Path.GetFileName));
     }
 
     // The lines of a raw string are its text, which a break would change.

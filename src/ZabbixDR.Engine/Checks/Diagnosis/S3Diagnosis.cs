@@ -2,6 +2,7 @@ using System.Globalization;
 using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.Checks.Diagnosis;
 
@@ -114,9 +115,9 @@ internal sealed class S3Diagnosis : ICheck
         var asked = await look.RunAsync(store.Ask(), cancellation).ConfigureAwait(false);
         if (asked.ExitCode == 0)
         {
-            var now = new ObservingCommand("date", "--utc", "+%s");
-            var clock = await look.RunAsync(now, cancellation).ConfigureAwait(false);
-            return CheckClock(look, asked.Output, clock.Output);
+            var answered = Clock.Now;
+            var clock = await NodeClock.ReadAsync(look.Node, cancellation).ConfigureAwait(false);
+            return CheckClock(look, asked.Output, answered + clock.Skew);
         }
 
         var error = asked.Error.Trim().Split('\n')[^1];
@@ -157,19 +158,18 @@ internal sealed class S3Diagnosis : ICheck
     };
 
     // S3 refuses a request whose time differs by 15 minutes (RequestTimeTooSkewed in the Amazon S3 API reference).
-    private static DrCheck? CheckClock(Look look, string headers, string seconds)
+    private static DrCheck? CheckClock(Look look, string headers, DateTimeOffset own)
     {
         const string Header = "date:";
         var line = headers.Split('\n')
             .FirstOrDefault(line => line.StartsWith(Header, StringComparison.OrdinalIgnoreCase));
         var culture = CultureInfo.InvariantCulture;
-        if (!DateTimeOffset.TryParse(line?[Header.Length..], culture, DateTimeStyles.AssumeUniversal, out var store)
-            || !long.TryParse(seconds.Trim(), NumberStyles.None, culture, out var own))
+        if (!DateTimeOffset.TryParse(line?[Header.Length..], culture, DateTimeStyles.AssumeUniversal, out var store))
         {
             return null;
         }
 
-        var skew = DateTimeOffset.FromUnixTimeSeconds(own) - store;
+        var skew = own - store;
         look.Saw("the clock of the node, compared with the store", $"{skew.TotalSeconds:0} s");
         var direction = skew < TimeSpan.Zero ? "behind" : "ahead of";
         return skew.Duration() < TimeSpan.FromMinutes(15) ? null : look.Fault(
@@ -188,8 +188,7 @@ internal sealed class S3Diagnosis : ICheck
         }
 
         var host = $"{store.Bucket}.{store.Address.Host}";
-        var resolved = await look.RunAsync(new ObservingCommand("getent", "ahosts", host), cancellation)
-            .ConfigureAwait(false);
+        var resolved = await look.RunAsync(NameLookup.Command(host), cancellation).ConfigureAwait(false);
         return resolved.ExitCode == 0 ? null : look.Fault(
             "uri-style",
             $"pgBackRest uses the host name {host} for the bucket, and the node cannot resolve it",

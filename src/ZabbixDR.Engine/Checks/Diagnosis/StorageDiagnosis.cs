@@ -1,7 +1,8 @@
-using System.Globalization;
 using ZabbixDR.Engine.Backups.Mounting;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Topology;
 
@@ -77,7 +78,7 @@ internal sealed class StorageDiagnosis : ICheck
                 ?? await CheckMountAsync(look, repository, cancellation).ConfigureAwait(false)
                 ?? await CheckPermissionsAsync(look, access, repository, user, cancellation).ConfigureAwait(false)
                 ?? await CheckOwnersAsync(look, access, repository, user, cancellation).ConfigureAwait(false)
-                ?? await CheckRoomAsync(look, repository, user, cancellation).ConfigureAwait(false)
+                ?? await CheckRoomAsync(look, repository.Path, user, cancellation).ConfigureAwait(false)
                 ?? look.Fine($"{user} can write to {repository.Path}, and it has free space");
         }
         catch (DrException failure) when (NodeErrors.IsCommandTimedOut(failure))
@@ -109,8 +110,7 @@ internal sealed class StorageDiagnosis : ICheck
             return null;
         }
 
-        var resolve = new ObservingCommand("getent", "ahosts", server);
-        if ((await look.RunAsync(resolve, cancellation).ConfigureAwait(false)).ExitCode != 0)
+        if ((await look.RunAsync(NameLookup.Command(server), cancellation).ConfigureAwait(false)).ExitCode != 0)
         {
             return look.Fault(
                 "server-unknown",
@@ -118,32 +118,19 @@ internal sealed class StorageDiagnosis : ICheck
                 "Correct pgbackrest.repository.server in the topology file, or DNS on the node.");
         }
 
-        // bash is installed where nc is not. It opens the connection and closes it again.
-        var port = NfsPort.ToString(CultureInfo.InvariantCulture);
-        var connect = new ObservingCommand("bash", "-c", "exec 3<>\"/dev/tcp/$0/$1\"", server, port)
-        {
-            TimeLimit = s_answer,
-            Title = $"a connection to {server}, TCP {port}",
-        };
-        var (answer, failure) = await DrException.TryAsync(() => look.RunAsync(connect, cancellation))
-            .ConfigureAwait(false);
-        if (failure is not null && (!NodeErrors.IsCommandTimedOut(failure)
-            || await look.WhyUnreachableAsync(cancellation).ConfigureAwait(false) is not null))
+        var closed = await PortTrial.WhyClosedAsync([look.Node], server, NfsPort, cancellation).ConfigureAwait(false);
+        look.Saw($"a connection to {server}, TCP {NfsPort}", closed ?? "no error");
+        if (closed is not null && await look.WhyUnreachableAsync(cancellation).ConfigureAwait(false) is { } failure)
         {
             throw failure;
         }
 
-        return answer?.ExitCode == 0 ? null : look.Fault(
+        return closed is null ? null : look.Fault(
             "server-silent",
-            $"the node cannot connect to the file server {server}: {Reason(answer)}",
-            $"Check whether the server runs, and whether a firewall blocks TCP {port}. "
+            $"the node cannot connect to the file server {server}: {closed}",
+            $"Check whether the server runs, and whether a firewall blocks TCP {NfsPort}. "
             + $"On the server, exportfs -v must list {repository.Export} for this node. {IfGone(repository)}");
     }
-
-    // The last part of bash's message: "bash: connect: Connection refused".
-    private static string Reason(CommandResult? answer) => answer is null
-        ? $"no answer within {s_answer.TotalSeconds:0} s"
-        : answer.Error.Trim().Split(": ")[^1];
 
     private static async Task<DrCheck?> CheckMountAsync(
         Look look, RepositorySettings repository, CancellationToken cancellation)
@@ -259,18 +246,11 @@ internal sealed class StorageDiagnosis : ICheck
     }
 
     private static async Task<DrCheck?> CheckRoomAsync(
-        Look look, RepositorySettings repository, string user, CancellationToken cancellation)
+        Look look, string path, string user, CancellationToken cancellation)
     {
-        var path = repository.Path;
-        var command = new ObservingCommand("df", "--block-size=1", "--output=avail,iavail", "--", path)
-        {
-            User = user,
-            TimeLimit = s_answer,
-        };
+        var command = DiskSpace.Command(user, path) with { TimeLimit = s_answer };
         var room = await look.RunAsync(command, cancellation).ConfigureAwait(false);
-        if (room.Lines is not [_, var line]
-            || line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var bytes, var inodes]
-            || !long.TryParse(bytes, NumberStyles.None, CultureInfo.InvariantCulture, out var free))
+        if (DiskSpace.Of(path, room) is not { Free: { } free } disk)
         {
             var finding = $"df does not show the free space of {path}: {room.Error.Trim()}";
             return look.Doubt("room-unknown", finding, "Run df -h on the node.");
@@ -278,9 +258,7 @@ internal sealed class StorageDiagnosis : ICheck
 
         const string Remedy =
             "Enlarge the file system, or remove backup sets. Until then, WAL accumulates on the primary.";
-
-        // A file system without a fixed number of inodes shows "-".
-        return inodes == "0"
+        return disk.FreeInodes == 0
             ? look.Fault("full", $"the file system of {path} has no inodes left", Remedy)
             : free < LeastRoom
             ? look.Fault("full", $"the file system of {path} has only {ByteSize.ToText(free)} free", Remedy)

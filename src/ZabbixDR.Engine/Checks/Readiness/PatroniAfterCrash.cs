@@ -1,6 +1,6 @@
-using System.Globalization;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Patroni.Config;
 using ZabbixDR.Engine.Topology;
 
@@ -35,15 +35,10 @@ internal sealed class PatroniAfterCrash : NodeCheck<(string Unit, string Restart
     {
         var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
         var unit = new NodePaths(context.Deployment.Topology, platform).PatroniUnit;
-        var command = new ObservingCommand("systemctl", "show", "--property=Restart,MainPID", unit);
-        var shown = await node.RunAsync(command, cancellation).ConfigureAwait(false);
-        var values = shown.Lines.Select(line => line.Split('=', 2)).Where(parts => parts.Length == 2)
-            .ToDictionary(parts => parts[0], parts => parts[1], StringComparer.Ordinal);
-        var restart = values.GetValueOrDefault("Restart", "no");
-        var isWatched = !s_restarts.Contains(restart)
-            && int.TryParse(values.GetValueOrDefault("MainPID"), CultureInfo.InvariantCulture, out var process)
-            && process > 0
-            && await PatroniWatchdog.FindAsync(node, process, cancellation).ConfigureAwait(false) is not null;
+        var shown = await UnitProperties.ReadAsync(node, unit, "Restart,MainPID", cancellation).ConfigureAwait(false);
+        var restart = shown.All("Restart").FirstOrDefault("no");
+        var isWatched = !s_restarts.Contains(restart) && shown.MainPid > 0
+            && await PatroniWatchdog.FindAsync(node, shown.MainPid, cancellation).ConfigureAwait(false) is not null;
         return (unit, restart, isWatched);
     }
 

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Checks.Trials;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Topology;
 
@@ -41,14 +42,12 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
         return NodeTrials.OnEachAsync<UnitEnablement[]>(state, nodes, "the units", async node =>
         {
             var units = UnitsOf(node);
-            var command = new ObservingCommand(
-                "systemctl", ["show", "--property=LoadState,UnitFileState,Restart", "--", .. units]);
-            var answer = await node.RunAsync(command, cancellation).ConfigureAwait(false);
-            return [.. units.Zip(answer.Output.Split("\n\n"), (unit, text) =>
-                new UnitEnablement(unit, Property(text, "LoadState"), Property(text, "UnitFileState"))
-                {
-                    HaRestart = unit == haUnit ? Property(text, "Restart") : null,
-                })];
+            var shown = await UnitProperties.ReadAsync(node, units, "LoadState,UnitFileState,Restart", cancellation)
+                .ConfigureAwait(false);
+            return [.. units.Zip(shown, (unit, own) => new UnitEnablement(unit, own["LoadState"], own["UnitFileState"])
+            {
+                HaRestart = unit == haUnit ? own["Restart"] : null,
+            })];
         });
 
         // The units have the same names on each platform.
@@ -59,9 +58,6 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
                 : [paths.UnitOf(role)]).OfType<string>(),
         ];
     }
-
-    private static string Property(string text, string name) => text.Split('\n').Select(line => line.Split('=', 2))
-        .FirstOrDefault(parts => parts[0] == name)?[^1] ?? "";
 
     private static DrCheck EvaluateUnit(string? node, UnitEnablement unit) => unit switch
     {

@@ -2,7 +2,6 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
-using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.PgBackRest.Wal;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Topology;
@@ -79,7 +78,7 @@ internal sealed class WalRoom : Check<WalSpace?>
 
         // Only its owner can follow pg_wal if it is a link.
         var free = Sections.OnlyObserves(topology) is null
-            ? await StorageSpace.FreeAsync(node, topology.Postgres!.User, wal, cancellation).ConfigureAwait(false)
+            ? await DiskSpace.FreeAsync(node, topology.Postgres!.User, wal, cancellation).ConfigureAwait(false)
             : (await DiskSpace.ReadAsync(node, [wal], cancellation).ConfigureAwait(false))[0].Free;
         var queue = await ReadArchiver.PushQueueMaxAsync(topology, node, cancellation).ConfigureAwait(false);
         return new WalDisk(free, queue);

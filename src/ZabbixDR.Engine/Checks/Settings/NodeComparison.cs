@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Topology;
 
@@ -78,9 +79,8 @@ internal sealed class NodeComparison(DrTopology topology)
     private static async Task<IReadOnlyList<DrCheck>> PoolerAsync(
         INode node, string unit, CancellationToken cancellation)
     {
-        var command = new ObservingCommand("systemctl", "show", "--property=ActiveState", "--value", unit);
-        var state = (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Output.Trim();
-        return [Comparison.Same(PoolerId, node.Name, $"{unit} active", $"{unit} {state}")];
+        var shown = await UnitProperties.ReadAsync(node, unit, "ActiveState", cancellation).ConfigureAwait(false);
+        return [Comparison.Same(PoolerId, node.Name, $"{unit} active", $"{unit} {shown["ActiveState"]}")];
     }
 
     // One command for all units. The services of the node's roles must run, and those of other roles must not.
@@ -89,12 +89,10 @@ internal sealed class NodeComparison(DrTopology topology)
     {
         NodeRole[] roles = [NodeRole.Postgres, NodeRole.Etcd, NodeRole.ZabbixServer];
         var units = roles.Select(role => paths.UnitOf(role)!).ToList();
-        var command = new ObservingCommand("systemctl", ["show", "--property=ActiveState", "--value", .. units]);
-        var shown = await node.RunAsync(command, cancellation).ConfigureAwait(false);
-        var states = shown.Lines.Where(line => line.Length > 0);
+        var shown = await UnitProperties.ReadAsync(node, units, "ActiveState", cancellation).ConfigureAwait(false);
         return
         [
-            .. roles.Zip(units, states)
+            .. roles.Zip(units, shown.Select(unit => unit["ActiveState"]))
                 .Select(found => CompareRole(node, found.First, found.Second, found.Third)).OfType<DrCheck>(),
         ];
     }

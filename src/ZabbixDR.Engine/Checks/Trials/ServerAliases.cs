@@ -1,5 +1,5 @@
-using System.Net;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Trials;
@@ -20,8 +20,9 @@ internal static class ServerAliases
         }
 
         var hosts = entries.Select(at => at.Address).Distinct().ToList();
+        var limit = TimeSpan.FromSeconds(10);
         var resolved = hosts.Union(state.Servers.SelectMany(NamesOf))
-            .Select(async name => (name, await AddressesAsync(node, name, stop).ConfigureAwait(false)));
+            .Select(async name => (name, await NameLookup.ReadAsync(node, name, limit, stop).ConfigureAwait(false)));
         var addresses = (await Task.WhenAll(resolved).ConfigureAwait(false)).ToDictionary();
         var pairs = (
             from host in hosts
@@ -32,17 +33,5 @@ internal static class ServerAliases
             .ToDictionary();
 
         string[] NamesOf(ServerReading server) => [server.Node.Address, NodeTrials.AddressOf(state, server).Address];
-    }
-
-    private static async Task<string[]> AddressesAsync(INode node, string name, CancellationToken stop)
-    {
-        if (IPAddress.TryParse(name, out var address))
-        {
-            return [address.ToString()];
-        }
-
-        var command = new ObservingCommand("getent", "ahosts", "--", name) { TimeLimit = TimeSpan.FromSeconds(10) };
-        var (found, _) = await DrException.TryAsync(() => node.RunAsync(command, stop)).ConfigureAwait(false);
-        return [.. (found?.Lines ?? []).Select(line => line.Split(' ')[0])];
     }
 }

@@ -42,6 +42,25 @@ public sealed record DiskSpace(string Path, string MountPoint, long? Size, long?
         return [.. paths.Select((path, index) => Parse(path, printed.Lines[index]))];
     }
 
+    /// <summary>The free bytes of the file system with this path; null if df fails, as for a missing path.</summary>
+    internal static async Task<long?> FreeAsync(INode node, string user, string path, CancellationToken cancellation)
+    {
+        try
+        {
+            return Of(path, await node.RunAsync(Command(user, path), cancellation).ConfigureAwait(false))?.Free;
+        }
+        catch (DrException failure) when (failure.Kind == DrErrorKind.Remote)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The command for one path, which must exist. It times out if the storage hangs.</summary>
+    internal static ObservingCommand Command(string user, string path) =>
+        new("df", "-B1", "--output=size,avail,itotal,iavail,target", "--", path) { User = user };
+
+    internal static DiskSpace? Of(string path, CommandResult df) => df.Lines is [_, var row] ? Parse(path, row) : null;
+
     /// <summary>Whether a path is a directory, or below it.</summary>
     internal static bool IsOn(string path, string directory) =>
         directory == "/" || $"{path}/".StartsWith($"{directory}/", StringComparison.Ordinal);

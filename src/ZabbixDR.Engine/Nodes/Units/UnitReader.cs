@@ -7,7 +7,6 @@ internal static class UnitReader
 {
     private const string BootId = "/proc/sys/kernel/random/boot_id";
     private const string FirstProcess = "/proc/1/stat";
-    private const string MainProcess = "MainPID=";
     private const string Missing = ": No such file or directory";
 
     // proc_pid_stat(5): starttime is field 22. The text after the name begins with field 3.
@@ -53,12 +52,9 @@ internal static class UnitReader
     public static async Task<(bool IsActive, int Process)> AskAsync(
         INode node, UnitName name, CancellationToken cancellation)
     {
-        string[] arguments = ["show", "--property=ActiveState,MainPID", "--", name.Service];
-        var command = new ObservingCommand("systemctl", arguments);
-        var lines = (await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines;
-        var isActive = !lines.Any(line => line is "ActiveState=inactive" or "ActiveState=failed");
-        var main = lines.FirstOrDefault(line => line.StartsWith(MainProcess, StringComparison.Ordinal));
-        return (isActive, main is null ? 0 : int.Parse(main[MainProcess.Length..], CultureInfo.InvariantCulture));
+        var unit = await UnitProperties.ReadAsync(node, name.Service, "ActiveState,MainPID", cancellation)
+            .ConfigureAwait(false);
+        return (unit["ActiveState"] is not ("inactive" or "failed"), unit.MainPid);
     }
 
     /// <summary>Determines the state from the state files.</summary>

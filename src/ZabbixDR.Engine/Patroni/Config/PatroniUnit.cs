@@ -20,12 +20,8 @@ public sealed record PatroniUnit(string User, string? ConfigFile)
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<PatroniUnit> ReadAsync(INode node, string unit, CancellationToken cancellation)
     {
-        var command = new ObservingCommand(
-            "systemctl", "show", "--property=User,ExecStart,Environment,EnvironmentFiles", unit)
-        {
-            IsSteady = true,
-        };
-        return Parse((await node.RunAsync(command, cancellation).ConfigureAwait(false)).Lines);
+        var command = UnitProperties.Command([unit], "User,ExecStart,Environment,EnvironmentFiles");
+        return Parse((await node.RunAsync(command with { IsSteady = true }, cancellation).ConfigureAwait(false)).Lines);
     }
 
     /// <summary>The configuration that a command names. The script may itself be an argument of Python.</summary>
@@ -39,15 +35,14 @@ public sealed record PatroniUnit(string User, string? ConfigFile)
     /// </summary>
     internal static PatroniUnit Parse(IEnumerable<string> lines)
     {
-        var values = lines.Select(line => line.Split('=', 2)).Where(parts => parts.Length == 2)
-            .ToLookup(parts => parts[0], parts => parts[1]);
-        var command = values["ExecStart"].FirstOrDefault()?.Split(" ; ")
+        var values = new UnitProperties(lines);
+        var command = values["ExecStart"].Split(" ; ")
             .FirstOrDefault(part => part.StartsWith("argv[]=", StringComparison.Ordinal));
         var file = ConfigFileIn(command?.Split(' ') ?? []);
-        var files = values["EnvironmentFiles"].Select(value => value.Split(" (", 2)[0]);
-        return new PatroniUnit(values["User"].FirstOrDefault() is { Length: > 0 } user ? user : UsualUser, file)
+        var files = values.All("EnvironmentFiles").Select(value => value.Split(" (", 2)[0]);
+        return new PatroniUnit(values["User"] is { Length: > 0 } user ? user : UsualUser, file)
         {
-            Variables = UnitVariables.OfProperty(values["Environment"].FirstOrDefault() ?? ""),
+            Variables = UnitVariables.OfProperty(values["Environment"]),
             VariableFiles = [.. files.Where(path => path.StartsWith('/'))],
         };
     }

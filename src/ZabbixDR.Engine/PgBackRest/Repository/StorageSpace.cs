@@ -1,6 +1,6 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.PgBackRest.Repository;
 
@@ -23,25 +23,8 @@ internal static partial class StorageSpace
     /// <summary>The free bytes if they are too few for one write; null if they are enough or unknown.</summary>
     public static async Task<long?> TooLittleAsync(
         INode node, string user, string directory, CancellationToken cancellation) =>
-        await FreeAsync(node, user, directory, cancellation).ConfigureAwait(false) is { } free && free < LargestWrite
-            ? free
-            : null;
-
-    /// <summary>The free bytes of the file system with this directory; null if they are unknown.</summary>
-    public static async Task<long?> FreeAsync(INode node, string user, string directory, CancellationToken cancellation)
-    {
-        try
-        {
-            var answer = await node.RunAsync(PgBackRestCommands.FreeSpace(user, directory), cancellation)
-                .ConfigureAwait(false);
-            return long.TryParse(answer.Lines[^1], CultureInfo.InvariantCulture, out var free) ? free : null;
-        }
-        catch (DrException failure) when (failure.Kind == DrErrorKind.Remote)
-        {
-            // The directory does not exist here if the repository is on another host.
-            return null;
-        }
-    }
+        await DiskSpace.FreeAsync(node, user, directory, cancellation).ConfigureAwait(false)
+            is < LargestWrite and var free ? free : null;
 
     [GeneratedRegex("unable to write '(/[^']*)/[^'/]*'")]
     private static partial Regex Unwritten();

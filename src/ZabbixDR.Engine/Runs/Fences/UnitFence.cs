@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Units;
 
 namespace ZabbixDR.Engine.Runs.Fences;
 
@@ -49,12 +50,10 @@ internal static class UnitFence
     {
         // Every user can read the directories of systemd's units.
         var file = NodeFiles.StatAsync(node, PathFor(unit), cancellation, user: null);
-        var show = new ObservingCommand("systemctl", "show", "--property=NeedDaemonReload", unit);
-        var shown = node.RunAsync(show, cancellation);
+        var shown = UnitProperties.ReadAsync(node, unit, "NeedDaemonReload", cancellation);
         await Task.WhenAll(file, shown).ConfigureAwait(false);
         var isThere = await file.ConfigureAwait(false) is not null;
-        var output = (await shown.ConfigureAwait(false)).Output;
-        return new UnitFenceState(isThere, !output.Contains("NeedDaemonReload=yes", StringComparison.Ordinal));
+        return new UnitFenceState(isThere, (await shown.ConfigureAwait(false))["NeedDaemonReload"] != "yes");
     }
 
     /// <summary>Sets the fence, and makes systemd load it.</summary>

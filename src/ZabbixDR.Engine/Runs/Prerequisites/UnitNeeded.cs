@@ -1,5 +1,5 @@
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Units;
 
 namespace ZabbixDR.Engine.Runs.Prerequisites;
 
@@ -8,9 +8,9 @@ internal sealed record UnitNeeded(string Node, string Unit) : Prerequisite(Node)
 {
     public override async Task TryAsync(DeploymentSession deployment, CancellationToken cancellation)
     {
-        var show = new ObservingCommand("systemctl", "show", "--property=LoadState", "--value", "--", Unit);
-        var shown = await deployment.Nodes.Get(Node!).RunAsync(show, cancellation).ConfigureAwait(false);
-        if (shown.Output.Trim() is not "loaded" and var state)
+        var shown = await UnitProperties.ReadAsync(deployment.Nodes.Get(Node!), Unit, "LoadState", cancellation)
+            .ConfigureAwait(false);
+        if (shown["LoadState"] is not "loaded" and var state)
         {
             throw UnitCannotStart(state);
         }

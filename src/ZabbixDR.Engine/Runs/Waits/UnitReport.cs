@@ -1,5 +1,6 @@
 using System.Globalization;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Units;
 
 namespace ZabbixDR.Engine.Runs.Waits;
 
@@ -17,15 +18,11 @@ internal sealed record UnitReport(string ActiveState, int MainPid, bool IsFrozen
 
     public static async Task<UnitReport> ReadAsync(INode node, string unit, CancellationToken cancellation)
     {
-        var show = new ObservingCommand("systemctl", "show", "--property=ActiveState,MainPID", unit);
-        var shown = await node.RunAsync(show, cancellation).ConfigureAwait(false);
-        var values = shown.Lines.Select(line => line.Split('=', 2))
-            .Where(parts => parts.Length == 2)
-            .ToLookup(parts => parts[0], parts => parts[1]);
-        var text = values["MainPID"].FirstOrDefault();
-        var pid = int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
+        var shown = await UnitProperties.ReadAsync(node, unit, "ActiveState,MainPID", cancellation)
+            .ConfigureAwait(false);
+        var pid = shown.MainPid;
         var isFrozen = pid > 0 && await IsFrozenAsync(node, pid, cancellation).ConfigureAwait(false);
-        return new UnitReport(values["ActiveState"].FirstOrDefault() ?? "", pid, isFrozen);
+        return new UnitReport(shown["ActiveState"], pid, isFrozen);
     }
 
     private static async Task<bool> IsFrozenAsync(INode node, int pid, CancellationToken cancellation)

@@ -36,10 +36,11 @@ internal static class SimulatedLooks
             ("sha256sum", ["--zero", "--", var path]) => Ok(
                 Convert.ToHexString(SHA256.HashData(node.Files.Find(path)!.Content!)).ToLowerInvariant()
                     + $"  {path}\0"),
-            ("systemctl", ["show", "--property=ActiveState,MainPID", var unit]) => Show(node.Units[unit]),
-            ("systemctl", ["show", "--property=NeedDaemonReload", var unit]) =>
+            ("systemctl", ["show", "--property=ActiveState,MainPID", "--", var unit])
+                when node.Units.TryGetValue(unit, out var service) => Show(service),
+            ("systemctl", ["show", "--property=NeedDaemonReload", "--", var unit]) =>
                 Ok($"NeedDaemonReload={NeedsReload(node, node.Units[unit])}\n"),
-            ("systemctl", ["show", "--property=NeedDaemonReload,DropInPaths", var unit]) => Ok(
+            ("systemctl", ["show", "--property=NeedDaemonReload,DropInPaths", "--", var unit]) => Ok(
                 $"NeedDaemonReload={NeedsReload(node, node.Units[unit])}\n"
                     + $"DropInPaths={string.Join(' ', node.Units[unit].Loaded)}\n"),
             ("grep", ["-z", "-q", "^ETCD_FORCE_NEW_CLUSTER=", _]) =>
@@ -55,13 +56,13 @@ internal static class SimulatedLooks
             ("tail", [_, _, _, var bytes, _, var from]) => Ok(Rest(
                 node.Files.Text(from) ?? "", int.Parse(bytes["--bytes=+".Length..], CultureInfo.InvariantCulture) - 1)),
             ("pgbackrest", _) => node.Deployment.Repository.Read(arguments),
-            ("systemctl", ["show", "--property=UnitFileState", "--value", "--", .. var units]) =>
-                Ok(string.Concat(units.Select(unit => node.Units[unit].IsEnabled ? "enabled\n" : "disabled\n"))),
+            ("systemctl", ["show", "--property=UnitFileState", "--", .. var units]) => Ok(string.Join(
+                '\n', units.Select(one => $"UnitFileState={(node.Units[one].IsEnabled ? "enabled" : "disabled")}\n"))),
             // Zabbix's schema is public, and has no tables of values that need partitions.
             ("psql", _) => Ok(new StreamReader(input!).ReadToEnd() == ZabbixSchema.Query ? "1|7075626c6963|t|" : "[]"),
             ("sh", ["-c", var script, _, var data, _])
                 when SimulatedScripts.NameOf(script) == SimulatedScripts.FollowLinks => Ok(data),
-            ("systemctl", ["show", "--property=User,ExecStart,Environment,EnvironmentFiles", _]) =>
+            ("systemctl", ["show", "--property=User,ExecStart,Environment,EnvironmentFiles", "--", _]) =>
                 new(1, "", "the simulation has no unit files\n"),
             (SimulatedPostgres.Bin + "/pg_controldata", ["-D", var data]) => SimulatedPostgres.Control(node, data),
             ("sh", ["-c", var script, _, var data])

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Configuration;
@@ -67,12 +68,11 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
             return [];
         }
 
-        // An empty line divides the units.
-        string[] show = ["show", "--property=Id,ActiveState,UnitFileState", "--", .. units];
-        var shown = await node.RunAsync(new ObservingCommand("systemctl", show), cancellation).ConfigureAwait(false);
+        var shown = await UnitProperties.ReadAsync(node, units, "Id,ActiveState,UnitFileState", cancellation)
+            .ConfigureAwait(false);
         return
         [
-            .. InUse(shown.Output)
+            .. InUse(shown)
                 .Select(unit => new ServiceToRestart(unit.Name, KindOf(unit.Name)) { IsStopped = !unit.IsRunning }),
         ];
 
@@ -88,13 +88,13 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
     }
 
     /// <summary>Reads which units run, or would at the next start of the host.</summary>
-    internal static IEnumerable<(string Name, bool IsRunning)> InUse(string shown)
+    internal static IEnumerable<(string Name, bool IsRunning)> InUse(IEnumerable<UnitProperties> shown)
     {
         var units =
-            from unit in shown.Split("\n\n")
-            let isRunning = ActiveState().IsMatch(unit)
-            where isRunning || Enabled().IsMatch(unit)
-            select (Name: Id().Match(unit).Groups[1].Value, isRunning);
+            from unit in shown
+            let isRunning = unit["ActiveState"] is "active" or "activating" or "reloading"
+            where isRunning || unit["UnitFileState"] == "enabled"
+            select (Name: unit["Id"], isRunning);
         return units.Distinct().OrderBy(unit => unit.Name, StringComparer.Ordinal);
     }
 
@@ -155,15 +155,6 @@ internal sealed partial record ServiceToRestart(string Unit, ServiceKind Kind)
 
     [GeneratedRegex("^/etc/(?:default|sysconfig)/([^/]+)$", RegexOptions.CultureInvariant)]
     private static partial Regex Options();
-
-    [GeneratedRegex("^ActiveState=(active|activating|reloading)$", RegexOptions.Multiline)]
-    private static partial Regex ActiveState();
-
-    [GeneratedRegex("^UnitFileState=enabled$", RegexOptions.Multiline)]
-    private static partial Regex Enabled();
-
-    [GeneratedRegex("^Id=(.+)$", RegexOptions.Multiline)]
-    private static partial Regex Id();
 }
 
 /// <summary>What the restart of a service needs. They are restarted in this order.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Waits;
 
@@ -49,10 +50,9 @@ internal sealed record RemoveDropIn : NodeStep
             }
         }
 
-        var show = new ObservingCommand("systemctl", "show", "--property=NeedDaemonReload,DropInPaths", Unit);
-        var shown = (await Seen.RunAsync(show, cancellation).ConfigureAwait(false)).Output;
-        if (shown.Contains("NeedDaemonReload=yes", StringComparison.Ordinal)
-            || shown.Contains(Files[0], StringComparison.Ordinal))
+        var shown = await UnitProperties.ReadAsync(Seen, Unit, "NeedDaemonReload,DropInPaths", cancellation)
+            .ConfigureAwait(false);
+        if (shown["NeedDaemonReload"] == "yes" || shown["DropInPaths"].Contains(Files[0], StringComparison.Ordinal))
         {
             return StepState.NotDone("systemd has not reloaded its units since");
         }

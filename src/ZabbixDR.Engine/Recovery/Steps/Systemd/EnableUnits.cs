@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Systemd;
@@ -30,10 +31,9 @@ internal sealed record EnableUnits : NodeStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        var show = new ObservingCommand("systemctl", ["show", "--property=UnitFileState", "--value", "--", .. Units]);
-        var shown = (await Seen.RunAsync(show, cancellation).ConfigureAwait(false)).Lines;
-        var states = Units.Zip(shown.Where(line => line.Length > 0), (unit, state) => $"{unit} is {state}");
-        var isEnabled = !shown.Contains("disabled");
+        var shown = await UnitProperties.ReadAsync(Seen, Units, "UnitFileState", cancellation).ConfigureAwait(false);
+        var states = Units.Zip(shown, (unit, own) => $"{unit} is {own["UnitFileState"]}");
+        var isEnabled = shown.All(own => own["UnitFileState"] != "disabled");
         var failed = isEnabled ? await FailedUnits.FindAsync(Seen, Units, cancellation).ConfigureAwait(false) : [];
         return failed.Count == 0
             ? new StepState(isEnabled, string.Join(", ", states))

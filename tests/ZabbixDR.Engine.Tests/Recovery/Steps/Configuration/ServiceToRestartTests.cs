@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 using ZabbixDR.Engine.Topology;
@@ -28,7 +29,9 @@ public sealed class ServiceToRestartTests
             UnitFileState=enabled
             """;
 
-        Assert.Equal([("zabbix-agent.service", true), ("zabbix-server.service", false)], ServiceToRestart.InUse(Shown));
+        Assert.Equal(
+            [("zabbix-agent.service", true), ("zabbix-server.service", false)],
+            ServiceToRestart.InUse(UnitProperties.Parse(Shown)));
     }
 
     [Theory]

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
@@ -13,8 +14,6 @@ namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 /// <param name="Obstacle">Why the member cannot be brought back; null if it can.</param>
 internal sealed record EtcdHost(INode Node, bool Answers, string? Unit, MemberToRejoin? Member, string? Obstacle)
 {
-    private const string NoUnit = "LoadState=not-found";
-
     /// <summary>The node's name.</summary>
     public string Name => Node.Name;
 
@@ -48,8 +47,8 @@ internal sealed record EtcdHost(INode Node, bool Answers, string? Unit, MemberTo
         }
 
         var unit = new Topology.NodePaths(deployment.Topology, layout).EtcdUnit;
-        var show = new ObservingCommand("systemctl", "show", "--property=LoadState", unit);
-        if ((await node.RunAsync(show, cancellation).ConfigureAwait(false)).Lines.Contains(NoUnit))
+        var shown = await UnitProperties.ReadAsync(node, unit, "LoadState", cancellation).ConfigureAwait(false);
+        if (shown["LoadState"] == "not-found")
         {
             return new EtcdHost(node, Answers: true, null, null, $"it has no unit {unit}");
         }
