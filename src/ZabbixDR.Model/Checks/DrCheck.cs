@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The result of a check. All Test- and Debug- cmdlets for the deployment return it.</summary>
+[TypeData(nameof(Id), nameof(Node), nameof(Status), nameof(Finding), nameof(Remediation), SerializationDepth = 2)]
 public partial record DrCheck
 {
     /// <summary>

@@ -1,6 +1,9 @@
 namespace ZabbixDR;
 
 /// <summary>The verdict of a run of readiness checks. Each result is in exactly one of the counts.</summary>
+[TypeData(
+    nameof(Verdict), nameof(FailCount), nameof(ErrorCount), nameof(WarnCount), nameof(AcceptedCount),
+    SerializationDepth = 4)]
 public sealed record DrReadinessSummary
 {
     /// <summary>The verdict.</summary>

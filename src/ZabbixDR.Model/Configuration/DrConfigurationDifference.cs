@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>A path whose configuration differs.</summary>
+[TypeData(nameof(Node), nameof(Twin), nameof(Path), nameof(Change), nameof(What), nameof(Difference))]
 public sealed record DrConfigurationDifference
 {
     /// <summary>The node.</summary>

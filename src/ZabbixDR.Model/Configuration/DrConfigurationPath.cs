@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>A path that Backup-DrConfiguration reads on a node.</summary>
+[TypeData(nameof(Node), nameof(Path), nameof(IsRequired), nameof(Purpose))]
 public sealed record DrConfigurationPath
 {
     /// <summary>The node; <c>localhost</c> for the management host.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The current state of an etcd member. Unknown values are null.</summary>
+[TypeData(nameof(Name), nameof(Site), nameof(State), nameof(Reason), SerializationDepth = 3)]
 public sealed record EtcdEndpoint
 {
     /// <summary>The name of the member in the topology.</summary>

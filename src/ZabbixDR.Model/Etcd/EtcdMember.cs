@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>A member of the etcd cluster as the cluster lists it, with its node in the topology.</summary>
+[TypeData(nameof(Id), nameof(Name), nameof(Node), nameof(Site), nameof(IsLearner))]
 public sealed record EtcdMember
 {
     /// <summary>The id, in hexadecimal as in etcdctl.</summary>

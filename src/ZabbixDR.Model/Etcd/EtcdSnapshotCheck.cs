@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The result of a test of a snapshot file.</summary>
+[TypeData(nameof(Path), nameof(Status), nameof(Reason), nameof(Revision))]
 public sealed record EtcdSnapshotCheck
 {
     /// <summary>The node that has the file; null for the management host.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The recovery objectives for a failure, compared with live settings and measured runs.</summary>
+[TypeData(nameof(Scenario), nameof(RpoStatus), nameof(RtoStatus), nameof(Evidence))]
 public sealed record DrRecoveryObjective
 {
     /// <summary>The failure.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>Results of checks that a receiver has taken.</summary>
+[TypeData(nameof(Receiver), nameof(Verdict), nameof(ValueCount), nameof(Target))]
 public sealed record DrMetricDelivery
 {
     /// <summary>The receiver.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The host in Zabbix that receives the results of the checks.</summary>
+[TypeData(nameof(Host), nameof(IsNew), nameof(Encryption), nameof(Dashboard))]
 public sealed record DrMonitoring
 {
     /// <summary>The name of the host.</summary>

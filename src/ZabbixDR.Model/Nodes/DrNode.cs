@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The current state of a node.</summary>
+[TypeData(nameof(Name), nameof(Site), nameof(Roles), nameof(Address), nameof(State))]
 public sealed record DrNode
 {
     /// <summary>The name in the topology.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The privileges of a login user, as files for the nodes. New-DrSudoRule does not install them.</summary>
+[TypeData(nameof(Profile), nameof(User), nameof(Path), nameof(Nodes))]
 public sealed record DrSudoRule
 {
     /// <summary>The profile.</summary>

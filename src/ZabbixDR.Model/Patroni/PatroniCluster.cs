@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The current state of a Patroni cluster.</summary>
+[TypeData(SerializationDepth = 3)]
 public sealed record PatroniCluster
 {
     /// <summary>The name of the cluster in the DCS.</summary>

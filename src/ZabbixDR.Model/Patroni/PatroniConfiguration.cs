@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>Patroni's dynamic configuration for the whole cluster, and the settings that wait for a restart.</summary>
+[TypeData(SerializationDepth = 3)]
 public sealed record PatroniConfiguration
 {
     /// <summary>The name of the cluster in the DCS.</summary>

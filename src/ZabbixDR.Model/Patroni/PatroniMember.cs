@@ -4,6 +4,7 @@ namespace ZabbixDR;
 /// A member of a Patroni cluster, with its state in the DCS and, if it answers, its own report. A node of the topology
 /// that the DCS does not know is also a member here. Its role is <see cref="PatroniRole.Unknown"/> or what it reports.
 /// </summary>
+[TypeData(nameof(Name), nameof(Site), nameof(Role), nameof(State), nameof(Timeline))]
 public sealed record PatroniMember
 {
     /// <summary>The name of the member.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>A replica that was rebuilt.</summary>
+[TypeData(nameof(Member), nameof(Method), nameof(State), SerializationDepth = 3)]
 public sealed record PatroniReset
 {
     /// <summary>The member.</summary>

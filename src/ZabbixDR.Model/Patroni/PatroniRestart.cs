@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The result of a request to restart PostgreSQL on a member.</summary>
+[TypeData(nameof(Member), nameof(Restarted), nameof(State), SerializationDepth = 3)]
 public sealed record PatroniRestart
 {
     /// <summary>The member.</summary>

@@ -5,6 +5,7 @@ namespace ZabbixDR;
 /// <summary>
 /// A backup set, as <c>pgbackrest info --output=json</c> describes it. Sizes are in bytes, times in UTC.
 /// </summary>
+[TypeData(nameof(Label), nameof(Type), nameof(StoppedAt), nameof(Repository), SerializationDepth = 3)]
 public sealed record PgBackRestBackup
 {
     /// <summary>The stanza of the set.</summary>

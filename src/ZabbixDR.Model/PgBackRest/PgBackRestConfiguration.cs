@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The result of Install-PgBackRestConfiguration on a node.</summary>
+[TypeData(nameof(Node), nameof(Path), nameof(Changed))]
 public sealed record PgBackRestConfiguration
 {
     /// <summary>The node.</summary>

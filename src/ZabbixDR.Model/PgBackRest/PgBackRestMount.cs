@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The mount point of a repository on a node.</summary>
+[TypeData(nameof(Node), nameof(Repository), nameof(Directory), nameof(Source))]
 public sealed record PgBackRestMount
 {
     /// <summary>The node.</summary>

@@ -6,6 +6,7 @@ namespace ZabbixDR;
 /// the backup sets), <c>repository.wal</c> (the archived WAL) and <c>repository.content</c> (the content of every
 /// file).
 /// </summary>
+[TypeData(nameof(Status), nameof(Repository), nameof(File), nameof(Finding), nameof(Remediation))]
 public sealed partial record PgBackRestRepositoryCheck : DrCheck
 {
     /// <summary>The stanza.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The answer to the question if the cluster can be restored to a target.</summary>
+[TypeData(SerializationDepth = 3)]
 public sealed partial record PgRecoveryTarget
 {
     /// <summary>The requested target.</summary>

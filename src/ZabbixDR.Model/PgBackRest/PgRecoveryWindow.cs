@@ -4,6 +4,7 @@ namespace ZabbixDR;
 /// A time range without a gap: the cluster can be restored to any time in it. It consists of backup sets and the WAL
 /// that follows them, along one path through the timelines. Times are in UTC.
 /// </summary>
+[TypeData(nameof(From), nameof(UpperEdge), nameof(Timeline), nameof(Branch), nameof(Sets), SerializationDepth = 3)]
 public sealed record PgRecoveryWindow
 {
     /// <summary>The stanza.</summary>

@@ -1,6 +1,9 @@
 namespace ZabbixDR;
 
 /// <summary>The WAL archiver of a PostgreSQL server: its view pg_stat_archiver and its settings.</summary>
+[TypeData(
+    nameof(Node), nameof(ArchiveMode), nameof(IsFailing), nameof(LastArchivedWal), nameof(LastArchivedTime),
+    nameof(WaitingCount), SerializationDepth = 3)]
 public sealed record PgArchiver
 {
     /// <summary>The node that was asked.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>A PostgreSQL data directory that a recovery kept beside the one in use.</summary>
+[TypeData(nameof(Node), nameof(Path), nameof(KeptAt), nameof(Size), SerializationDepth = 3)]
 public sealed record PgKeptData
 {
     /// <summary>The node.</summary>

@@ -4,6 +4,7 @@ namespace ZabbixDR;
 /// The result of a restore drill: a backup set was restored to a temporary instance, recovered to a target, and
 /// checked.
 /// </summary>
+[TypeData(nameof(Node), nameof(Set), nameof(Target), nameof(Passed), nameof(Elapsed), SerializationDepth = 3)]
 public sealed record PgRestoreDrill
 {
     /// <summary>The id. It is part of the names of the systemd unit and of the directory.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>A named point in the archived WAL, to which the database can be recovered.</summary>
+[TypeData(nameof(Name), nameof(Time), nameof(Lsn), nameof(Node), SerializationDepth = 3)]
 public sealed record PgRestorePoint
 {
     /// <summary>Its name, for -TargetName.</summary>

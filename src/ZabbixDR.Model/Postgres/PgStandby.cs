@@ -4,6 +4,7 @@ namespace ZabbixDR;
 /// A standby as the primary sees it, with its own report if it answers. This type also represents an unused replication
 /// slot, because it keeps WAL too, and a node of the topology that does not replicate.
 /// </summary>
+[TypeData(nameof(Name), nameof(State), nameof(SyncState), nameof(FlushLagBytes))]
 public sealed record PgStandby
 {
     /// <summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The result of restoring one table into the running database.</summary>
+[TypeData(SerializationDepth = 3)]
 public sealed record PgTableRestore
 {
     /// <summary>The restored table, with its schema.</summary>

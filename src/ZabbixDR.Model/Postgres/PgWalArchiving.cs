@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The result of Enable-PgWalArchiving, with the evidence that archiving works.</summary>
+[TypeData(SerializationDepth = 3)]
 public sealed partial record PgWalArchiving
 {
     /// <summary>The name of the Patroni cluster.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The steps of a recovery in order, and the facts on which they are based. Exactly these steps run.</summary>
+[TypeData(nameof(Id), nameof(Title), nameof(Loses), nameof(Steps), SerializationDepth = 3)]
 public sealed partial record DrPlan
 {
     /// <summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>A recovery run, from its journal.</summary>
+[TypeData(nameof(Id), nameof(Title), nameof(Status), nameof(StartedAt), SerializationDepth = 3)]
 public record DrRun
 {
     /// <summary>The id of the run.</summary>

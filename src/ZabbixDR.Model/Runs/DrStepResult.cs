@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The state of a step in a run.</summary>
+[TypeData(nameof(Number), nameof(Step), nameof(Status), nameof(Detail))]
 public sealed record DrStepResult
 {
     /// <summary>The id of the run.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The run of a point-in-time recovery that has succeeded, with what it has recovered.</summary>
+[TypeData(SerializationDepth = 3)]
 public sealed record PgPointInTimeRestore : DrRun
 {
     /// <summary>The requested target.</summary>

@@ -1,6 +1,9 @@
 namespace ZabbixDR;
 
 /// <summary>A scheduled job on a host.</summary>
+[TypeData(
+    nameof(Node), nameof(Job), nameof(Schedule), nameof(State), nameof(LastRun), nameof(LastResult), nameof(Message),
+    nameof(NextRun), SerializationDepth = 3)]
 public sealed record DrSchedule
 {
     /// <summary>The node, or the name of the management host.</summary>

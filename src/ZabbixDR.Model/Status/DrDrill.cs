@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The result of a rehearsal: the loss of a site, tried out while the service runs.</summary>
+[TypeData(nameof(Site), nameof(Passed), nameof(Outage), nameof(Elapsed), SerializationDepth = 4)]
 public sealed record DrDrill
 {
     /// <summary>The site that was assumed to be lost.</summary>

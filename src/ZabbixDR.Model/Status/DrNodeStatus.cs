@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>A node and its service, in <see cref="DrStatus"/>.</summary>
+[TypeData(nameof(Name), nameof(Site), nameof(State), nameof(Service))]
 public sealed record DrNodeStatus
 {
     /// <summary>The name in the topology.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>What has happened to the deployment, and what to do next.</summary>
+[TypeData(nameof(Title), nameof(Since), nameof(Alone), nameof(Loses), nameof(Next), SerializationDepth = 3)]
 public sealed record DrScenario
 {
     /// <summary>The kind of failure; null if there is none, or if it is none of these.</summary>

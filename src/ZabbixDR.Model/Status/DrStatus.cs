@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The state of the whole deployment at one point in time. Unknown values are null.</summary>
+[TypeData(nameof(Primary), nameof(HasQuorum), nameof(SyncStandbys), nameof(LossBytes), SerializationDepth = 4)]
 public sealed record DrStatus
 {
     /// <summary>The name of the deployment.</summary>

@@ -5,6 +5,7 @@ namespace ZabbixDR;
 /// itself, without losing data. Warn means that data can be lost. Fail means that an operator must act. Error means
 /// that a fact which decides could not be read.
 /// </summary>
+[TypeData(nameof(Lost), nameof(Status), nameof(Finding), nameof(Remediation))]
 public sealed record DrSurvival : DrCheck
 {
     /// <summary>What is lost: <c>site A</c>, <c>link A-B</c> or the name of a node.</summary>

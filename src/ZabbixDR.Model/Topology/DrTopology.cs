@@ -3,6 +3,7 @@ namespace ZabbixDR;
 /// <summary>
 /// A deployment as the topology file describes it. It contains what should exist, not what was observed.
 /// </summary>
+[TypeData(nameof(Name), nameof(Path), SerializationDepth = 3)]
 public sealed record DrTopology
 {
     /// <summary>The name of the deployment.</summary>

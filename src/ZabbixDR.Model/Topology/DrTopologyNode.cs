@@ -8,6 +8,7 @@ namespace ZabbixDR;
 /// </param>
 /// <param name="SshPort">The SSH port; null for the port in ssh_config(5), or 22.</param>
 /// <param name="Roles">The roles of the node.</param>
+[TypeData(nameof(Name), nameof(Site), nameof(Address), nameof(Roles))]
 public sealed record DrTopologyNode(
     string Name, string Site, string Address, int? SshPort, IReadOnlyList<NodeRole> Roles)
 {

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>An entry of Zabbix's audit log.</summary>
+[TypeData(nameof(Time), nameof(User), nameof(Action), nameof(Resource), nameof(Name), SerializationDepth = 3)]
 public sealed record ZabbixAuditEntry
 {
     /// <summary>The time of the action in whole seconds, by the clock of the frontend or the Zabbix server.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>A Zabbix frontend, and whether it works.</summary>
+[TypeData(nameof(Site), nameof(Uri), nameof(Works), nameof(Reason))]
 public sealed record ZabbixFrontend
 {
     /// <summary>The site; null if the topology does not name this frontend.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>A node of the Zabbix high-availability cluster, from the table ha_node.</summary>
+[TypeData(nameof(Name), nameof(Status), nameof(LastAccess), SerializationDepth = 3)]
 public sealed record ZabbixHaNode
 {
     /// <summary>The HANodeName; empty for a server that runs alone.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>The history and trends that were carried from kept data into the database in use.</summary>
+[TypeData(nameof(Path), nameof(Values), nameof(Trends), nameof(UnpairedCount), SerializationDepth = 2)]
 public sealed record ZabbixHistoryRestore
 {
     /// <summary>The node of the kept data and of the primary.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>A Zabbix proxy, from the database.</summary>
+[TypeData(nameof(Name), nameof(LastAccess), nameof(Age), SerializationDepth = 2)]
 public sealed record ZabbixProxy
 {
     /// <summary>The name in Zabbix.</summary>

@@ -1,6 +1,7 @@
 namespace ZabbixDR;
 
 /// <summary>An item whose values in the kept data were not carried into the database in use.</summary>
+[TypeData(nameof(Host), nameof(Key), nameof(Reason), nameof(Rows), SerializationDepth = 2)]
 public sealed record ZabbixUnpairedItem
 {
     /// <summary>The technical name of its host.</summary>
