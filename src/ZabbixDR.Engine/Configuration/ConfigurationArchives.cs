@@ -6,6 +6,7 @@ using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Files;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Secrets;
+using ZabbixDR.Engine.Store;
 
 namespace ZabbixDR.Engine.Configuration;
 
@@ -237,7 +238,7 @@ public sealed class ConfigurationArchives
         {
             var files = new DirectoryInfo(directory).EnumerateFiles();
             var own = files.Where(file => Names.TimeOf(file.Name) is not null);
-            return [.. Names.NewestFirst(own, file => file.Name)];
+            return [.. StoredBackups.NewestFirst(own, file => Names.TimeOf(file.Name), file => file.Name)];
         }
         catch (DirectoryNotFoundException)
         {

@@ -74,7 +74,7 @@ public static class TestConfigurationBackup
 
             var from = archives.Nodes.Get(node);
             var found = await NodeFiles.StatAsync(from, path, cancellation).ConfigureAwait(false)
-                ?? throw KeptConfigurationBackups.ConfigurationBackupMissing($"{node}:{path}");
+                ?? throw ArchiveStore.ConfigurationBackupMissing($"{node}:{path}");
             file = NamelessFile.Create(Path.GetTempPath());
             await NodeFiles.CopyToAsync(from, path, file, CopyToNode.TimeFor(found.Size), cancellation)
                 .ConfigureAwait(false);

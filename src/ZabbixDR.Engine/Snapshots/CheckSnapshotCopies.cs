@@ -22,7 +22,7 @@ public sealed class CheckSnapshotCopies(DeploymentSession deployment)
         }
 
         var file = files.FirstOrDefault(one => one.Path == path)
-            ?? throw KeptEtcdSnapshots.EtcdSnapshotMissing($"{node}:{path}");
+            ?? throw SnapshotStore.EtcdSnapshotMissing($"{node}:{path}");
         return new EtcdSnapshotCheck
         {
             Node = node,

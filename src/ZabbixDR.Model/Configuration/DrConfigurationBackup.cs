@@ -2,7 +2,7 @@ namespace ZabbixDR;
 
 /// <summary>An archive with the configuration files of the nodes.</summary>
 [TypeData(nameof(Node), nameof(Path), nameof(Status), nameof(Reason), SerializationDepth = 3)]
-public sealed record DrConfigurationBackup
+public sealed record DrConfigurationBackup : IStoredBackup
 {
     /// <summary>The node with the archive; null for the management host.</summary>
     public string? Node { get; init; }

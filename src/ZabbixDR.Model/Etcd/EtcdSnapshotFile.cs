@@ -2,7 +2,7 @@ namespace ZabbixDR;
 
 /// <summary>A snapshot file on the management host, or a copy on a node.</summary>
 [TypeData(nameof(Node), nameof(Path), nameof(CreatedAt), nameof(Status), SerializationDepth = 3)]
-public sealed record EtcdSnapshotFile
+public sealed record EtcdSnapshotFile : IStoredBackup
 {
     /// <summary>The node with the file; null for the management host.</summary>
     public string? Node { get; init; }

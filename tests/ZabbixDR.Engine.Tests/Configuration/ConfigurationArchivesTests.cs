@@ -72,7 +72,7 @@ public sealed partial class ConfigurationArchivesTests
         Assert.Equal((2, backup.Sha256, backup.Size), (tested.Files, tested.Sha256, tested.Size));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(backup.Path));
         var (listed, failures) =
-            await KeptConfigurationBackups.ListAsync(local.Archives, local.Target, CancellationToken.None);
+            await new ArchiveStore(local.Archives, local.Target).ListAsync(false, CancellationToken.None);
         Assert.Empty(failures);
         Assert.Equal((backup.Path, DrConfigurationBackupStatus.Complete), (listed[0].Path, listed[0].Status));
         Assert.Single(listed);
@@ -111,7 +111,7 @@ public sealed partial class ConfigurationArchivesTests
 
         Assert.Equal(DrConfigurationBackupStatus.NotEncrypted, tested.Status);
         Assert.Contains("not encrypted", tested.Reason, StringComparison.Ordinal);
-        var (listed, _) = await KeptConfigurationBackups.ListAsync(local.Archives, other.Target, default);
+        var (listed, _) = await new ArchiveStore(local.Archives, other.Target).ListAsync(false, default);
         Assert.Equal(DrConfigurationBackupStatus.NotEncrypted, Assert.Single(listed).Status);
         var sealedOne = await local.BackUpAsync();
         var error = await Assert.ThrowsAsync<DrException>(() => other.TestAsync(sealedOne.Path));

@@ -6,7 +6,7 @@ namespace ZabbixDR.Tests.Architecture;
 internal sealed class CmdletRules
 {
     private static readonly string[] s_questions =
-        ["AskToChange", "AskToRun", "RunPlanAsync", "ResumeRunAsync", "ShouldProcess"];
+        ["AskAndRemoveAsync", "AskToChange", "AskToRun", "RunPlanAsync", "ResumeRunAsync", "ShouldProcess"];
     private readonly CompiledCode _code;
 
     public CmdletRules(CompiledCode code) => _code = code;

@@ -11,6 +11,7 @@ internal static class Layers
         ["Yaml"],
         ["Files", "Topology"],
         ["Nodes"],
+        ["Store"],
         ["Etcd", "Patroni", "Postgres", "PgBackRest", "Configuration"],
         ["Zabbix"],
         ["Deployment"],

@@ -8,11 +8,11 @@ public sealed class PlatformTests
     private static readonly string[] s_local =
     [
         "AppendedLine", "ArchiveReader", "ConfigurationArchiveFile", "ConfigurationArchives", "ConfigurationRetention",
-        "CopyConfigurationBackup", "CopyEtcdSnapshot", "CopySeed", "DiscoverPatroni", "DiscoveredDeployment",
+        "ArchiveStore", "BackupStore`1", "StoredBackups", "CopySeed", "DiscoverPatroni", "DiscoveredDeployment",
         "DraftDefaults", "DurableFile", "EtcdRestorePlan", "EtcdSnapshotCopies", "ExportReport", "ExportRunbook",
-        "FetchConfigurationBackup", "FetchFile", "FilePattern", "JobTrial", "KeptConfigurationBackups", "LocalFiles",
+        "FetchFile", "FilePattern", "JobTrial", "LocalFiles",
         "LostFile", "ModuleRun", "NamedPath", "NamelessFile", "NewestArchive", "PlaceholderDraft", "PrepareFiles",
-        "PutPatroniConfiguration", "RebuildPossible", "RelayedSocket", "RemoveConfigurationBackup", "RunbookCurrent",
+        "PutPatroniConfiguration", "RebuildPossible", "RelayedSocket", "RunbookCurrent",
         "SaveTopology", "ScriptedArchive", "ScriptedBackups", "ScriptedName", "SnapshotRetention", "SshConfigReader",
         "SshKeygen", "SshRoute", "SshTokens", "StateFiles", "TaskTimers", "TestConfigurationBackup", "ThisMachine",
         "TopologyBuilder", "TopologyReader", "TopologyText", "VerdictHook", "WholeFile", "WindowsShell", "YamlWriter",

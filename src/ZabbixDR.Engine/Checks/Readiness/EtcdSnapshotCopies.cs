@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Etcd.Snapshots;
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Snapshots;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
@@ -44,5 +43,6 @@ internal sealed class EtcdSnapshotCopies : NodeCheck<(string Directory, string? 
         return (directory, recent.FirstOrDefault(name => SnapshotName.Read(name, []).At is null));
     }
 
-    protected override IReadOnlyList<INode> Nodes(CheckContext context) => CopyEtcdSnapshot.Places(context.Deployment);
+    protected override IReadOnlyList<INode> Nodes(CheckContext context) =>
+        [.. context.Deployment.Topology.Etcd!.SnapshotCopies.Select(context.Deployment.Nodes.Get)];
 }

@@ -40,22 +40,6 @@ internal sealed partial class ArchiveName
             ? time
             : null;
 
-    /// <summary>
-    /// Sorts archives by the time in their names. Nothing else is known of a copy on a node. A time that is still to
-    /// come is that of a wrong clock: such an archive is the last one, or it would be the newest one for years.
-    /// </summary>
-    /// <param name="archives">The archives.</param>
-    /// <param name="nameOf">Returns the name of an archive.</param>
-    public IOrderedEnumerable<T> NewestFirst<T>(IEnumerable<T> archives, Func<T, string> nameOf)
-    {
-        // Another machine that makes archives may be a little ahead.
-        var latest = Clock.Now.AddDays(1);
-        return archives.OrderBy(archive => TimeOf(nameOf(archive)) > latest)
-            .ThenByDescending(archive => TimeOf(nameOf(archive)))
-            .ThenByDescending(archive => nameOf(archive).Length)
-            .ThenByDescending(nameOf, StringComparer.Ordinal);
-    }
-
     /// <summary>Whether a name is that of an encrypted archive.</summary>
     public static bool IsSealed(string name) => name.EndsWith(SealedExtension, StringComparison.Ordinal);
 

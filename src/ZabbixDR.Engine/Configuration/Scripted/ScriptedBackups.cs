@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Store;
 
 namespace ZabbixDR.Engine.Configuration.Scripted;
 
@@ -18,19 +19,14 @@ public static class ScriptedBackups
         ConfigurationArchives archives, string directory, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(archives);
-        var (backups, silent) = (new List<DrConfigurationBackup>(), new List<string>());
-        var onNodes = archives.Nodes.All.ForEachAsync(ListAsync, NodeFanOut.DefaultThrottleLimit, cancellation);
-        await foreach (var outcome in onNodes.ConfigureAwait(false))
-        {
-            backups.AddRange(outcome.Value ?? []);
-            silent.AddRange(outcome.Failure is null ? [] : [outcome.Node.Name]);
-        }
-
+        var (backups, unlisted) = await StoredBackups.ListAsync(archives.Nodes.All, ListAsync, cancellation)
+            .ConfigureAwait(false);
+        var silent = unlisted.ConvertAll(one => one.Node);
         foreach (var file in Here(archives, directory))
         {
             var (manifest, failure) = await DrException
                 .TryAsync(() => archives.ReadManifestAsync(file.FullName, cancellation)).ConfigureAwait(false);
-            backups.Add(manifest?.Describe(file) ?? KeptConfigurationBackups.Describe(file, failure!));
+            backups.Add(manifest?.Describe(file) ?? ArchiveStore.Describe(file, failure!));
         }
 
         var marked = backups.Select(

@@ -86,21 +86,6 @@ internal static class SnapshotErrors
         $"its SHA-256 is {found}, but that of the snapshot is {expected}",
         "Remove the copy, and do not restore from it. Check the memory and the storage of that node.");
 
-    /// <summary>Opens a snapshot on this machine to copy it.</summary>
-    /// <exception cref="DrException"><c>SnapshotFileUnreadable</c>.</exception>
-    public static FileStream Open(string file)
-    {
-        try
-        {
-            const FileOptions Options = FileOptions.Asynchronous | FileOptions.SequentialScan;
-            return new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.Read, 0, Options);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw SnapshotFileUnreadable(file, error);
-        }
-    }
-
     /// <error>The etcd snapshot file does not exist.</error>
     public static DrException SnapshotFileMissing(string file) => DrException.Of(
         DrErrorKind.NotFound,

@@ -1,72 +1,36 @@
+using ZabbixDR.Engine.Store;
+
 namespace ZabbixDR.Engine.Etcd.Snapshots;
 
 /// <summary>
-/// Chooses the snapshots to remove. Each location is treated by itself, since the other ones may be out of reach when a
-/// snapshot is needed. The newest valid snapshot stays, both by time and by revision. These may be two files: if a
-/// clock was ahead, an old snapshot is the newest by time; if a restore took revisions back, an old snapshot is the
-/// newest by revision.
+/// The newest valid snapshot stays, both by time and by revision. These may be two files: if a clock was ahead, an old
+/// snapshot is the newest by time; if a restore took revisions back, an old snapshot is the newest by revision. A newer
+/// file that could not be read stays too, because it may be valid.
 /// </summary>
-public static class SnapshotRetention
+/// <param name="all">The snapshots of all places, verified.</param>
+internal sealed class SnapshotRetention(IReadOnlyList<EtcdSnapshotFile> all) : BackupRetention<EtcdSnapshotFile>
 {
-    /// <summary>Applies the rules.</summary>
-    /// <param name="kept">All snapshots, verified.</param>
-    /// <param name="asked">The snapshots to consider; null for all.</param>
-    /// <param name="before">Removes only snapshots older than this; null for any age.</param>
-    /// <param name="keepLast">
-    /// How many of the newest valid snapshots stay, with all files that are newer than the last of them; null for no
-    /// such rule.
-    /// </param>
-    /// <returns>The snapshots to remove, the oldest first, and why other selected files stay.</returns>
-    public static SnapshotRetentionResult Choose(
-        IReadOnlyCollection<EtcdSnapshotFile> kept,
-        IReadOnlyCollection<EtcdSnapshotFile>? asked,
-        DateTimeOffset? before,
-        int? keepLast)
-    {
-        var removable = new List<EtcdSnapshotFile>();
-        var failures = new List<DrException>();
-        var spared = new List<EtcdSnapshotFile>();
-        foreach (var location in kept.GroupBy(file => file.Node))
-        {
-            var valid = location.Where(file => file.Status == EtcdSnapshotStatus.Valid)
-                .OrderByDescending(file => file.CreatedAt)
-                .ThenByDescending(file => file.Path, StringComparer.Ordinal).ToList();
-            var selected = location.Where(file => asked is null || asked.Any(one => IsSame(one, file)))
-                .Where(file => before is null || file.CreatedAt < before)
-                .Where(file => keepLast is not { } count
-                    || (valid.Count >= count && file.CreatedAt < valid[count - 1].CreatedAt))
-                .OrderBy(file => file.CreatedAt)
-                .ToList();
-            if (selected.Count == 0)
-            {
-                continue;
-            }
+    protected override Task<List<EtcdSnapshotFile>> FindUsableAsync(
+        IEnumerable<EtcdSnapshotFile> place, int count, CancellationToken cancellation) =>
+        Task.FromResult(place.Where(file => file.Status == EtcdSnapshotStatus.Valid).ToList());
 
-            if (valid.Count == 0)
-            {
-                failures.Add(SnapshotNoneValid(location.Key, selected.Count));
-            }
-            else
-            {
-                var latest = valid.OrderByDescending(file => Revision(file, kept)).First();
-                List<EtcdSnapshotFile> newest = [valid[0], latest];
-                removable.AddRange(selected.Except(newest));
-                spared.AddRange(selected.Intersect(newest));
-            }
-        }
+    protected override IEnumerable<EtcdSnapshotFile> Needed(
+        IEnumerable<EtcdSnapshotFile> place, List<EtcdSnapshotFile> usable) =>
+    [
+        usable.MaxBy(file => file.CreatedAt)!,
+        usable.OrderByDescending(Revision).First(),
+        .. place.Where(file => file.Status is null && file.CreatedAt >= usable[0].CreatedAt),
+    ];
 
-        failures.AddRange(asked?.Where(one => !kept.Any(file => IsSame(one, file))).Select(SnapshotNotKept) ?? []);
-        return new SnapshotRetentionResult(removable, spared, failures);
-    }
+    protected override DrException NoneUsable(string? node, int selected) => SnapshotNoneValid(node, selected);
+
+    protected override DrException NotKept(EtcdSnapshotFile file) => SnapshotNotKept(file);
 
     // A node reports no revision: it is that of the file with the same name and size on this machine.
-    private static long? Revision(EtcdSnapshotFile file, IEnumerable<EtcdSnapshotFile> kept) => kept
+    private long? Revision(EtcdSnapshotFile file) => all
         .Where(one => one.Size == file.Size && one.Status == EtcdSnapshotStatus.Valid
             && Path.GetFileName(one.Path) == Path.GetFileName(file.Path))
         .Max(one => one.Revision);
-
-    private static bool IsSame(EtcdSnapshotFile one, EtcdSnapshotFile other) =>
-        one.Node == other.Node && one.Path == other.Path;
 
     /// <error>A place has no valid etcd snapshot, so none was removed there.</error>
     private static DrException SnapshotNoneValid(string? node, int selected) => DrException.Of(

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using ZabbixDR.Engine.Etcd.Bolt;
+using ZabbixDR.Engine.Store;
 
 namespace ZabbixDR.Engine.Etcd.Snapshots;
 
@@ -15,7 +16,7 @@ internal static class SnapshotsHere
         try
         {
             var files = new DirectoryInfo(folder).EnumerateFiles($"{SnapshotName.Prefix}*{SnapshotName.Extension}");
-            return [.. files.Select(file => Describe(file, members)).OrderByDescending(file => file.CreatedAt)];
+            return StoredBackups.NewestFirst(files.Select(file => Describe(file, members)));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using ZabbixDR.Engine;
 using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Store;
 using ZabbixDR.Engine.Nodes;
@@ -42,7 +43,7 @@ namespace ZabbixDR.Commands.Configuration;
 /// <seealso cref="Recovery.RestoreDrConfigurationCommand"/>
 [Cmdlet(VerbsData.Backup, "DrConfiguration", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(DrConfigurationBackup))]
-public sealed class BackupDrConfigurationCommand : DeploymentCmdlet
+public sealed class BackupDrConfigurationCommand : StoreCmdlet
 {
     /// <summary>
     /// Directory for the archive. It is created if it does not exist. Default: configuration.directory of the topology.
@@ -69,7 +70,9 @@ public sealed class BackupDrConfigurationCommand : DeploymentCmdlet
     {
         var archives = Deployment.Configuration;
         var directory = archives.Directory(FileSystemPath(Directory));
-        if (AskToChange(Target(directory), $"Write the configuration of {Deployment.Topology.Nodes.Count} nodes")
+        var store = new ArchiveStore(archives, directory);
+        var target = directory + store.DescribeKeeping(expires: Directory is null);
+        if (AskToChange(target, $"Write the configuration of {Deployment.Topology.Nodes.Count} nodes")
             is not { } permit)
         {
             return;
@@ -84,39 +87,17 @@ public sealed class BackupDrConfigurationCommand : DeploymentCmdlet
             WriteWarning(lost);
         }
 
-        if (outcome.Backup is null)
+        if (outcome.Backup is not { } backup)
         {
             return;
         }
 
-        var (backup, failures) = await CopyConfigurationBackup.RunAsync(archives, outcome.Backup, permit, cancellation);
-        WriteFailuresLast(failures);
-        WriteObject(backup);
+        var copies = await store.CopyAsync(backup.Path, backup.Sha256!, permit, cancellation);
+        WriteFailuresLast(copies.Select(copy => copy.Failure).OfType<DrException>());
+        WriteObject(backup with { Copies = [.. copies.Where(copy => copy.Failure is null).Select(copy => copy.Node)] });
         if (Directory is null)
         {
-            await ExpireAsync(directory, permit, cancellation);
+            await ExpireAsync(store, permit, cancellation);
         }
-    }
-
-    private string Target(string directory)
-    {
-        var settings = Deployment.Topology.Configuration;
-        var copies = settings?.Copies.Count > 0 ? $", with copies on {string.Join(", ", settings.Copies)}" : "";
-        var expiry = Directory is null && settings?.KeepDays is { } days
-            ? $", and remove archives older than {days} days"
-            : "";
-        return directory + copies + expiry;
-    }
-
-    private async Task ExpireAsync(string directory, ChangePermit permit, CancellationToken cancellation)
-    {
-        var (removed, failures) = await RemoveConfigurationBackup.ExpireAsync(
-            Deployment.Configuration, directory, permit, cancellation);
-        foreach (var backup in removed)
-        {
-            WriteVerbose($"Removed {backup.Location}, which is older than configuration.keepDays.");
-        }
-
-        WriteFailuresLast(failures);
     }
 }

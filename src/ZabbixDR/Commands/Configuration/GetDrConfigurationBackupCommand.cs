@@ -62,7 +62,7 @@ public sealed class GetDrConfigurationBackupCommand : NamedCmdlet
     {
         var archives = Deployment.Configuration;
         var directory = archives.Directory(FileSystemPath(Directory));
-        var (backups, failures) = await KeptConfigurationBackups.ListAsync(archives, directory, cancellation);
+        var (backups, failures) = await new ArchiveStore(archives, directory).ListAsync(verify: false, cancellation);
         foreach (var failure in failures)
         {
             WriteFailure(failure);
@@ -77,7 +77,7 @@ public sealed class GetDrConfigurationBackupCommand : NamedCmdlet
         var named = Names.Choose(
             backups.Concat(scripted).ToList(),
             NamesOf,
-            name => WriteFailure(KeptConfigurationBackups.ConfigurationBackupMissing(name)));
+            name => WriteFailure(ArchiveStore.ConfigurationBackupMissing(name)));
         WriteObject(named, enumerateCollection: true);
     }
 

@@ -1,8 +1,5 @@
 using System.Management.Automation;
-using ZabbixDR.Engine;
-using ZabbixDR.Engine.Configuration;
 using ZabbixDR.Engine.Configuration.Store;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 
@@ -18,6 +15,7 @@ namespace ZabbixDR.Commands.Configuration;
 /// file of a service, such as zabbix_server.conf, which newer ones lack. A warning tells if a rule selected one of
 /// them. To find them, it reads the newest archives completely: damaged ones do not count. If a place has no usable
 /// archive, it removes nothing there and reports an error (ConfigurationBackupNoneUsable).</para>
+/// <para>A file that is dated more than a day ahead does not count for -KeepLast, and no rule removes it.</para>
 /// </remarks>
 /// <example>
 /// <code>Remove-DrConfigurationBackup -OlderThan 30d -KeepLast 5 -Confirm:$false</code>
@@ -32,7 +30,7 @@ namespace ZabbixDR.Commands.Configuration;
 /// <seealso cref="BackupDrConfigurationCommand"/>
 [Cmdlet(VerbsCommon.Remove, "DrConfigurationBackup", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrConfigurationBackup))]
-public sealed class RemoveDrConfigurationBackupCommand : DeploymentCmdlet
+public sealed class RemoveDrConfigurationBackupCommand : StoreCmdlet
 {
     private readonly List<DrConfigurationBackup> _asked = [];
 
@@ -68,58 +66,13 @@ public sealed class RemoveDrConfigurationBackupCommand : DeploymentCmdlet
     protected override async Task EndAsync(CancellationToken cancellation)
     {
         var archives = Deployment.Configuration;
-        var directory = archives.Directory(FileSystemPath(Directory));
-        if (_asked.Count == 0 && OlderThan is null && KeepLast is null)
-        {
-            throw RemoveConfigurationBackup.RetentionUnset();
-        }
-
-        var before = OlderThan is { } age ? DateTimeOffset.UtcNow - age : (DateTimeOffset?)null;
-        var (kept, failures) = await KeptConfigurationBackups.ListAsync(archives, directory, cancellation);
-        var silent = failures.Select(failure => failure.Node).OfType<string>().ToList();
-        var asked = _asked.Where(backup => backup.Node is null || !silent.Contains(backup.Node)).ToList();
-        foreach (var scripted in asked.Where(backup => !backup.HasManifest))
+        var store = new ArchiveStore(archives, archives.Directory(FileSystemPath(Directory)));
+        foreach (var scripted in _asked.Where(backup => !backup.HasManifest))
         {
             WriteWarning($"{scripted.Location} stays: a script made it. If it is not needed, delete the file.");
         }
 
-        asked.RemoveAll(backup => !backup.HasManifest);
-        var rules = await RemoveConfigurationBackup.RetentionAsync(archives, directory, cancellation);
-        var chosen = await rules.ChooseAsync(kept, _asked.Count > 0 ? asked : null, before, KeepLast, cancellation);
-        foreach (var failure in failures.Concat(chosen.Failures))
-        {
-            WriteFailure(failure);
-        }
-
-        foreach (var spared in chosen.Spared)
-        {
-            WriteWarning($"{spared.Location} stays: it is the newest complete or usable archive there, "
-                + "or the newest one with the main files of a node.");
-        }
-
-        foreach (var backup in chosen.Removable)
-        {
-            if (AskToChange(backup.Location, "Remove configuration archive") is { } permit)
-            {
-                await RemoveAsync(archives, backup, permit, cancellation);
-            }
-        }
-    }
-
-    private async Task RemoveAsync(
-        ConfigurationArchives archives,
-        DrConfigurationBackup backup,
-        ChangePermit permit,
-        CancellationToken cancellation)
-    {
-        try
-        {
-            await RemoveConfigurationBackup.RunAsync(archives, backup, permit, cancellation);
-            WriteObject(backup);
-        }
-        catch (DrException failure)
-        {
-            WriteFailure(failure);
-        }
+        var own = _asked.Count > 0 ? _asked.Where(backup => backup.HasManifest) : null;
+        await AskAndRemoveAsync(store, own, OlderThan, KeepLast, cancellation);
     }
 }

@@ -126,7 +126,7 @@ public sealed class RestoreEtcdSnapshotCommand : RunCmdlet
     {
         if (Path.Length == 0 && MyInvocation.ExpectingInput)
         {
-            throw KeptEtcdSnapshots.EtcdSnapshotUnnamed();
+            throw SnapshotStore.EtcdSnapshotUnnamed();
         }
 
         var file = Path.Length == 0 ? null : await FileAsync(cancellation);
@@ -149,13 +149,13 @@ public sealed class RestoreEtcdSnapshotCommand : RunCmdlet
             return FileSystemPath(Path);
         }
 
-        var action = $"Copy it to {Deployment.Etcd.SnapshotDirectory(null)}, to restore etcd from it";
-        if (!Ask(() => ShouldProcess($"{Path} on {Node}", action)))
+        var folder = Deployment.Etcd.SnapshotDirectory(null);
+        if (!Ask(() => ShouldProcess($"{Path} on {Node}", $"Copy it to {folder}, to restore etcd from it")))
         {
             return null;
         }
 
         using var progress = Progress($"Copying {System.IO.Path.GetFileName(Path)} from {Node}");
-        return await FetchEtcdSnapshot.RunAsync(Deployment, Node, Path, progress, cancellation);
+        return await new SnapshotStore(Deployment, folder, progress).FetchAsync(Node, Path, cancellation);
     }
 }

@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Snapshots;
+using ZabbixDR.Engine.Store;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 
@@ -10,7 +11,7 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <remarks>
 /// <para>It lists the files that Save-EtcdSnapshot wrote: in etcd.snapshots.directory on the management host, and in
 /// etcd.snapshots.nodeDirectory on the nodes in etcd.snapshots.copies. Revision is known only for files on the
-/// management host.</para>
+/// management host. A snapshot that is dated more than a day ahead shows a wrong clock, and is the last one.</para>
 /// <para>It also lists etcd-snapshot-*.db in /var/lib/etcd/backup on all members of etcd, where a script of your own
 /// may have saved them. Pipe one to Restore-EtcdSnapshot to restore it. This needs the sudo profile Operate.</para>
 /// <para>With -Verify, every file is read completely where it is stored, and Status tells if the checksum at its end is
@@ -74,8 +75,9 @@ public sealed class GetEtcdSnapshotCommand : NamedCmdlet
     {
         var folder = Deployment.Etcd.SnapshotDirectory(Directory is null ? null : FileSystemPath(Directory));
         using var progress = Progress("Listing etcd snapshots");
-        var listing = HandMadeEtcdSnapshots.ListAsync(Deployment, Verify, cancellation);
-        var (kept, failures) = await KeptEtcdSnapshots.ListAsync(Deployment, folder, Verify, progress, cancellation);
+        var store = new SnapshotStore(Deployment, folder, progress);
+        var listing = store.ListScriptedAsync(Verify, cancellation);
+        var (kept, failures) = await store.ListAsync(Verify, cancellation);
         foreach (var failure in failures)
         {
             WriteFailure(failure);
@@ -87,8 +89,8 @@ public sealed class GetEtcdSnapshotCommand : NamedCmdlet
             WriteWarning(warning);
         }
 
-        List<EtcdSnapshotFile> files = [.. kept.Concat(others).OrderByDescending(file => file.CreatedAt)];
-        var named = Names.Choose(files, NamesOf, name => WriteFailure(KeptEtcdSnapshots.EtcdSnapshotMissing(name)));
+        var files = StoredBackups.NewestFirst(kept.Concat(others));
+        var named = Names.Choose(files, NamesOf, name => WriteFailure(SnapshotStore.EtcdSnapshotMissing(name)));
         WriteObject(named, enumerateCollection: true);
     }
 

@@ -1,7 +1,4 @@
 using System.Management.Automation;
-using ZabbixDR.Engine;
-using ZabbixDR.Engine.Etcd.Snapshots;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Snapshots;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
@@ -19,6 +16,7 @@ namespace ZabbixDR.Commands.Snapshots;
 /// are stored, to find the valid ones: damaged ones do not count. If a place has no valid snapshot, it removes nothing
 /// there and reports an error (SnapshotNoneValid). A node that cannot be asked is also an error; the other places are
 /// done. A snapshot that is being written has another name and is not seen.</para>
+/// <para>A file that is dated more than a day ahead does not count for -KeepLast, and no rule removes it.</para>
 /// </remarks>
 /// <example>
 /// <code>Remove-EtcdSnapshot -OlderThan 7d -KeepLast 5 -Confirm:$false</code>
@@ -33,7 +31,7 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <seealso cref="SaveEtcdSnapshotCommand"/>
 [Cmdlet(VerbsCommon.Remove, "EtcdSnapshot", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdSnapshotFile))]
-public sealed class RemoveEtcdSnapshotCommand : DeploymentCmdlet
+public sealed class RemoveEtcdSnapshotCommand : StoreCmdlet
 {
     private readonly List<EtcdSnapshotFile> _asked = [];
 
@@ -70,57 +68,8 @@ public sealed class RemoveEtcdSnapshotCommand : DeploymentCmdlet
     protected override async Task EndAsync(CancellationToken cancellation)
     {
         var folder = Deployment.Etcd.SnapshotDirectory(Directory is null ? null : FileSystemPath(Directory));
-        if (_asked.Count == 0 && OlderThan is null && KeepLast is null)
-        {
-            throw RetentionUnset();
-        }
-
-        var before = OlderThan is { } age ? DateTimeOffset.UtcNow - age : (DateTimeOffset?)null;
         using var progress = Progress("Removing etcd snapshots");
-        var (kept, failures) = await KeptEtcdSnapshots.ListAsync(
-            Deployment, folder, verify: true, progress, cancellation);
-        var silent = failures.Select(failure => failure.Node).OfType<string>().ToList();
-        var asked = _asked.Where(file => file.Node is null || !silent.Contains(file.Node)).ToList();
-        var chosen = SnapshotRetention.Choose(kept, _asked.Count > 0 ? asked : null, before, KeepLast);
-        foreach (var failure in failures.Concat(chosen.Failures))
-        {
-            WriteFailure(failure);
-        }
-
-        foreach (var spared in chosen.Spared)
-        {
-            WriteWarning($"{Place(spared)} stays: it is the newest valid snapshot there, by time or by revision.");
-        }
-
-        foreach (var file in chosen.Removable)
-        {
-            if (AskToChange(Place(file), "Remove etcd snapshot") is { } permit)
-            {
-                await RemoveAsync(file, permit, cancellation);
-            }
-        }
+        var store = new SnapshotStore(Deployment, folder, progress);
+        await AskAndRemoveAsync(store, _asked.Count > 0 ? _asked : null, OlderThan, KeepLast, cancellation);
     }
-
-    private async Task RemoveAsync(EtcdSnapshotFile file, ChangePermit permit, CancellationToken cancellation)
-    {
-        try
-        {
-            await RemoveEtcdSnapshot.RunAsync(Deployment, file, permit, cancellation);
-            WriteObject(file);
-        }
-        catch (DrException failure)
-        {
-            WriteFailure(failure);
-        }
-    }
-
-    private static string Place(EtcdSnapshotFile file) => file.Node is null ? file.Path : $"{file.Node}:{file.Path}";
-
-    /// <error>Neither a retention rule nor a file to remove was given.</error>
-    private static DrException RetentionUnset() => DrException.Of(
-        DrErrorKind.InvalidInput,
-        null,
-        "Removing etcd snapshots",
-        "no rule and no snapshot was given",
-        "Give -OlderThan, -KeepLast or both, or pipe the snapshots to remove.");
 }

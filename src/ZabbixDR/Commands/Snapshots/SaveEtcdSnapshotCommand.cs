@@ -1,6 +1,5 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Snapshots;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
@@ -36,7 +35,7 @@ namespace ZabbixDR.Commands.Snapshots;
 /// <seealso cref="Schedules.InstallDrScheduleCommand"/>
 [Cmdlet(VerbsData.Save, "EtcdSnapshot", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(EtcdSnapshot))]
-public sealed class SaveEtcdSnapshotCommand : DeploymentCmdlet
+public sealed class SaveEtcdSnapshotCommand : StoreCmdlet
 {
     /// <summary>
     /// Member that gives the snapshot, by its name in the topology or the address of its endpoint. Default: the healthy
@@ -60,12 +59,10 @@ public sealed class SaveEtcdSnapshotCommand : DeploymentCmdlet
     {
         var folder = Deployment.Etcd.SnapshotDirectory(Directory is null ? null : FileSystemPath(Directory));
         var source = await Deployment.Etcd.ChooseSnapshotSourceAsync(Endpoint, cancellation);
-        var places = CopyEtcdSnapshot.Places(Deployment);
-        var copies = places.Count == 0 ? "" : $", with copies on {string.Join(", ", places.Select(node => node.Name))}";
-        var expiry = Directory is null && Deployment.Topology.Etcd!.SnapshotKeepDays is { } days
-            ? $", and remove those older than {days} days"
-            : "";
-        if (AskToChange($"{source.Name} to {folder}{copies}{expiry}", "Save etcd snapshot") is not { } permit)
+        using var progress = Progress($"Saving etcd snapshot from {source.Name}");
+        var store = new SnapshotStore(Deployment, folder, progress);
+        var keeping = store.DescribeKeeping(expires: Directory is null);
+        if (AskToChange($"{source.Name} to {folder}{keeping}", "Save etcd snapshot") is not { } permit)
         {
             return;
         }
@@ -76,7 +73,6 @@ public sealed class SaveEtcdSnapshotCommand : DeploymentCmdlet
         }
 
         var kept = Deployment.Etcd.NewestSnapshotIn(folder);
-        using var progress = Progress($"Saving etcd snapshot from {source.Name}");
         var snapshot = await source.SaveAsync(folder, progress, cancellation);
         if (snapshot.Revision < kept?.Revision)
         {
@@ -85,41 +81,19 @@ public sealed class SaveEtcdSnapshotCommand : DeploymentCmdlet
                 + $"Either the cluster was restored or bootstrapped again, or {source.Name} is behind.");
         }
 
-        WriteObject(await CopyAsync(snapshot, permit, cancellation));
+        var copies = new List<EtcdSnapshotCopy>();
+        var outcomes = await store.CopyAsync(snapshot.Path, snapshot.Sha256, permit, cancellation);
+        foreach (var (node, path, failure) in outcomes)
+        {
+            WriteFailuresLast(failure is null ? [] : [failure]);
+            copies.Add(new() { Node = node, Path = path, IsProven = failure is null, Reason = failure?.Message });
+        }
+
+        WriteObject(snapshot with { Copies = copies });
         if (Directory is null)
         {
-            await ExpireAsync(folder, permit, cancellation);
+            progress.Begin("Removing old etcd snapshots", new("Listing them"));
+            await ExpireAsync(store, permit, cancellation);
         }
-    }
-
-    private async Task ExpireAsync(string folder, ChangePermit permit, CancellationToken cancellation)
-    {
-        using var progress = Progress("Removing old etcd snapshots");
-        var (removed, failures) = await ExpireEtcdSnapshots.RunAsync(
-            Deployment, folder, permit, progress, cancellation);
-        foreach (var file in removed)
-        {
-            var place = file.Node is null ? file.Path : $"{file.Node}:{file.Path}";
-            WriteVerbose($"Removed {place}, which is older than etcd.snapshots.keepDays.");
-        }
-
-        WriteFailuresLast(failures);
-    }
-
-    private async Task<EtcdSnapshot> CopyAsync(
-        EtcdSnapshot snapshot, ChangePermit permit, CancellationToken cancellation)
-    {
-        var copies = new List<EtcdSnapshotCopy>();
-        await foreach (var outcome in CopyEtcdSnapshot.RunAsync(Deployment, snapshot, permit, cancellation))
-        {
-            if (outcome.Failure is not null)
-            {
-                WriteFailuresLast([outcome.Failure]);
-            }
-
-            copies.Add(outcome.Value ?? CopyEtcdSnapshot.Failed(Deployment, snapshot, outcome));
-        }
-
-        return snapshot with { Copies = copies };
     }
 }

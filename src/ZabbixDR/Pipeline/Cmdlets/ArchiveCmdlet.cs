@@ -54,14 +54,14 @@ public abstract class ArchiveCmdlet : DeploymentCmdlet
 
     private async Task<string> FetchAsync(string path, CancellationToken cancellation)
     {
-        var own = Deployment.Configuration;
-        if (FetchConfigurationBackup.NodeOf(own, path) is null)
+        if (path.Split(":/", 2) is not [var node, var rest] || Deployment.Topology.Nodes.All(one => one.Name != node))
         {
             return FileSystemPath(path);
         }
 
         using var progress = Progress($"Fetching {path}");
-        return await FetchConfigurationBackup.RunAsync(own, path, Directory(), progress, cancellation);
+        var store = new ArchiveStore(Deployment.Configuration, Directory());
+        return await store.FetchAsync(node, $"/{rest}", progress, cancellation);
     }
 
     // -WhatIf leaves nothing behind, but shows what is in the archive. A saved plan needs the file when it is run.

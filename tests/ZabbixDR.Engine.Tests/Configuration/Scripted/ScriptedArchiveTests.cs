@@ -27,7 +27,7 @@ public sealed class ScriptedArchiveTests
 
         var tested = await TestConfigurationBackup.RunAsync(here.Archives, null, archive, default);
         var (listed, _) = await ScriptedBackups.ListAsync(here.Archives, here.Archives.Directory(), default);
-        var (expiring, _) = await KeptConfigurationBackups.ListAsync(here.Archives, here.Archives.Directory(), default);
+        var (expiring, _) = await new ArchiveStore(here.Archives, here.Archives.Directory()).ListAsync(false, default);
 
         Assert.Equal(
             (DrConfigurationBackupStatus.NoManifest, false, 2 * tested.Nodes.Count, nodes),

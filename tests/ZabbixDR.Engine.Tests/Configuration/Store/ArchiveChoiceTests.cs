@@ -48,9 +48,9 @@ public sealed class ArchiveChoiceTests
         var newest = await here.BackUpAsync();
         var last = await here.BackUpAsync("pg-a");
 
-        var rules = await RemoveConfigurationBackup.RetentionAsync(archives, archives.Directory(), default);
-        var (kept, _) = await KeptConfigurationBackups.ListAsync(archives, archives.Directory(), default);
-        var chosen = await rules.ChooseAsync(kept, null, null, keepLast: 1, default);
+        var store = new ArchiveStore(archives, archives.Directory());
+        var (kept, _) = await store.ListAsync(verify: false, default);
+        var chosen = await store.ChooseAsync(kept.Skip(1), null, null, default);
         Assert.Equal([older], chosen.Spared.Select(backup => backup.Path));
         Assert.Equal([newest], chosen.Removable.Select(backup => backup.Path));
         Assert.Equal(last, kept[0].Path);
@@ -95,7 +95,7 @@ public sealed class ArchiveChoiceTests
         File.Copy(older, wrong);
 
         var found = Assert.Single(await here.Archives.FindNewestAsync(here.Nodes.All, CancellationToken.None));
-        var (listed, _) = await KeptConfigurationBackups.ListAsync(here.Archives, here.Archives.Directory(), default);
+        var (listed, _) = await new ArchiveStore(here.Archives, here.Archives.Directory()).ListAsync(false, default);
 
         Assert.Equal(newest, found.Path);
         Assert.Equal([newest, older, wrong], listed.Select(backup => backup.Path));
@@ -119,7 +119,7 @@ public sealed class ArchiveChoiceTests
 
         // "other 1" and "other_1" give the same names.
         File.Move(theirs, theirs.Replace("-local-", "-other-", StringComparison.Ordinal));
-        var (listed, _) = await KeptConfigurationBackups.ListAsync(other, other.Directory(), default);
+        var (listed, _) = await new ArchiveStore(other, other.Directory()).ListAsync(false, default);
         Assert.Empty(listed);
     }
 

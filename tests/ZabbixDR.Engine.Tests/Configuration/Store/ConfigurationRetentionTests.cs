@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Configuration.Store;
+using ZabbixDR.Engine.Store;
 
 namespace ZabbixDR.Engine.Tests.Configuration.Store;
 
@@ -13,8 +14,8 @@ public sealed class ConfigurationRetentionTests
         var result = await ChooseAsync(
             30, null, "40 Damaged", "41 Partial", "50 Partial", "60 Complete", "70 Complete");
 
-        Assert.Equal(["40", "50", "70"], Names(result.Removable));
-        Assert.Equal(["41", "60"], Names(result.Spared));
+        Assert.Equal(["70", "50", "40"], Names(result.Removable));
+        Assert.Equal(["60", "41"], Names(result.Spared));
         Assert.Empty(result.Failures);
     }
 
@@ -40,7 +41,7 @@ public sealed class ConfigurationRetentionTests
     {
         var result = await ChooseAsync(0, 2, "1 Complete", "2 Damaged", "3 Complete", "4 Complete", "5 Damaged");
 
-        Assert.Equal(["4", "5"], Names(result.Removable));
+        Assert.Equal(["5", "4"], Names(result.Removable));
     }
 
     [Fact]
@@ -49,6 +50,17 @@ public sealed class ConfigurationRetentionTests
         var result = await ChooseAsync(0, 3, "1 Complete", "2 Complete", "-3000 Complete");
 
         Assert.Empty(result.Removable);
+    }
+
+    [Fact]
+    public async Task KeepLast_removes_no_archive_from_the_future_and_none_of_the_same_second()
+    {
+        DrConfigurationBackup[] kept =
+            [Backup("01 Complete"), Backup("1 Complete"), Backup("2 Complete"), Backup("-30000 Complete")];
+
+        var result = await Rules().ChooseAsync(kept, null, null, keepLast: 1, CancellationToken.None);
+
+        Assert.Equal(["2"], Names(result.Removable));
     }
 
     [Fact]
@@ -91,7 +103,8 @@ public sealed class ConfigurationRetentionTests
         return Task.FromResult(backup);
     });
 
-    private Task<ConfigurationRetentionResult> ChooseAsync(int days, int? keepLast, params string[] backups) =>
+    private Task<RetentionResult<DrConfigurationBackup>> ChooseAsync(
+        int days, int? keepLast, params string[] backups) =>
         Rules().ChooseAsync(
             [.. backups.Select(Backup)], null, s_now.AddDays(-days), keepLast, CancellationToken.None);
 }

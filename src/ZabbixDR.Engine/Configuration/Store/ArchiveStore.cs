@@ -1,0 +1,108 @@
+using ZabbixDR.Engine.Configuration.Archive;
+using ZabbixDR.Engine.Configuration.Scripted;
+using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Store;
+
+namespace ZabbixDR.Engine.Configuration.Store;
+
+/// <summary>The configuration archives in a directory on this machine, and their copies on the nodes.</summary>
+public sealed class ArchiveStore(ConfigurationArchives archives, string directory)
+    : BackupStore<DrConfigurationBackup>(
+        archives.Nodes,
+        archives.Topology.Configuration?.Copies ?? [],
+        archives.Topology.Configuration?.NodeDirectory ?? ConfigurationSettings.DefaultNodeDirectory,
+        archives.Topology.Configuration?.KeepDays)
+{
+    /// <inheritdoc/>
+    public override string Noun => "configuration archive";
+
+    /// <inheritdoc/>
+    public override string WhySpared =>
+        "it is the newest complete or usable archive there, or the newest one with the main files of a node";
+
+    /// <summary>Fetches a copy from a node, and returns its path on this machine. A restore needs it here.</summary>
+    public Task<string> FetchAsync(
+        string node, string path, IProgress<OperationProgress> progress, CancellationToken cancellation)
+    {
+        // A script's archives have the same name on every node, and do not say which node they are of.
+        var folder = ScriptedName.TimeOf(path) is null ? directory : Path.Combine(directory, node);
+        BackUpConfiguration.MakeDirectory(directory);
+        BackUpConfiguration.MakeDirectory(folder);
+        var extension = ArchiveName.IsSealed(path) ? ArchiveName.SealedExtension : ArchiveName.Extension;
+        return FetchFile.RunAsync(archives.Nodes.Get(node), path, folder, extension, progress, cancellation);
+    }
+
+    /// <summary>The error for a name that no archive has.</summary>
+    /// <error>No place that was read has a configuration archive with this name.</error>
+    public static DrException ConfigurationBackupMissing(string name) => DrException.Of(
+        DrErrorKind.NotFound,
+        null,
+        $"Looking for the configuration archive {name}",
+        "none of the places that were read has it",
+        "Get-DrConfigurationBackup lists the existing archives. "
+            + "Use -Directory for another directory on the management host.");
+
+    /// <summary>Describes an archive that cannot be read.</summary>
+    internal static DrConfigurationBackup Describe(FileInfo file, DrException failure) => new()
+    {
+        Path = file.FullName,
+        CreatedAt = default,
+        Size = file.Length,
+        IsEncrypted = ArchiveName.IsSealed(file.Name),
+        Status = ConfigurationArchiveFile.StatusOf(failure),
+        Reason = failure.Message,
+    };
+
+    private protected override async Task<IReadOnlyList<DrConfigurationBackup>> ListHereAsync(
+        bool verify, Action<DrException> failed, CancellationToken cancellation)
+    {
+        var backups = new List<DrConfigurationBackup>();
+        await foreach (var (file, manifest, failure) in
+            archives.ReadAllAsync(directory, cancellation).ConfigureAwait(false))
+        {
+            // The time in the name, as for the copies: both are sorted and removed by it.
+            var backup = manifest?.Describe(file) ?? Describe(file, failure!);
+            backups.Add(backup with { CreatedAt = archives.Names.TimeOf(file.Name)!.Value });
+        }
+
+        return backups;
+    }
+
+    private protected override Task<IReadOnlyList<DrConfigurationBackup>> ListOnNodeAsync(
+        INode node, string folder, bool verify, CancellationToken cancellation) =>
+        BackupsOnNode.ListAsync(node, folder, archives.Names.OwnTimeOf, cancellation);
+
+    // For each node, the archive from which it would be restored stays.
+    private protected override async Task<BackupRetention<DrConfigurationBackup>> RetentionAsync(
+        IReadOnlyList<DrConfigurationBackup> kept, CancellationToken cancellation)
+    {
+        var choices = archives.Nodes.All.Select(node => new ArchiveChoice(node, archives.Topology)).ToList();
+        await foreach (var (file, manifest, _) in archives.ReadAllAsync(directory, cancellation).ConfigureAwait(false))
+        {
+            choices.ForEach(choice => choice.Consider(file.FullName, manifest));
+        }
+
+        var needed = choices.Select(choice => Path.GetFileName(choice.Path)).OfType<string>().ToHashSet();
+        return new ConfigurationRetention(
+            needed, (backup, stop) => TestConfigurationBackup.RunAsync(archives, backup.Node, backup.Path, stop));
+    }
+
+    private protected override DrException WrongCopy(string node, string path, string expected, string found) =>
+        ConfigurationCopyWrong(node, path);
+
+    private protected override DrException Unreadable(string path, Exception cause) =>
+        FileErrors.From("Copying the configuration archive", path, cause);
+
+    private protected override DrException NotRemoved(string path, Exception cause) =>
+        FileErrors.From("Removing the configuration archive", path, cause);
+
+    /// <error>The copy of a configuration archive on a node has a wrong SHA-256.</error>
+    private static DrException ConfigurationCopyWrong(string node, string path) => DrException.Of(
+        DrErrorKind.InvalidData,
+        node,
+        $"Verifying the copy {path}",
+        "its SHA-256 is not that of the archive",
+        "Remove the copy. Check the memory and the storage of that node.");
+}

@@ -1,0 +1,159 @@
+using ZabbixDR.Engine.Files;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+
+namespace ZabbixDR.Engine.Store;
+
+/// <summary>
+/// Keeps the backup files of one kind: in a directory on this machine, and as copies on nodes. A node that fails
+/// affects no other place. Each kind has its own file format and error ids. An instance serves one command.
+/// </summary>
+/// <param name="nodes">The nodes of the deployment.</param>
+/// <param name="copies">The names of the nodes that keep copies.</param>
+/// <param name="nodeDirectory">The directory of the copies.</param>
+/// <param name="keepDays">The age at which files expire; null if they never do.</param>
+public abstract class BackupStore<T>(NodeSet nodes, IReadOnlyList<string> copies, string nodeDirectory, int? keepDays)
+    where T : IStoredBackup
+{
+    private readonly List<DrException> _copyFailures = [];
+
+    /// <summary>What messages call one file.</summary>
+    public abstract string Noun { get; }
+
+    /// <summary>Why a file stays though a retention rule has selected it.</summary>
+    public abstract string WhySpared { get; }
+
+    /// <summary>The end of the question before a backup: where it is copied, and what expires.</summary>
+    public string DescribeKeeping(bool expires)
+    {
+        var places = copies.Count == 0 ? "" : $", with copies on {string.Join(", ", copies)}";
+        return expires && keepDays is { } days ? $"{places}, and remove {Noun}s older than {days} days" : places;
+    }
+
+    /// <summary>Lists the files of all places, newest first.</summary>
+    /// <param name="verify">Whether to verify the files, if their kind allows that where they are stored.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    public async Task<(IReadOnlyList<T> Files, IReadOnlyList<DrException> Failures)> ListAsync(
+        bool verify, CancellationToken cancellation)
+    {
+        var (files, unlisted) = await StoredBackups.ListAsync(
+            copies.Select(nodes.Get), (node, stop) => ListOnNodeAsync(node, nodeDirectory, verify, stop), cancellation)
+            .ConfigureAwait(false);
+        var failures = unlisted.ConvertAll(one => one.Failure);
+        files.AddRange(await ListHereAsync(verify, failures.Add, cancellation).ConfigureAwait(false));
+        return (StoredBackups.NewestFirst(files), failures);
+    }
+
+    /// <summary>Copies a file of this machine to all nodes at once. Each node verifies its copy.</summary>
+    public async Task<IReadOnlyList<(string Node, string Path, DrException? Failure)>> CopyAsync(
+        string file, string sha256, ChangePermit permit, CancellationToken cancellation)
+    {
+        var path = $"{nodeDirectory.TrimEnd('/')}/{Path.GetFileName(file)}";
+        var made = new List<(string, string, DrException?)>();
+        var outcomes = copies.Select(nodes.Get).ForEachAsync(SendAsync, NodeFanOut.DefaultThrottleLimit, cancellation);
+        await foreach (var (node, _, failure) in outcomes.ConfigureAwait(false))
+        {
+            made.Add((node.Name, path, failure));
+            _copyFailures.AddRange(failure is null ? [] : [failure]);
+        }
+
+        return made;
+
+        async Task<string> SendAsync(INode node, CancellationToken stop)
+        {
+            var changing = await nodes.ChangingAsync(node, permit, stop).ConfigureAwait(false);
+            try
+            {
+                using var content = File.OpenRead(file);
+                var found = await CopyToNode.RunAsync(changing, path, content, stop).ConfigureAwait(false);
+                return found == sha256 ? found : throw WrongCopy(node.Name, path, sha256, found);
+            }
+            catch (Exception error) when (FileErrors.Knows(error))
+            {
+                throw Unreadable(file, error);
+            }
+        }
+    }
+
+    /// <summary>Lists all places, and applies <see cref="BackupRetention{T}.ChooseAsync"/> to them.</summary>
+    public async Task<RetentionResult<T>> ChooseAsync(
+        IEnumerable<T>? asked, DateTimeOffset? before, int? keepLast, CancellationToken cancellation)
+    {
+        var (kept, unread) = await ListAsync(verify: true, cancellation).ConfigureAwait(false);
+        var reached = asked?.Where(file => file.Node is null || unread.All(one => one.Node != file.Node)).ToList();
+        var rules = await RetentionAsync(kept, cancellation).ConfigureAwait(false);
+        var chosen = await rules.ChooseAsync(kept, reached, before, keepLast, cancellation).ConfigureAwait(false);
+        return chosen with { Failures = [.. Unreported(unread), .. chosen.Failures] };
+    }
+
+    /// <summary>Removes one file.</summary>
+    /// <returns>The failure; null if the file was removed.</returns>
+    public async Task<DrException?> TryRemoveAsync(T file, ChangePermit permit, CancellationToken cancellation)
+    {
+        ArgumentNullException.ThrowIfNull(permit);
+        try
+        {
+            if (file.Node is null)
+            {
+                File.Delete(file.Path);
+                return null;
+            }
+
+            var changing = await nodes.ChangingAsync(nodes.Get(file.Node), permit, cancellation).ConfigureAwait(false);
+            await changing.RunAsync(AsOwner.Remove(file.Path), cancellation).ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception error) when (error is DrException || FileErrors.Knows(error))
+        {
+            return error as DrException ?? NotRemoved(file.Path, error);
+        }
+    }
+
+    /// <summary>Removes the files that are older than keepDays of the topology, in every place.</summary>
+    public async Task<(IReadOnlyList<T> Removed, IReadOnlyList<DrException> Failures)> ExpireAsync(
+        ChangePermit permit, CancellationToken cancellation)
+    {
+        if (keepDays is not { } days)
+        {
+            return ([], []);
+        }
+
+        // Verification reads whole files, so it runs only if one is old enough.
+        var before = Clock.Now - TimeSpan.FromDays(days);
+        var (listed, unread) = await ListAsync(verify: false, cancellation).ConfigureAwait(false);
+        if (!listed.Any(file => file.CreatedAt < before))
+        {
+            return ([], [.. Unreported(unread)]);
+        }
+
+        var chosen = await ChooseAsync(asked: null, before, keepLast: null, cancellation).ConfigureAwait(false);
+        var (removed, failures) = (new List<T>(), chosen.Failures.ToList());
+        foreach (var file in chosen.Removable)
+        {
+            var failure = await TryRemoveAsync(file, permit, cancellation).ConfigureAwait(false);
+            removed.AddRange(failure is null ? [file] : []);
+            failures.AddRange(failure is null ? [] : [failure]);
+        }
+
+        return (removed, failures);
+    }
+
+    private protected abstract Task<IReadOnlyList<T>> ListHereAsync(
+        bool verify, Action<DrException> failed, CancellationToken cancellation);
+
+    private protected abstract Task<IReadOnlyList<T>> ListOnNodeAsync(
+        INode node, string folder, bool verify, CancellationToken cancellation);
+
+    private protected abstract Task<BackupRetention<T>> RetentionAsync(
+        IReadOnlyList<T> kept, CancellationToken cancellation);
+
+    private protected abstract DrException WrongCopy(string node, string path, string expected, string found);
+
+    private protected abstract DrException Unreadable(string path, Exception cause);
+
+    private protected abstract DrException NotRemoved(string path, Exception cause);
+
+    // A node that is off fails its copy and then its listing. One error is enough.
+    private IEnumerable<DrException> Unreported(IEnumerable<DrException> unread) =>
+        unread.Where(failure => !_copyFailures.Exists(reported => reported.Node == failure.Node));
+}
