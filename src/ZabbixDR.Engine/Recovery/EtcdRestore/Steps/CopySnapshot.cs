@@ -1,21 +1,16 @@
 using System.Security.Cryptography;
-using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
-using ZabbixDR.Engine.Runs;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 
 /// <summary>Copies a snapshot file to a member, beside its data.</summary>
-internal sealed record CopySnapshot : NodeStep
+internal sealed record CopySnapshot : CopyToMember
 {
     // Ten minutes, and one second per megabyte. A slower connection is not fit for a recovery.
     private static readonly TimeSpan s_least = TimeSpan.FromMinutes(10);
 
     public required string File { get; init; }
     public required string Sha256 { get; init; }
-    public required string Copy { get; init; }
-    public required string User { get; init; }
-    public required string Data { get; init; }
 
     public static CopySnapshot Plan(MemberToRestore member, SnapshotToRestore snapshot) => new()
     {
@@ -36,22 +31,8 @@ internal sealed record CopySnapshot : NodeStep
         Data = member.Config.DataDirectory,
     };
 
-    public override async Task<StepState> LookAsync(CancellationToken cancellation)
-    {
-        if (await NodeFiles.StatAsync(Seen, Copy, cancellation).ConfigureAwait(false) is null)
-        {
-            return StepState.NotDone("the copy does not exist");
-        }
-
-        var digest = await NodeFiles.Sha256Async(Seen, Copy, TimeLimit, cancellation).ConfigureAwait(false);
-        return digest == Sha256
-            ? StepState.Done($"SHA-256 {digest[..12]}…")
-            : StepState.NotDone($"its SHA-256 is {digest}");
-    }
-
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        await MakeDirectoryAsync(Data, User, cancellation).ConfigureAwait(false);
         FileStream content;
         try
         {
@@ -72,12 +53,11 @@ internal sealed record CopySnapshot : NodeStep
                 throw SnapshotNotHere($"its SHA-256 is {digest}, and the plan's is {Sha256}", null);
             }
 
-            content.Position = 0;
-            var attributes = FileAttributesOnNode.Private;
-            await NodeFiles.WriteAsync(Changed, Copy, content, content.Length, attributes, TimeLimit, cancellation)
-                .ConfigureAwait(false);
+            await WriteAsync(content, cancellation).ConfigureAwait(false);
         }
     }
+
+    protected override Task<string> SourceSha256Async(CancellationToken cancellation) => Task.FromResult(Sha256);
 
     /// <error>The management host does not have the snapshot that the run was planned with.</error>
     private DrException SnapshotNotHere(string why, Exception? cause) => DrException.Of(
