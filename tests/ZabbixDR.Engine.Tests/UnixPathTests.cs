@@ -15,7 +15,6 @@ public sealed class UnixPathTests
         Assert.Equal(Path.GetExtension(path), UnixPath.Extension(path));
         Assert.Equal(Path.ChangeExtension(path, ".timer"), UnixPath.WithExtension(path, ".timer"));
         Assert.Equal(Path.Combine("", "/", "opt/", "", path), UnixPath.Combine("", "/", "opt/", "", path));
-        Assert.Equal(Path.GetFullPath($"../../a/./{path}", "/b"), UnixPath.Resolve($"../../a/./{path}", "/b"));
     }
 
     [Theory]

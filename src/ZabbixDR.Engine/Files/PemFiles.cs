@@ -26,12 +26,6 @@ internal static class PemFiles
         return policy;
     }
 
-    /// <summary>Expiry date of the first certificate in a file.</summary>
-    public static DateTimeOffset ExpiryOf(string certFile) => AllOf(certFile)[0].NotAfter.ToUniversalTime();
-
-    /// <summary>Expiry date of the first certificate in a PEM text.</summary>
-    public static DateTimeOffset ExpiryIn(string text) => AllIn(text)[0].NotAfter.ToUniversalTime();
-
     /// <summary>The certificates in a PEM text; at least one.</summary>
     public static X509Certificate2Collection AllIn(string text)
     {

@@ -103,21 +103,6 @@ public sealed class PatroniChanges
         return RequireAsync(new PatroniCall(HttpMethod.Post, "failover", tried, body, timeLimit), cancellation);
     }
 
-    /// <summary>Cancels a scheduled switchover.</summary>
-    /// <returns>False where none was scheduled.</returns>
-    public async Task<bool> CancelSwitchoverAsync(CancellationToken cancellation)
-    {
-        var call = new PatroniCall(
-            HttpMethod.Delete, "switchover", "Cancelling a scheduled switchover", null, WriteLimit);
-        var answer = await _rest.SendAsync(call, _permit, cancellation).ConfigureAwait(false);
-        if (answer.Status == 404)
-        {
-            return false;
-        }
-
-        return answer.IsYes ? true : throw PatroniRefusals.From(Node, call, answer);
-    }
-
     private async Task<PatroniAnswer> RequireAsync(PatroniCall call, CancellationToken cancellation)
     {
         var answer = await _rest.SendAsync(call, _permit, cancellation).ConfigureAwait(false);

@@ -31,25 +31,6 @@ internal static class UnixPath
     public static string Combine(params string[] parts) => parts.Where(part => part.Length > 0).Aggregate(
         "", (path, part) => path.Length == 0 || part[0] == '/' ? part : $"{path.TrimEnd('/')}/{part}");
 
-    /// <summary>The absolute path of a path that may be relative to a folder, without . and .. parts.</summary>
-    public static string Resolve(string path, string folder)
-    {
-        var kept = new Stack<string>();
-        foreach (var part in Combine(folder, path).Split('/').Where(part => part is not ("" or ".")))
-        {
-            if (part == "..")
-            {
-                kept.TryPop(out _);
-            }
-            else
-            {
-                kept.Push(part);
-            }
-        }
-
-        return $"/{string.Join('/', kept.Reverse())}";
-    }
-
     /// <summary>
     /// The name of a Windows path in an archive: <c>/C/certs/ca.pem</c>, or <c>/UNC/server/share/ca.pem</c>. Any other
     /// path stays as it is.

@@ -24,18 +24,6 @@ internal static class SiteGuess
         return Convert.ToHexString(parsed.GetAddressBytes().AsSpan(0, length));
     }
 
-    /// <summary>
-    /// The site of each address: A, B, C and so on, in the order of the networks. Host names, which show no network,
-    /// get the first site.
-    /// </summary>
-    public static IReadOnlyDictionary<string, string> Of(IEnumerable<string> addresses)
-    {
-        var all = addresses.Distinct(StringComparer.Ordinal).ToList();
-        var networks = all.Select(Network).Distinct().OrderBy(network => network, StringComparer.Ordinal).ToList();
-        return all.ToDictionary(
-            address => address, address => Name(networks.IndexOf(Network(address))), StringComparer.Ordinal);
-    }
-
     /// <summary>The name of a site by its number, from 0.</summary>
     public static string Name(int number) =>
         number < 26 ? $"{(char)('A' + number)}" : string.Create(CultureInfo.InvariantCulture, $"site{number + 1}");

@@ -6,11 +6,9 @@ namespace ZabbixDR.Engine.Zabbix;
 /// <param name="Name">Its name. It has only lower-case letters and an underscore, and needs no quotes.</param>
 /// <param name="Columns">The names of its columns, in order and not quoted.</param>
 /// <param name="IsHypertable">Whether it is a hypertable of TimescaleDB.</param>
-/// <param name="HasKey">Whether it has a primary key. History that was created before Zabbix 6.0 may have none.</param>
 /// <param name="Periods">The periods of its partitions or chunks; null if it is not divided by time.</param>
 internal sealed record ValueTable(
-    string Name, IReadOnlyList<string> Columns, bool IsHypertable, bool HasKey,
-    IReadOnlyList<ValueTable.Period>? Periods)
+    string Name, IReadOnlyList<string> Columns, bool IsHypertable, IReadOnlyList<ValueTable.Period>? Periods)
 {
     /// <summary>Whether it has trends, with one row for each hour.</summary>
     public bool IsTrend => Name.StartsWith("trends", StringComparison.Ordinal);

@@ -26,7 +26,6 @@ WITH tables AS (
 )
 SELECT coalesce(jsonb_agg(jsonb_build_object(
     'Name', relname, 'Columns', columns, 'IsHypertable', is_hypertable,
-    'HasKey', EXISTS (SELECT FROM pg_constraint WHERE conrelid = tables.oid AND contype = 'p'),
     'Periods', CASE WHEN is_partitioned OR is_hypertable THEN (
         SELECT coalesce(jsonb_agg(DISTINCT jsonb_build_object('From', first::bigint, 'To', next::bigint)), '[]')
         FROM periods WHERE periods.oid = tables.oid) END) ORDER BY relname), '[]')

@@ -196,10 +196,10 @@ public sealed class DraftTests
     [Fact]
     public void Sites_are_guessed_by_network()
     {
-        var sites = SiteGuess.Of(["10.2.0.1", "10.1.0.1", "10.1.0.2", "fd00:1::1", "fd00:1::2"]);
-
-        Assert.Equal(["B", "A", "A", "C", "C"], sites.Values);
-        Assert.Equal(["A", "A"], SiteGuess.Of(["one.example", "two.example"]).Values);
+        Assert.Equal(SiteGuess.Network("10.1.0.1"), SiteGuess.Network("10.1.0.2"));
+        Assert.NotEqual(SiteGuess.Network("10.1.0.1"), SiteGuess.Network("10.2.0.1"));
+        Assert.Equal(SiteGuess.Network("fd00:1::1"), SiteGuess.Network("fd00:1::2"));
+        Assert.Null(SiteGuess.Network("one.example"));
     }
 
     private static string Plain(DrTopology topology) => JsonSerializer.Serialize(topology);
