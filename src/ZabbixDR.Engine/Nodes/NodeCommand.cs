@@ -56,6 +56,13 @@ public abstract record NodeCommand
     /// </summary>
     public string? Title { get; init; }
 
+    /// <summary>The command in a message: its title, or its words without the text of a script.</summary>
+    internal string Name => Title ?? string.Join(
+        ' ', Arguments.Prepend(Program).Select(word => IsScript(word) ? "<script>" : ShellQuoting.Quote([word])));
+
     /// <summary>The program and its arguments as a user would type them.</summary>
     public sealed override string ToString() => ShellQuoting.Quote([Program, .. Arguments]);
+
+    private static bool IsScript(string word) => word.Contains('\n', StringComparison.Ordinal)
+        || (word.Contains(' ', StringComparison.Ordinal) && (word.Length > 100 || word.AsSpan().ContainsAny("$;|")));
 }

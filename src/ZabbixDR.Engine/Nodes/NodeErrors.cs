@@ -138,8 +138,12 @@ internal static partial class NodeErrors
 
         return tail.Contains(TerminalDemand, StringComparison.Ordinal)
             ? SudoNeedsTerminal(node, command, tail, loginUser)
-            : BecomeRefused(node, command, tail);
+            : BecomeRefused(node, command, QuotedScript().Replace(tail, "this script"));
     }
+
+    // sudo repeats the command that it refuses.
+    [GeneratedRegex(@"(?<=not allowed to execute )'.* -\w*c .*'(?= as )", RegexOptions.Singleline)]
+    private static partial Regex QuotedScript();
 
     /// <error>sudo refused to run a command.</error>
     private static DrException BecomeRefused(string node, NodeCommand command, string tail) => DrException.Of(
@@ -215,7 +219,7 @@ internal static partial class NodeErrors
 
     private static string Running(NodeCommand command)
     {
-        var text = command.Title ?? command.ToString();
+        var text = command.Name;
         var shown = text.Length <= 200 ? text : text[..200] + "…";
         return (command.OnBehalfOf ?? command.User) is { } user ? $"Running {shown} as {user}" : $"Running {shown}";
     }

@@ -316,7 +316,7 @@ internal static partial class PgBackRestErrors
         Has(text, "unexpected control version") || Has(text, "unexpected WAL magic");
 
     private static string Running(NodeCommand command) =>
-        $"Running {command.Title ?? command.ToString()}{(command.User is null ? "" : $" as {command.User}")}";
+        $"Running {command.Name}{(command.User is null ? "" : $" as {command.User}")}";
 
     private static string Back(int code, string text) =>
         $"[{code:000}] {(text.Length > 0 ? Printable(text).TrimEnd().TrimEnd('.') : "no message")}";

@@ -20,6 +20,20 @@ public sealed class NodeErrorsTests
         Assert.StartsWith($"Install {missing} on", error.Remedy, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("set -e\nmark", "no space left")]
+    [InlineData("mark \"$1\"", "no space left")]
+    [InlineData("set -e\nmark", "Sorry, user me is not allowed to execute '/bin/sh -c set -e\nmark' as root on a")]
+    public void An_error_names_the_arguments_of_a_script_and_not_its_text(string script, string written)
+    {
+        var command = new ObservingCommand("sh", "-c", script, "/my file") { User = "root" };
+
+        var error = NodeErrors.From("a", command, new ProcessEnd(1, null), written, "me");
+
+        Assert.StartsWith("Running sh -c <script> '/my file' as root", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("mark", error.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void An_error_carries_all_that_the_program_wrote_and_nothing_else()
     {

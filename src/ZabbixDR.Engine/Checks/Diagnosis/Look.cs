@@ -29,7 +29,7 @@ internal sealed class Look(ICheck check, INode node)
         var output = result.ExitCode == 0 ? result.Output : result.Error;
         var shown = string.Join(" | ", output.Split('\n', Options).Take(ShownLines));
         var isAnswer = result.ExitCode == 0 && shown.Length > 0;
-        Saw(command.Title ?? command.ToString(), isAnswer ? shown : $"exit code {result.ExitCode} {shown}");
+        Saw(command.Name, isAnswer ? shown : $"exit code {result.ExitCode} {shown}");
         return result;
     }
 

@@ -34,7 +34,7 @@ internal sealed class FencedNode : GuardedNode
     private DrException RunFencedOut(ChangingCommand command, string error) => DrException.Of(
         DrErrorKind.Busy,
         Definition.Name,
-        $"Running {command.Title ?? command.ToString()}",
+        $"Running {command.Name}",
         $"{error}; the command did not run",
         "Another run has taken over this node, or the lock was removed: check Get-DrLock and Get-DrRun.");
 }

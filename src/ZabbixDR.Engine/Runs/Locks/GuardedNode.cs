@@ -113,7 +113,7 @@ internal abstract class GuardedNode : IChangingNode
             Use = command.Use,
             Environment = command.Environment,
             AcceptedExitCodes = [.. command.AcceptedExitCodes, Refused],
-            Title = command.Title ?? command.ToString(),
+            Title = command.Name,
         };
     }
 
@@ -134,7 +134,7 @@ internal abstract class GuardedNode : IChangingNode
         return DrException.Of(
             DrErrorKind.Busy,
             Definition.Name,
-            $"Running {command.Title ?? command.ToString()}",
+            $"Running {command.Name}",
             $"the node's lock was not free within {Patience(command)} s; {who}. The command did not run",
             "Wait until that command ends, or end its process. Then try again.");
     }

@@ -77,7 +77,7 @@ internal sealed class SharedNode : GuardedNode
         }
 
         var owner = at < 0 ? result.Error : result.Error[(at + RefusedWord.Length)..];
-        throw RunHoldsNode(this, $"Running {command.Title ?? command.ToString()}", owner);
+        throw RunHoldsNode(this, $"Running {command.Name}", owner);
     }
 
     /// <error>A recovery run holds the deployment's lock, so nothing was changed.</error>
