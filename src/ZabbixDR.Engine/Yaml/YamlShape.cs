@@ -81,6 +81,14 @@ internal static partial class YamlShape
         {
             throw new YamlException(space, space, "this is a no-break space (U+00A0). Use an ordinary space.", error);
         }
+        catch (YamlException error) when (error.Message.Contains("cannot start any token", StringComparison.Ordinal)
+            && error.Start.Index < text.Length)
+        {
+            var message = text[(int)error.Start.Index..] is ['`', '`', '`', ..]
+                ? "``` is a code fence of Markdown. Remove these lines."
+                : $"a key or value cannot begin with '{text[(int)error.Start.Index]}'. Put it in quotes.";
+            throw new YamlException(error.Start, error.End, message, error);
+        }
         catch (Exception error) when (error is not YamlException)
         {
             var last = parser.Current?.End ?? Mark.Empty;
