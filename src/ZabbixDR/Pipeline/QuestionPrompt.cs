@@ -19,6 +19,11 @@ internal static class QuestionPrompt
     {
         var screen = Terminal.SizeOf(host);
         Collection<ChoiceDescription> all = [.. choices, new("&Details", "Show everything, and ask again.")];
+        if (host.Name == "ConsoleHost" && host.UI.SupportsVirtualTerminal)
+        {
+            all = [.. KeepGaps(all, screen.Width)];
+        }
+
         var caption = Terminal.Wrap(question.Text, screen.Width);
         var chosen = host.UI.PromptForChoice(caption, QuestionText.OnOneScreen(question, screen), all, usual);
         while (chosen == choices.Count)
@@ -33,4 +38,19 @@ internal static class QuestionPrompt
     /// <summary>The details, then the uncut summary: a long text scrolls its beginning away.</summary>
     public static string Everything(UserQuestion question, int columns) =>
         (question.Details is { } details ? $"{details}\n\n" : "") + QuestionText.Whole(question, columns);
+
+    // The console trims the choice that begins a new line, so the next one sticks to it. An escape sequence that shows
+    // nothing protects the spaces. "[?] Help" cannot be protected, so the last choice moves to its line.
+    private static IEnumerable<ChoiceDescription> KeepGaps(Collection<ChoiceDescription> choices, int width)
+    {
+        var column = 0;
+        foreach (var choice in choices)
+        {
+            var length = "[K]   ".Length + choice.Label.Length - "&".Length;
+            var wraps = column + length + (choice == choices[^1] ? "[?] Help ".Length : 0) >= width;
+            var gap = new string(' ', Math.Max(2, width - column - length));
+            column = wraps ? length + gap.Length : column + length;
+            yield return wraps ? new($"{choice.Label}{gap}\e[0m", choice.HelpMessage) : choice;
+        }
+    }
 }

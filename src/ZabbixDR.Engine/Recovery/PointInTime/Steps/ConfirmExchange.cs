@@ -127,7 +127,7 @@ internal sealed record ConfirmExchange : ExaminingStep
         return new UserQuestion(
             SafeText.Of($"Recovered to {target}. Nothing was stopped yet."),
             "Stop Zabbix and PostgreSQL now, and put this data in place?",
-            "Later target",
+            "Try a later target",
             "Later time with offset, such as 2026-03-14 02:45:12+00")
         {
             Parts =
