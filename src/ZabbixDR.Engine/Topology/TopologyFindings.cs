@@ -33,9 +33,10 @@ internal sealed class TopologyFindings
         Add(DiagnosticSeverity.Error, at, message);
     }
 
-    public void Warning(Mark at, string message) => Add(DiagnosticSeverity.Warning, at, () => message);
+    public void Warning(Mark at, string message, bool isUnavoidable = false) =>
+        Add(DiagnosticSeverity.Warning, at, () => message, isUnavoidable);
 
-    private void Add(DiagnosticSeverity severity, Mark at, Func<string> message)
+    private void Add(DiagnosticSeverity severity, Mark at, Func<string> message, bool isUnavoidable = false)
     {
         if (_all.Count >= Limit)
         {
@@ -44,7 +45,7 @@ internal sealed class TopologyFindings
         }
 
         var (line, column) = ((int)Math.Max(1, at.Line), (int)Math.Max(1, at.Column));
-        _all.Add(new TopologyDiagnostic(severity, File, line, column, SafeText.Of(message())));
+        _all.Add(new(severity, File, line, column, SafeText.Of(message())) { IsUnavoidable = isUnavoidable });
     }
 
     private IEnumerable<TopologyDiagnostic> Omitted()
@@ -56,6 +57,7 @@ internal sealed class TopologyFindings
             {
                 Severity = HasErrors ? DiagnosticSeverity.Error : last.Severity,
                 Message = $"{_omitted} more are not listed.",
+                IsUnavoidable = false,
             };
         }
     }

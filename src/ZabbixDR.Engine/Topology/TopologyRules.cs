@@ -49,7 +49,8 @@ internal static class TopologyRules
             root.Warning(
                 "nodes",
                 $"Site {largest.Key} has {largest.Count()} of {members.Count} etcd members. If that site is lost,"
-                    + " there is no automatic failover. Automatic failover needs a third site.");
+                    + " there is no automatic failover. Automatic failover needs a third site.",
+                isUnavoidable: topology.Sites.Count < 3);
         }
     }
 

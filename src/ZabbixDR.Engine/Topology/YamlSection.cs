@@ -222,7 +222,8 @@ internal sealed partial class YamlSection
     public void KeyError(string key, Func<string> message) =>
         _findings.Error(_node.Children.Keys.First(one => (one as YamlScalarNode)?.Value == key).Start, message);
 
-    public void Warning(string key, string message) => _findings.Warning(Child(key)?.Start ?? Start, message);
+    public void Warning(string key, string message, bool isUnavoidable = false) =>
+        _findings.Warning(Child(key)?.Start ?? Start, message, isUnavoidable);
 
     /// <summary>Reports every key that nobody has read.</summary>
     public void RejectOthers()

@@ -19,4 +19,7 @@ public sealed record DrDeployment
 
     /// <summary>Warnings about the topology file.</summary>
     public required IReadOnlyList<TopologyDiagnostic> Warnings { get => field.Listed(); init; }
+
+    /// <summary>The limit of this layout that no change of the file avoids; null if there is none.</summary>
+    public string? Note => Warnings.FirstOrDefault(warning => warning.IsUnavoidable)?.Message;
 }

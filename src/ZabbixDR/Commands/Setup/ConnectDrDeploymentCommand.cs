@@ -61,9 +61,9 @@ public sealed class ConnectDrDeploymentCommand : AsyncCmdlet
     {
         var session = DeploymentSession.Open(FileSystemPath(Path), Login.With(Credential, AcceptNewHostKey));
         var previous = DeploymentStore.Exchange(session);
-        foreach (var warning in session.Warnings)
+        foreach (var warning in session.Warnings.Where(one => !one.IsUnavoidable))
         {
-            WriteWarning(warning.ToString());
+            WriteWarning($"{warning.File}:{warning.Line}:{warning.Column}: {warning.Message}");
         }
 
         WriteObject(session.Describe());
