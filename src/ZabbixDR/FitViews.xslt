@@ -2,7 +2,7 @@
 <!--
   Stages ZabbixDR.Format.ps1xml. PowerShell keeps the view of a script's first result for all of its output, and shows
   other types as lists of properties. So all types get one default view, with an entry for each. The entries have the
-  cells of the tables and lists, and Pipeline/Output/ScreenText lays them out. A table's header is that of a group.
+  cells of the tables and lists, and Pipeline/Output/ScreenText lays them out. The first row brings the header.
   The tables and lists follow, for Format-Table, Format-List and Out-GridView. Out-of-band views are no alternative:
   with them, Format-List NAME ignores the name.
 -->
@@ -22,16 +22,11 @@
         <GroupBy>
           <ScriptBlock>
             $result = $_
-            switch ($result.PSObject.TypeNames -replace '^Deserialized\.') {
+            $table = switch ($result.PSObject.TypeNames -replace '^Deserialized\.') {
             <xsl:apply-templates select="View/ViewSelectedBy/TypeName" mode="group"/>
             }
+            <xsl:value-of select="$screen"/>Enter({ }.Ast, "$table")
           </ScriptBlock>
-          <CustomControl>
-            <CustomEntries>
-              <xsl:apply-templates select="View[TableControl]" mode="header"/>
-              <CustomEntry><xsl:call-template name="nothing"/></CustomEntry>
-            </CustomEntries>
-          </CustomControl>
         </GroupBy>
         <CustomControl>
           <CustomEntries>
@@ -40,37 +35,42 @@
           </CustomEntries>
         </CustomControl>
       </View>
-      <xsl:copy-of select="View[not(CustomControl)]"/>
+      <xsl:apply-templates select="View[not(CustomControl)]"/>
     </ViewDefinitions>
   </xsl:template>
 
-  <!-- A group without a key has no header. -->
+  <!-- For Format-Table: the column that takes the remaining room. -->
+  <xsl:template match="TableControl[.//TableColumnHeader[not(Width)]]//TableColumnItem[last()]">
+    <xsl:variable name="widths" select="ancestor::TableControl//Width"/>
+    <TableColumnItem>
+      <ScriptBlock>
+        <xsl:value-of select="concat($screen, 'Cell($Host, ', sum($widths) + count($widths), ', ')"/>
+        <xsl:call-template name="value"/>)
+      </ScriptBlock>
+    </TableColumnItem>
+  </xsl:template>
+
   <xsl:template match="TypeName" mode="group">'<xsl:value-of select="."/>' { break }
   </xsl:template>
 
-  <!-- A group begins with each other table, and with each other value of the table's own GroupBy. -->
+  <!-- A header comes with each other table, and with each other value of the table's own GroupBy. -->
   <xsl:template match="View[TableControl]//TypeName" mode="group">
     <xsl:text>'</xsl:text><xsl:value-of select="."/>' { $_ = $result; '<xsl:value-of select="../../Name"/>
     <xsl:text> '</xsl:text>
     <xsl:for-each select="../../GroupBy"> + <xsl:call-template name="value"/></xsl:for-each>; break }
   </xsl:template>
 
-  <xsl:template match="View[TableControl]" mode="header">
+  <xsl:template match="View[TableControl]" mode="entry">
     <xsl:call-template name="entry">
       <xsl:with-param name="script">
+        $gap = <xsl:value-of select="$screen"/>TakeGap()
+        $(if ($null -ne $gap) { $gap +
         <xsl:for-each select="GroupBy">
           <xsl:value-of select="concat($screen, 'Text($Host, &quot;   &quot; + ')"/>
           <xsl:call-template name="label"/> + ': ' + <xsl:call-template name="value"/>) + "`n`n" +
         </xsl:for-each>
         <xsl:value-of select="$screen"/>Header($Host, @(<xsl:call-template name="widths"/>), @(
-        <xsl:for-each select=".//TableColumnHeader"><xsl:call-template name="label"/>; </xsl:for-each>))
-      </xsl:with-param>
-    </xsl:call-template>
-  </xsl:template>
-
-  <xsl:template match="View[TableControl]" mode="entry">
-    <xsl:call-template name="entry">
-      <xsl:with-param name="script">
+        <xsl:for-each select=".//TableColumnHeader"><xsl:call-template name="label"/>; </xsl:for-each>)) + "`n" }) +
         <xsl:value-of select="$screen"/>Row($Host, @(<xsl:call-template name="widths"/>), @(
         <xsl:for-each select=".//TableColumnItem"><xsl:call-template name="value"/>; </xsl:for-each>))
       </xsl:with-param>
@@ -98,6 +98,7 @@
 
   <xsl:template match="ExpressionBinding/ScriptBlock">
     <ScriptBlock>
+      <xsl:value-of select="$screen"/>TakeGap() +
       <xsl:value-of select="$screen"/>Text($Host, ($_ | &amp; { process { <xsl:value-of select="."/> } }) -join "`n")
     </ScriptBlock>
   </xsl:template>

@@ -57,7 +57,44 @@ public sealed class ScreenTests
                 "        → On a quiet day, and after a backup, run",
                 "        Set-PatroniConfiguration -FailsafeMode.",
             ],
-            lines.Where(line => line.Length > 0));
+            string.Join('\n', lines).Trim().Split('\n'));
+    }
+
+    [Fact]
+    public void Each_output_of_a_script_has_its_own_header()
+    {
+        using var session = ModuleSession.Open();
+
+        var lines = Show(session, "1..2 | ForEach-Object { [ZabbixDR.DrCheck]@{ Id = 'x' } | Out-Host }", null);
+
+        Assert.Equal(2, lines.Count(line => line.StartsWith("Status", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void A_list_has_no_empty_rows()
+    {
+        using var session = ModuleSession.Open();
+
+        var lines = Show(session, "[ZabbixDR.PgRestoreDrill]@{ Node = 'pg-a' }", null);
+
+        Assert.Contains(lines, line => line.EndsWith(": pg-a", StringComparison.Ordinal));
+        Assert.DoesNotContain(lines, line => line.EndsWith(':'));
+    }
+
+    [Fact]
+    public void The_summary_has_findings_once_that_differ_only_in_their_node()
+    {
+        using var session = ModuleSession.Open();
+
+        var lines = Show(session, """
+            $findings = 'a', 'b' | ForEach-Object {
+                [ZabbixDR.DrCheck]@{ Status = 'Warn'; Id = 'x'; Node = $_; Finding = "reading on $_ failed" }
+            }
+            [pscustomobject]@{ PSTypeName = 'ZabbixDR.DrReadinessSummary'; Findings = $findings }
+            """, null);
+
+        Assert.Equal(
+            [" 1. Warn  x on a, b", "    reading on <node> failed"], lines.Where(line => line.StartsWith(' ')));
     }
 
     // A script's output is one pipeline, in which PowerShell keeps the view of the first object.

@@ -1,5 +1,6 @@
 using System.Management.Automation;
 using System.Management.Automation.Host;
+using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
 namespace ZabbixDR.Pipeline.Output;
@@ -16,12 +17,40 @@ public static partial class ScreenText
     private const int Readable = 40;
     private const int DeepestIndent = 8;
 
+    private static readonly ConditionalWeakTable<object, string> s_tables = [];
+
+    // What separates the next result from the one before; null if both are in the same table.
+    [ThreadStatic]
+    private static string? s_gap;
+
+    /// <summary>Notes the table of the next result. PowerShell's groups have an empty line below a header.</summary>
+    /// <param name="output">A syntax tree of the view, which PowerShell parses anew for each output.</param>
+    /// <param name="table">The name of the table; empty if the result is not a row.</param>
+    public static void Enter(object output, string table)
+    {
+        if (!s_tables.TryGetValue(output, out var last) || last != table)
+        {
+            s_tables.AddOrUpdate(output, table);
+            s_gap = string.IsNullOrEmpty(last) ? "" : "\n";
+        }
+    }
+
+    /// <summary>The text before a result that begins or follows a table; null for any other.</summary>
+    public static string? TakeGap() => Interlocked.Exchange(ref s_gap, null);
+
     /// <summary>The labels of a table, underlined.</summary>
     /// <param name="host">The session's host.</param>
     /// <param name="widths">The widths: negative for a column that is aligned right, 0 for the remaining room.</param>
     /// <param name="labels">The labels.</param>
     public static string Header(PSHost host, int[] widths, string[] labels) =>
         $"{Row(host, widths, labels)}\n{Row(host, widths, [.. labels.Select(label => new string('-', label.Length))])}";
+
+    /// <summary>The last cell of a row for Format-Table. On a screen, its lines break between words.</summary>
+    /// <param name="host">The session's host.</param>
+    /// <param name="start">The column at which the cell begins.</param>
+    /// <param name="text">The text.</param>
+    public static string Cell(PSHost host, int start, string text) =>
+        Terminal.IsScreen(host) ? Terminal.Wrap(text, ColumnsOf(host) - start) : text;
 
     /// <summary>A row of a table. A cell that is longer than its column moves the next ones to the right.</summary>
     /// <param name="host">The session's host.</param>
@@ -59,14 +88,14 @@ public static partial class ScreenText
         return row.ToString();
     }
 
-    /// <summary>A list of labelled values.</summary>
+    /// <summary>A list of labelled values, without the empty ones.</summary>
     /// <param name="host">The session's host.</param>
     /// <param name="items">Labels and values in turn.</param>
     public static string List(PSHost host, string[] items)
     {
-        var pairs = items.Chunk(2).ToList();
-        var width = pairs.Max(pair => pair[0].Length);
-        return string.Join('\n', pairs.Select(pair =>
+        var pairs = items.Chunk(2).Where(pair => !string.IsNullOrWhiteSpace(pair[1])).ToList();
+        var width = pairs.Select(pair => pair[0].Length).DefaultIfEmpty().Max();
+        return TakeGap() + string.Join('\n', pairs.Select(pair =>
         {
             var lines = new ScreenLines(ColumnsOf(host));
             lines.Add($"{pair[0].PadRight(width)} :", 0, 0);
