@@ -8,6 +8,9 @@ public sealed record OperationMessage(bool IsWarning, string Text)
     /// <summary>The text, cleaned by <see cref="SafeText"/>.</summary>
     public string Text { get; init; } = SafeText.Of(Text);
 
+    /// <summary>Whether it is shown without -Verbose, although it asks for no action.</summary>
+    public bool IsNotice { get; init; }
+
     /// <summary>The progress that the message tells; null for a message of another kind.</summary>
     public OperationProgress? Progress { get; private init; }
 

@@ -264,7 +264,7 @@ internal sealed class RunExecutor
             Limit = step.TimeLimit,
             EarlierFailures = () => _history.EarlierFailures,
             ReadServices = step.Asks ? null : stop => (services ??= Services(_work(step)))(stop),
-            ReadState = async stop => (await _work(step).LookAsync(stop).ConfigureAwait(false)).Detail,
+            ReadState = stop => _work(step).LookAsync(stop),
         };
     }
 

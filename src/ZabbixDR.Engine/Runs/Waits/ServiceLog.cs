@@ -84,6 +84,20 @@ internal sealed partial record ServiceLog(string Unit)
         return await new ServiceLog(pooler.Unit).WithFileAsync(node, file, cancellation).ConfigureAwait(false);
     }
 
+    public static async Task<ServiceLog> OfUnitAsync(
+        DrTopology topology, INode node, string unit, CancellationToken cancellation)
+    {
+        if (topology.Pooler is { } pooler && pooler.Unit == unit)
+        {
+            return await FindAsync(pooler, node, cancellation).ConfigureAwait(false);
+        }
+
+        var paths = new NodePaths(topology, await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false));
+        return node.Definition.Roles.Where(role => paths.UnitOf(role) == unit).ToList() is [var own, ..]
+            ? await FindAsync(topology, node, own, cancellation).ConfigureAwait(false)
+            : new ServiceLog(unit);
+    }
+
     /// <summary>Reads the service's last error; null if there is none.</summary>
     /// <param name="node">The service's node.</param>
     /// <param name="within">How far to look back.</param>

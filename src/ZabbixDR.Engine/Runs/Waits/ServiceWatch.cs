@@ -20,6 +20,7 @@ public sealed class ServiceWatch
                 new WatchedService(deployment, deployment.Nodes.Get(one.Node), one.Role, areAwaited)
                 {
                     IgnoresStream = one.IsPromoted,
+                    Unit = one.Unit,
                 },
                 one.HasAlternative)),
         ];
@@ -48,20 +49,23 @@ public sealed class ServiceWatch
 
     /// <summary>
     /// The services that a step waits for, and the run's own units on its node. If it names none, the errors of the
-    /// services on its node are shown, or of all nodes if it has none.
+    /// services that it starts are shown. Otherwise those on its node are, or on all nodes if it has none.
     /// </summary>
     internal static ServiceWatch Of(DeploymentSession deployment, RunNodes nodes, string run, RunStep step)
     {
         var work = step.Node is null ? null : new UnitTraffic(nodes.Observe(step.Node), $"zabbixdr-{run}-");
         var awaited = step.Awaits();
-        var nearby =
-            from node in deployment.Topology.Nodes
-            where step.Node is null || step.Node == node.Name
-            from role in node.Roles.Intersect([NodeRole.Postgres, NodeRole.Etcd, NodeRole.ZabbixServer])
-            select new AwaitedService(node.Name, role);
-        var services = (awaited ?? nearby).Where(service => nodes.IsReached(service.Node));
+        var services = (awaited ?? Nearby(deployment.Topology, step)).Where(service => nodes.IsReached(service.Node));
         return new(deployment, services, awaited is not null, work);
     }
+
+    internal static IEnumerable<AwaitedService> Nearby(DrTopology topology, RunStep step) =>
+        step is NodeStep starting && starting.LeavesRunning().Any()
+            ? starting.LeavesRunning().Select(unit => new AwaitedService(step.Node!, null) { Unit = unit })
+            : from node in topology.Nodes
+              where step.Node is null || step.Node == node.Name
+              from role in node.Roles.Intersect([NodeRole.Postgres, NodeRole.Etcd, NodeRole.ZabbixServer])
+              select new AwaitedService(node.Name, role);
 
     /// <summary>Reads them at the same time.</summary>
     internal async Task<WaitReport> ReadAsync(CancellationToken cancellation)

@@ -1,7 +1,7 @@
 namespace ZabbixDR.Engine.Runs.Waits;
 
 /// <summary>
-/// Watches work from the outside. Without progress, it warns with the state and the errors of the services. It ends the
+/// Watches work from the outside. Without progress, it reports the state and the errors of the services. It ends the
 /// work if an error is permanent, or if there was no progress within the limit.
 /// </summary>
 /// <param name="what">The work, for messages.</param>
@@ -14,8 +14,11 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
     private const int Reminder = 8;
     private static readonly TimeSpan s_answer = TimeSpan.FromSeconds(20);
 
-    // The time without progress before the first warning.
+    // The time without progress before the first report.
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(15);
+
+    // Waits of a minute are ordinary: that is Zabbix's default failover delay. Without an error, they are no warning.
+    private static readonly TimeSpan s_ordinary = TimeSpan.FromMinutes(2);
     private volatile string? _lastMessage;
 
     /// <summary>The longest time without progress. Default: no limit.</summary>
@@ -25,7 +28,7 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
     public required Func<CancellationToken, Task<WaitReport>>? ReadServices { get; init; }
 
     /// <summary>Reads what the work waits for; null if its name says that.</summary>
-    public Func<CancellationToken, Task<string>>? ReadState { get; init; }
+    public Func<CancellationToken, Task<StepState>>? ReadState { get; init; }
 
     /// <summary>Lists what has failed before this work. It may be the cause, on another node.</summary>
     public Func<IReadOnlyList<string>> EarlierFailures { get; init; } = () => [];
@@ -67,7 +70,7 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
     private async Task WatchAsync(CancellationTokenSource limit, CancellationToken over)
     {
         var idle = ElapsedTimer.StartNew();
-        var (message, told, readings) = (_lastMessage, "", 0);
+        var (message, told, readings) = (_lastMessage, (string?)null, 0);
 
         // Progress is the difference between two readings.
         await Poll.Every(s_patience / 2).UntilAsync(IsHopelessAsync, over).ConfigureAwait(false);
@@ -91,26 +94,32 @@ internal sealed class WaitWatch(string what, string? node, IProgress<OperationMe
             }
             else if (++readings % Reminder == 2 || (readings > 2 && errors != told))
             {
-                told = errors;
-                await WarnAsync(idle.Elapsed, over).ConfigureAwait(false);
+                // Work whose goal is reached is about to end. If it does not, the next reading reports it.
+                var state = await AskAsync(ReadState, over).ConfigureAwait(false);
+                over.ThrowIfCancellationRequested();
+                told = state is { IsDone: true } && readings % Reminder == 2 ? null : errors;
+                if (told is not null)
+                {
+                    messages?.Report(Describe(idle.Elapsed, state));
+                }
             }
 
             return false;
         }
     }
 
-    private async Task WarnAsync(TimeSpan idle, CancellationToken over)
+    private OperationMessage Describe(TimeSpan idle, StepState? state)
     {
-        var state = await AskAsync(ReadState, over).ConfigureAwait(false);
+        string[] causes = [.. Last.Errors, .. EarlierFailures()];
+        var isWarning = causes.Length > 0 || idle > s_ordinary;
+        var lead = isWarning ? "No progress for" : "Still waiting after";
         string?[] lines =
         [
-            $"No progress for {idle.TotalSeconds:0} s{(node is null ? "" : $" on {node}")}: {what}.",
-            state is null ? null : $"State: {state}",
-            .. Last.Errors,
-            .. EarlierFailures(),
+            $"{lead} {idle.TotalSeconds:0} s{(node is null ? "" : $" on {node}")}: {what}.",
+            state is null ? null : $"State: {state.Detail}",
+            .. causes,
         ];
-        over.ThrowIfCancellationRequested();
-        messages?.Report(new OperationMessage(IsWarning: true, string.Join("\n  ", lines.OfType<string>())));
+        return new OperationMessage(isWarning, string.Join("\n  ", lines.OfType<string>())) { IsNotice = !isWarning };
     }
 
     // What hangs the work may hang the question too.

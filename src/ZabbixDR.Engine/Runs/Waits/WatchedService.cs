@@ -6,9 +6,9 @@ namespace ZabbixDR.Engine.Runs.Waits;
 /// <summary>Reads one service again and again during a wait: its progress, and the last error in its logs.</summary>
 /// <param name="deployment">The deployment.</param>
 /// <param name="node">The service's node.</param>
-/// <param name="role">The service's role.</param>
+/// <param name="role">The service's role; null if <see cref="Unit"/> names the service.</param>
 /// <param name="isAwaited">False if only its errors are of interest.</param>
-internal sealed class WatchedService(DeploymentSession deployment, INode node, NodeRole role, bool isAwaited)
+internal sealed class WatchedService(DeploymentSession deployment, INode node, NodeRole? role, bool isAwaited)
 {
     // A log may still have an error that was fixed. So it must be logged anew for this many readings.
     private const int Repeats = 3;
@@ -22,6 +22,8 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
     private int _foundDown;
     private bool _wasRead;
     private ServiceError? _beforeWait;
+
+    public string? Unit { get; init; }
 
     /// <summary>Whether the errors of a standby that cannot stream are left out.</summary>
     public bool IgnoresStream { get; init; }
@@ -70,7 +72,9 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
         // Zabbix may create its log file only during the wait.
         if (_log is null || (role == NodeRole.ZabbixServer && _log.File is null))
         {
-            _log = await ServiceLog.FindAsync(deployment.Topology, node, role, cancellation).ConfigureAwait(false);
+            _log = role is { } known
+                ? await ServiceLog.FindAsync(deployment.Topology, node, known, cancellation).ConfigureAwait(false)
+                : await ServiceLog.OfUnitAsync(deployment.Topology, node, Unit!, cancellation).ConfigureAwait(false);
         }
 
         var unit = _log.Unit;

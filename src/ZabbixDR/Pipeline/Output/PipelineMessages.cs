@@ -3,7 +3,8 @@ using ZabbixDR.Engine;
 namespace ZabbixDR.Pipeline.Output;
 
 /// <summary>
-/// Shows messages of tools while they work: warnings as warnings, the others with -Verbose. Any thread may report.
+/// Shows messages of tools while they work: warnings and notices, and the others with -Verbose.
+/// Any thread may report.
 /// </summary>
 public sealed class PipelineMessages : IProgress<OperationMessage>
 {
@@ -35,6 +36,10 @@ public sealed class PipelineMessages : IProgress<OperationMessage>
         if (message.IsWarning)
         {
             _cmdlet.WriteWarning(message.Text);
+        }
+        else if (message.IsNotice)
+        {
+            _cmdlet.Say(message.Text);
         }
         else
         {

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Tests.Time;
 
@@ -45,6 +46,24 @@ public sealed class WaitWatchTests
     }
 
     [Fact]
+    public async Task A_wait_without_an_error_begins_with_a_notice()
+    {
+        await WorkAsync(Watch(WaitReport.Nothing), TimeSpan.FromSeconds(20), passing: s_limit / 2);
+
+        Assert.True(await _said.Task is { IsWarning: false, IsNotice: true });
+    }
+
+    [Theory]
+    [InlineData(20, false)]
+    [InlineData(30, true)]
+    public async Task Work_that_has_reached_its_goal_is_reported_only_if_it_does_not_end(int seconds, bool isReported)
+    {
+        await WorkAsync(Watch(s_stuck, isDone: true), TimeSpan.FromSeconds(seconds), passing: s_limit / 2);
+
+        Assert.Equal(isReported, _said.Task.IsCompleted);
+    }
+
+    [Fact]
     public async Task A_permanent_error_ends_the_work_before_its_limit()
     {
         var failure = await Assert.ThrowsAsync<DrException>(
@@ -80,11 +99,11 @@ public sealed class WaitWatchTests
         await running;
     }
 
-    private WaitWatch Watch(WaitReport report) => new("Promote it", "a", _said)
+    private WaitWatch Watch(WaitReport report, bool isDone = false) => new("Promote it", "a", _said)
     {
         Limit = s_limit,
         ReadServices = _ => Task.FromResult(report),
-        ReadState = _ => Task.FromResult("it is a learner"),
+        ReadState = _ => Task.FromResult(new StepState(isDone, "it is a learner")),
     };
 
     private sealed class FirstMessage()

@@ -1,11 +1,22 @@
+using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Runs.Waits;
 using ZabbixDR.Engine.Tests.Nodes;
+using ZabbixDR.Engine.Tests.Recovery;
 
 namespace ZabbixDR.Engine.Tests.Runs.Waits;
 
 public sealed class WatchedServiceTests
 {
     private static readonly TextNode s_node = new(new DrTopologyNode("a", "A", "local", null, [NodeRole.Postgres]));
+
+    [Fact]
+    public void A_step_that_starts_the_pooler_shows_the_log_of_the_pooler_and_not_of_Patroni()
+    {
+        var session = SamplePlanning.Session;
+        var step = StartServices.Plan(session.Nodes.Get("pg-siteA"), ["pgbouncer.service"], "one")!;
+
+        Assert.Equal("pgbouncer.service", Assert.Single(ServiceWatch.Nearby(session.Topology, step)).Unit);
+    }
 
     [Fact]
     public void Data_that_Patroni_cannot_read_without_pg_controldata_is_not_damaged()

@@ -69,7 +69,12 @@ internal sealed class AuditSearch(
             return results;
         }
 
-        Warn(search.IsByAudit ? AuditedTransactions.LeftOut(audited, isWhole, _tables) : null);
+        if (search.IsByAudit && AuditedTransactions.LeftOut(audited, isWhole, _tables) is { } leftOut)
+        {
+            // An empty result could pass for proof that nothing was changed.
+            messages?.Report(new OperationMessage(results.Count == 0, leftOut) { IsNotice = results.Count > 0 });
+        }
+
         Warn(discovery.Doubt(results));
         if (_related.Except(results.SelectMany(one => one.Audit).Select(Unplaced)).Any() && !search.IncludeDiscovery)
         {
