@@ -149,7 +149,7 @@ public sealed class EtcdCluster
         }
         catch (DrException refusal) when (refusal.Kind is DrErrorKind.Authentication or DrErrorKind.Permission)
         {
-            return refusal.Finding;
+            return (refusal.InnerException as Grpc.Core.RpcException)?.Status.Detail ?? refusal.Finding;
         }
     }
 
@@ -211,9 +211,11 @@ public sealed class EtcdCluster
 
     private static IEnumerable<string> Notes(EtcdSurvey survey, EtcdEndpoint source)
     {
-        foreach (var endpoint in survey.Endpoints.Where(endpoint => endpoint.Alarms.Count > 0))
+        var alarms = survey.Endpoints.GroupBy(one => string.Join(", ", one.Alarms), one => one.Name);
+        foreach (var same in alarms.Where(same => same.Key.Length > 0))
         {
-            yield return $"{endpoint.Name} has raised the alarm {string.Join(", ", endpoint.Alarms)}.";
+            var verb = same.Count() == 1 ? "has" : "have";
+            yield return $"{string.Join(", ", same)} {verb} raised the alarm {same.Key}.";
         }
 
         if (source.Latency is null)

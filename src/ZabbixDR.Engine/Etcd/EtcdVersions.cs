@@ -3,8 +3,8 @@ namespace ZabbixDR.Engine.Etcd;
 /// <summary>Versions of etcd that put a recovery at risk.</summary>
 internal static class EtcdVersions
 {
-    /// <summary>What to do about <see cref="LeavesMembers"/>.</summary>
-    public const string UpgradeEtcd = "Upgrade etcd to 3.5.25, 3.6.6 or later.";
+    /// <summary>What to do about <see cref="LeavesMembers"/>. An upgrade to 3.6 needs 3.5.26 anyway.</summary>
+    public const string UpgradeEtcd = "Upgrade etcd to 3.5.26, 3.6.6 or later.";
 
     /// <summary>What to do about <see cref="LocksOut"/>.</summary>
     public const string UpgradePatroni = "Upgrade Patroni to 3.3.9, 4.0.8, 4.1.1 or later.";

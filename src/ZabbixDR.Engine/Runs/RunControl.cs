@@ -103,6 +103,12 @@ public static class RunControl
             await StartAsync(deployment, undo, permit, onStep, messages, cancellation).ConfigureAwait(false);
             return request.IsDeclined(failure) ? null : throw failure;
         }
+        catch (DrException) when (history.ToDo is [_, ..] tasks)
+        {
+            // No result will list them if the user abandons the run.
+            messages?.Report(new OperationMessage(IsWarning: true, $"Left to do: {string.Join("\n  ", tasks)}"));
+            throw;
+        }
     }
 
     private static async Task<DrRun> ExecuteAsync(

@@ -35,6 +35,9 @@ internal abstract record RunStep : DrPlanStep, IStepWork
     /// <summary>An effect on the service that the user must know before the run; null if there is none.</summary>
     public virtual string? Caution() => null;
 
+    /// <summary>What its work leaves for the user to do, and on which node.</summary>
+    public virtual IEnumerable<(string? Node, string Text)> ToDo() => [];
+
     /// <summary>The nodes that the operator has fenced. The run does not wait for them.</summary>
     public virtual IEnumerable<string> LeavesOut() => [];
 

@@ -49,6 +49,9 @@ public sealed partial record DrPlan
     /// </summary>
     public IReadOnlyList<string> Reverts { get => field.Listed(); init; } = [];
 
+    /// <summary>What will be left for you to do, such as hosts to bring back. The run may add to it.</summary>
+    public IReadOnlyList<string> ToDo { get => field.Listed(); init; } = [];
+
     /// <summary>The run that this plan undoes; null if it undoes none.</summary>
     public string? Undoes { get; init; }
 

@@ -71,6 +71,9 @@ public record DrRun
     /// <summary>The outage, the loss and the recovery time in one line; null if the run has not succeeded.</summary>
     public string? Impact { get; init; }
 
+    /// <summary>What the run has left for you to do. The list does not change when you have done it.</summary>
+    public IReadOnlyList<string> ToDo { get => field.Listed(); init; } = [];
+
     /// <summary>The user and host that ran it last.</summary>
     public required string Operator { get; init; }
 

@@ -97,7 +97,13 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         RunReadiness();
         var before = Rows.Count;
         await Lab.KillAsync("B");
-        var failover = Assert.Single(Run("Invoke-DrFailover -To A -Fenced B").As<DrRun>());
+        var run = Run("Invoke-DrFailover -To A -Fenced B");
+        var failover = Assert.Single(run.As<DrRun>());
+
+        // Whether a step stalls depends on the load of the machine.
+        var warnings = run.Warnings.Where(text => !text.StartsWith("No progress", StringComparison.Ordinal)).ToList();
+        Assert.True(warnings.Count <= 1, string.Join('\n', warnings));
+        Assert.Contains(failover.ToDo, task => task.Contains("keep the fence", StringComparison.Ordinal));
         await RequireServiceAsync(site: "A", lostAfter: replicated);
         if (replicated is null)
         {

@@ -193,6 +193,7 @@ public sealed class EnableWalArchiving
         JsonObject after)
     {
         var (failures, warnings) = (new List<DrException>(), new List<string?>());
+        List<(string?, string)> findings = [];
         foreach (var (node, patroni) in nodes)
         {
             var faults = patroni is not null ? RestoreMethods.Faults(patroni, target) : [];
@@ -201,7 +202,7 @@ public sealed class EnableWalArchiving
                 faults = faults.Append(overridden);
             }
 
-            warnings.AddRange(faults.Select(fault => $"{node.Node}: {fault.Finding}. {fault.Remedy}"));
+            findings.AddRange(faults.Select(fault => ((string?)$"{node.Node}", $"{fault.Finding}. {fault.Remedy}")));
             try
             {
                 warnings.Add(new ArchivingOverrides(target).CheckRestoreCommand(node.Node, patroni, before, after));
@@ -212,6 +213,7 @@ public sealed class EnableWalArchiving
             }
         }
 
+        warnings.AddRange(NameList.ByText(findings));
         return failures.Count == 0 ? [.. warnings.OfType<string>()] : throw ArchivingUnprepared(failures);
     }
 

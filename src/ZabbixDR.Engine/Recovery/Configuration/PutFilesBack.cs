@@ -60,10 +60,8 @@ internal sealed record PutFilesBack : ExchangeFiles
 
         // The other way round than the restore: a folder gets its old owner back before its files.
         await ExchangeAsync(Folders.Reverse(), cancellation).ConfigureAwait(false);
-        TellToRestart(messages, Services);
-        if (Destructive)
-        {
-            TellToApply(messages);
-        }
     }
+
+    public override IEnumerable<(string? Node, string Text)> ToDo() =>
+        ToRestart(Services).Concat(Destructive ? ToApply() : []);
 }

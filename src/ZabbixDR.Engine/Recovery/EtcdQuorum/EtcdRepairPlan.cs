@@ -95,7 +95,8 @@ public static class EtcdRepairPlan
                 .. repair.Others.Where(one => one.Answers && one.Obstacle is not null)
                     .Select(one => new DrObservation($"{one.Name} etcd", one.Obstacle!)),
             ],
-            Warnings = [.. repair.Warnings, .. EtcdReturnPlan.Warnings(state, returning, left)],
+            Warnings = repair.Warnings,
+            ToDo = [.. EtcdReturnPlan.ToDo(state, returning, left), .. repair.ToDo],
         };
     }
 

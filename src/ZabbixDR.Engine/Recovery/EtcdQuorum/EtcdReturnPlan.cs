@@ -57,7 +57,7 @@ internal static class EtcdReturnPlan
                 .. members.Select(one => new DrObservation($"member {QuorumRules.Show(one)}", "a healthy voter")),
                 .. missing.Select(one => new DrObservation($"{one.Name} etcd", one.Obstacle ?? "not a member")),
             ],
-            Warnings = Warnings(state, returning, missing.Where(one => one.Member is null)),
+            ToDo = ToDo(state, returning, missing.Where(one => one.Member is null)),
         };
     }
 
@@ -124,13 +124,13 @@ internal static class EtcdReturnPlan
     public static string Names(IEnumerable<MemberToRejoin> members) =>
         string.Join(", ", members.Select(member => member.Node.Name));
 
-    /// <summary>What the user must know about the members that come back, and those that stay out.</summary>
-    public static IReadOnlyList<string> Warnings(
+    /// <summary>What is left to do for the members that come back, and those that stay out.</summary>
+    public static IReadOnlyList<string> ToDo(
         DeploymentState state, List<MemberToRejoin> returning, IEnumerable<EtcdHost> left)
     {
         var versions = state.EtcdEndpoints().Select(one => one.Version);
         var note = returning.Count == 0 ? null : LearnerPromotions.Note(versions);
-        return [.. note is null ? Array.Empty<string>() : [note], .. left.Select(OldMembers.WarnOfLeftOut)];
+        return [.. OldMembers.ToBringBack(left), .. note is null ? Array.Empty<string>() : [note]];
     }
 
     // The return ends a second cluster, if it stops all of its members. But a leader there is a second primary, which

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
@@ -28,6 +29,8 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         ClusterRestorePlan.MakeAsync(deployment, this, run, cancellation);
+
+    internal override IEnumerable<string> ToDo(DrPlan plan) => RebuildNotices.AfterMove(plan);
 
     internal override PlanOutline Outline(DrPlan plan) => new(
         "the backups; data that the new hosts have is moved aside",

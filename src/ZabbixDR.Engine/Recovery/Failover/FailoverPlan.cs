@@ -20,6 +20,8 @@ namespace ZabbixDR.Engine.Recovery.Failover;
 public static class FailoverPlan
 {
     internal const StateParts Parts = StateParts.Etcd | StateParts.Zabbix;
+    private const string KeepFenced =
+        "keep the fence, and let nobody work there, until you follow \"The site comes back\" in site-lost.md.";
 
     /// <summary>
     /// Reads the state of the deployment and makes the plan. Refuses a failover that cannot succeed. Changes nothing.
@@ -93,6 +95,12 @@ public static class FailoverPlan
                 .. off.Select(node => new DrObservation(node.Name, "fenced; no node may reach it")),
             ],
             Warnings = [.. Warnings(state, candidate, failover)],
+            ToDo =
+            [
+                .. NameList.ByText(off.Select(node => ((string?)node.Name, KeepFenced))),
+                .. OldMembers.ToBringBack(repair?.Others ?? []),
+                .. repair?.ToDo ?? [],
+            ],
         };
     }
 
@@ -209,7 +217,6 @@ public static class FailoverPlan
         string?[] warnings =
         [
             .. failover.Repair?.Warnings ?? [],
-            .. failover.Repair?.Others.Select(OldMembers.WarnOfLeftOut) ?? [],
             failover.MayBlockCommits && state.Patroni?.SynchronousModeStrict is true
                 ? "synchronous_mode_strict is on, and no standby is left. The run turns it off."
                 : null,

@@ -73,8 +73,10 @@ internal sealed record TurnPatroniModeOff : NodeStep
             .ConfigureAwait(false);
         var patroni = await RunNodes.ChangePatroniAsync(Node!, cancellation).ConfigureAwait(false);
         await patroni.PatchConfigurationAsync(PatchOf(Setting), cancellation).ConfigureAwait(false);
-        messages?.Report(new OperationMessage(IsWarning: true, $"{Setting} is off now. To undo this: {Undo}"));
     }
+
+    public override IEnumerable<(string? Node, string Text)> ToDo() =>
+        [(null, $"{Setting} is off now. To undo this: {Undo}")];
 
     private static JsonObject PatchOf(string setting) => setting.Split('.', 2) is [var key, var rest]
         ? new JsonObject { [key] = PatchOf(rest) }

@@ -64,6 +64,21 @@ public sealed record PointInTimeRequest(
 
     internal override DrRun ResultOf(DrPlan plan, DrRun run) => PointInTimeResult.Of(this, plan, run);
 
+    internal override IEnumerable<string> ToDo(DrPlan plan)
+    {
+        if (!KeepHistory && !InPlace)
+        {
+            yield return "The history and trends since the target are only in the kept data. To carry them over: "
+                + $"Get-PgKeptData | Where-Object Run -eq {plan.Id} | Restore-ZabbixHistory";
+        }
+
+        if (Fenced is { Count: > 0 })
+        {
+            yield return $"{string.Join(", ", Fenced)} was left out. When a database host is back, start Patroni "
+                + "there: it rewinds the old data. If it cannot, rebuild the member with Reset-PatroniMember.";
+        }
+    }
+
     internal override bool IsDeclined(DrException failure) =>
         failure.Id == nameof(PointInTimeErrors.ExchangeDeclined);
 

@@ -52,6 +52,7 @@ internal static class PointInTimeResult
             LastCommit = run.LastCommit,
             Lost = run.Lost,
             Impact = run.Impact,
+            ToDo = run.ToDo,
             Operator = run.Operator,
             Steps = run.Steps,
             FoundAt = run.FoundAt,

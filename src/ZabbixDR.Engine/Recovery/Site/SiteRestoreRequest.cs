@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
@@ -17,6 +18,8 @@ public sealed record SiteRestoreRequest(IReadOnlyDictionary<string, string> Arch
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         SiteRestorePlan.MakeAsync(deployment, this, run, cancellation);
+
+    internal override IEnumerable<string> ToDo(DrPlan plan) => RebuildNotices.AfterMove(plan);
 
     internal override PlanOutline Outline(DrPlan plan) => new(
         "files and data that the new hosts have: they are moved aside",

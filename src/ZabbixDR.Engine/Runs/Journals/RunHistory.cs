@@ -57,6 +57,14 @@ internal sealed class RunHistory
             .Select(step => $"Earlier in this run, on {step.Node}: {Last(step)!.Detail}."),
     ];
 
+    /// <summary>What the run, as far as it has come, leaves for the user to do.</summary>
+    public IReadOnlyList<string> ToDo =>
+    [
+        .. HasSucceeded || PastReturn is not null ? Plan.ToDo : [],
+        .. NameList.ByText(Plan.Steps.OfType<RunStep>().Where(IsDone).Where(HasBegun).SelectMany(step => step.ToDo())),
+        .. HasSucceeded && Plan.Request is RecoveryRequest request ? request.ToDo(Plan) : [],
+    ];
+
     /// <summary>Why the run can only be abandoned; null if it can continue.</summary>
     public string? WhyEnded => LastOfRun?.WhyRunEnded;
 
@@ -179,6 +187,7 @@ internal sealed class RunHistory
         EndedAt = LastOfRun is { Event: JournalEvent.Closed } closed ? closed.At : null,
         Operator = _lines.Count == 0 ? Plan.CreatedBy : _lines[^1].Operator,
         Steps = [.. Plan.Steps.Select(Result)],
+        ToDo = UndoneBy is null ? ToDo : [],
         FoundAt = FoundAt,
     };
 

@@ -44,6 +44,8 @@ internal sealed class RunNodes : IRunLock
     /// <summary>The names of all nodes that answered.</summary>
     public IEnumerable<string> Reached => _nodes.Keys;
 
+    private IEnumerable<INode> Tried { get; init; } = [];
+
     // Two nodes on one host share its lock, which grants each fencing number only once.
     private IEnumerable<IChangingNode> Hosts =>
         _nodes.Values.DistinctBy(node => (node.Definition.Address, node.Definition.SshPort));
@@ -83,7 +85,7 @@ internal sealed class RunNodes : IRunLock
         // only one gets it.
         var reached = deployment.Nodes.All.Where(node => nodes.ContainsKey(node.Name))
             .ToDictionary(node => node.Name, node => nodes[node.Name], StringComparer.Ordinal);
-        return new RunNodes(deployment, reached, permit, messages);
+        return new RunNodes(deployment, reached, permit, messages) { Tried = tried };
 
         async Task<IChangingNode> ReachAsync(INode node, CancellationToken stop)
         {
@@ -240,9 +242,10 @@ internal sealed class RunNodes : IRunLock
             : throw NodeLock.FencingNumberImplausible(ordered[0], second);
     }
 
+    // The operator has vouched for the fenced nodes, which were not tried.
     private void WarnAboutUnreachedNodes()
     {
-        string[] silent = [.. _deployment.Nodes.All.Select(node => node.Name).Where(name => !IsReached(name))];
+        string[] silent = [.. Tried.Select(node => node.Name).Where(name => !IsReached(name))];
         if (silent.Length > 0)
         {
             _messages?.Report(new OperationMessage(

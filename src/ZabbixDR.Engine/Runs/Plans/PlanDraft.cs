@@ -16,6 +16,8 @@ internal sealed record PlanDraft(string Title, IReadOnlyList<DrPlanStep> Steps)
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    public IReadOnlyList<string> ToDo { get; init; } = [];
+
     public static PlanDraft Undoing(DrPlan undone, IReadOnlyList<DrPlanStep> steps) =>
         new($"Undo run {undone.Id} ({undone.Title})", steps);
 
@@ -25,6 +27,7 @@ internal sealed record PlanDraft(string Title, IReadOnlyList<DrPlanStep> Steps)
         {
             Loses = Loses,
             Reverts = Reverts,
+            ToDo = ToDo,
             Observed = Observed,
         };
 

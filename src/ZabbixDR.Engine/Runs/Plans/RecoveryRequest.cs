@@ -29,6 +29,9 @@ public abstract record RecoveryRequest : DrPlanRequest
     /// <summary>The figures of a run that has succeeded.</summary>
     internal virtual RunFigures Measure(RunHistory history) => new RunTimes(history).Observed;
 
+    /// <summary>What a run that has succeeded leaves for the user to do.</summary>
+    internal virtual IEnumerable<string> ToDo(DrPlan plan) => [];
+
     /// <summary>The result of a run that has succeeded. Default: the run itself.</summary>
     internal virtual DrRun ResultOf(DrPlan plan, DrRun run) => run;
 }

@@ -93,7 +93,7 @@ public sealed class AddEtcdMemberCommand : DeploymentCmdlet
             member = await addition.PromoteAsync(permit, member, Timeout, progress, cancellation);
             if (addition.Note is { } note)
             {
-                WriteWarning(note);
+                Say(note);
             }
         }
 

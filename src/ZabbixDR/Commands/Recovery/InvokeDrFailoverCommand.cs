@@ -79,11 +79,7 @@ public sealed class InvokeDrFailoverCommand : RunCmdlet
     {
         var request = new FailoverRequest(To, Fenced, Force);
         var (plan, warnings) = await FailoverPlan.MakeAsync(Deployment, request, cancellation);
-        foreach (var warning in warnings)
-        {
-            WriteWarning(warning);
-        }
-
+        warnings.ToList().ForEach(WriteWarning);
         await RunPlanAsync(plan, details: null, cancellation);
     }
 }

@@ -83,11 +83,7 @@ public sealed class RepairEtcdQuorumCommand : RunCmdlet
     {
         var request = new EtcdRepairRequest(Survivor, Fenced, SurvivorOnly);
         var (plan, warnings) = await EtcdRepairPlan.MakeAsync(Deployment, request, cancellation);
-        foreach (var warning in warnings)
-        {
-            WriteWarning(warning);
-        }
-
+        warnings.ToList().ForEach(WriteWarning);
         await RunPlanAsync(plan, details: null, cancellation);
     }
 }

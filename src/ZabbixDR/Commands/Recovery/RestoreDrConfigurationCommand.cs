@@ -24,12 +24,12 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Then it writes all files beside their places, on all nodes, and swaps them by renaming. The old files are kept
 /// beside them, in hidden folders whose names begin with .zabbixdr-RUN, and Undo-DrRun puts them back. Where SELinux is
 /// on, the files get their labels. If units have changed, systemd reads them again.</para>
-/// <para>A warning names the running services that use the files and must be restarted. With -RestartService, the run
-/// restarts them, one after the other: a member of etcd only while the others are a healthy majority, and Patroni only
-/// on replicas. A stopped service is never started: on a rebuilt host, its data must be there first. A warning names
-/// it, with the command that starts it. The firewall and sshd are only named: they could lock you out.</para>
+/// <para>The result's ToDo names the running services that use the files and must be restarted. With -RestartService,
+/// the run restarts them, one after the other: a member of etcd only while the others are a healthy majority, and
+/// Patroni only on replicas. A stopped service is never started: on a rebuilt host, its data must be there first. ToDo
+/// has the command that starts it. The firewall and sshd are only named: they could lock you out.</para>
 /// <para>With -RestartService, the run also applies restored kernel settings and modules, udev rules, tmpfiles, CA
-/// certificates and locales. Without it, a warning has the commands.</para>
+/// certificates and locales. Without it, ToDo has the commands.</para>
 /// <para>It also restores from the tar.gz of a backup script, which has no manifest. If the files do not tell which
 /// node they are of, name one node.</para>
 /// <para>The run has a journal, and it holds the deployment's lock. If it is interrupted or fails, resume it with

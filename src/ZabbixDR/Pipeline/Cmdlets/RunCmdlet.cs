@@ -1,3 +1,4 @@
+using ZabbixDR.Engine;
 using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.PointInTime.Examination;
@@ -68,9 +69,15 @@ public abstract class RunCmdlet : ArchiveCmdlet
         }
 
         WriteObject(result);
-        foreach (var step in result.Steps.Where(step => step.Status == DrStepStatus.Incomplete))
+        if (result.ToDo.Count > 0)
         {
-            WriteWarning($"Step {step.Step} is incomplete. On {step.Node}: {step.Detail}.");
+            Say($"\nLeft to do:\n- {string.Join("\n- ", result.ToDo)}", result.Id);
+        }
+
+        var incomplete = result.Steps.Where(step => step.Status == DrStepStatus.Incomplete);
+        foreach (var finding in NameList.ByText(incomplete.Select(step => (step.Node, $"{step.Detail}."))))
+        {
+            WriteWarning($"A step is incomplete on {finding}");
         }
 
         await foreach (var task in TasksAfterRun.FindAsync(Deployment, plan, this, cancellation))

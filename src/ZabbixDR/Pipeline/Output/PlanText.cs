@@ -47,6 +47,11 @@ internal static class PlanText
         {
             yield return Terminal.Wrap($"  {fact.Name}: {fact.Value}", columns);
         }
+
+        foreach (var task in summary.Plan.ToDo)
+        {
+            yield return Terminal.Wrap($"Afterwards: {task}", columns);
+        }
     }
 
     private static string Describe(DrPlanStep step)

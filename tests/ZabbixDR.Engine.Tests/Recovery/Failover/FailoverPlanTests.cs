@@ -22,6 +22,15 @@ public sealed class FailoverPlanTests
     }
 
     [Fact]
+    public void The_lost_members_are_one_task_for_afterwards_and_no_warning()
+    {
+        var draft = Draft(Healthy.WithoutSite("A"), "A");
+
+        Assert.InRange(draft.Warnings.Count, 0, 1);
+        Assert.Single(draft.ToDo, task => task.StartsWith("etcd-1, etcd-3: left out", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void With_a_quorum_the_leader_key_of_a_server_that_is_not_fenced_is_left_to_expire() =>
         Assert.Equal("PromoteSurvivor WaitForZabbix", Draft(Healthy.Without(A)).Outline());
 

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Tests.Runs.Journals;
@@ -33,6 +34,40 @@ public sealed class RunHistoryTests
 
         Assert.Equal(("PlanUnconfirmed", "pg-siteA"), (error.Id, error.Node));
     }
+
+    [Fact]
+    public void The_journal_has_what_is_left_to_do_once_for_all_nodes_and_only_after_the_work()
+    {
+        var plan = s_plan with { ToDo = ["Bring c back."], Steps = [Restore("a"), Restore("b")] };
+        var planned = Assert.Single(JournalLine.ReadAll($"{Journal(plan)[0].ToJson()}\n"));
+        var history = RunHistory.Merge([("a", [planned])])!;
+        Assert.Empty(history.Describe().ToDo);
+
+        foreach (var step in plan.Steps)
+        {
+            history.Add(planned with { Event = JournalEvent.Begun, Step = step.Id });
+            history.Add(planned with { Event = JournalEvent.Ended, Step = step.Id, Status = DrStepStatus.Done });
+        }
+
+        history.Add(planned with { Event = JournalEvent.Closed, Outcome = DrRunStatus.Succeeded });
+
+        Assert.Equal(["Bring c back.", "a, b: restart etcd.service, to use the files."], history.Describe().ToDo);
+    }
+
+    private static PutFilesInPlace Restore(string node) => new()
+    {
+        Id = node,
+        Node = node,
+        What = "",
+        Why = "",
+        Commands = [],
+        Proof = "",
+        Undo = "",
+        TimeLimit = TimeSpan.Zero,
+        Run = "one",
+        Folders = [],
+        LeftToRestart = ["etcd.service"],
+    };
 
     private static JournalLine[] Journal(DrPlan plan) =>
         [

@@ -69,11 +69,11 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
         Assert.Contains("reaches 10.77.2.12:22", errors[1].ToString(), StringComparison.Ordinal);
 
         await Lab.KillAsync("etcd-2");
-        var shown = _fixture.Session
+        _fixture.Session
             .Run("param($t) Repair-EtcdQuorum -Topology $t -Fenced etcd-2 -WhatIf", Lab.TopologyFile)
             .Require();
         Assert.Contains(
-            shown.Warnings, warning => warning.StartsWith("etcd-2 stays out of etcd", StringComparison.Ordinal));
+            _fixture.Session.Shown, line => line.Contains("etcd-2: left out of etcd", StringComparison.Ordinal));
         foreach (var command in new[]
         {
             Fence, "cp -a --reflink=auto", "ETCD_FORCE_NEW_CLUSTER=true", "connect to 10.77.2.12:2380",
@@ -108,8 +108,7 @@ public sealed class EtcdQuorumTests : IAsyncLifetime
         var first = Repair("-Fenced B").Require();
 
         var run = Assert.Single(first.As<DrRun>());
-        Assert.Contains(
-            first.Warnings, warning => warning.StartsWith("etcd-2 stays out of etcd", StringComparison.Ordinal));
+        Assert.Contains(run.ToDo, task => task.StartsWith("etcd-2: left out of etcd", StringComparison.Ordinal));
         Assert.Equal(["etcd-1", "etcd-3"], await MembersAsync("etcd-3"));
         Assert.Equal(_mark, await MarkAsync("etcd-3"));
 

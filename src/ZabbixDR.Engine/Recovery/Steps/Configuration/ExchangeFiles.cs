@@ -117,25 +117,13 @@ internal abstract record ExchangeFiles : NodeStep
         }
     }
 
-    /// <summary>Tells the user which services still use the other files.</summary>
-    protected void TellToRestart(IProgress<OperationMessage>? messages, IReadOnlyList<string> units)
-    {
-        if (units.Count > 0)
-        {
-            var text = $"Restart on {Node}, to use these files: {string.Join(", ", units)}.";
-            messages?.Report(new OperationMessage(IsWarning: true, text));
-        }
-    }
+    /// <summary>The task for the services that still use the other files.</summary>
+    protected IEnumerable<(string?, string)> ToRestart(IReadOnlyList<string> units) =>
+        units.Count == 0 ? [] : [(Node, $"restart {string.Join(", ", units)}, to use the files.")];
 
-    /// <summary>Tells the user how to put the system's settings among the files into effect.</summary>
-    protected void TellToApply(IProgress<OperationMessage>? messages)
-    {
-        foreach (var setting in SystemSetting.Of(Folders.SelectMany(folder => folder.Paths)))
-        {
-            var text = $"Run on {Node}, to put the {setting.Name} into effect: {setting.Command}";
-            messages?.Report(new OperationMessage(IsWarning: true, text));
-        }
-    }
+    /// <summary>The tasks that put the system's settings among the files into effect.</summary>
+    protected IEnumerable<(string?, string)> ToApply() => SystemSetting.Of(Folders.SelectMany(folder => folder.Paths))
+        .Select(setting => (Node, $"to put the {setting.Name} into effect, run: {setting.Command}"));
 
     internal static bool ChangesUnits(IEnumerable<string> paths) =>
         paths.Any(path => path.Contains(Units, StringComparison.Ordinal));

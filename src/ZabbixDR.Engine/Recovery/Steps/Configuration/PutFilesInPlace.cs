@@ -44,20 +44,13 @@ internal sealed record PutFilesInPlace : ExchangeFiles
         Stopped = node.Stopped,
     };
 
-    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
-    {
-        await ExchangeAsync(Folders, cancellation).ConfigureAwait(false);
-        TellToRestart(messages, LeftToRestart);
-        if (LeavesSettings)
-        {
-            TellToApply(messages);
-        }
+    public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
+        ExchangeAsync(Folders, cancellation);
 
-        if (Stopped.Count > 0)
-        {
-            var text = $"Stopped on {Node}: {string.Join(", ", Stopped)}. Once their data is there, start them: "
-                + $"systemctl start {string.Join(' ', Stopped)}";
-            messages?.Report(new OperationMessage(IsWarning: true, text));
-        }
+    public override IEnumerable<(string? Node, string Text)> ToDo()
+    {
+        var tasks = ToRestart(LeftToRestart).Concat(LeavesSettings ? ToApply() : []);
+        var start = $"start the stopped services once their data is there: systemctl start {string.Join(' ', Stopped)}";
+        return Stopped.Count == 0 ? tasks : tasks.Append((Node, start));
     }
 }

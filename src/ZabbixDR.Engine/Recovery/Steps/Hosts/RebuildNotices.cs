@@ -16,7 +16,8 @@ public static class RebuildNotices
     [
         .. from fact in plan.Observed
            where fact.Name.EndsWith(Ending, StringComparison.Ordinal)
-           select $"The old {fact.Name[..^Ending.Length]} had what the rebuild does not bring back: {fact.Value}.",
+           group fact.Name[..^Ending.Length] by fact.Value into same
+           select $"The old {string.Join(", ", same)} had what the rebuild does not bring back: {same.Key}.",
         .. from fact in plan.Observed
            where fact.Name == AddressRules.Unchanged
            select $"These files name an old address or network, which the rebuild does not change: {fact.Value}.",
@@ -29,13 +30,11 @@ public static class RebuildNotices
                + "add it first: if it has survived, its data is newer than the backups.",
     ];
 
-    /// <summary>What is left to do after a rebuild at new addresses; null after any other run.</summary>
-    public static string? AfterMove(DrPlan plan) =>
-        plan.Steps.OfType<ReplaceAddresses>().FirstOrDefault() is null
-            ? null
-            : "The backups still have the old addresses. Run Backup-DrConfiguration, Invoke-PgBackRestBackup and "
-                + "Save-EtcdSnapshot. Then correct DNS, the agents, proxies and load balancers that are not nodes, and "
-                + "the interfaces of these hosts in Zabbix.";
+    /// <summary>What is left to do after a rebuild at new addresses; empty after any other run.</summary>
+    public static IEnumerable<string> AfterMove(DrPlan plan) => plan.Steps.OfType<ReplaceAddresses>().Take(1).Select(
+        _ => "The backups still have the old addresses. Run Backup-DrConfiguration, Invoke-PgBackRestBackup and "
+            + "Save-EtcdSnapshot. Then correct DNS, the agents, proxies and load balancers that are not nodes, and "
+            + "the interfaces of these hosts in Zabbix.");
 
     /// <summary>A server that was added since the topology cannot be told from one removed since the archive.</summary>
     internal static IEnumerable<DrObservation> OfUnlisted(IEnumerable<string> servers) =>

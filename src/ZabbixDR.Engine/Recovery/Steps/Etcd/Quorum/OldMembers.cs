@@ -22,14 +22,16 @@ internal static class OldMembers
     // etcd reads its data when it starts, and a new member copies it over the network: one second per megabyte.
     public static TimeSpan Limit(long size) => TimeSpan.FromMinutes(10) + TimeSpan.FromSeconds(size >> 20);
 
-    /// <summary>The warning about a member that does not come back in this run.</summary>
-    public static string WarnOfLeftOut(EtcdHost node)
+    /// <summary>How to bring back the members that do not come back in this run.</summary>
+    public static IEnumerable<string> ToBringBack(IEnumerable<EtcdHost> members) =>
+        NameList.ByText(members.Select(member => ((string?)member.Name, Advice(member))));
+
+    private static string Advice(EtcdHost node)
     {
         var reason = node.Obstacle is null ? "" : $" ({node.Obstacle})";
         return node.Answers
-            ? $"{node.Name} stays out of etcd{reason}, and is fenced. "
-                + "Run Repair-EtcdQuorum again to bring it back when that is possible."
-            : $"{node.Name} stays out of etcd. Two old members must never run together: "
-                + "start its host, stop its etcd, and run Repair-EtcdQuorum again, which moves its data aside.";
+            ? $"left out of etcd{reason}, and fenced. Run Repair-EtcdQuorum when a return is possible."
+            : "left out of etcd. Two old members must never run together: start one host at a time, and stop its "
+                + "etcd. Then run Repair-EtcdQuorum, which moves the old data aside.";
     }
 }

@@ -31,6 +31,9 @@ internal sealed record QuorumToRepair(
     /// <summary>What the user must know about the survivor.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>What can wait until after the repair.</summary>
+    public IReadOnlyList<string> ToDo { get; init; } = [];
+
     /// <summary>The survivor's node.</summary>
     public string Name => Survivor.Node.Name;
 
@@ -50,11 +53,11 @@ internal sealed record QuorumToRepair(
         var survivor = state.EtcdEndpoints().First(member => member.Name == alone.Node.Name);
         List<EtcdHost> others = [.. facts.Hosts.Where(host => host.Name != survivor.Name)];
         var fenced = EtcdRepairFences.Require(state, facts, others, request.Fenced);
-        string[] unlisted = survivor.RaftIndex is not null && facts.Members is null ? [Unlisted] : [];
-        string[] old = EtcdVersions.LeavesMembers([survivor.Version]) is { } risk ? [$"{survivor.Name}: {risk}."] : [];
+        var risk = EtcdVersions.LeavesMembers([survivor.Version]);
         return new QuorumToRepair(alone, facts.Size, survivor.Revision ?? 0, others, fenced)
         {
-            Warnings = [.. unlisted, .. old],
+            Warnings = survivor.RaftIndex is not null && facts.Members is null ? [Unlisted] : [],
+            ToDo = risk is null ? [] : [$"{risk}. {EtcdVersions.UpgradeEtcd}"],
         };
     }
 
