@@ -233,7 +233,7 @@ public sealed class RunExecutorTests
     }
 
     [Fact]
-    public void A_line_that_was_cut_while_it_was_written_is_left_out_and_one_in_the_middle_is_an_error()
+    public void A_line_that_was_cut_while_it_was_written_is_left_out_and_other_damage_is_an_error()
     {
         var line = new JournalLine
         {
@@ -246,7 +246,11 @@ public sealed class RunExecutorTests
 
         Assert.Single(JournalLine.ReadAll($"{line}\n{line[..20]}"));
         Assert.Single(JournalLine.ReadAll($"{line}\n{line[..20]}\n"));
-        Assert.Throws<InvalidDataException>(() => JournalLine.ReadAll($"{line}\n{line[..20]}\n{line}\n"));
+        Assert.All(
+            Enumerable.Range(0, line.Length),
+            length => Assert.Equal(2, JournalLine.ReadAll($"{line}\n{line[..length]}\n{line}\n").Count));
+        Assert.Throws<InvalidDataException>(() => JournalLine.ReadAll($"{line}\n{line[20..]}\n{line}\n"));
+        Assert.Throws<InvalidDataException>(() => JournalLine.ReadAll($"{line}\n{{}}\n{line}\n"));
     }
 
     private static async Task KillAndResumeAsync(int seeds)

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -62,7 +63,7 @@ internal sealed record JournalLine
     public string ToJson() => JsonSerializer.Serialize(this, RunJson.Line);
 
     /// <summary>
-    /// Parses a journal. An incomplete last line is ignored: the event that it announces has not happened yet.
+    /// Parses a journal. An incomplete line is ignored: the event that it announces has not happened yet.
     /// </summary>
     /// <exception cref="InvalidDataException">A line before the last one is not a journal line.</exception>
     public static IReadOnlyList<JournalLine> ReadAll(string text)
@@ -77,7 +78,7 @@ internal sealed record JournalLine
                     ?? throw new JsonException("it is null");
                 read.Add(line with { Text = lines[index] });
             }
-            catch (JsonException) when (lines[index].Length == 0 || index == lines.Length - 2)
+            catch (JsonException) when (index == lines.Length - 2 || IsCutShort(lines[index]))
             {
             }
             catch (JsonException error)
@@ -87,5 +88,19 @@ internal sealed record JournalLine
         }
 
         return read;
+    }
+
+    // A write to a full disk leaves the start of a line, and later lines follow it. Other damage stays an error.
+    private static bool IsCutShort(string line)
+    {
+        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(line), isFinalBlock: false, default);
+        try
+        {
+            return line.Length == 0 || (line[0] == '{' && reader.Read() && !reader.TrySkip());
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
     }
 }
