@@ -35,8 +35,10 @@ internal static class SwitchWalSegment
             return $"archive_mode is off on {primary.Name}: see Enable-PgWalArchiving.";
         }
 
-        var segment = await Psql.OnCluster(deployment.Topology.Postgres!, "SELECT pg_walfile_name(pg_switch_wal())")
-            .ReadAsync(primary, cancellation).ConfigureAwait(false);
+        // A change needs its own line in sudo's log. A command that is read line by line shares no shell.
+        var change = Psql.OnCluster(deployment.Topology.Postgres!, "SELECT pg_walfile_name(pg_switch_wal())");
+        var segment = "";
+        await primary.RunAsync(change.ToObserving(), line => segment += line, cancellation).ConfigureAwait(false);
         var isArchived = await WalArchiver.WaitAsync(deployment.Postgres, primary, segment, s_limit, cancellation)
             .ConfigureAwait(false);
         return isArchived ? null : $"{segment} still waits on {primary.Name}: Debug-DrDeployment finds the cause.";
