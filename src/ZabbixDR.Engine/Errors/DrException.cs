@@ -49,6 +49,13 @@ public sealed class DrException : Exception
     /// <summary>Whether the failure fits a host without power. One that is connected, but slow, is on.</summary>
     internal bool MayBeOff => IsAway && !WasConnected;
 
+    /// <summary>Whether a time limit has ended, also one to connect to a service.</summary>
+    internal bool IsLate =>
+        Kind == DrErrorKind.Timeout || InnerException is TimeoutException or DrException { IsLate: true };
+
+    /// <summary>Whether this machine or a jump host has failed, before the node itself was tried.</summary>
+    internal bool IsOfRoute { get; private set; }
+
     private bool WasConnected { get; set; }
 
     /// <summary>Creates the exception. The name of the calling method becomes the error's id.</summary>
@@ -96,6 +103,12 @@ public sealed class DrException : Exception
         return this;
     }
 
+    internal DrException OfRoute()
+    {
+        IsOfRoute = true;
+        return this;
+    }
+
     internal DrException EndingRun()
     {
         EndsRun = true;
@@ -129,6 +142,7 @@ public sealed class DrException : Exception
             AdvisedCmdlets = AdvisedCmdlets,
             EndsRun = EndsRun,
             WasConnected = WasConnected,
+            IsOfRoute = IsOfRoute,
             ProgramError = ProgramError,
         };
 }

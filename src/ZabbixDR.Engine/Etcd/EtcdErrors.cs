@@ -28,7 +28,7 @@ internal static class EtcdErrors
     public static DrException From(EtcdTarget target, EtcdTls? tls, string tried, RpcException error) =>
         TunnelFailure(target, error) ?? HandshakeFailure(target, tls, error) ?? error.StatusCode switch
         {
-            _ when Beneath<TimeoutException>(error) is { } timeout => EtcdMemberUnreachable(target, timeout.Message),
+            _ when Beneath<TimeoutException>(error) is { } late => EtcdMemberUnreachable(target, late.Message, late),
             _ when Says(error, WrongPassword) => EtcdPasswordWrong(target, error),
             _ when LacksLogin(error) || Says(error, UserUnknown) => EtcdLoginMissing(target, tried, error),
             _ when Says(error, Unhealthy) => EtcdMembersUnsettled(target, tried, error),
@@ -46,7 +46,7 @@ internal static class EtcdErrors
     /// <summary>The error for a failure of SSH, or of the relay on the node.</summary>
     public static DrException OfTunnel(EtcdTarget target, DrException failure) =>
         failure.Kind is DrErrorKind.Unreachable or DrErrorKind.Timeout
-            ? EtcdMemberUnreachable(target, failure.Finding)
+            ? EtcdMemberUnreachable(target, failure.Finding, failure)
             : failure;
 
     private static DrException? TunnelFailure(EtcdTarget target, RpcException error)
@@ -294,13 +294,15 @@ internal static class EtcdErrors
         cause);
 
     /// <error>The connection to the etcd member failed.</error>
-    private static DrException EtcdMemberUnreachable(EtcdTarget target, string cameBack) => DrException.Of(
+    private static DrException EtcdMemberUnreachable(
+        EtcdTarget target, string cameBack, Exception? cause = null) => DrException.Of(
         DrErrorKind.Unreachable,
         target.Name,
         $"Connecting to etcd at {target.Endpoint}",
         cameBack,
         "Check that the host is up, that etcd runs there (systemctl status etcd), and that no firewall blocks the "
-        + "port.");
+        + "port.",
+        cause);
 
     /// <error>etcd answered a request with an error.</error>
     private static DrException EtcdRequestFailed(

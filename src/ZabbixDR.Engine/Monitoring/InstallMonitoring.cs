@@ -55,7 +55,8 @@ public sealed class InstallMonitoring
         var reasons = new List<string?>();
         foreach (var uri in frontends)
         {
-            var found = await TestFrontends.TestAsync(topology, uri, null, TestFrontends.DefaultTimeLimit, cancellation)
+            var limit = new AnswerLimits(topology.Access.ConnectTimeout).Scale(TestFrontends.DefaultTimeLimit);
+            var found = await TestFrontends.TestAsync(topology, uri, null, limit, cancellation)
                 .ConfigureAwait(false);
             if (found.Works)
             {

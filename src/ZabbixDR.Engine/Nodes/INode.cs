@@ -26,6 +26,9 @@ public interface INode
     /// <summary>How many new connections its SSH server has answered. A rise proves that the host is on.</summary>
     int Greetings => 0;
 
+    /// <summary>How long to wait for its answers. The node itself scales the time limits of commands.</summary>
+    AnswerLimits Limits => AnswerLimits.Default;
+
     /// <summary>
     /// Makes the next observing commands pass the login shell and sudo again. They share shells, which keep the groups,
     /// PATH and privileges of their start. Running commands are not disturbed.

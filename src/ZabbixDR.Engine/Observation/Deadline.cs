@@ -125,14 +125,17 @@ internal sealed class Deadline : IDisposable
 
     /// <summary>
     /// Whether a host accepts connections at its SSH port. That is tried only if the login fails, or has not ended when
-    /// just the time for a handshake is left.
+    /// just the time for a handshake is left. Behind a jump host, only the login and its greeting can tell.
     /// </summary>
-    public async Task<bool> IsOnAsync(INode node, Task<bool> login, TimeSpan handshake) =>
-        (node.SshEndpoint is var (address, port)
-            && await (_isOn[node.Name] = AcceptsAsync(node, address, port, login, handshake)).ConfigureAwait(false))
-        || await login.ConfigureAwait(false);
-
-    public static bool IsLate(DrException? failure) => failure?.Id == nameof(AnswerLate);
+    public async Task<bool> IsOnAsync(INode node, Task<bool> login, TimeSpan handshake)
+    {
+        var greetings = node.Greetings;
+        var accepting = node.SshEndpoint is var (address, port)
+            ? _isOn[node.Name] = AcceptsAsync(node, address, port, login, handshake)
+            : Task.FromResult(false);
+        return await accepting.ConfigureAwait(false) || await login.ConfigureAwait(false)
+            || node.Greetings != greetings;
+    }
 
     public void Dispose()
     {

@@ -1,4 +1,3 @@
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Runs.Journals;
@@ -16,8 +15,14 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
 
     public string Site => Node.Site;
 
-    /// <summary>Whether the host accepts connections. It may be too slow to let us in.</summary>
+    /// <summary>
+    /// Whether the host accepts connections. It may be too slow to let us in. A host also counts as on if its jump host
+    /// is on and fails: it must not pass for lost.
+    /// </summary>
     public bool IsOn { get; init; }
+
+    /// <summary>Whether the host is on, and the login has not ended in time.</summary>
+    public bool IsLate { get; init; }
 
     /// <summary>The time since it started.</summary>
     public TimeSpan? Uptime { get; init; }
@@ -56,7 +61,11 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
         if (seen is not { State: NodeState.Reachable })
         {
             var reason = seen?.Reason ?? failure!.Message;
-            return new NodeReading(node.Definition, seen?.State ?? NodeState.Unreachable, reason) { IsOn = isOn };
+            return new NodeReading(node.Definition, seen?.State ?? NodeState.Unreachable, reason)
+            {
+                IsOn = isOn,
+                IsLate = isOn && (failure ?? (await held.ConfigureAwait(false)).Unknown)?.Kind == DrErrorKind.Timeout,
+            };
         }
 
         var services = await units.ConfigureAwait(false);
@@ -78,7 +87,8 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
             (await RunJournals.ReadLastOnAsync(node, id, stop).ConfigureAwait(false))?.WhyRunEnded ?? "";
 
         async Task<bool> AnswersAsync() =>
-            (await login.ConfigureAwait(false)).Value is { State: not NodeState.Unreachable };
+            (await login.ConfigureAwait(false)).Value is { State: not NodeState.Unreachable }
+            || (await held.ConfigureAwait(false)).Unknown is { IsAway: true, MayBeOff: false };
     }
 
     /// <summary>Whether one of its services has no data or no configuration. Another one may have both.</summary>

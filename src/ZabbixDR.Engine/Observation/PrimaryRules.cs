@@ -42,7 +42,7 @@ internal static class PrimaryRules
             throw SeveralPrimaries(state.Writers);
         }
 
-        if (state.Servers.FirstOrDefault(server => server.IsRoleLate) is { } late)
+        if (state.Servers.FirstOrDefault(server => server.MayWriteUnseen) is { } late)
         {
             throw late.Postgres.Unknown!.With($"{late} may be a second primary: repair it, or switch it off.");
         }

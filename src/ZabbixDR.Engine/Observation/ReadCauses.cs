@@ -16,12 +16,10 @@ internal static class ReadCauses
         DeploymentSession deployment, DeploymentState state, TimeSpan timeLimit, CancellationToken cancellation)
     {
         using var deadline = new Deadline(timeLimit, cancellation);
-
-        // A route that is cut always takes the whole time.
-        using var shorter = new Deadline(deployment.Limits().Handshake, cancellation);
+        using var longer = new Deadline(deployment.Limits().Longer, cancellation);
         var routes = Routes(state).Where(route => state.Node(route.From).State == NodeState.Reachable);
         var nodes = Task.WhenAll(state.Nodes.Select(node => WithDisksAsync(deployment, state, node, deadline)));
-        var cutOff = Task.WhenAll(routes.Select(route => FindCutOffAsync(deployment, route, shorter)));
+        var cutOff = Task.WhenAll(routes.Select(route => FindCutOffAsync(deployment, route, longer)));
         var archives = SuspectsTimeline(state)
             ? deadline.AskAsync(null, "Listing the WAL archive", stop => ListAsync(deployment, state, stop))
             : Task.FromResult<Fact<IReadOnlyList<RepositoryContent>>>(default);
@@ -141,16 +139,13 @@ internal static class ReadCauses
         DeploymentSession deployment, (string From, string Host, int Port) route, Deadline deadline)
     {
         var (from, host, port) = route;
-        var node = deployment.Nodes.Get(from);
-        var (stream, failure) = await deadline
-            .AskAsync(from, $"Connecting to {host}", stop => SocketRelay.ConnectTcpAsync(node, host, port, stop))
-            .ConfigureAwait(false);
-        if (stream is not null)
-        {
-            await stream.DisposeAsync().ConfigureAwait(false);
-        }
 
-        return failure is { Kind: DrErrorKind.Timeout or DrErrorKind.Unreachable } ? from : null;
+        // A route that is cut always takes the whole limit.
+        var (node, limit) = (deployment.Nodes.Get(from), deployment.Limits().Handshake);
+        var (why, _) = await deadline
+            .AskAsync(from, $"Connecting to {host}", stop => SocketRelay.WhyClosedAsync(node, host, port, limit, stop))
+            .ConfigureAwait(false);
+        return why is [_, ..] ? from : null;
     }
 
     // The listing grows with the archive, so it is not part of every look.

@@ -33,7 +33,7 @@ internal static class ReadServerRoles
     public static async Task<DeploymentState> WithLateServersAsync(
         DeploymentSession deployment, DeploymentState state, CancellationToken cancellation)
     {
-        var servers = await Task.WhenAll(state.Servers.Select(server => server.IsRoleLate
+        var servers = await Task.WhenAll(state.Servers.Select(server => server.MayWriteUnseen
             ? ReadAsync(deployment, deployment.Nodes.Get(server.Name), StateParts.ServerRoles, cancellation)
             : Task.FromResult(server))).ConfigureAwait(false);
         return new DeploymentState(state.Readings with { Servers = servers });
@@ -71,7 +71,7 @@ internal static class ReadServerRoles
         try
         {
             var reading = parts.HasFlag(StateParts.PatroniCluster)
-                ? deployment.Patroni.ReadViewAsync(node, PatroniRest.AnswerLimit, cancellation)
+                ? deployment.Patroni.ReadViewAsync(node, node.Limits.Scale(PatroniRest.AnswerLimit), cancellation)
                 : deployment.Patroni.ReadStatusViewAsync(node, cancellation);
             return await reading.ConfigureAwait(false);
         }

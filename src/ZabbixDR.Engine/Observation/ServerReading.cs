@@ -37,8 +37,8 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
     /// <summary>By the word of PostgreSQL, or of Patroni if PostgreSQL did not answer; null if neither did.</summary>
     public bool? IsWriter => AcceptsWrites ?? IsPrimaryByPatroni;
 
-    /// <summary>Whether its role is unknown because its host, which may be on, has not answered in time.</summary>
-    public bool IsRoleLate => IsWriter is null && Postgres.Unknown is { Kind: DrErrorKind.Timeout, MayBeOff: false };
+    /// <summary>Whether its role is unknown although its host may be on: it is late, or refuses the question.</summary>
+    public bool MayWriteUnseen => IsWriter is null && Postgres.Unknown is { MayBeOff: false };
 
     public bool IsProvenPrimary => AcceptsWrites is true && IsPrimaryByPatroni is true;
 
@@ -52,6 +52,9 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
 
     /// <summary>Zabbix's servers, as this copy of the database has them.</summary>
     public Fact<IReadOnlyList<ZabbixHaNode>> HaNodes { get; init; }
+
+    /// <summary>When <see cref="HaNodes"/> came. The reading may have waited much longer for other answers.</summary>
+    public DateTimeOffset? HaNodesAt { get; init; }
 
     public Fact<IReadOnlyList<ZabbixProxy>> Proxies { get; init; }
 
@@ -85,6 +88,7 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
         {
             Software = zabbix.Software,
             HaNodes = zabbix.HaNodes,
+            HaNodesAt = zabbix.HaNodesAt,
             Proxies = zabbix.Proxies,
             Listeners = await listeners.ConfigureAwait(false),
             PoolerCommits = await pooler.ConfigureAwait(false),
@@ -165,15 +169,17 @@ internal sealed record ServerReading(DrTopologyNode Node, PatroniView Patroni, F
             var servers = await deadline.AskAsync(
                 node.Name, "Reading ha_node", stop => ZabbixDatabase.ReadHaNodesAsync(session, node.Name, stop))
                 .ConfigureAwait(false);
+            var at = Clock.Now;
             var proxies = servers.Value is null ? new(null, servers.Unknown) : await deadline
                 .AskAsync(node.Name, "Reading Zabbix's proxies", stop => ZabbixDatabase.ReadProxiesAsync(session, stop))
                 .ConfigureAwait(false);
-            return new ZabbixFacts(software, servers, proxies);
+            return new ZabbixFacts(software, servers, proxies, at);
         }
     }
 
     private sealed record ZabbixFacts(
         Fact<DatabaseSoftware> Software,
         Fact<IReadOnlyList<ZabbixHaNode>> HaNodes,
-        Fact<IReadOnlyList<ZabbixProxy>> Proxies);
+        Fact<IReadOnlyList<ZabbixProxy>> Proxies,
+        DateTimeOffset? HaNodesAt = null);
 }

@@ -46,6 +46,8 @@ public sealed class PatroniClient : IDisposable
     /// <summary>The nodes that should run it, in the topology's order.</summary>
     public IReadOnlyList<INode> Nodes { get; }
 
+    private AnswerLimits Limits => Nodes is [var first, ..] ? first.Limits : AnswerLimits.Default;
+
     /// <summary>Asks the Patroni of one node for its status.</summary>
     public async Task<PatroniStatus> GetStatusAsync(INode node, CancellationToken cancellation) =>
         PatroniReading.Status(await GetStatusDocumentAsync(node, cancellation).ConfigureAwait(false));
@@ -59,7 +61,7 @@ public sealed class PatroniClient : IDisposable
     /// <c>PatroniSilent</c>, where no node answers; the message has each node's failure.
     /// </exception>
     public Task<PatroniCluster> GetClusterAsync(CancellationToken cancellation) =>
-        ReadClusterAsync(PatroniRest.AnswerLimit, cancellation);
+        ReadClusterAsync(Limits.Scale(PatroniRest.AnswerLimit), cancellation);
 
     /// <summary>
     /// Like <see cref="GetClusterAsync"/>, with a limit for each request. Without the DCS, members
@@ -72,7 +74,7 @@ public sealed class PatroniClient : IDisposable
             Nodes,
             (node, stop) => ReadViewAsync(node, timeLimit, stop),
             view => view.Cluster is not null && view.Status is not null,
-            Grace,
+            Limits.Scale(Grace),
             cancellation).ConfigureAwait(false);
         var views = outcomes
             .Select(outcome => outcome.Value ?? PatroniView.Failed(outcome.Node.Definition, outcome.Failure)).ToList();
@@ -111,7 +113,7 @@ public sealed class PatroniClient : IDisposable
     public async Task<PatroniConfigurationView> GetConfigurationAsync(CancellationToken cancellation)
     {
         var outcomes = await FirstAnswer.AskAsync(
-            Nodes, ReadConfigurationAsync, answer => answer.Document is not null, Grace, cancellation)
+            Nodes, ReadConfigurationAsync, answer => answer.Document is not null, Limits.Scale(Grace), cancellation)
             .ConfigureAwait(false);
         if (outcomes.FirstOrDefault(outcome => outcome.Value?.Document is not null) is not { } read)
         {
@@ -188,11 +190,11 @@ public sealed class PatroniClient : IDisposable
         // What a member of another cluster reports does not count.
         return failure is { Id: nameof(PatroniScopeDiffers) }
             ? PatroniView.Failed(node.Definition, failure)
-            : new PatroniView(node.Definition, status, cluster, config, failure, clusterFailure);
+            : new PatroniView(node.Definition, status, cluster, config, failure, clusterFailure) { At = Clock.Now };
     }
 
     private Task<PatroniStatusDocument> GetStatusDocumentAsync(INode node, CancellationToken cancellation) =>
-        GetStatusDocumentAsync(node, PatroniRest.AnswerLimit, cancellation);
+        GetStatusDocumentAsync(node, Limits.Scale(PatroniRest.AnswerLimit), cancellation);
 
     private Task<PatroniStatusDocument> GetStatusDocumentAsync(
         INode node, TimeSpan timeLimit, CancellationToken cancellation) =>

@@ -17,6 +17,9 @@ internal sealed record PatroniView(
     DrException? Failure,
     DrException? ClusterFailure)
 {
+    /// <summary>When the answers came; null if that is not known.</summary>
+    public DateTimeOffset? At { get; init; }
+
     /// <summary>The view of a node that answered nothing.</summary>
     public static PatroniView Failed(DrTopologyNode node, DrException? failure) =>
         new(node, null, null, null, failure, failure);

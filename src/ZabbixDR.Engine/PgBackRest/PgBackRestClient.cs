@@ -165,7 +165,7 @@ public sealed class PgBackRestClient
         CancellationToken cancellation)
     {
         return repository is null && _repositories.Count > 1
-            ? new SeparateReads(_repositories, read, Late).RunAsync(patience, cancellation)
+            ? new SeparateReads(_repositories, read, Late) { Limits = node.Limits }.RunAsync(patience, cancellation)
             : read(repository, cancellation);
 
         DrException Late(int number, TimeSpan waited) =>

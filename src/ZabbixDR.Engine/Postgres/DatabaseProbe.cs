@@ -9,7 +9,6 @@ internal static class DatabaseProbe
 {
     // SSLRequest: its length and its code. PostgreSQL and poolers answer with one letter.
     private static readonly byte[] s_request = [0, 0, 0, 8, 0x04, 0xD2, 0x16, 0x2F];
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(15);
 
     /// <summary>
     /// Why no database answers a node at an address; null if one does. A load balancer accepts a connection even if it
@@ -24,7 +23,7 @@ internal static class DatabaseProbe
                 .ConfigureAwait(false);
             await using (stream.ConfigureAwait(false))
             {
-                return await AskAsync(stream, cancellation).ConfigureAwait(false);
+                return await AskAsync(stream, node.Limits.Longer, cancellation).ConfigureAwait(false);
             }
         }
         catch (DrException failure) when (failure.Id.StartsWith("Socket", StringComparison.Ordinal))
@@ -53,7 +52,7 @@ internal static class DatabaseProbe
         ];
     }
 
-    private static async Task<string?> AskAsync(Stream stream, CancellationToken cancellation)
+    private static async Task<string?> AskAsync(Stream stream, TimeSpan limit, CancellationToken cancellation)
     {
         const string Closed = "the connection is closed without a database's answer";
         var answer = new byte[1];
@@ -62,12 +61,12 @@ internal static class DatabaseProbe
             await stream.WriteAsync(s_request, cancellation).ConfigureAwait(false);
             await stream.FlushAsync(cancellation).ConfigureAwait(false);
             var count = await stream.ReadAsync(answer, cancellation).AsTask()
-                .WaitAsync(s_patience, Clock.Provider, cancellation).ConfigureAwait(false);
+                .WaitAsync(limit, Clock.Provider, cancellation).ConfigureAwait(false);
             return count == 1 && (char)answer[0] is 'S' or 'N' ? null : Closed;
         }
         catch (TimeoutException)
         {
-            return $"there is no answer within {s_patience.TotalSeconds:0} s";
+            return $"there is no answer within {limit.TotalSeconds:0} s";
         }
         catch (Exception error) when (error is IOException or DrException { Id: "CommandFailed" })
         {

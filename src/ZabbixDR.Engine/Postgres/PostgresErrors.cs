@@ -24,7 +24,7 @@ internal static class PostgresErrors
     {
         "3D000" => DatabaseMissing(node, tried, error),
         "57P03" => PostgresNotAccepting(node, tried, error),
-        "57P01" or "57P02" => PostgresEndedConnection(node, tried, error),
+        "57P01" or "57P02" => PostgresEndedConnection(node, tried, error).AfterConnecting(),
         "28000" or "28P01" => PostgresLoginRefused(node, tried, error),
         "42501" => PostgresPermissionDenied(node, tried, error),
         "53300" => PostgresConnectionsExhausted(node, tried, error),
@@ -33,7 +33,7 @@ internal static class PostgresErrors
             PostgresLoginRefused(node, tried, error),
         null when error is TimeoutException || error.InnerException is TimeoutException =>
             PostgresTimedOut(node, tried, error),
-        null => PostgresConnectionLost(node, tried, error),
+        null => PostgresConnectionLost(node, tried, error).AfterConnecting(),
         _ => PostgresQueryFailed(node, tried, error),
     };
 

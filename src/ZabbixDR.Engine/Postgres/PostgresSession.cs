@@ -34,7 +34,7 @@ public sealed class PostgresSession : IAsyncDisposable
         INode node, PostgresSettings settings, string database, CancellationToken cancellation)
     {
         var socket = await RelayedSocket.OpenAsync(node, settings, cancellation).ConfigureAwait(false);
-        var source = DataSource(socket.Directory, settings, database);
+        var source = DataSource(ConnectionString(socket.Directory, settings, database, node.Limits));
         try
         {
             var connection = await source.OpenConnectionAsync(cancellation).ConfigureAwait(false);
@@ -134,9 +134,9 @@ public sealed class PostgresSession : IAsyncDisposable
     private bool IsFailure(Exception error) => error is NpgsqlException or TimeoutException
         || (error is InvalidOperationException or IOException && _connection.State != ConnectionState.Open);
 
-    private static NpgsqlDataSource DataSource(string directory, PostgresSettings settings, string database)
+    private static NpgsqlDataSource DataSource(string connection)
     {
-        var builder = new NpgsqlDataSourceBuilder(ConnectionString(directory, settings, database));
+        var builder = new NpgsqlDataSourceBuilder(connection);
         // Only built-in types are read, so the driver need not query the server for other types first.
         builder.ConfigureTypeLoading(types => types.EnableTypeLoading(false));
         return builder.Build();
@@ -144,8 +144,10 @@ public sealed class PostgresSession : IAsyncDisposable
 
     // The client's limits are higher than the server's, so that the server's own message is shown.
     // The server gets no password: Npgsql would otherwise send the operator's from PGPASSWORD or .pgpass.
-    private static string ConnectionString(string directory, PostgresSettings settings, string database)
+    private static string ConnectionString(
+        string directory, PostgresSettings settings, string database, AnswerLimits limits)
     {
+        const int NpgsqlMaximum = 1024;
         var builder = new NpgsqlConnectionStringBuilder
         {
             Host = directory,
@@ -162,8 +164,8 @@ public sealed class PostgresSession : IAsyncDisposable
             GssEncryptionMode = GssEncryptionMode.Disable,
             Pooling = false,
             Enlist = false,
-            Timeout = 15,
-            CommandTimeout = 40,
+            Timeout = Math.Min((int)limits.Client.TotalSeconds, NpgsqlMaximum),
+            CommandTimeout = (int)limits.Scale(TimeSpan.FromSeconds(40)).TotalSeconds,
         };
         return builder.ConnectionString;
     }

@@ -73,7 +73,8 @@ internal sealed record PsqlLogin(string Account, string? Host, int Port, string?
         }
         catch (DrException failure) when (failure.Id == nameof(NodeErrors.CommandTimedOut))
         {
-            return new LoginResult(LoginOutcome.Unreachable, $"no answer within {Ages.Text(command.TimeLimit)}");
+            var limit = node.Limits.Scale(command.TimeLimit);
+            return new LoginResult(LoginOutcome.Unreachable, $"no answer within {Ages.Text(limit)}");
         }
     }
 }

@@ -140,7 +140,7 @@ public static class JudgeScenario
     {
         var state = now.State;
         var isStreamed = state.Zabbix.Source?.Facts.Value is { IsStreaming: true };
-        return state.Primary is null && now.IsLeaderSilent && isStreamed && state.At - now.LastWrite < s_writing
+        return state.Primary is null && now.IsLeaderSilent && isStreamed && now.WriteAge < s_writing
             ? now.Scenario($"{state.Keys!.Leader} does not answer, but has just written", "not known", "not known") with
             {
                 Decision = "If this stays so, it still serves: repair the management host's route to it. "
@@ -177,7 +177,7 @@ public static class JudgeScenario
     private static int CountConfirming(Situation now, ServerFacts primary)
     {
         var state = now.State;
-        var silent = state.Servers.Where(one => !state.Answers(one.Name) && state.At - now.LastWrite > s_writing);
+        var silent = state.Servers.Where(one => !state.Answers(one.Name) && now.WriteAge > s_writing);
         return Count(primary.Senders.Select(one => (PgSyncState?)one.State))
             - Count(silent.Select(one => CommitLoss.SyncStateOf(state, primary, one)));
 

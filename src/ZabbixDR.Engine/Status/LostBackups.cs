@@ -63,6 +63,11 @@ internal static class LostBackups
             return null;
         }
 
+        if (primary.Facts.Unknown is { Kind: DrErrorKind.Timeout } late)
+        {
+            return now.Late($"PostgreSQL on {primary}", late);
+        }
+
         if (primary.Facts.Value is not { } facts)
         {
             return Of($"PostgreSQL on {primary} cannot be asked", primary.Facts.Unknown?.Message, "Test-DrTopology");
@@ -90,6 +95,10 @@ internal static class LostBackups
                 $"There is no stanza in {Unread(state)}",
                 "Make sure that this is new storage. If it should have backups, mount the right one instead.",
                 "Initialize-PgBackRestStanza"),
+            { IsFailing: false } when failure is { Kind: DrErrorKind.Timeout } => Of(
+                $"There is no answer from {Unread(state)} yet: it is late, so it is not known whether it works",
+                $"If this lasts: {Replace(state)}",
+                Diagnose),
             _ when failure is { Kind: DrErrorKind.Timeout or DrErrorKind.Unreachable } =>
                 Of($"There is no answer from {Unread(state)}", Replace(state), Diagnose),
             var archiver when archiver.IsFailing

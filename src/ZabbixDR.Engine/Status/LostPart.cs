@@ -49,6 +49,16 @@ internal static class LostPart
             Next = $"Test-DrNode {NextCommand.Names(node.Name)}",
             Note = node.Reason,
         };
+        if (node.IsLate)
+        {
+            return scenario with
+            {
+                Title = $"The answer of {node} over SSH is late, so it is not known whether it works",
+                Scenario = null,
+                Decision = "If this lasts, check the load of the host, and the network link to it.",
+            };
+        }
+
         return !now.Silent.Contains(node) ? scenario : scenario with
         {
             Title = $"{node} does not answer",
@@ -64,6 +74,8 @@ internal static class LostPart
         var state = now.State;
         return LostQuorum.Alarm(now, Of(now, "")) ?? First(state.Readings.Etcd, member => member.Endpoint switch
         {
+            { HasLeader: not false } when !state.Etcd.Healthy.Contains(member.Name)
+                && LostService.Late(now, member.Name, NodeRole.Etcd) is { } late => late,
             { State: EtcdEndpointState.Unreachable } =>
                 LostQuorum.OfMember(now, member, Of(now, $"etcd on {member} does not answer")),
             _ when state.Etcd.Healthy.Contains(member.Name) => null,
@@ -80,7 +92,7 @@ internal static class LostPart
     {
         if (now.State is { Readings.Etcd: [var first, ..], Etcd.Members: null })
         {
-            return Of(now, "etcd's members cannot be read") with
+            return LostService.Late(now, first.Name, NodeRole.Etcd) ?? Of(now, "etcd's members cannot be read") with
             {
                 Decision = first.Members.Unknown?.Message,
                 Next = "Get-EtcdMember",
@@ -103,7 +115,7 @@ internal static class LostPart
             { IsAnswering: true, Host: null } when server == state.Primary => Silent(server, "does not reach etcd"),
             { IsAnswering: true } => null,
             _ when UnsupportedLayout.OfServer(server) is not null => Silent(server, "belongs to another cluster"),
-            _ => Silent(server, "does not answer"),
+            _ => LostService.Late(now, server.Name, NodeRole.Postgres) ?? Silent(server, "does not answer"),
         });
         return state.Topology.Patroni is null
             ? null

@@ -89,7 +89,7 @@ internal static class LostQuorum
         var state = now.State;
         if (state.Etcd.HasQuorum is true || state.Readings.Etcd.Count == 0 || state.Primary is not { } primary
             || state.Patroni is not { FailsafeActive: false, LoopWait: { } loop }
-            || state.MemberOf(primary)?.DcsLastSeen is not { } seen || state.At - seen > loop * 2
+            || state.MemberOf(primary)?.DcsLastSeen is not { } seen || now.DcsAge(primary) > loop * 2
             || state.Readings.Etcd.Any(one => one.Endpoint.State == EtcdEndpointState.Refused
                 || state.Node(one.Name).Service(NodeRole.Etcd) is not { ActiveState: "active" }))
         {

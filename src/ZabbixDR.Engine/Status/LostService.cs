@@ -46,6 +46,22 @@ internal static class LostService
             : LostZabbix.NameOutageFirst(now, scenario);
     }
 
+    /// <summary>etcd or Patroni has not answered in time; null if its unit or its log shows a fault.</summary>
+    public static DrScenario? Late(Situation now, string node, NodeRole role)
+    {
+        var state = now.State;
+        if (Causes.RequestFailure(state, node, role) is not { IsLate: true } late
+            || state.Node(node).Service(role) is not (null or { ActiveState: "active", Restarts: <= UsualRestarts })
+            || state.Node(node).Service(role)?.Error.Value is { IsSpecific: true }
+            || Causes.RemedyOf(state, node, role) is not null)
+        {
+            return null;
+        }
+
+        var scenario = now.Late($"{(role == NodeRole.Etcd ? "etcd" : "Patroni")} on {node}", late);
+        return Of(now, node, role, scenario) with { Title = scenario.Title };
+    }
+
     /// <summary>Completes a scenario with the cause, and with the way to get the service of a role back.</summary>
     public static DrScenario Of(Situation now, string node, NodeRole role, DrScenario scenario)
     {
@@ -104,7 +120,7 @@ internal static class LostService
             _ when failure?.Kind is DrErrorKind.Authentication or DrErrorKind.Permission =>
                 scenario with { Decision = failure.Remedy, Next = isServing ? again : "Test-DrTopology" },
             _ when IsNew(state.Node(node), service) => Joining(node, scenario),
-            { ActiveState: "active" } when failure?.Kind is DrErrorKind.Timeout => scenario with
+            { ActiveState: "active" } when failure is { IsLate: true } => scenario with
             {
                 Title = $"{scenario.Title}: its answer is late",
                 Decision = $"{service.Unit} on {node} runs. Check the load of the host, and "

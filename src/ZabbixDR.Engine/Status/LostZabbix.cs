@@ -59,16 +59,9 @@ internal static class LostZabbix
             return pooler;
         }
 
-        // A busy host or a slow link is as likely as a fault, so no line of a log is given as the cause.
-        if (primary.HaNodes.Unknown is { } late && Deadline.IsLate(late))
+        if (primary.HaNodes.Unknown is { Kind: DrErrorKind.Timeout } late)
         {
-            var title = $"The answer of PostgreSQL on {primary} is late, so it is not known whether Zabbix runs";
-            return now.Scenario(title, "not known", now.LossNow()) with
-            {
-                Cause = late.Finding,
-                Decision = late.Remedy,
-                Next = NextCommand.AskAgain,
-            };
+            return now.Late($"PostgreSQL on {primary}", late, "Zabbix runs");
         }
 
         if (primary.HaNodes.Value is null)

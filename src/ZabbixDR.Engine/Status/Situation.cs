@@ -62,12 +62,15 @@ internal sealed class Situation
     /// </summary>
     public DateTimeOffset? LastWrite => LastReport(_ => true) ?? State.Members.Max(member => member.DcsLastSeen);
 
+    /// <summary>The age of <see cref="LastWrite"/> when its answer came.</summary>
+    public TimeSpan? WriteAge => ReportAge(_ => true) ?? State.Servers.Min(DcsAge);
+
     /// <summary>About when the lost nodes were last alive.</summary>
     public DateTimeOffset? LastLifeOfSilent => LastReport(IsSilent);
 
     /// <summary>When Patroni should have promoted a standby by itself; null if no write is known.</summary>
     public DateTimeOffset? FailoverDue =>
-        LastReport(_ => true) + (State.Patroni?.Ttl ?? TimeSpan.FromSeconds(30))
+        State.At - ReportAge(_ => true) + (State.Patroni?.Ttl ?? TimeSpan.FromSeconds(30))
         + (State.Patroni?.LoopWait ?? TimeSpan.FromSeconds(10)) + s_grace;
 
     /// <summary>Whether a server whose Patroni does not answer still has the leader lock.</summary>
@@ -91,6 +94,19 @@ internal sealed class Situation
     /// <summary>A scenario with the evidence of this state.</summary>
     public DrScenario Scenario(string title, string alone, string loses) =>
         new() { Title = title, Alone = alone, Loses = loses, Evidence = Evidence(), ObservedAt = State.At };
+
+    /// <summary>The scenario for a late answer. A busy host or a slow link is as likely as a fault.</summary>
+    public DrScenario Late(string what, DrException late, string unknown = "it works") =>
+        Scenario($"The answer of {what} is late, so it is not known whether {unknown}", "not known", LossNow()) with
+        {
+            Cause = late.Finding,
+            Decision = late.Remedy,
+            Next = NextCommand.AskAgain,
+        };
+
+    /// <summary>How long a server's Patroni had not seen etcd when it answered.</summary>
+    public TimeSpan? DcsAge(ServerReading server) =>
+        (server.Patroni.At ?? State.At) - State.MemberOf(server)?.DcsLastSeen;
 
     /// <summary>What the loss of the primary would cost now.</summary>
     public string LossNow()
@@ -145,5 +161,8 @@ internal sealed class Situation
     private bool IsSilent(ZabbixHaNode server) => Silent.Any(node => node.Name == State.Zabbix.NodeOf(server));
 
     private DateTimeOffset? LastReport(Func<ZabbixHaNode, bool> isMeant) =>
-        State.At - State.Zabbix.Reports.Where(isMeant).Min(server => (TimeSpan?)server.Age);
+        (State.Zabbix.Source?.HaNodesAt ?? State.At) - ReportAge(isMeant);
+
+    private TimeSpan? ReportAge(Func<ZabbixHaNode, bool> isMeant) =>
+        State.Zabbix.Reports.Where(isMeant).Min(server => (TimeSpan?)server.Age);
 }

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Tests.Recovery.Simulation;
 using ZabbixDR.Engine.Tests.Time;
@@ -63,6 +62,9 @@ public sealed class DeadlineTests
         var limits = new AnswerLimits(TimeSpan.FromSeconds(connectTimeout));
 
         Assert.Equal((usual, longer), (limits.Usual.TotalSeconds, limits.Longer.TotalSeconds));
+        Assert.Equal(longer, limits.Scale(TimeSpan.FromSeconds(15)).TotalSeconds);
+        Assert.Equal(TimeSpan.FromHours(1), limits.Scale(TimeSpan.FromHours(1)));
+        Assert.True(limits.Client > limits.Usual + limits.Longer);
     }
 
     [Theory]
@@ -75,6 +77,22 @@ public sealed class DeadlineTests
         port.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         if (listens) port.Listen();
         var node = new UnseenNode(new("a", "A", "127.0.0.1", ((IPEndPoint)port.LocalEndPoint!).Port, []));
+        using var deadline = new Deadline(TimeSpan.FromMinutes(2), CancellationToken.None);
+        var login = new TaskCompletionSource<bool>();
+
+        var asking = deadline.IsOnAsync(node, login.Task, TimeSpan.FromMinutes(1));
+        node.Greetings += greets;
+        login.SetResult(false);
+
+        Assert.Equal(isOn, await asking);
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    public async Task Behind_a_jump_host_a_greeting_shows_that_a_host_is_on(int greets, bool isOn)
+    {
+        var node = new UnseenNode(new("a", "A", "127.0.0.1", null, [])) { SshEndpoint = null };
         using var deadline = new Deadline(TimeSpan.FromMinutes(2), CancellationToken.None);
         var login = new TaskCompletionSource<bool>();
 

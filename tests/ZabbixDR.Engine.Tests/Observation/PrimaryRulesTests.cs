@@ -22,6 +22,17 @@ public sealed class PrimaryRulesTests
         Assert.Equal(passes ? null : id, ((DrException?)Record.Exception(state.RequireNoLateWriter))?.Id);
     }
 
+    [Theory]
+    [InlineData(DrErrorKind.Busy)]
+    [InlineData(DrErrorKind.Authentication)]
+    public void A_write_does_not_pass_over_a_server_that_refuses_the_question(DrErrorKind kind)
+    {
+        var failure = DrException.Of(kind, B, "Asking", "refused", "Wait.");
+        var state = s_healthy.Where(B, server => WithoutPatroni(server) with { Facts = new(null, failure) });
+
+        Assert.Equal(kind, Assert.Throws<DrException>(state.RequireNoLateWriter).Kind);
+    }
+
     [Fact]
     public void A_primary_is_proven_although_its_standby_is_off() =>
         Assert.Equal(A, ((DeploymentState)s_healthy.Without(B)).RequireProvenPrimary().Name);

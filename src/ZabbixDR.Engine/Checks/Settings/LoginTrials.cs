@@ -49,7 +49,8 @@ internal static class LoginTrials
         {
             var frontends = deployment.Topology.Zabbix?.ApiToken is null || urls.Count == 0
                 ? []
-                : await TestFrontends.RunAsync(deployment, urls, null, TestFrontends.DefaultTimeLimit, cancellation)
+                : await TestFrontends.RunAsync(
+                    deployment, urls, null, deployment.Limits().Scale(TestFrontends.DefaultTimeLimit), cancellation)
                     .ConfigureAwait(false);
             return
             [

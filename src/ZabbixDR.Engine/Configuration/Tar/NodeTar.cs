@@ -60,7 +60,7 @@ internal static class NodeTar
         var pipe = new NodePipe(limit, stop);
         await using (pipe.ConfigureAwait(false))
         {
-            var watch = pipe.WatchAsync(StallLimit, over.Token);
+            var watch = pipe.WatchAsync(source.Node.Limits.Scale(StallLimit), over.Token);
             var sending = SendAsync(source, content, pipe, stop.Token);
             var storing = StoreAsync(source.Node.Name, pipe, destination, stop);
             await ((Task)Task.WhenAll(sending, storing)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -188,7 +188,7 @@ internal static class NodeTar
         DrErrorKind.Timeout,
         node.Name,
         "Reading configuration files",
-        $"no data arrived for {StallLimit.TotalSeconds:0} s",
+        $"no data arrived for {node.Limits.Scale(StallLimit).TotalSeconds:0} s",
         "Check whether the host or its storage hangs, then back up again.");
 
     /// <error>The transfer of a node's configuration files was interrupted or invalid.</error>

@@ -240,7 +240,8 @@ internal sealed class EtcdConnection : IDisposable
             Version = _wire.Tls is null ? HttpVersion.Version11 : HttpVersion.Version20,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
         };
-        using var client = new HttpClient(_wire.Web, disposeHandler: false) { Timeout = AnswerTimeout };
+        using var client = new HttpClient(_wire.Web, disposeHandler: false);
+        client.Timeout = Target.Limits.Scale(AnswerTimeout);
         try
         {
             using var answer = await client.SendAsync(
@@ -282,7 +283,7 @@ internal sealed class EtcdConnection : IDisposable
     private async Task<T> SendAsync<T>(
         string tried, Func<CallOptions, AsyncUnaryCall<T>> start, CancellationToken cancellation)
     {
-        var deadline = Clock.Now.UtcDateTime + Target.ConnectTimeout + AnswerTimeout;
+        var deadline = Clock.Now.UtcDateTime + Target.ConnectTimeout + Target.Limits.Scale(AnswerTimeout);
         while (true)
         {
             try

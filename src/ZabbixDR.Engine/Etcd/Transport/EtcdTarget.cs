@@ -12,6 +12,8 @@ internal sealed record EtcdTarget(
 {
     public string Name => Node.Name;
 
+    public AnswerLimits Limits => new(ConnectTimeout);
+
     /// <summary>The route through the node; null for a direct connection.</summary>
     public EtcdTunnel? Tunnel { get; init; }
 

@@ -44,7 +44,7 @@ internal sealed class EtcdWire : IDisposable
         {
             UseProxy = false,
             KeepAlivePingDelay = s_pingAfterSilence,
-            KeepAlivePingTimeout = s_pingTimeout,
+            KeepAlivePingTimeout = target.Limits.Scale(s_pingTimeout),
             InitialHttp2StreamWindowSize = SnapshotPipe.WindowSize,
             ConnectCallback = (to, stop) => EtcdDialer.ConnectAsync(target, to.DnsEndPoint.Port, tls, stop),
         };

@@ -15,7 +15,7 @@ internal static class SilenceLimit
     /// <summary>
     /// Sets the limit for a connected client. Something must be sent regularly: its keep-alive messages.
     /// </summary>
-    public static void Set(SshClient client)
+    public static void Set(SshClient client, AnswerLimits limits)
     {
         if (SshNetInternals.SocketOf(client) is not { } socket)
         {
@@ -24,8 +24,8 @@ internal static class SilenceLimit
 
         // tcp(7): TCP_USER_TIMEOUT in milliseconds. Windows: TCP_MAXRT, and macOS: TCP_RXT_CONNDROPTIME, in seconds.
         var (option, value) = OperatingSystem.IsLinux()
-            ? (18, (int)s_limit.TotalMilliseconds)
-            : (OperatingSystem.IsWindows() ? 5 : 0x80, (int)s_limit.TotalSeconds);
+            ? (18, (int)limits.Scale(s_limit).TotalMilliseconds)
+            : (OperatingSystem.IsWindows() ? 5 : 0x80, (int)limits.Scale(s_limit).TotalSeconds);
         try
         {
             socket.SetRawSocketOption(TcpLevel, option, BitConverter.GetBytes(value));

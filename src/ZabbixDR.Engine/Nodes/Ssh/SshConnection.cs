@@ -1,4 +1,6 @@
+using System.Net.Sockets;
 using Renci.SshNet;
+using Renci.SshNet.Common;
 
 namespace ZabbixDR.Engine.Nodes.Ssh;
 
@@ -66,9 +68,27 @@ internal sealed class SshConnection : IDisposable
     private static async Task<SshClient> ConnectAsync(
         SshTarget target, string address, int port, Func<Exception?>? blocked, CancellationToken cancellation)
     {
-        var knownHosts = KnownHosts.Load(target.KnownHostsFiles);
-        var identities = await SshIdentities.OfAsync(target, cancellation).ConfigureAwait(false);
-        var settings = SshConnectionSettings.Make(target, identities, knownHosts, address, port);
+        var isNodeTried = false;
+        try
+        {
+            var knownHosts = KnownHosts.Load(target.KnownHostsFiles);
+            var identities = await SshIdentities.OfAsync(target, cancellation).ConfigureAwait(false);
+            var settings = SshConnectionSettings.Make(target, identities, knownHosts, address, port);
+            var login = () => LogInAsync(target, settings, knownHosts, identities, blocked, cancellation);
+            isNodeTried = !target.IsJump;
+            return await (target.IsJump ? JumpHostLogins.RunAsync(target, login, cancellation) : login())
+                .ConfigureAwait(false);
+        }
+        catch (DrException failure) when (!isNodeTried)
+        {
+            throw failure.OfRoute();
+        }
+    }
+
+    private static async Task<SshClient> LogInAsync(
+        SshTarget target, ConnectionInfo settings, KnownHosts knownHosts, SshIdentities identities,
+        Func<Exception?>? blocked, CancellationToken cancellation)
+    {
         var client = new SshClient(settings) { KeepAliveInterval = TimeSpan.FromSeconds(15) };
         DrException? distrust = null;
         client.HostKeyReceived += (_, key) =>
@@ -88,7 +108,7 @@ internal sealed class SshConnection : IDisposable
             var connecting = client.ConnectAsync(limit.Token);
             var answered = Task.WhenAny(greeted.Task, connecting);
             if (blocked is null
-                && await SilentHost.IsSilentAsync(address, port, answered, () => isAccepted = true)
+                && await SilentHost.IsSilentAsync(settings.Host, settings.Port, answered, () => isAccepted = true)
                     .ConfigureAwait(false)
                 && target.ConnectTimeout == AccessSettings.DefaultConnectTimeout)
             {
@@ -97,7 +117,7 @@ internal sealed class SshConnection : IDisposable
             }
 
             await connecting.ConfigureAwait(false);
-            SilenceLimit.Set(client);
+            SilenceLimit.Set(client, new AnswerLimits(target.ConnectTimeout));
             return client;
         }
         catch (Exception error)
@@ -113,11 +133,24 @@ internal sealed class SshConnection : IDisposable
                 throw new OperationCanceledException("Connecting was cancelled.", error, cancellation);
             }
 
-            // A jump host that is on says nothing about the node behind it.
             var failure = distrust ?? SshErrors.From(target, cause, identities.Problem);
-            throw failure.IsAway && !target.IsJump && (isAccepted || greeted.Task.IsCompleted)
-                ? failure.AfterConnecting().With("The host has accepted the connection, so it is on.")
+            throw failure.IsAway && (isAccepted || greeted.Task.IsCompleted || IsDropped(cause, blocked is null))
+                ? failure.AfterConnecting().With(DescribeAccepted(target, greeted.Task.IsCompleted))
                 : failure;
         }
     }
+
+    // Under MaxStartups and PerSourcePenalties, sshd accepts, writes one line and closes. A jump host's forward also
+    // closes if the host is off, and SSH.NET reports both alike.
+    private static bool IsDropped(Exception cause, bool isDirect) => isDirect
+        && cause is SshConnectionException
+            or SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.Shutdown };
+
+    private static string DescribeAccepted(SshTarget target, bool hasGreeted) => target switch
+    {
+        { IsJump: true } => $"The jump host is on, and the state of {target.Node} is not known.",
+        _ when hasGreeted => "The host has accepted the connection, so it is on.",
+        _ => $"No SSH greeting came from {target.Title}. If a TCP forwarder listens there for a host that is off, "
+            + "stop the forwarder. Otherwise the host has accepted the connection, so it is on.",
+    };
 }

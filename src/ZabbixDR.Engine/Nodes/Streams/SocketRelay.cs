@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using ZabbixDR.Engine.Files;
 
@@ -21,9 +22,6 @@ public static class SocketRelay
     // ECONNREFUSED and ENOENT (connect(2)). Other errors, such as a full queue, do not prove that no service runs.
     private static readonly string[] s_nobodyListens = ["Connection refused", "No such file or directory"];
 
-    // The relay's own limit of 10 s for a TCP connection, plus the start of python3 on a slow node.
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(15);
-
     /// <summary>Connects to a Unix socket on the node.</summary>
     /// <param name="node">The node.</param>
     /// <param name="path">The path of the socket on the node.</param>
@@ -46,7 +44,33 @@ public static class SocketRelay
     /// <c>SocketRefused</c>, <c>SocketForbidden</c>, <c>SocketFailed</c>, <c>SocketTimedOut</c>, and those of
     /// <see cref="INode"/>.
     /// </exception>
-    public static async Task<Stream> ConnectTcpAsync(INode node, string host, int port, CancellationToken cancellation)
+    public static Task<Stream> ConnectTcpAsync(INode node, string host, int port, CancellationToken cancellation) =>
+        ConnectTcpAsync(node, host, port, [], cancellation);
+
+    /// <summary>
+    /// Why a node cannot connect to a port; empty if it can. The node itself applies the limit, so that a slow login
+    /// or a slow link to the node does not look like a closed port.
+    /// </summary>
+    /// <exception cref="DrException">The node could not try, or its answer is late.</exception>
+    internal static async Task<string> WhyClosedAsync(
+        INode node, string host, int port, TimeSpan limit, CancellationToken cancellation)
+    {
+        var seconds = limit.TotalSeconds.ToString("0.##", CultureInfo.InvariantCulture);
+        try
+        {
+            var stream = await ConnectTcpAsync(node, host, port, [seconds], cancellation).ConfigureAwait(false);
+            await stream.DisposeAsync().ConfigureAwait(false);
+            return "";
+        }
+        catch (DrException failure) when (failure.Id is RefusedId or FailedId or nameof(SocketForbidden))
+        {
+            return failure.Finding.Replace(
+                ": timed out", $": there was no answer within {seconds} s", StringComparison.Ordinal);
+        }
+    }
+
+    private static async Task<Stream> ConnectTcpAsync(
+        INode node, string host, int port, string[] limit, CancellationToken cancellation)
     {
         try
         {
@@ -59,14 +83,14 @@ public static class SocketRelay
         }
 
         Task<Stream> ByAsync(params string[] relay) =>
-            ConnectAsync(node, $"{host} port {port}", null, cancellation, [.. relay, host, $"{port}"]);
+            ConnectAsync(node, $"{host} port {port}", null, cancellation, [.. relay, host, $"{port}", .. limit]);
     }
 
     private static async Task<Stream> ConnectAsync(
         INode node, string target, string? user, CancellationToken cancellation, params string[] vector)
     {
         var stream = await node.ConverseAsync(Relay(target, user, vector), cancellation).ConfigureAwait(false);
-        using var limit = Clock.Limit(AnswerLimit, cancellation);
+        using var limit = Clock.Limit(node.Limits.Client, cancellation);
         try
         {
             using var abort = limit.Token.Register(stream.Dispose);
@@ -77,7 +101,7 @@ public static class SocketRelay
                 "ok" => stream,
                 "Permission denied" => throw SocketForbidden(node, target, answer, user),
                 _ when s_nobodyListens.Contains(answer) => throw SocketRefused(node, target, answer),
-                _ => throw SocketFailed(node, target, answer),
+                _ => throw SocketFailed(node, target, answer).AfterConnecting(),
             };
         }
         catch (Exception error) when (limit.IsCancellationRequested && !cancellation.IsCancellationRequested)
@@ -140,7 +164,7 @@ public static class SocketRelay
         DrErrorKind.Timeout,
         node.Name,
         $"Connecting to {target}",
-        $"there was no answer within {AnswerLimit.TotalSeconds:0} s",
+        $"there was no answer within {node.Limits.Client.TotalSeconds:0} s",
         "Check on the node what it waits for: a hanging service, a firewall that drops packets, or a lack of memory.",
         cause);
 }

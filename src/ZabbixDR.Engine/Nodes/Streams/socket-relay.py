@@ -3,7 +3,7 @@ import posix, select, _socket as socket, sys
 def connect(family, address):
     s = socket.socket(family)
     if family != socket.AF_UNIX:
-        s.settimeout(10)
+        s.settimeout(float(sys.argv[3]) if sys.argv[3:] else 10)
         s.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     s.connect(address)
     s.settimeout(None)

@@ -1,5 +1,12 @@
 # shellcheck shell=bash
-# Does the work of socket-relay.py for the host $1 and the port $2, on a node without python3.
+# Does the work of socket-relay.py for the host $1, the port $2 and the optional limit $3, on a node without python3.
+if [ -n "${3-}" ]; then
+    timeout "$3" bash --norc -c ": <>\"/dev/tcp/\$0/\$1\"" "$1" "$2" 2>/dev/null
+    if [ $? -eq 124 ]; then
+        echo timed out
+        exit 1
+    fi
+fi
 if ! { exec 3<>"/dev/tcp/$1/$2"; } 2>/dev/null; then
     reason=$({ : <>"/dev/tcp/$1/$2"; } 2>&1)
     echo "${reason##*: }"

@@ -6,11 +6,11 @@ namespace ZabbixDR.Engine.Observation.Diagnosis;
 /// <summary>Whether other hosts can open a new connection to a service.</summary>
 internal static class PortTrial
 {
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(6);
 
     /// <summary>
     /// Why the port is closed; null if it is not known to be. A firewall may admit only some hosts, so one that
-    /// connects is enough. A host that cannot try does not count.
+    /// connects is enough. A host that cannot try, or is late, does not count.
     /// </summary>
     public static async Task<string?> WhyClosedAsync(
         IReadOnlyList<INode> clients, string host, int port, CancellationToken cancellation)
@@ -23,20 +23,13 @@ internal static class PortTrial
 
         async Task<string?> TryAsync(INode client, CancellationToken stop)
         {
-            using var deadline = new Deadline(s_limit, stop);
-            var (stream, failure) = await deadline.AskAsync(
+            // The caller's own limit must leave time for the word of the other hosts.
+            using var deadline = new Deadline(client.Limits.Scale(s_limit * 2), stop);
+            var (why, _) = await deadline.AskAsync(
                 client.Name,
                 $"Connecting to {host}:{port}",
-                late => SocketRelay.ConnectTcpAsync(client, host, port, late)).ConfigureAwait(false);
-            if (stream is null)
-            {
-                return failure!.Kind is DrErrorKind.Timeout or DrErrorKind.Unreachable or DrErrorKind.Permission
-                    ? failure.Finding
-                    : null;
-            }
-
-            await stream.DisposeAsync().ConfigureAwait(false);
-            return "";
+                late => SocketRelay.WhyClosedAsync(client, host, port, s_limit, late)).ConfigureAwait(false);
+            return why;
         }
     }
 }

@@ -9,7 +9,7 @@ namespace ZabbixDR.Engine.Patroni.Rest;
 /// <param name="settings">The topology's Patroni section.</param>
 internal sealed class PatroniDialer(INode node, PatroniSettings settings)
 {
-    private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(5);
+    private readonly TimeSpan _limit = node.Limits.Scale(TimeSpan.FromSeconds(5));
     private readonly PatroniRestErrors _errors = new(node, settings);
 
     private bool IsDirect => node.Definition.IsLocal || settings.RestVia == AccessRoute.Direct;
@@ -51,7 +51,7 @@ internal sealed class PatroniDialer(INode node, PatroniSettings settings)
 
     private async Task<Stream> ConnectDirectlyAsync(string address, CancellationToken cancellation)
     {
-        using var limit = Clock.Limit(ConnectLimit, cancellation);
+        using var limit = Clock.Limit(_limit, cancellation);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
@@ -67,7 +67,7 @@ internal sealed class PatroniDialer(INode node, PatroniSettings settings)
             }
 
             throw _errors.PatroniUnreachable(
-                "Connecting to Patroni", $"no connection within {ConnectLimit.TotalSeconds:0} s", error);
+                "Connecting to Patroni", $"no connection within {_limit.TotalSeconds:0} s", error);
         }
     }
 }

@@ -56,7 +56,7 @@ internal sealed class PatroniRest : IDisposable
 
     /// <inheritdoc cref="GetAsync{T}(string, JsonTypeInfo{T}, TimeSpan, CancellationToken)"/>
     public Task<T> GetAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation)
-        where T : class => GetAsync(path, type, AnswerLimit, cancellation);
+        where T : class => GetAsync(path, type, Node.Limits.Scale(AnswerLimit), cancellation);
 
     /// <summary>Gets a document.</summary>
     /// <exception cref="DrException">
@@ -152,8 +152,8 @@ internal sealed class PatroniRest : IDisposable
             request.Content = call.Body is null
                 ? null
                 : new StringContent(call.Body.ToJsonString(), Encoding.UTF8, "application/json");
-            using var response = await ExchangeAsync(request, call.Tried, call.TimeLimit, cancellation)
-                .ConfigureAwait(false);
+            var limit = Node.Limits.Scale(call.TimeLimit);
+            using var response = await ExchangeAsync(request, call.Tried, limit, cancellation).ConfigureAwait(false);
             var body = await response.Content.ReadAsStringAsync(cancellation).ConfigureAwait(false);
             var text = SafeText.Of(body).Trim();
 

@@ -15,6 +15,8 @@ internal sealed class SeparateReads(
     private static readonly TimeSpan s_usual = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_leastPatience = TimeSpan.FromSeconds(6);
 
+    public AnswerLimits Limits { get; init; } = AnswerLimits.Default;
+
     /// <summary>Reads them.</summary>
     /// <param name="patience">
     /// The time after which the others are given up if one has answered. Default: a multiple of its time, since a busy
@@ -65,7 +67,8 @@ internal sealed class SeparateReads(
                 var content = await read(repository, stop.Token).ConfigureAwait(false);
                 if (content.Repositories.Count > 0)
                 {
-                    var left = (patience ?? new[] { s_leastPatience, 3 * clock.Elapsed }.Max()) - clock.Elapsed;
+                    var least = Limits.Scale(s_leastPatience);
+                    var left = (patience ?? new[] { least, 3 * clock.Elapsed }.Max()) - clock.Elapsed;
                     stop.CancelAfter(left > TimeSpan.Zero ? left : TimeSpan.Zero);
                 }
 

@@ -48,7 +48,7 @@ internal sealed record EtcdRestoreFacts(
         var refusal = patronis.Length == 0
             ? null
             : await TryDeletionAsync(deployment, healthy, cancellation).ConfigureAwait(false);
-        using var deadline = new Deadline(s_listing, cancellation);
+        using var deadline = new Deadline(deployment.Limits().Scale(s_listing), cancellation);
         var keys = await deadline.AskAsync(
             null,
             "Listing etcd's keys",

@@ -185,7 +185,7 @@ public static class ForeignTimelinePlan
                 var paths = new NodePaths(deployment.Topology, platform);
                 servers.Add((outcome.Node, paths.PostgresDataDirectory!));
             }
-            else if (outcome.Failure!.Kind is not (DrErrorKind.Unreachable or DrErrorKind.Timeout))
+            else if (!outcome.Failure!.MayBeOff)
             {
                 throw outcome.Failure;
             }

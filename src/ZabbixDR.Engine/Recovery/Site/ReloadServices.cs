@@ -98,7 +98,7 @@ internal sealed record ReloadServices : NodeStep
             {
                 await RunAsync(command, isPatroni: name == paths.PatroniUnit, cancellation).ConfigureAwait(false);
             }
-            catch (DrException failure) when (!failure.IsAway)
+            catch (DrException failure) when (!failure.MayBeOff)
             {
                 failures.Add($"{name} has not read the new addresses, so restart it when you can ({failure.Finding})");
             }

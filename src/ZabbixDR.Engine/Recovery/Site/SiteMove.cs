@@ -74,7 +74,7 @@ internal sealed record SiteMove(IReadOnlyList<SurvivingHost> Survivors, HostMove
                     HasPostgres = isServer && state.Server(node.Name).Postgres.Failure is null,
                 };
             }
-            catch (DrException failure) when (failure.Kind == DrErrorKind.Unreachable)
+            catch (DrException failure) when (failure.MayBeOff)
             {
                 return new(node, new HostMove(change) { Others = ["all settings (the host does not answer)"] });
             }

@@ -45,6 +45,22 @@ public sealed class SocketRelayTests
         Assert.Equal(SocketRelay.RefusedId, (await Assert.ThrowsAsync<DrException>(connect)).Id);
     }
 
+    [ProgramFact("python3", "python3")]
+    public async Task The_node_itself_ends_the_wait_for_a_port_that_drops_packets()
+    {
+        await using var python = LocalNode.Here();
+        await using var bash = LocalNode.Over(new WithoutPython());
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start(0);
+        var port = ((IPEndPoint)listener.LocalEndpoint).Port;
+        var trial = (INode node) => SocketRelay.WhyClosedAsync(node, "127.0.0.1", port, new(0, 0, 1), default);
+
+        // The first connection fills the queue. Linux drops the packets of further ones.
+        Assert.Empty(await trial(python));
+        Assert.EndsWith("no answer within 1 s", await trial(python), StringComparison.Ordinal);
+        Assert.EndsWith("no answer within 1 s", await trial(bash), StringComparison.Ordinal);
+    }
+
     private static Task<DrException> FailAsync(INode node, string path) =>
         Assert.ThrowsAsync<DrException>(
             () => SocketRelay.ConnectUnixAsync(node, path, user: null, CancellationToken.None));

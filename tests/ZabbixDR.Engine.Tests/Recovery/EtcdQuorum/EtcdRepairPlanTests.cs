@@ -34,6 +34,19 @@ public sealed class EtcdRepairPlanTests
         Refusal(() => Repair(s_siteLost, "A", facts => facts with { FencedAnswer = ("etcd-1", "it is reached") })));
 
     [Fact]
+    public void A_fenced_member_whose_host_is_only_slow_is_refused()
+    {
+        var late = DrException.Of(DrErrorKind.Timeout, null, "Running", "no end", "Wait.", id: "CommandTimedOut");
+
+        var refusal = Refusal(() => Repair(s_siteLost, "A", facts => facts with
+        {
+            Hosts = [.. facts.Hosts.Select(host => host.Answers ? host : host with { Failure = late })],
+        }));
+
+        Assert.Equal("EtcdMemberAnswers", refusal);
+    }
+
+    [Fact]
     public void A_member_that_the_topology_lacks_must_be_fenced_too() => Assert.Equal(
         "EtcdMemberNotFenced",
         Refusal(() => Repair(WithLog(Healthy.WithoutSite("A") with { HasUnstartedVoter = true }), "A")));

@@ -6,9 +6,11 @@ namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 /// <summary>A node that one operator does not reach.</summary>
 internal sealed class UnseenNode(DrTopologyNode definition, DrException? failure = null) : IChangingNode
 {
-    public DrTopologyNode Definition => definition;
+    public DrTopologyNode Definition { get; } = definition;
 
     public int Greetings { get; set; }
+
+    public (string Address, int Port)? SshEndpoint { get; init; } = (definition.Address, definition.SshPort ?? 22);
 
     public Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation) =>
         Task.FromException<CommandResult>(Failure());
@@ -39,5 +41,5 @@ internal sealed class UnseenNode(DrTopologyNode definition, DrException? failure
         CancellationToken cancellation) => Task.FromException(Failure());
 
     private DrException Failure() => failure ?? DrException.Of(
-        DrErrorKind.Unreachable, definition.Name, "Connecting", "nothing answers", "It is out of sight.");
+        DrErrorKind.Unreachable, Definition.Name, "Connecting", "nothing answers", "It is out of sight.");
 }

@@ -12,12 +12,18 @@ internal sealed record FencedMember(string Name, IReadOnlyList<string> Doors)
     private const int DefaultSshPort = 22;
 
     // A reachable host answers within milliseconds, a host without power never. Bash opens the connections (bash(1),
-    // REDIRECTION, /dev/tcp).
+    // REDIRECTION, /dev/tcp). A name has its own limit: each DNS server that is lost with its site costs 5 s.
     private const string Script =
         """
         command -v bash >/dev/null && command -v timeout >/dev/null || exit 3
+        found() { timeout $((limit * 6)) getent ahosts "$1" | sed -n 's/ *STREAM.*//p' | grep . || echo "$1"; }
         for door; do
-            { timeout 2 bash -c ': <>"/dev/tcp/$0/$1"' "${door%:*}" "${door##*:}" 2>/dev/null && echo "$door"; } &
+            found "${door%:*}" | {
+                while read -r host; do
+                    timeout "$limit" bash -c ': <>"/dev/tcp/$0/$1"' "$host" "${door##*:}" 2>/dev/null && echo "$door" &
+                done
+                wait
+            } &
         done
         wait
         """;
@@ -51,7 +57,8 @@ internal sealed record FencedMember(string Name, IReadOnlyList<string> Doors)
         DeploymentSession deployment, IReadOnlyCollection<FencedMember> members, CancellationToken cancellation)
     {
         var doors = members.SelectMany(member => member.Doors).Distinct(StringComparer.Ordinal);
-        var probe = new ObservingCommand("sh", ["-c", Script, "sh", .. doors]);
+        var limit = (int)deployment.Limits().Scale(TimeSpan.FromSeconds(2)).TotalSeconds;
+        var probe = new ObservingCommand("sh", ["-c", $"limit={limit}\n{Script}", "sh", .. doors]);
         (string, string)? answer = null;
         var others = deployment.Nodes.All.Where(node => members.All(member => member.Name != node.Name)).ToList();
         var probes = others.ForEachAsync(

@@ -27,14 +27,23 @@ internal static class FencedNodes
         var probing = FencedMember.FindAnswerAsync(deployment, Members(deployment, nodes), cancellation);
         var reached = await FindReachedAsync(nodes, cancellation).ConfigureAwait(false);
         await ((Task)probing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (reached is not null)
+        if (reached is var (node, failure))
         {
-            throw FencedNodeAnswers(reached, "the management host reaches it");
+            throw FencedNodeAnswers(node, DescribeReached(failure));
         }
 
         var answer = await probing.ConfigureAwait(false);
         return answer is var (name, seen) ? throw FencedNodeAnswers(name, seen) : nodes;
     }
+
+    /// <summary>The evidence that a node is on, from a command that has not failed as on a host that is off.</summary>
+    /// <exception cref="DrException">The failure itself, if it shows nothing about the node.</exception>
+    public static string DescribeReached(DrException? failure) => failure switch
+    {
+        { IsOfRoute: true } or { Kind: DrErrorKind.InvalidInput or DrErrorKind.Precondition } => throw failure,
+        { IsAway: true } => failure.Message,
+        _ => "the management host reaches it",
+    };
 
     /// <summary>The nodes, with the ports that would answer if they were on.</summary>
     public static IReadOnlyList<FencedMember> Members(DeploymentSession deployment, IEnumerable<INode> nodes) =>
@@ -65,19 +74,20 @@ internal static class FencedNodes
         ];
     }
 
-    private static async Task<string?> FindReachedAsync(IEnumerable<INode> nodes, CancellationToken cancellation)
+    private static async Task<(string Node, DrException? Failure)?> FindReachedAsync(
+        IEnumerable<INode> nodes, CancellationToken cancellation)
     {
         var outcomes = nodes.ForEachAsync(
             (node, stop) => node.RunAsync(new ObservingCommand("true"), stop),
             NodeFanOut.DefaultThrottleLimit,
             cancellation);
-        string? reached = null;
+        (string, DrException?)? reached = null;
         await foreach (var outcome in outcomes.ConfigureAwait(false))
         {
             // A node that refuses our login, or is slow to let us in, is on, too.
             if (outcome.Failure is not { MayBeOff: true })
             {
-                reached ??= outcome.Node.Name;
+                reached ??= (outcome.Node.Name, outcome.Failure);
             }
         }
 

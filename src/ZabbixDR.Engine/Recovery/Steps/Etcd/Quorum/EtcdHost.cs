@@ -17,6 +17,9 @@ internal sealed record EtcdHost(INode Node, bool Answers, string? Unit, MemberTo
     /// <summary>The node's name.</summary>
     public string Name => Node.Name;
 
+    /// <summary>Why the node does not answer. It may be on even so.</summary>
+    public DrException? Failure { get; init; }
+
     /// <summary>Reads all nodes with the role etcd.</summary>
     /// <exception cref="DrException"><c>LockHeld</c> by an unfinished run, and as for one node.</exception>
     public static async Task<EtcdHost[]> ReadAllAsync(
@@ -43,7 +46,7 @@ internal sealed record EtcdHost(INode Node, bool Answers, string? Unit, MemberTo
         }
         catch (DrException failure) when (failure.Kind is DrErrorKind.Unreachable or DrErrorKind.Timeout)
         {
-            return new EtcdHost(node, Answers: false, null, null, "it does not answer");
+            return new EtcdHost(node, Answers: false, null, null, "it does not answer") { Failure = failure };
         }
 
         var unit = new Topology.NodePaths(deployment.Topology, layout).EtcdUnit;

@@ -60,6 +60,11 @@ internal static class EtcdRepairFences
             throw EtcdRepairErrors.EtcdMemberAnswers(answering, evidence);
         }
 
+        if (silent.Find(one => one.Failure is { MayBeOff: false }) is { } slow)
+        {
+            throw EtcdRepairErrors.EtcdMemberAnswers(slow.Name, FencedNodes.DescribeReached(slow.Failure));
+        }
+
         return
         [
             .. silent.Select(host => FencedMember.Of(topology, host.Node.Definition, MemberOn(host))),
