@@ -64,6 +64,8 @@ internal abstract class GuardedNode : IChangingNode
 
     public DrTopologyNode Definition => _node.Definition;
 
+    public AnswerLimits Limits => _node.Limits;
+
     public Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation) =>
         _node.RunAsync(command, cancellation);
 
