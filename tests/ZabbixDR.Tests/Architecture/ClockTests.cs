@@ -28,7 +28,7 @@ public sealed class ClockTests
         string[] allowed =
         [
             "Deadline", "Deadline", "PatroniClient", "Poll", "RunExecutor", "SeparateReads", "SilentHost",
-            "SilentHost", "StartServices", "UndoConfiguration", "UnitOutput",
+            "SilentHost", "SpareChannel", "StartServices", "UndoConfiguration", "UnitOutput",
         ];
 
         var pausing = Staged.Engine.Calls

@@ -18,6 +18,8 @@ internal static class SshNetInternals
     private static readonly PropertyInfo? s_windowLeft = s_channelType?.GetProperty("LocalWindowSize");
     private static readonly FieldInfo? s_window = s_channelType?.GetField("_initialWindowSize", Private);
     private static readonly PropertyInfo? s_remoteWindow = s_channelType?.GetProperty("RemoteWindowSize");
+    private static readonly PropertyInfo? s_isOpen = s_channelType?.GetProperty("IsOpen");
+    private static readonly MethodInfo? s_open = s_channel?.FieldType.GetMethod("Open", []);
     private static readonly FieldInfo? s_closing = s_channelType?.GetField("_messagingLock", Private);
 
     // The lock's type differs between the builds of SSH.NET. Each has these two methods.
@@ -38,6 +40,19 @@ internal static class SshNetInternals
     public static bool HasClosingLock =>
         s_channel is not null && s_tryEnter is not null && s_exit is not null
         && s_remoteWindow?.PropertyType == typeof(uint);
+
+    /// <summary>Whether <see cref="OpenChannel"/> works with this version. Otherwise commands start later.</summary>
+    public static bool HasOpen => s_open is not null && s_isOpen is not null;
+
+    /// <summary>Opens the channel of a command that has not started yet. The start then leaves that out.</summary>
+    public static void OpenChannel(SshCommand command) =>
+        s_open?.CreateDelegate<Action>(s_channel!.GetValue(command))();
+
+    public static bool IsOpen(SshCommand command) =>
+        s_channel?.GetValue(command) is { } channel && s_isOpen?.GetValue(channel) is true;
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "set_CommandText")]
+    public static extern void SetText(SshCommand command, string text);
 
     /// <summary>Creates the standard input of a running command.</summary>
     /// <exception cref="InvalidOperationException">The command has ended.</exception>

@@ -23,7 +23,7 @@ internal sealed class SshProcess : INodeProcess
         _error = new ChannelOutput(line.ErrorMark);
         SshNetInternals.SetOutput(command, _output);
         SshNetInternals.SetError(command, _error);
-        SshNetInternals.SetWindow(command, Window);
+        SshNetInternals.SetText(command, line.Text);
 
         // The task ends with the channel. Cancelling uses Abort, which does not wait for the program.
         Ended = EndAsync(command.ExecuteAsync(CancellationToken.None));
@@ -48,8 +48,28 @@ internal sealed class SshProcess : INodeProcess
     public string Preamble =>
         string.Join('\n', new[] { _output.Preamble, _error.Preamble }.Where(text => text.Length > 0));
 
+    /// <summary>A command whose channel is not open yet, and whose line follows.</summary>
+    public static SshCommand Create(SshClient client)
+    {
+        var command = client.CreateCommand("");
+        SshNetInternals.SetWindow(command, Window);
+        return command;
+    }
+
     /// <summary>Sends a command line to the login shell.</summary>
-    public static SshProcess Start(SshClient client, StartLine line) => new(client.CreateCommand(line.Text), line);
+    public static SshProcess Start(SshCommand command, StartLine line)
+    {
+        try
+        {
+            return new SshProcess(command, line);
+        }
+        catch
+        {
+            // The line may still arrive when the host answers again. It does not run on a closed channel.
+            _ = Task.Run(command.Dispose);
+            throw;
+        }
+    }
 
     // After Abort the channel ends, and the copy with it.
     public Task CopyOutputAsync(Stream destination, CancellationToken cancellation) => _output.HandOnAsync(destination);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Renci.SshNet;
 using Renci.SshNet.Common;
 using ZabbixDR.Engine.Nodes.Processes;
@@ -15,6 +16,7 @@ internal sealed class SshTransport : INodeTransport
     private static readonly TimeSpan s_loginLimit = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan s_admissionPause = TimeSpan.FromMilliseconds(100);
     private readonly Lazy<SshTarget> _target;
+    private readonly ConditionalWeakTable<SshClient, SpareChannel> _spares = [];
     private readonly LoginPenalty _penalty = new();
     private readonly ReconnectingSshClient _commands;
     private readonly ReconnectingSshClient _bulk;
@@ -146,7 +148,7 @@ internal sealed class SshTransport : INodeTransport
         }
     }
 
-    // Opening a channel needs two round trips, and SSH.NET blocks the calling thread meanwhile. With a thread of its
+    // A start needs up to two round trips, and SSH.NET blocks the calling thread meanwhile. With a thread of its
     // own, many nodes can be asked at once with few processors, and a node that does not answer costs only the caller's
     // waiting time.
     private async Task<SshProcess> StartAsync(
@@ -164,6 +166,12 @@ internal sealed class SshTransport : INodeTransport
             {
                 _ = AbandonAsync(line, client, starting);
                 throw await GiveUpAsync(line, client).ConfigureAwait(false);
+            }
+
+            // SSH.NET itself opens no more than ten channels, and waits for a free one without asking sshd.
+            if (!starting.IsCompleted && line == _commands && !cancellation.IsCancellationRequested)
+            {
+                _makeRoom?.Invoke();
             }
 
             return await starting.WaitAsync(cancellation).ConfigureAwait(false);
@@ -212,7 +220,7 @@ internal sealed class SshTransport : INodeTransport
         {
             try
             {
-                return SshProcess.Start(client, line);
+                return _spares.GetValue(client, one => new SpareChannel(one)).Start(line);
             }
             catch (SshException refusal)
                 when (refusal.GetType() == typeof(SshException) && client.IsConnected && clock.Elapsed < s_loginLimit)

@@ -8,7 +8,8 @@ public sealed class SshNetInternalsTests
 {
     [Fact]
     public void The_SSH_library_has_the_window_and_the_socket() =>
-        Assert.True(SshNetInternals.HasWindow && SshNetInternals.HasSocket && SshNetInternals.HasClosingLock);
+        Assert.True(SshNetInternals.HasWindow && SshNetInternals.HasSocket && SshNetInternals.HasClosingLock
+            && SshNetInternals.HasOpen);
 
     [Fact]
     public void The_streams_of_a_command_can_be_replaced()
