@@ -75,7 +75,8 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
         Stop(Primary is null ? null : SaveDataInUse.Plan(Target, Primary, Postgres));
 
     /// <summary>Stops the service for the cutover. The copy gets the ids that Zabbix has used meanwhile.</summary>
-    public IEnumerable<DrPlanStep?> StopForCutover() => Stop(AdvanceIds.Plan(Target, _copy, Serving).Again());
+    public IEnumerable<DrPlanStep?> StopForCutover() =>
+        Stop(AdvanceIds.Plan(Target, _copy, Serving).Again()).Prepend(WriteCheckpoint.Plan(Primary!));
 
     public DrPlanStep RestoreBeside()
     {

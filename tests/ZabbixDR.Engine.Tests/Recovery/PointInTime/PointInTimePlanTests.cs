@@ -33,7 +33,8 @@ public sealed class PointInTimePlanTests
     [Fact]
     public void Side_by_side_stops_nothing_before_the_copy_is_confirmed() => Assert.Equal(
         $"{Prepare} {Recover} ConfirmExchange VerifyPrimaryUnchanged SavePasswords {Finish} "
-            + $"VerifyNoOtherLeader FenceUnit AdvanceIds {StopServers} MoveDataAside PutCopyInPlace {Start}",
+            + $"WriteCheckpoint VerifyNoOtherLeader FenceUnit AdvanceIds {StopServers} "
+            + $"MoveDataAside PutCopyInPlace {Start}",
         Draft(Healthy).Outline());
 
     [Fact]
