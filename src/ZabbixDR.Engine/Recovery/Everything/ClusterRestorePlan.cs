@@ -128,7 +128,7 @@ public static class ClusterRestorePlan
             //    new etcd cluster. All members start together: each waits for a majority.
             .. PlanSteps.InParallel([
                 .. facts.Units.Select(service => HostFilesPlan.Fence(service.Node, service.Unit, run)),
-                .. facts.SystemSettings.Select(host => ApplySystemSettings.Plan(host.Node, host.Settings, run)),
+                .. facts.SystemSettings.Select(host => ApplySystemSettings.OnNewHost(host.Node, host.Settings, run)),
                 .. facts.Members.SelectMany(DataOnNewHost.MoveAside),
                 .. Start(node => !node.Definition.Roles.Contains(NodeRole.Postgres)),
                 .. facts.Members.Select(member => JoinMember.Found(member, cluster)),

@@ -118,7 +118,7 @@ public static class HostFilesPlan
                 .. files.Select(node => PutFilesInPlace.Plan(node, run) with { Undo = FilesStay }),
                 .. hosts.SelectMany(host => host.Host.Units, (host, unit) => Fence(host.Host.Node, unit, run)),
                 .. hosts.Select(host => ReplaceAddresses.Plan(host.Host.Node, host.Host.Move, run)),
-                .. files.Select(node => ApplySystemSettings.Plan(node.Node, SystemSetting.Of(node.Paths), run)),
+                .. files.Select(node => ApplySystemSettings.OnNewHost(node.Node, SystemSetting.Of(node.Paths), run)),
                 .. hosts.Where(host => host.OwnUnits.Count > 0)
                     .Select(host => EnableUnits.Plan("own-units", host.Host.Node, host.OwnUnits)),
             ]),

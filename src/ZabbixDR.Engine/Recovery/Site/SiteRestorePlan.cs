@@ -202,7 +202,7 @@ public static class SiteRestorePlan
             host.Files is { } files ? PutFilesInPlace.Plan(files, run) with { Undo = FilesStay } : null,
             .. host.Units.Select(unit => Fence(host.Node, unit, run)),
             ReplaceAddresses.Plan(host.Node, host.Move, run),
-            ApplySystemSettings.Plan(host.Node, host.Settings, run),
+            ApplySystemSettings.OnNewHost(host.Node, host.Settings, run),
             host.OwnUnits.Count > 0 ? EnableUnits.Plan("own-units", host.Node, host.OwnUnits) : null,
             .. host.Member is { } member ? DataOnNewHost.MoveAside(member) : [],
             .. host.Server is { } server

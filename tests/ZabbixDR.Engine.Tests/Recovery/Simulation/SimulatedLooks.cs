@@ -57,9 +57,12 @@ internal static class SimulatedLooks
                 node.Files.Text(from) ?? "", int.Parse(bytes["--bytes=+".Length..], CultureInfo.InvariantCulture) - 1)),
             ("pgbackrest", _) => node.Deployment.Repository.Read(arguments),
             ("systemctl", ["show", "--property=UnitFileState", "--", .. var units]) => Ok(string.Join(
-                '\n', units.Select(one => $"UnitFileState={(node.Units[one].IsEnabled ? "enabled" : "disabled")}\n"))),
-            // Zabbix's schema is public, and has no tables of values that need partitions.
-            ("psql", _) => Ok(new StreamReader(input!).ReadToEnd() == ZabbixSchema.Query ? "1|7075626c6963|t|" : "[]"),
+                '\n', units.Select(one => $"UnitFileState={FileState(node, one)}\n"))),
+            ("psql", _) when SimulatedPostgres.IsOwn(arguments) => SimulatedPostgres.Ask(node, arguments),
+            ("psql", _) => Ok(Query(new StreamReader(input!).ReadToEnd())),
+            ("sh", ["-c", var script, _, "in-effect", .. var setting])
+                when SimulatedScripts.NameOf(script) == SimulatedScripts.ApplySettings =>
+                SimulatedSettings.Compare(node, setting),
             ("sh", ["-c", var script, _, var data, _])
                 when SimulatedScripts.NameOf(script) == SimulatedScripts.FollowLinks => Ok(data),
             ("systemctl", ["show", "--property=User,ExecStart,Environment,EnvironmentFiles", "--", _]) =>
@@ -80,6 +83,14 @@ internal static class SimulatedLooks
         };
 
     public static CommandResult Ok(string output = "") => new(0, output, "");
+
+    // Zabbix's schema is public, and has no tables of values that need partitions. A recovery finds an empty catalog.
+    private static string Query(string script) => script switch
+    {
+        _ when script == ZabbixSchema.Query => "1|7075626c6963|t|",
+        _ when script.StartsWith("SET lock_timeout = '1s'; SET statement_timeout", StringComparison.Ordinal) => "",
+        _ => "[]",
+    };
 
     private static CommandResult Missing(string program, string path) =>
         new(1, "", $"{program}: {path}: No such file or directory\n");
@@ -104,6 +115,9 @@ internal static class SimulatedLooks
             return $"{kind}\0root\0root\01\0{path[(directory.Length + 1)..]}\0";
         }
     }
+
+    private static string FileState(SimulatedNode node, string unit) =>
+        node.Units.GetValueOrDefault(unit) is { IsEnabled: true } ? "enabled" : "disabled";
 
     private static string NeedsReload(SimulatedNode node, SimulatedUnit unit) =>
         SimulatedSystemctl.Additions(node, unit).SequenceEqual(unit.Loaded) ? "no" : "yes";

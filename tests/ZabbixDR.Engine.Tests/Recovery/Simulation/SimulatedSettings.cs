@@ -30,6 +30,9 @@ internal static class SimulatedSettings
         }
     }
 
+    public static CommandResult Compare(SimulatedNode node, string[] setting) =>
+        new(setting is ["KernelSettings", ..] && node.Files.Has(Setting) && !node.Files.Has(Rollback) ? 0 : 1, "", "");
+
     public static CommandResult Run(SimulatedNode node, string[] arguments)
     {
         node.Deployment.Life.Point();

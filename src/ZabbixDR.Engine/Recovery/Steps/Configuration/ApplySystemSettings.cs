@@ -22,6 +22,12 @@ internal sealed record ApplySystemSettings : NodeStep
 
     public required IReadOnlyList<SystemSetting> Settings { get; init; }
 
+    /// <summary>
+    /// Whether settings that the host has already are left out. On a host in use, the replaced files may have added
+    /// others, which only applying takes away.
+    /// </summary>
+    public bool IsNewHost { get; init; }
+
     private string Mark => $"{RunJournals.NodeFolder}/{Run}.applied";
 
     private string Names => string.Join(", ", Settings.Select(setting => setting.Name).Distinct());
@@ -44,6 +50,9 @@ internal sealed record ApplySystemSettings : NodeStep
             Settings = settings,
         };
 
+    public static ApplySystemSettings? OnNewHost(INode node, IReadOnlyList<SystemSetting> settings, string run) =>
+        Plan(node, settings, run) is { } step ? step with { IsNewHost = true } : null;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         if (_failure is not null)
@@ -61,6 +70,11 @@ internal sealed record ApplySystemSettings : NodeStep
         var failures = new List<string>();
         foreach (var setting in Settings)
         {
+            if (IsNewHost && await IsInEffectAsync(setting, cancellation).ConfigureAwait(false))
+            {
+                continue;
+            }
+
             var applying = setting.CanLockOut
                 ? ApplyWithRollbackAsync(setting, cancellation)
                 : RunScriptAsync($"{setting.Kind}", setting.Items, cancellation);
@@ -75,6 +89,20 @@ internal sealed record ApplySystemSettings : NodeStep
         {
             await Changed.RunAsync(AsOwner.Script("set -e; mark \"$1\"", Mark), cancellation).ConfigureAwait(false);
         }
+    }
+
+    // modprobe, systemd-tmpfiles and locale-gen leave out by themselves what is there. Rules cannot be compared.
+    private async Task<bool> IsInEffectAsync(SystemSetting setting, CancellationToken cancellation)
+    {
+        string[] arguments = ["-c", s_script, "zabbixdr", "in-effect", $"{setting.Kind}", .. setting.Items];
+        var compare = new ObservingCommand("sh", arguments)
+        {
+            User = "root",
+            AcceptedExitCodes = [0, 1],
+            Title = $"the comparison of the {setting.Name}",
+        };
+        return setting.Kind is SystemSettingKind.KernelSettings or SystemSettingKind.Certificates
+            && (await Seen.RunAsync(compare, cancellation).ConfigureAwait(false)).ExitCode == 0;
     }
 
     // A firewall usually spares the open connection, and refuses only the next one. So only a new one proves access.

@@ -1,6 +1,7 @@
 # shellcheck shell=dash
 # Puts one kind of restored files into effect, as a boot would. The arguments are the kind, and its files or its unit.
 # Prints what failed, and exits with 1 then.
+# With in-effect before these arguments, it changes nothing, and succeeds only if there is nothing to apply.
 PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
 export LC_ALL=C
 set -uf
@@ -69,7 +70,38 @@ certificates() {
     if command -v update-ca-trust >/dev/null; then update-ca-trust extract; else update-ca-certificates; fi >/dev/null
 }
 
+# A key with a wildcard cannot be compared, and the values of an interrupted attempt may be about to be rolled back.
+kernel_settings_in_effect() {
+    local lines
+    [ ! -e "$pending" ] && lines=$(sed -s '/^[[:space:]]*\([#;]\|$\)/d' -- "$@") || return
+    [ -z "$lines" ] || printf '%s\n' "$lines" | while IFS='=' read -r key wanted; do
+        case $key in -* | *[*?]*) exit 1 ;; esac
+        # shellcheck disable=SC2086,SC2116 # Splitting removes the blanks that do not count.
+        now=$(sysctl --values -- $key) && [ "$(echo $now)" = "$(echo $wanted)" ] || exit 1
+    done
+}
+
+# Debian gives each certificate a link, and a copy in the bundle. RHEL has no such links, and is always updated.
+certificates_in_effect() {
+    local file name
+    for file; do
+        name=${file##*/}
+        [ ! -d "$file" ] || continue
+        [ "$(readlink "/etc/ssl/certs/${name%.crt}.pem")" = "$file" ] || return
+        [ "$(grep -cvxFf /etc/ssl/certs/ca-certificates.crt -- "$file")" = 0 ] || return
+    done
+}
+
+in_effect() {
+    case $1 in
+        KernelSettings) shift && kernel_settings_in_effect "$@" ;;
+        Certificates) shift && certificates_in_effect "$@" ;;
+        *) false ;;
+    esac
+}
+
 case $kind in
+    in-effect) in_effect "$@" ;;
     KernelModules) kernel_modules "$@" ;;
     DeviceRules) device_rules ;;
     Firewall) firewall "$1" ;;

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Configuration.Paths;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
 
@@ -59,7 +60,9 @@ internal sealed record StartServices : NodeStep
         var units = await WereStartedAsync(cancellation).ConfigureAwait(false)
             ? await FailedUnits.FindAsync(Seen, Units, cancellation).ConfigureAwait(false)
             : Units;
-        foreach (var command in units.SelectMany(Start))
+        var commands = await Task.WhenAll(units.Select(unit => FindCommandsAsync(unit, cancellation)))
+            .ConfigureAwait(false);
+        foreach (var command in commands.SelectMany(some => some))
         {
             try
             {
@@ -80,6 +83,13 @@ internal sealed record StartServices : NodeStep
         }
 
         await Changed.RunAsync(AsOwner.Script("set -e; mark \"$1\"", Mark), cancellation).ConfigureAwait(false);
+    }
+
+    // Enabling reloads systemd, which takes longer than most starts. Debian's packages enable their units themselves.
+    private async Task<ChangingCommand[]> FindCommandsAsync(string unit, CancellationToken cancellation)
+    {
+        var shown = await UnitProperties.ReadAsync(Seen, unit, "UnitFileState", cancellation).ConfigureAwait(false);
+        return shown["UnitFileState"] == "enabled" ? Start(unit)[1..] : Start(unit);
     }
 
     private async Task<bool> WereStartedAsync(CancellationToken cancellation) =>
