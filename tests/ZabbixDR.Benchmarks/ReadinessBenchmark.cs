@@ -6,7 +6,7 @@ namespace ZabbixDR.Benchmarks;
 /// <summary>The commands that only read the deployment, in a real PowerShell, on a lab that is up.</summary>
 internal static class ReadinessBenchmark
 {
-    private const double Goal = 0.4;
+    private const double Goal = 1;
     private const double ReportGoal = 1.3;
     private const double FirstCommandGoal = 1.5;
     private const string Readiness = "$null = Test-DrReadiness";

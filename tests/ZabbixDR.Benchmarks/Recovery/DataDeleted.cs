@@ -14,8 +14,6 @@ internal sealed class DataDeleted(TwoSiteLab lab, int gibibytes, bool onXfs) : D
 
     public override string Section => "data-deleted";
 
-    public override double Goal => gibibytes == 0 ? 1.5 : 1;
-
     public override async Task SetUpAsync()
     {
         if (onXfs)

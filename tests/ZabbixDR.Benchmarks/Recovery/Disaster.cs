@@ -29,9 +29,6 @@ internal abstract class Disaster(TwoSiteLab lab)
     /// <summary>Whether nothing can be written when the recovery begins.</summary>
     public virtual bool StopsWrites => false;
 
-    /// <summary>The highest ratio to the manual's time until Zabbix writes that meets the goal.</summary>
-    public virtual double Goal => 1;
-
     /// <summary>The last moment that a point-in-time recovery keeps.</summary>
     public DateTimeOffset Target { get; protected set; }
 
