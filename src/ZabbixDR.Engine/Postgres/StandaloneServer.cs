@@ -237,17 +237,10 @@ internal sealed record StandaloneServer(
         TimeLimit = limit + TimeSpan.FromSeconds(10),
     };
 
-    /// <summary>Runs statements in a database of the server and returns their output.</summary>
-    public async Task<string> AskAsync(
-        IChangingNode node,
-        string database,
-        TimeSpan limit,
-        CancellationToken cancellation,
-        params string[] statements)
-    {
-        var psql = new Psql(Reached with { Database = database }, statements) { TimeLimit = limit };
-        return (await psql.RunAsync(node, cancellation).ConfigureAwait(false)).Output.Trim();
-    }
+    /// <summary>Runs queries in a database of the server, and returns their output.</summary>
+    public Task<string> AskAsync(
+        INode node, string database, TimeSpan limit, CancellationToken cancellation, params string[] queries) =>
+        new Psql(Reached with { Database = database }, queries) { TimeLimit = limit }.ReadAsync(node, cancellation);
 
     /// <summary>The server's command line for display in a plan.</summary>
     public string Shown() => ShellQuoting.Quote([$"{BinDirectory}/postgres", "-D", DataDirectory, .. AllOptions()]);

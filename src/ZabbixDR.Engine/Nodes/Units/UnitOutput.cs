@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 
 namespace ZabbixDR.Engine.Nodes.Units;
@@ -8,6 +9,9 @@ internal static class UnitOutput
     // One or two pieces are held in memory, however much the unit prints. With a round trip of 100 ms for each piece,
     // this size allows 40 MiB a second.
     private const int PieceSize = 4 * 1024 * 1024;
+
+    // Most output fits into this first piece, which is small enough for the shared shell.
+    private const int FirstPieceSize = 64 * 1024;
 
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
 
@@ -60,13 +64,9 @@ internal static class UnitOutput
     /// <param name="cancellation">Ends the wait.</param>
     public static async Task<UnitReading> WaitAsync(INode node, UnitName name, CancellationToken cancellation)
     {
-        return (await Poll.UpTo(LongestPause).UntilAsync(ReadAsync, ended => ended is not null, cancellation)
+        return (await Poll.UpTo(LongestPause)
+            .UntilAsync(() => ReadEndAsync(node, name, cancellation), ended => ended is not null, cancellation)
             .ConfigureAwait(false))!;
-
-        async Task<UnitReading?> ReadAsync() =>
-            await UnitReader.IsActiveAsync(node, name, cancellation).ConfigureAwait(false)
-                ? null
-                : await ReadEndAsync(node, name, cancellation).ConfigureAwait(false);
     }
 
     private static async Task<UnitReading?> ReadEndAsync(INode node, UnitName name, CancellationToken cancellation) =>
@@ -78,19 +78,20 @@ internal static class UnitOutput
     public static async Task<long> CopyAsync(
         INode node, UnitName name, long offset, Stream destination, CancellationToken cancellation)
     {
-        var copied = 0L;
+        var first = await node.RunAsync(Piece(name, offset, FirstPieceSize), cancellation).ConfigureAwait(false);
+        await destination.WriteAsync(first.Bytes.ToArray(), cancellation).ConfigureAwait(false);
+        var copied = first.Bytes.Length;
         using var piece = new MemoryStream();
-        do
+        for (var hasMore = copied == FirstPieceSize; hasMore; hasMore = piece.Length == PieceSize)
         {
             piece.SetLength(0);
-            await node.RunAsync(Piece(name, offset + copied), piece, cancellation).ConfigureAwait(false);
+            await node.RunAsync(Piece(name, offset + copied, PieceSize), piece, cancellation).ConfigureAwait(false);
 
             // Only whole pieces: after a broken connection, the length of the destination shows where to continue.
             var bytes = piece.GetBuffer().AsMemory(0, (int)piece.Length);
             await destination.WriteAsync(bytes, cancellation).ConfigureAwait(false);
             copied += piece.Length;
         }
-        while (piece.Length == PieceSize);
         return copied;
     }
 
@@ -121,14 +122,14 @@ internal static class UnitOutput
         }
     }
 
-    private static ObservingCommand Piece(UnitName name, long offset) =>
+    private static ObservingCommand Piece(UnitName name, long offset, int size) =>
         new(
             "dd",
             $"if={new UnitFolder(name).Output}",
             "iflag=skip_bytes,count_bytes,fullblock",
             "bs=65536",
             string.Create(CultureInfo.InvariantCulture, $"skip={offset}"),
-            string.Create(CultureInfo.InvariantCulture, $"count={PieceSize}"),
+            string.Create(CultureInfo.InvariantCulture, $"count={size}"),
             "status=none")
         {
             User = "root",

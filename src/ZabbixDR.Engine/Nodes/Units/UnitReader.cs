@@ -13,15 +13,26 @@ internal static class UnitReader
     private const int StartTimeField = 22 - 3;
 
     /// <summary>
-    /// Reads the state. systemd is asked first: if it no longer runs the unit, the state files are complete when they
-    /// are read.
+    /// Asks systemd and reads the state files at the same time. A unit that ends in between would look as if it had no
+    /// result. So a missing result counts only in files that were read after systemd's answer.
     /// </summary>
     public static async Task<UnitReading> ReadAsync(INode node, UnitName name, CancellationToken cancellation)
     {
-        var active = await IsActiveAsync(node, name, cancellation).ConfigureAwait(false);
-        string[] paths = ["--", BootId, FirstProcess, .. new UnitFolder(name).Marks];
+        var asking = IsActiveAsync(node, name, cancellation);
+        var reading = await ReadFilesAsync(node, name, asking, cancellation).ConfigureAwait(false);
+        return reading.State is UnitState.Lost or UnitState.NeverBegan
+            ? await ReadFilesAsync(node, name, asking, cancellation).ConfigureAwait(false)
+            : reading;
+    }
+
+    private static async Task<UnitReading> ReadFilesAsync(
+        INode node, UnitName name, Task<bool> asking, CancellationToken cancellation)
+    {
+        // The result is written last and read first, so the other files are complete if it is there.
+        string[] paths = ["--", BootId, FirstProcess, .. Enumerable.Reverse(new UnitFolder(name).Marks)];
         var command = new ObservingCommand("cat", paths) { AcceptedExitCodes = [0, 1] };
         var files = await node.RunAsync(command, cancellation).ConfigureAwait(false);
+        var active = await asking.ConfigureAwait(false);
         var problem = files.Error.TrimEnd().Split('\n')
             .FirstOrDefault(line => !line.EndsWith(Missing, StringComparison.Ordinal));
         if (files.ExitCode != 0 && problem is not null)

@@ -58,7 +58,8 @@ internal sealed class PausedRecovery(StandaloneServer server, IChangingNode node
         var search = (request with { Target = target }).Search;
         await RecoveryJudge.RequireAsync(deployment, search, isArchiving: false, cancellation).ConfigureAwait(false);
         string[] statements = [.. s_forget, $"ALTER SYSTEM SET recovery_target_time = '{target.Value}'"];
-        await server.AskAsync(node, Psql.MaintenanceDatabase, s_query, cancellation, statements).ConfigureAwait(false);
+        var change = Psql.OnCluster(server.Reached, statements) with { TimeLimit = s_query };
+        await change.RunAsync(node, cancellation).ConfigureAwait(false);
         await server.StopAsync(node, cancellation).ConfigureAwait(false);
         return target;
     }

@@ -63,13 +63,10 @@ internal sealed record FenceUnit : NodeStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        if (!(await UnitFence.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).Holds)
-        {
-            return StepState.NotDone($"{UnitFence.PathFor(Unit)} does not exist, or systemd has not loaded it");
-        }
-
-        var report = await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false);
-        return new StepState(report.IsDown, $"{Unit} is fenced and {report.ActiveState}");
+        var (fence, report) = await UnitFence.ReadWithUnitAsync(Seen, Unit, cancellation).ConfigureAwait(false);
+        return fence.Holds
+            ? new StepState(report.IsDown, $"{Unit} is fenced and {report.ActiveState}")
+            : StepState.NotDone($"{UnitFence.PathFor(Unit)} does not exist, or systemd has not loaded it");
     }
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)

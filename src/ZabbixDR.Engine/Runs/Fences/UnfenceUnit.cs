@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Prerequisites;
-using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Runs.Fences;
 
@@ -29,20 +28,14 @@ internal sealed record UnfenceUnit : NodeStep, ILiftsFence
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        if (!(await UnitFence.LookAsync(Seen, Unit, cancellation).ConfigureAwait(false)).IsLifted)
-        {
-            return StepState.NotDone($"{UnitFence.PathFor(Unit)} exists, or systemd still applies it");
-        }
-
-        var report = await UnitReport.ReadAsync(Seen, Unit, cancellation).ConfigureAwait(false);
-        return new StepState(report.IsUp, $"{Unit} is {report.ActiveState}");
+        var (fence, report) = await UnitFence.ReadWithUnitAsync(Seen, Unit, cancellation).ConfigureAwait(false);
+        return fence.IsLifted
+            ? new StepState(report.IsUp, $"{Unit} is {report.ActiveState}")
+            : StepState.NotDone($"{UnitFence.PathFor(Unit)} exists, or systemd still applies it");
     }
 
-    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
-    {
-        await UnitFence.LiftAsync(Changed, Unit, cancellation).ConfigureAwait(false);
-        await Changed.RunAsync(Start(Unit), cancellation).ConfigureAwait(false);
-    }
+    public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
+        Changed.RunAsync(UnitFence.LiftBefore(Unit, Start(Unit)), cancellation);
 
     private static ChangingCommand Start(string unit) => AsRoot("systemctl", "start", "--no-block", unit);
 }

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Runs.Fences;
 
@@ -32,7 +33,9 @@ internal static class UnitFence
         """
         set -eu
         rm -f -- "$1" "$1.part"
-        exec systemctl daemon-reload
+        systemctl daemon-reload
+        shift
+        exec "$@"
         """;
 
     /// <summary>The path of a unit's fence.</summary>
@@ -56,6 +59,15 @@ internal static class UnitFence
         return new UnitFenceState(isThere, (await shown.ConfigureAwait(false))["NeedDaemonReload"] != "yes");
     }
 
+    /// <summary>Reads the fence and its service at the same time.</summary>
+    public static async Task<(UnitFenceState Fence, UnitReport Report)> ReadWithUnitAsync(
+        INode node, string unit, CancellationToken cancellation)
+    {
+        var (fence, report) = (LookAsync(node, unit, cancellation), UnitReport.ReadAsync(node, unit, cancellation));
+        await Task.WhenAll(fence, report).ConfigureAwait(false);
+        return (await fence.ConfigureAwait(false), await report.ConfigureAwait(false));
+    }
+
     /// <summary>Sets the fence, and makes systemd load it.</summary>
     /// <param name="node">The node.</param>
     /// <param name="unit">The service.</param>
@@ -72,6 +84,10 @@ internal static class UnitFence
     /// <summary>Removes the fence if it exists, and makes systemd reload the unit.</summary>
     public static Task LiftAsync(IChangingNode node, string unit, CancellationToken cancellation) =>
         node.RunAsync(Script($"the removal of the fence of {unit}", LiftScript, PathFor(unit)), cancellation);
+
+    /// <summary>The same, and then another command of root's, in one round trip.</summary>
+    public static ChangingCommand LiftBefore(string unit, ChangingCommand next) => Script(
+        $"the removal of the fence, and {next}", LiftScript, [PathFor(unit), next.Program, .. next.Arguments]);
 
     private static ChangingCommand Script(string title, string script, params string[] arguments) =>
         new("sh", ["-c", script, "zabbixdr", .. arguments]) { User = "root", Title = title };

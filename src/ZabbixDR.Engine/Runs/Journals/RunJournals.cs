@@ -15,6 +15,9 @@ internal static class RunJournals
     private const int Largest = 60 * 1024 * 1024;
 
     private const int OtherLength = 3;
+
+    // Input is sent only once the command runs, a round trip later than an argument. But sudo logs each argument.
+    private const int LongestArgument = 4096;
     private static readonly string s_append = NodeScript.Read("append-journal.sh");
 
     // Readable for everybody: a journal contains no secrets, and commands of any user check the lock in the same
@@ -51,10 +54,12 @@ internal static class RunJournals
         if (known > 0)
         {
             using var rest = new MemoryStream(journal[known..].ToArray());
-            var append = new ChangingCommand("sh", "-c", s_append, "zabbixdr", path, $"{known}", $"{rest.Length}")
+            string[] text = rest.Length <= LongestArgument ? [Encoding.UTF8.GetString(rest.ToArray())] : [];
+            string[] arguments = ["-c", s_append, "zabbixdr", path, $"{known}", $"{rest.Length}", .. text];
+            var append = new ChangingCommand("sh", arguments)
             {
                 User = "root",
-                Input = rest,
+                Input = text is [] ? rest : null,
                 AcceptedExitCodes = [0, OtherLength],
                 Title = $"a script that writes {path}",
             };

@@ -20,6 +20,8 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
 
     public SimulatedFiles Files { get; } = new();
 
+    public List<NodeCommand> Commands { get; } = [];
+
     /// <summary>The services, by name.</summary>
     public Dictionary<string, SimulatedUnit> Units { get; } = [];
 
@@ -118,6 +120,7 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
                 SimulatedSettings.Connect(this);
             }
 
+            Commands.Add(command);
             deployment.Life.Send(command, late => Arrive(late));
             var result = Arrive(command);
             deployment.Life.Point();

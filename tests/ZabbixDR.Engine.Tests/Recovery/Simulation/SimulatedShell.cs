@@ -22,9 +22,10 @@ internal sealed class SimulatedShell(SimulatedNode node)
     public CommandResult Run(string script, string[] given, Stream? input) => script switch
     {
         SimulatedScripts.WriteFile => Write(given, input!),
-        SimulatedScripts.AppendJournal => Append(given[0], given[1], input!),
+        SimulatedScripts.AppendJournal =>
+            Append(given[0], given[1], input ?? new MemoryStream(Encoding.UTF8.GetBytes(given[3]))),
         SimulatedScripts.SetFence => SetFence(given[0], given[1]),
-        SimulatedScripts.LiftFence => LiftFence(given[0]),
+        SimulatedScripts.LiftFence => LiftFence(given[0], given[1..]),
         SimulatedScripts.StartUnit => StartUnit(given),
         SimulatedScripts.ForgetUnit => Do(() => Files.Remove(given[0])),
         SimulatedScripts.SeedAsOwner => Run(SimulatedScripts.NameOf(given[0]), given[1..], input),
@@ -102,10 +103,12 @@ internal sealed class SimulatedShell(SimulatedNode node)
         return Do(() => SimulatedSystemctl.Reload(node));
     }
 
-    private CommandResult LiftFence(string fence)
+    private CommandResult LiftFence(string fence, string[] next)
     {
         Do(() => Files.Remove(fence));
-        return Do(() => SimulatedSystemctl.Reload(node));
+        Do(() => SimulatedSystemctl.Reload(node));
+        Point();
+        return next is ["systemctl", .. var start] ? SimulatedSystemctl.Run(node, start) : SimulatedLooks.Ok();
     }
 
     private CommandResult StartUnit(string[] given)

@@ -29,6 +29,19 @@ public sealed class JournalAppendTests
         Assert.Equal((code, after), (result.ExitCode, found));
     }
 
+    [Fact]
+    public async Task Lines_in_an_argument_arrive_unchanged()
+    {
+        const string Line = "-n %s \\n '$x' ü\n";
+        var (file, script) = (Path.GetTempFileName(), NodeScript.Read("append-journal.sh"));
+        await using var node = LocalNode.Here();
+
+        await node.RunAsync(new ChangingCommand("sh", "-c", script, "sh", file, "0", "17", Line), default);
+
+        Assert.Equal(Line, await File.ReadAllTextAsync(file));
+        File.Delete(file);
+    }
+
     // Capitals in the copy survive only if its first line is not sent again.
     [Theory]
     [InlineData("")]

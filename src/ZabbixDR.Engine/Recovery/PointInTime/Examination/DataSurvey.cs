@@ -20,6 +20,7 @@ internal sealed record DataSurvey(
     /// <exception cref="DrException">The server does not answer.</exception>
     public static async Task<DataSurvey> ReadAsync(QueriedServer server, CancellationToken cancellation)
     {
+        var reading = ReadZabbixAsync(server, cancellation);
         var tables = new Dictionary<string, SurveyedTable[]?>(StringComparer.Ordinal);
         var unread = new List<string>();
         foreach (var database in await server.ListDatabasesAsync(cancellation).ConfigureAwait(false))
@@ -31,7 +32,7 @@ internal sealed record DataSurvey(
             unread.AddRange(why is null ? [] : [$"database {database} ({why})"]);
         }
 
-        var (zabbix, failures) = await ReadZabbixAsync(server, cancellation).ConfigureAwait(false);
+        var (zabbix, failures) = await reading.ConfigureAwait(false);
         return new DataSurvey(tables, zabbix, [.. unread, .. failures]);
     }
 

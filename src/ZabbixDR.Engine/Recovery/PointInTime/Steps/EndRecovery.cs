@@ -42,8 +42,8 @@ internal sealed record EndRecovery : StandaloneServerStep
         await EnsureAsync(cancellation).ConfigureAwait(false);
         if (await IsInRecoveryAsync(cancellation).ConfigureAwait(false))
         {
-            await Server.AskAsync(Changed, Psql.MaintenanceDatabase, s_limit, cancellation, Statement)
-                .ConfigureAwait(false);
+            var resume = Psql.OnCluster(Server.Reached, Statement) with { TimeLimit = s_limit };
+            await resume.RunAsync(Changed, cancellation).ConfigureAwait(false);
         }
 
         var (reading, log) = await Server.UntilAsync(Seen, now => now.IsReady, _ => { }, cancellation)

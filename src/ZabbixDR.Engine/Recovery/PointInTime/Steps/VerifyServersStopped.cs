@@ -4,7 +4,6 @@ using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Locks;
-using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
 
@@ -40,27 +39,9 @@ internal sealed record VerifyServersStopped : RunStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        var missing = new List<string>();
-        foreach (var (name, unit) in Units)
-        {
-            var node = RunNodes.Observe(name);
-            if (await IsMissingAsync(node, cancellation).ConfigureAwait(false))
-            {
-                missing.Add(name);
-                continue;
-            }
-
-            var fence = await UnitFence.LookAsync(node, unit, cancellation).ConfigureAwait(false);
-            var report = await UnitReport.ReadAsync(node, unit, cancellation).ConfigureAwait(false);
-            var server = await ServerState.ReadAsync(Deployment.Postgres, node, cancellation).ConfigureAwait(false);
-            if (!fence.Holds || !report.IsDown || !server.IsStopped)
-            {
-                var fenced = fence.Holds ? "in place" : "gone";
-                var seen = $"{unit} is {report.ActiveState}, its fence is {fenced}, PostgreSQL {server.Evidence}";
-                throw ServerStartedMeanwhile(node, unit, seen);
-            }
-        }
-
+        var answers = await Task.WhenAll(Units.Select(one => RequireStoppedAsync(one.Key, one.Value, cancellation)))
+            .ConfigureAwait(false);
+        var missing = Units.Keys.Where((_, index) => !answers[index]).ToList();
         await RequireNoneHasLedAsync(missing, cancellation).ConfigureAwait(false);
         return StepState.Done(missing.Count == 0
             ? "all of them are stopped"
@@ -105,11 +86,22 @@ internal sealed record VerifyServersStopped : RunStep
             + $"Abandon the run with {LockErrors.Abandon(null)}, delete "
             + "zabbixdr-fence.conf of the stopped units, and start Patroni there first. Then plan the recovery again.");
 
-    private static async Task<bool> IsMissingAsync(INode node, CancellationToken cancellation)
+    // Returns false if the host may be off. One that is only slow may run a server, so its failure stops the step.
+    private async Task<bool> RequireStoppedAsync(string name, string unit, CancellationToken cancellation)
     {
-        var answer = node.RunAsync(new ObservingCommand("true"), cancellation);
-        var (_, failure) = await DrException.TryAsync(() => answer).ConfigureAwait(false);
-        return failure is { IsAway: true };
+        var node = RunNodes.Observe(name);
+        var asking = ServerState.ReadAsync(Deployment.Postgres, node, cancellation);
+        var reading = UnitFence.ReadWithUnitAsync(node, unit, cancellation);
+        await Task.WhenAll(asking, reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (reading.Exception?.InnerException is DrException { MayBeOff: true })
+        {
+            return false;
+        }
+
+        var ((fence, report), server) = (await reading.ConfigureAwait(false), await asking.ConfigureAwait(false));
+        var fenced = fence.Holds ? "in place" : "gone";
+        var seen = $"{unit} is {report.ActiveState}, its fence is {fenced}, PostgreSQL {server.Evidence}";
+        return fence.Holds && report.IsDown && server.IsStopped ? true : throw ServerStartedMeanwhile(node, unit, seen);
     }
 
     /// <error>A server that the run had stopped was started on the old data.</error>

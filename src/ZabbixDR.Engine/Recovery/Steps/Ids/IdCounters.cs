@@ -30,11 +30,9 @@ internal sealed record IdCounters(
             + "name, sign * pg_sequence_last_value(seqrelid))) FROM sequences";
         var reading = QueriedServer.TryAsync(
             () => server.OnZabbixAsync<Dictionary<string, decimal>>(s_read, null, cancellation));
-        var listing = QueriedServer.TryAsync(() => server.ListDatabasesAsync(cancellation));
-        await Task.WhenAll(reading, listing).ConfigureAwait(false);
-        var (zabbix, zabbixFailure) = await reading.ConfigureAwait(false);
-        var (databases, listFailure) = await listing.ConfigureAwait(false);
-        List<string?> unread = [zabbixFailure, listFailure, .. zabbix?.ListFailures() ?? []];
+        var (databases, listFailure) = await QueriedServer.TryAsync(() => server.ListDatabasesAsync(cancellation))
+            .ConfigureAwait(false);
+        List<string?> unread = [];
         var sequences = new Dictionary<string, Dictionary<string, decimal>>(StringComparer.Ordinal);
         foreach (var database in databases ?? [])
         {
@@ -48,6 +46,8 @@ internal sealed record IdCounters(
             }
         }
 
+        var (zabbix, zabbixFailure) = await reading.ConfigureAwait(false);
+        unread.InsertRange(0, [zabbixFailure, listFailure, .. zabbix?.ListFailures() ?? []]);
         return new IdCounters(zabbix?.Found ?? [], sequences, [.. unread.OfType<string>()]);
     }
 
@@ -65,17 +65,18 @@ internal sealed record IdCounters(
     /// <returns>What could not be advanced, each with the reason.</returns>
     public async Task<IReadOnlyList<string>> AdvanceAsync(QueriedServer copy, CancellationToken cancellation)
     {
+        var changed = copy.ForChange();
         var limits = Zabbix.ToDictionary(counter => counter.Key, counter => counter.Value + Margin);
         var (zabbix, zabbixFailure) = limits.Count == 0
             ? default
-            : await QueriedServer.TryAsync(() => copy.OnZabbixAsync<JsonElement>(s_advance, limits, cancellation))
+            : await QueriedServer.TryAsync(() => changed.OnZabbixAsync<JsonElement>(s_advance, limits, cancellation))
                 .ConfigureAwait(false);
         List<string?> failures = [zabbixFailure, .. zabbix?.ListFailures() ?? []];
         var databases = await copy.ListDatabasesAsync(cancellation).ConfigureAwait(false);
         foreach (var (database, values) in Sequences.Where(database => databases.Contains(database.Key)))
         {
             var (_, failure) = await QueriedServer.TryAsync(
-                () => copy.ReadAsync<long[]>(database, SetSequences(values), cancellation)).ConfigureAwait(false);
+                () => changed.ReadAsync<long[]>(database, SetSequences(values), cancellation)).ConfigureAwait(false);
             failures.Add(failure);
         }
 

@@ -113,6 +113,6 @@ internal sealed record CheckRecoveredData : StandaloneServerStep
             // An error then has its SQLSTATE.
             Variables = [("VERBOSITY", "verbose")],
         };
-        return ZabbixContent.Parse((await psql.RunAsync(Changed, cancellation).ConfigureAwait(false)).Output.Trim());
+        return ZabbixContent.Parse(await psql.ReadAsync(Seen, cancellation).ConfigureAwait(false));
     }
 }

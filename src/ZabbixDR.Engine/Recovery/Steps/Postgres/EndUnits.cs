@@ -50,38 +50,28 @@ internal sealed record EndUnits : NodeStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        foreach (var unit in UnitNames)
-        {
-            var state = (await NodeUnits.FindAsync(Seen, unit, cancellation).ConfigureAwait(false)).State;
-            if (state != UnitState.Absent)
-            {
-                return StepState.NotDone($"{unit} is {state}");
-            }
-        }
-
-        foreach (var path in Paths)
-        {
-            if (await NodeFiles.StatAsync(Seen, path, cancellation).ConfigureAwait(false) is not null)
-            {
-                return StepState.NotDone($"{path} exists");
-            }
-        }
-
-        return StepState.Done("no unit is left");
+        var units = FindUnitsAsync(cancellation);
+        var files = Task.WhenAll(Paths.Select(path => NodeFiles.StatAsync(Seen, path, cancellation)));
+        await Task.WhenAll(units, files).ConfigureAwait(false);
+        var left = (await units.ConfigureAwait(false)).Select(unit => $"{unit.Name} is {unit.State}")
+            .Concat((await files.ConfigureAwait(false)).OfType<NodeFile>().Select(file => $"{file.Path} exists"));
+        return left.FirstOrDefault() is { } first ? StepState.NotDone(first) : StepState.Done("no unit is left");
     }
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        foreach (var unit in UnitNames)
+        foreach (var unit in await FindUnitsAsync(cancellation).ConfigureAwait(false))
         {
-            var state = (await NodeUnits.FindAsync(Seen, unit, cancellation).ConfigureAwait(false)).State;
-            if (state != UnitState.Absent)
-            {
-                await NodeUnits.CancelAsync(Changed, unit, cancellation).ConfigureAwait(false);
-                await NodeUnits.ForgetAsync(Changed, unit, cancellation).ConfigureAwait(false);
-            }
+            await NodeUnits.CancelAsync(Changed, unit.Name, cancellation).ConfigureAwait(false);
+            await NodeUnits.ForgetAsync(Changed, unit.Name, cancellation).ConfigureAwait(false);
         }
 
         await Changed.RunAsync(AsOwner.Remove([.. Paths]), cancellation).ConfigureAwait(false);
+    }
+
+    private async Task<IEnumerable<UnitReading>> FindUnitsAsync(CancellationToken cancellation)
+    {
+        var reading = UnitNames.Select(unit => NodeUnits.FindAsync(Seen, unit, cancellation));
+        return (await Task.WhenAll(reading).ConfigureAwait(false)).Where(unit => unit.State != UnitState.Absent);
     }
 }

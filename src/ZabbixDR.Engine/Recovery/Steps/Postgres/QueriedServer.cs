@@ -24,6 +24,11 @@ internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settin
 
     private static readonly string s_body = EmbeddedText.Read("run-parts.sql");
 
+    private bool IsChanged { get; init; }
+
+    /// <summary>The server for SQL that changes it. That runs under the run's lock, and is never repeated.</summary>
+    public QueriedServer ForChange() => this with { IsChanged = true };
+
     /// <summary>
     /// Does work whose failure must not prevent a recovery. Only a lost node or a lost lock is still an error.
     /// </summary>
@@ -53,8 +58,10 @@ internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settin
     public async Task<PartResults<T>> OnZabbixAsync<T>(string parts, object? given, CancellationToken cancellation)
     {
         var database = Settings.Database;
-        var schema = await ZabbixSchema.FindAsync(
-            statements => RunAsync(database, null, string.Join(";\n", statements), cancellation)).ConfigureAwait(false);
+        var reader = this with { IsChanged = false };
+        var schema = await ZabbixSchema
+            .FindAsync(statements => reader.RunAsync(database, null, string.Join(";\n", statements), cancellation))
+            .ConfigureAwait(false);
         return schema is { Owner: { } owner }
             ? await AsOwnerAsync<T>(new(database, owner, schema.Oid), parts, given, cancellation).ConfigureAwait(false)
             : throw ZabbixContent.ZabbixTablesMissing(Node, database);
@@ -82,7 +89,9 @@ internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settin
     {
         var script = new Psql(Settings with { Database = database }) { Role = role }
             .WithScript($"a query in database {database}", $"{ShortWaits}{sql}\n");
-        return (await script.RunAsync(Node, cancellation).ConfigureAwait(false)).Output.Trim();
+        return IsChanged
+            ? (await script.RunAsync(Node, cancellation).ConfigureAwait(false)).Output.Trim()
+            : await script.ReadAsync(Node, cancellation).ConfigureAwait(false);
     }
 
     private T? Parse<T>(string answer)

@@ -17,11 +17,19 @@ internal sealed record RunFile<T>(string Run, string Extension)
     public string Path => $"{RunJournals.NodeFolder}/{Run}.{Extension}";
 
     /// <summary>Reads it; null if it does not exist.</summary>
-    public async Task<T?> ReadAsync(INode node, CancellationToken cancellation) =>
-        await NodeFiles.StatAsync(node, Path, cancellation).ConfigureAwait(false) is null
-            ? null
-            : JsonSerializer.Deserialize<T>(
-                await NodeFiles.ReadAsync(node, Path, Largest, cancellation).ConfigureAwait(false));
+    public async Task<T?> ReadAsync(INode node, CancellationToken cancellation)
+    {
+        try
+        {
+            var text = await NodeFiles.ReadTextAsync(node, Path, cancellation).ConfigureAwait(false);
+            return text is null ? null : JsonSerializer.Deserialize<T>(text);
+        }
+        catch (DrException large) when (large.Id == nameof(NodeFileErrors.NodeFileTooLarge))
+        {
+            var content = await NodeFiles.ReadAsync(node, Path, Largest, cancellation).ConfigureAwait(false);
+            return JsonSerializer.Deserialize<T>(content);
+        }
+    }
 
     /// <summary>Writes it.</summary>
     public Task WriteAsync(IChangingNode node, T content, CancellationToken cancellation) => NodeFiles.WriteAsync(
