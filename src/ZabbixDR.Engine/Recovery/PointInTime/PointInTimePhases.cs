@@ -50,6 +50,14 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
 
     private List<ServerToRecover> Replicas => [.. recovery.Servers.Where(server => server != Target)];
 
+    private IEnumerable<ServerToRecover> Standbys => recovery.Servers.Where(server => server != recovery.Primary);
+
+    // A synchronous standby stops only after the leader's next loop, which Zabbix would have to wait for. So it stops
+    // together with Zabbix, unless Zabbix may connect through its host, or an undo may need its data.
+    private List<ServerToRecover> EarlyStandbys => recovery is { StopsFirst: false, ReleasesStandbys: true }
+        ? [.. Standbys.Where(server => !server.Node.Definition.Roles.Contains(NodeRole.ZabbixServer))]
+        : [];
+
     private INode BackupNode => RepositoryHost.Of(deployment, Set.Repository) ?? Target.Node;
 
     private PointInTimeRequest Chosen =>
@@ -174,10 +182,14 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
     private IEnumerable<DrPlanStep?> Stop(DrPlanStep? readIds) =>
     [
         recovery.NoOtherLeader with { Id = "verify-members" },
-        .. PlanSteps.InParallel(recovery.Zabbix.Select(one => Fence(one.Node, one.Unit, Run, ZabbixWouldWrite))),
+        EarlyStandbys is [] ? null : VerifyPrimary("verify-primary-again", advice: null),
+        .. PlanSteps.InParallel([
+            .. recovery.Zabbix.Select(one => Fence(one.Node, one.Unit, Run, ZabbixWouldWrite)),
+            .. EarlyStandbys.Select(FencePatroni),
+        ]),
         readIds,
         VerifyPrimary("verify-primary-last", advice: null),
-        .. PlanSteps.InParallel(recovery.Servers.Where(server => server != recovery.Primary).Select(FencePatroni)),
+        .. PlanSteps.InParallel(Standbys.Except(EarlyStandbys).Select(FencePatroni)),
         recovery.Primary is { } primary ? FencePatroni(primary) : null,
         .. PlanSteps.InParallel(recovery.Servers.Select(server => StopLeftover(server, Postgres))),
     ];

@@ -49,6 +49,11 @@ internal sealed record PointInTimeRecovery(
     public bool CommitsNeedStandby =>
         PatroniWords.IsTrue(JsonNode.Parse(Configuration.Json)?["synchronous_mode_strict"]?.ToString());
 
+    /// <summary>Whether Patroni lets the primary commit alone before it stops a synchronous standby.</summary>
+    public bool ReleasesStandbys => !CommitsNeedStandby
+        && JsonNode.Parse(Configuration.Json)?["synchronous_mode"]?.ToString() is { } mode
+        && (PatroniWords.IsTrue(mode) || mode == "quorum");
+
     /// <summary>The disk space that the recovery must leave to the running service; null if it stops first.</summary>
     public FreeSpace? Leaves { get; init; }
 

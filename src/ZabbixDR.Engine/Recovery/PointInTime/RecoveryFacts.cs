@@ -58,17 +58,19 @@ internal sealed record RecoveryFacts(
         var zabbix = Task.WhenAll(deployment.Nodes.With(NodeRole.ZabbixServer).Except(off).Select(ReadZabbixAsync));
         await Task.WhenAll(search, configuration, zabbix).ConfigureAwait(false);
         var (path, loss) = await search.ConfigureAwait(false);
-        var diskSpace = () => target.RequireReplaceableAsync(RoomToRecover.Of(path.Set), cancellation);
-        var archiver = () => deployment.Postgres.GetArchiverAsync(deployment.Nodes.Get(primary!), cancellation);
-        var reverts = () =>
-            UndoneChanges.ReadAsync(deployment.Nodes.Get(primary!), deployment.Topology.Postgres!, loss, cancellation);
+        var server = primary is null ? null : deployment.Nodes.Get(primary);
+        var diskSpace = request.InPlace
+            ? null
+            : DrException.TryAsync(() => target.RequireReplaceableAsync(RoomToRecover.Of(path.Set), cancellation));
+        var archiver = server is null ? null : deployment.Postgres.GetArchiverAsync(server, cancellation);
+        var reverts = () => UndoneChanges.ReadAsync(server!, deployment.Topology.Postgres!, loss, cancellation);
         return new RecoveryFacts(path, loss, servers, await configuration.ConfigureAwait(false))
         {
-            Reverts = primary is null ? [] : await reverts().ConfigureAwait(false),
+            Reverts = server is null ? [] : await reverts().ConfigureAwait(false),
             Off = off,
             Zabbix = await zabbix.ConfigureAwait(false),
-            DiskSpace = request.InPlace ? default : await DrException.TryAsync(diskSpace).ConfigureAwait(false),
-            Archiver = primary is null ? null : await archiver().ConfigureAwait(false),
+            DiskSpace = diskSpace is null ? default : await diskSpace.ConfigureAwait(false),
+            Archiver = archiver is null ? null : await archiver.ConfigureAwait(false),
         };
 
         async Task<(INode Node, string Unit)> ReadZabbixAsync(INode node)

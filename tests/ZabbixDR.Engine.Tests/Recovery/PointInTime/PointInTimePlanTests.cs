@@ -57,6 +57,22 @@ public sealed class PointInTimePlanTests
     public void The_primary_stops_last(string primary) =>
         Assert.Equal(primary, Draft(Healthy with { Leader = primary }).Steps.OfType<FenceUnit>().Last().Node);
 
+    [Theory]
+    [InlineData("""{"synchronous_mode":true}""", false, true)]
+    [InlineData("""{"synchronous_mode":true}""", true, false)]
+    [InlineData("""{"synchronous_mode":true,"synchronous_mode_strict":true}""", false, false)]
+    [InlineData("{}", false, false)]
+    public void The_standby_stops_together_with_Zabbix_only_if_nothing_needs_it(string json, bool inPlace, bool isEarly)
+    {
+        var request = s_request with { InPlace = inPlace };
+        var steps = Draft(Healthy, request, all => all with { Configuration = new("etcd", json) }).Steps;
+
+        var standby = steps.OfType<FenceUnit>().Single(step => step.Node == B);
+        Assert.Equal(isEarly, standby.Parallel);
+        var before = steps.TakeWhile(step => step.Id != standby.Id).Last(step => step is not FenceUnit);
+        Assert.StartsWith("verify-primary", before.Id, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_second_etcd_cluster_is_refused() =>
         Assert.Equal("EtcdSplit", Refusal(() => Draft(TwoEtcdClusters, off: A)));
