@@ -91,15 +91,21 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
     public async Task<Stream> ConverseAsync(ObservingCommand command, CancellationToken cancellation)
     {
         var invocation = Invocation.Of(command, BecomeFor(command, cancellation), isConversation: true);
-        INodeProcess process;
-        try
+        INodeProcess? process = null;
+        for (var isLast = false; process is null; isLast = true)
         {
-            var starting = StartAsync(command, invocation, ChannelUse.Command, cancellation);
-            process = await starting.ConfigureAwait(false);
-        }
-        catch (Exception error) when (error is not DrException and not OperationCanceledException)
-        {
-            throw NodeErrors.ConnectionLost(Name, command, error);
+            try
+            {
+                process = await StartAsync(command, invocation, ChannelUse.Command, cancellation).ConfigureAwait(false);
+            }
+            catch (Exception error) when (error is not DrException and not OperationCanceledException)
+            {
+                // Only a new connection shows whether the host is off, or has restarted, or is slow.
+                if (isLast || Ssh.SshTransport.IsChannelRefused(error))
+                {
+                    throw NodeErrors.ConnectionLost(Name, command, error);
+                }
+            }
         }
 
         var conversation = new ProcessStream(process, (end, error) => Judge(command, end, error));

@@ -87,13 +87,17 @@ internal static partial class NodeErrors
         cause);
 
     /// <error>The connection to a node broke before the result of a command was known.</error>
-    public static DrException ConnectionLost(string node, NodeCommand command, Exception? cause) => DrException.Of(
-        DrErrorKind.Unreachable,
-        node,
-        Running(command),
-        $"the connection broke before the result was known{(cause is null ? "" : $" ({cause.Message})")}",
-        "Check that the host is up. It is not known how far the command got.",
-        cause);
+    public static DrException ConnectionLost(string node, NodeCommand command, Exception? cause)
+    {
+        var lost = DrException.Of(
+            DrErrorKind.Unreachable,
+            node,
+            Running(command),
+            $"the connection broke before the result was known{(cause is null ? "" : $" ({cause.Message})")}",
+            "Check that the host is up. It is not known how far the command got.",
+            cause);
+        return Ssh.SshTransport.IsChannelRefused(cause) ? lost.AfterConnecting() : lost;
+    }
 
     /// <summary>True if the connection broke during a command. False if no connection could be made.</summary>
     public static bool IsConnectionLost(DrException failure) => failure.Id == nameof(ConnectionLost);

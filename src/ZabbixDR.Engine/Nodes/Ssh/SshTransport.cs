@@ -58,6 +58,9 @@ internal sealed class SshTransport : INodeTransport
         }
     }
 
+    /// <summary>Whether sshd has refused a channel. SSH.NET has a derived type for each other failure.</summary>
+    public static bool IsChannelRefused(Exception? error) => error?.GetType() == typeof(SshException);
+
     public bool Fits(IReadOnlyList<string> arguments) => new StartLine(arguments).FitsInPacket;
 
     public void WhenFull(Action makeRoom) => _makeRoom = makeRoom;
@@ -223,7 +226,7 @@ internal sealed class SshTransport : INodeTransport
                 return _spares.GetValue(client, one => new SpareChannel(one)).Start(line);
             }
             catch (SshException refusal)
-                when (refusal.GetType() == typeof(SshException) && client.IsConnected && clock.Elapsed < s_loginLimit)
+                when (IsChannelRefused(refusal) && client.IsConnected && clock.Elapsed < s_loginLimit)
             {
                 // A burst of short commands soon makes room by itself, and would only start the shells again.
                 if (clock.Elapsed > 3 * s_admissionPause)
