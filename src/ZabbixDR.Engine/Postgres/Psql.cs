@@ -69,6 +69,10 @@ internal sealed partial record Psql(PostgresSettings Server, params string[] Sta
     public static ChangingCommand Stored(string user, IEnumerable<string> arguments) =>
         new(Program, [.. arguments]) { User = user };
 
+    /// <summary>The same for a query.</summary>
+    public static ObservingCommand StoredQuery(string user, IEnumerable<string> arguments) =>
+        new(Program, [.. arguments]) { User = user };
+
     /// <summary>The arguments for another program's login. libpq-login.py depends on their order.</summary>
     public static string[] ArgumentsOf(PsqlLogin login, string query) =>
     [

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Figures;
@@ -16,6 +17,12 @@ public static class RunControl
 
     // The run holds the lock while it is measured.
     private static readonly TimeSpan s_measurement = TimeSpan.FromMinutes(1);
+
+    /// <summary>
+    /// The first use of a journal compiles the JSON code of every kind of step. This begins that in the background, so
+    /// that it is done while the plan waits for the nodes.
+    /// </summary>
+    public static void WarmUp() => _ = Task.Run(() => JsonSerializer.Serialize<JournalLine?>(null, RunJson.Line));
 
     /// <summary>Runs a plan from its first step.</summary>
     /// <param name="deployment">The deployment.</param>

@@ -12,6 +12,9 @@ namespace ZabbixDR.Pipeline.Cmdlets;
 /// <summary>A cmdlet that runs a recovery: it asks, shows the progress, and writes the result.</summary>
 public abstract class RunCmdlet : ArchiveCmdlet
 {
+    /// <summary>Prepares the journal's code while the command makes its plan.</summary>
+    protected RunCmdlet() => RunControl.WarmUp();
+
     /// <summary>True if the command itself requires the approvals that the topology asks for.</summary>
     protected virtual bool ChecksApprovals => false;
 

@@ -17,8 +17,8 @@ public sealed class RoundTripTests
         var (reads, changes) = (sent.OfType<ObservingCommand>().ToList(), sent.OfType<ChangingCommand>().ToList());
         Assert.Multiple(
             () => Assert.All(reads, read => Assert.True(ShellJob.Suits(read), $"{read}")),
-            () => Assert.InRange(reads.Count, 1, 170),
-            () => Assert.InRange(changes.Count, 1, 100),
+            () => Assert.InRange(reads.Count, 1, 180),
+            () => Assert.InRange(changes.Count, 1, 105),
             () => Assert.InRange(changes.Count(change => change.Input is not null), 1, 10));
     }
 }

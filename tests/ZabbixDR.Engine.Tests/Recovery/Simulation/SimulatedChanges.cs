@@ -1,5 +1,4 @@
 using System.Globalization;
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Journals;
 
@@ -108,7 +107,7 @@ internal static class SimulatedChanges
                 return SimulatedPostgres.Stop(node, data);
             case ("psql", _) when SimulatedPostgres.IsOwn(arguments):
                 return SimulatedPostgres.Ask(node, arguments);
-            case ("psql", [.., "-c", ArchivedWal.Query or "CHECKPOINT"]):
+            case ("psql", [.., "-c", "CHECKPOINT"]):
             case ("psql", _) when input is not null:
                 // A script reads the catalog, which has no database and none of Zabbix's tables.
                 return SimulatedLooks.Ok();

@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
@@ -59,6 +61,7 @@ internal static class SimulatedLooks
             ("systemctl", ["show", "--property=UnitFileState", "--", .. var units]) => Ok(string.Join(
                 '\n', units.Select(one => $"UnitFileState={FileState(node, one)}\n"))),
             ("psql", _) when SimulatedPostgres.IsOwn(arguments) => SimulatedPostgres.Ask(node, arguments),
+            ("psql", [.., "-c", ArchivedWal.Query or RolePasswords.Query]) => Ok(),
             ("psql", _) => Ok(Query(new StreamReader(input!).ReadToEnd())),
             ("sh", ["-c", var script, _, "in-effect", .. var setting])
                 when SimulatedScripts.NameOf(script) == SimulatedScripts.ApplySettings =>

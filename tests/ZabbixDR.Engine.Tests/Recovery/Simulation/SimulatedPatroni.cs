@@ -22,7 +22,7 @@ internal sealed class SimulatedPatroni(
 
     /// <summary>The key of what a person has set, and that.</summary>
     public const string ConfigurationKey = "/service/zabbix-cluster/config";
-    public const string Configuration = """{"ttl":20}""";
+    public const string Configuration = """{"synchronous_mode":true,"ttl":20}""";
 
     /// <summary>How often what happens once the time to live is over is drawn: once in so many.</summary>
     public const int Expiry = 6;

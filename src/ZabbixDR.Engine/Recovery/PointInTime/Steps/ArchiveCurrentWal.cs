@@ -72,7 +72,7 @@ internal sealed record ArchiveCurrentWal : NodeStep
 
         async Task<bool> IsEnoughArchivedAsync()
         {
-            var waiting = (await Changed.RunAsync(Psql.Stored(User, Waiting), cancellation).ConfigureAwait(false))
+            var waiting = (await Seen.RunAsync(Psql.StoredQuery(User, Waiting), cancellation).ConfigureAwait(false))
                 .Lines;
             if (ArchivedWal.IsIn(segment, waiting))
             {

@@ -57,8 +57,8 @@ internal sealed record SavePasswords : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        var ask = Psql.Stored(User, Ask);
-        var hashes = (await RunNodes.Change(Primary).RunAsync(ask, cancellation).ConfigureAwait(false)).Output;
+        var ask = Psql.StoredQuery(User, Ask);
+        var hashes = (await RunNodes.Observe(Primary).RunAsync(ask, cancellation).ConfigureAwait(false)).Output;
         await NodeFiles.WriteAsync(Changed, File, Encoding.UTF8.GetBytes(hashes), s_secret, cancellation)
             .ConfigureAwait(false);
     }
