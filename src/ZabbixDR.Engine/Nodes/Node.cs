@@ -46,6 +46,8 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
 
     public int Greetings => (_transport as Ssh.SshTransport)?.Greetings ?? 0;
 
+    public AnswerLimits Limits => new(_access.ConnectTimeout);
+
     private string Name => Definition.Name;
 
     public async Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation)
@@ -184,6 +186,7 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         NodeCommand command, ChannelUse use, Func<INodeProcess, CancellationToken, Task> drain,
         Func<bool> startAgain, CancellationToken cancellation)
     {
+        command = command with { TimeLimit = Limits.Scale(command.TimeLimit) };
         using var limit = Clock.Limit(command.TimeLimit, cancellation);
         var start = command.Input is { CanSeek: true } input ? input.Position : 0;
         var (hadTerminal, canRewind) = (_needsTerminal, command.Input is null or { CanSeek: true });

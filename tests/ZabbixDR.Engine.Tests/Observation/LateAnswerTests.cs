@@ -3,7 +3,10 @@ using System.Net.Sockets;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Local;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Nodes.Sudo;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Patroni;
@@ -144,6 +147,18 @@ public sealed class LateAnswerTests
 
         Assert.EndsWith("but it serves Patroni", JudgeScenario.Of(state).Title, StringComparison.Ordinal);
         Assert.Equal(new Situation(answers).LastWrite, new Situation(state).LastWrite);
+    }
+
+    [ProgramFact("sleep", "coreutils")]
+    public async Task The_limit_of_a_command_grows_with_the_connect_timeout()
+    {
+        var access = new AccessSettings { ConnectTimeout = TimeSpan.FromSeconds(30) };
+        await using var node = new Node(s_healthy.Nodes[0], access, new LocalTransport("here"), BecomePassword.None);
+        var command = new ObservingCommand("sleep", "60") { TimeLimit = TimeSpan.FromMilliseconds(100) };
+
+        var failure = await Assert.ThrowsAsync<DrException>(() => node.RunAsync(command, default));
+
+        Assert.Matches("within 0.3 s$", failure.Finding);
     }
 
     private static DrException Timeout(string id) =>

@@ -61,6 +61,8 @@ internal sealed class SshTransport : INodeTransport
     /// <summary>Whether sshd has refused a channel. SSH.NET has a derived type for each other failure.</summary>
     public static bool IsChannelRefused(Exception? error) => error?.GetType() == typeof(SshException);
 
+    private TimeSpan LoginLimit => new AnswerLimits(_target.Value.ConnectTimeout).Scale(s_loginLimit);
+
     public bool Fits(IReadOnlyList<string> arguments) => new StartLine(arguments).FitsInPacket;
 
     public void WhenFull(Action makeRoom) => _makeRoom = makeRoom;
@@ -128,13 +130,13 @@ internal sealed class SshTransport : INodeTransport
         _last = process;
         try
         {
-            if (await process.Begun.WaitAsync(s_loginLimit, Clock.Provider, cancellation).ConfigureAwait(false))
+            if (await process.Begun.WaitAsync(LoginLimit, Clock.Provider, cancellation).ConfigureAwait(false))
             {
                 return process;
             }
 
             // If the connection broke, the end is unknown. The caller reports that.
-            var end = await process.Ended.WaitAsync(s_loginLimit, Clock.Provider, cancellation).ConfigureAwait(false);
+            var end = await process.Ended.WaitAsync(LoginLimit, Clock.Provider, cancellation).ConfigureAwait(false);
             return end is { ExitCode: null, Signal: null }
                 ? process
                 : throw SshErrors.LoginShellEnded(_target.Value, end, process.Preamble);
@@ -142,7 +144,7 @@ internal sealed class SshTransport : INodeTransport
         catch (TimeoutException error)
         {
             process.Abort();
-            throw SshErrors.LoginShellHangs(_target.Value, s_loginLimit, process.Preamble, error);
+            throw SshErrors.LoginShellHangs(_target.Value, LoginLimit, process.Preamble, error);
         }
         catch
         {
@@ -226,7 +228,7 @@ internal sealed class SshTransport : INodeTransport
                 return _spares.GetValue(client, one => new SpareChannel(one)).Start(line);
             }
             catch (SshException refusal)
-                when (IsChannelRefused(refusal) && client.IsConnected && clock.Elapsed < s_loginLimit)
+                when (IsChannelRefused(refusal) && client.IsConnected && clock.Elapsed < LoginLimit)
             {
                 // A burst of short commands soon makes room by itself, and would only start the shells again.
                 if (clock.Elapsed > 3 * s_admissionPause)
