@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Configuration.Layout;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
 
 namespace ZabbixDR.Engine.Configuration.References;
 
@@ -35,6 +36,14 @@ internal sealed record ArchiveGaps(string Node, IReadOnlyList<string> Missing, I
         await usage.Inspector.FindAsync([.. ReferenceOrigins.As(PathUse.Package, folders)], cancellation)
             .ConfigureAwait(false);
         absent.RemoveAll(entry => usage.Inspector.Packages.ContainsKey(entry.Path));
+
+
+        // A fence leaves the unit's folder of drop-ins behind. systemd does not need an empty one.
+        foreach (var folder in folders.Where(path => path.EndsWith(".service.d", StringComparison.Ordinal)).ToList())
+        {
+            var names = await NodeFiles.NamesAsync(node, folder, cancellation).ConfigureAwait(false);
+            absent.RemoveAll(entry => entry.Path == folder && names.Count == 0);
+        }
 
         var changed = used.SelectMany(one => usage.PartsOf(one.Found)).DistinctBy(entry => entry.Path)
             .Select(entry => tree[entry.Path] is { } old ? LayoutEntry.Of(old).DifferenceTo(entry) : null);

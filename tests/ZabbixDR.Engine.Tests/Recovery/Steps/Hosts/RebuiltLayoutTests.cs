@@ -86,6 +86,20 @@ public sealed class RebuiltLayoutTests
     }
 
     [RootFact]
+    public async Task A_new_folder_of_drop_ins_is_missing_only_if_it_has_one()
+    {
+        await using var host = new LocalRebuild();
+        await BackUpPigstyAsync(host);
+
+        await host.ShellAsync("mkdir etcd.service.d patroni.service.d; echo [Unit] >patroni.service.d/own.conf");
+        host.Configure($"{PigstySettings}\ninclude_dir: @/etcd.service.d\ninclude_dir: @/patroni.service.d");
+
+        var missing = (await host.GapsAsync()).Missing;
+        Assert.Contains($"the folder {host.Root}/patroni.service.d", missing);
+        Assert.DoesNotContain($"the folder {host.Root}/etcd.service.d", missing);
+    }
+
+    [RootFact]
     public async Task A_folder_of_settings_that_is_too_large_is_named_and_an_excluded_data_directory_is_not()
     {
         await using var host = new LocalRebuild();
