@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Recovery.PointInTime;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Tests.Runs;
 
@@ -17,6 +18,15 @@ public sealed class RunFiguresTests
         Assert.Equal(TimeSpan.FromSeconds(12.5), run.Outage);
         Assert.InRange(run.Lost!.Value, new TimeSpan(0, 6, 45), new TimeSpan(0, 6, 46));
         Assert.StartsWith("outage 12 s (Zabbix 32 s); 6 min 45 s of commits", run.Impact, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_undo_that_starts_stopped_services_does_not_claim_that_there_was_no_outage()
+    {
+        var lines = Measured(Journal("PointInTime"), ("primary.started", "09:00:00.0000000"));
+        lines[0] = lines[0] with { Plan = lines[0].Plan! with { Request = new UndoRequest("other") } };
+
+        Assert.StartsWith("outage not measured; nothing lost", Describe(lines).Impact, StringComparison.Ordinal);
     }
 
     [Fact]
