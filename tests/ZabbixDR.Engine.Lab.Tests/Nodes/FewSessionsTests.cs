@@ -10,17 +10,19 @@ public sealed class FewSessionsTests(EngineLabFixture fixture)
     private const string Setting = "/etc/ssh/sshd_config.d/00-few-sessions.conf";
 
     [Fact]
-    public async Task Commands_wait_until_a_session_is_free()
+    public async Task Commands_run_although_open_sessions_fill_the_first_connection()
     {
         await fixture.ShellAsync(Host, $"echo MaxSessions 2 > {Setting}; systemctl restart ssh");
         try
         {
             await using var nodes = fixture.NewNodes();
             var node = EngineLabFixture.Changing(nodes, Host);
+            await using var first = await node.ConverseAsync(new ObservingCommand("cat"), CancellationToken.None);
+            await using var second = await node.ConverseAsync(new ObservingCommand("cat"), CancellationToken.None);
             var command = new ChangingCommand("sh", "-c", "sleep 1; echo 1");
 
             var results = await Task.WhenAll(
-                Enumerable.Range(0, 5).Select(_ => node.RunAsync(command, CancellationToken.None)));
+                Enumerable.Range(0, 9).Select(_ => node.RunAsync(command, CancellationToken.None)));
 
             Assert.All(results, result => Assert.Equal("1\n", result.Output));
         }

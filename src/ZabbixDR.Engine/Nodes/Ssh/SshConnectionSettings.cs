@@ -24,6 +24,9 @@ internal static class SshConnectionSettings
         {
             Timeout = target.ConnectTimeout,
 
+            // SSH.NET would ask ten times for a refused channel, at a round trip each. SshTransport does that itself.
+            RetryAttempts = 1,
+
             // How long to wait for the other side when a channel is closed. Ctrl+C takes at least this long.
             ChannelCloseTimeout = TimeSpan.FromMilliseconds(300),
         };

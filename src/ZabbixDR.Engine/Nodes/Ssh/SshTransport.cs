@@ -7,10 +7,13 @@ namespace ZabbixDR.Engine.Nodes.Ssh;
 
 /// <summary>
 /// A node behind SSH. One connection is for commands, each on its own channel. Another connection is for long streams.
-/// Each connection is made when it is first needed.
+/// Each connection is made when it is first needed. A hardened sshd admits so few channels that shells and database
+/// sessions take them all. Commands then move on to further connections.
 /// </summary>
 internal sealed class SshTransport : INodeTransport
 {
+    private const int MostConnections = 4;
+
     // The startup files of a login may look up users and mount a home directory. Commands wait for them no longer than
     // this.
     private static readonly TimeSpan s_loginLimit = TimeSpan.FromSeconds(20);
@@ -18,12 +21,13 @@ internal sealed class SshTransport : INodeTransport
     private readonly Lazy<SshTarget> _target;
     private readonly ConditionalWeakTable<SshClient, SpareChannel> _spares = [];
     private readonly LoginPenalty _penalty = new();
-    private readonly ReconnectingSshClient _commands;
+    private readonly ReconnectingSshClient[] _commands;
     private readonly ReconnectingSshClient _bulk;
     private ReconnectingSshClient? _trial;
     private SshProcess? _last;
     private SshClient? _lastForCommands;
     private Action? _makeRoom;
+    private int _current;
 
     /// <summary>
     /// Creates the transport. ssh_config is read for the first command, and again after an error in it.
@@ -32,8 +36,9 @@ internal sealed class SshTransport : INodeTransport
     {
         _target = new Lazy<SshTarget>(
             () => target() with { Greeted = () => Greetings++ }, LazyThreadSafetyMode.PublicationOnly);
-        _commands = new ReconnectingSshClient(() => _target.Value, _penalty);
-        _bulk = new ReconnectingSshClient(() => _target.Value, _penalty);
+        _commands =
+            [.. Enumerable.Range(0, MostConnections).Select(_ => new ReconnectingSshClient(Target, _penalty))];
+        _bulk = new ReconnectingSshClient(Target, _penalty);
     }
 
     public string LoginUser => _target.Value.User;
@@ -71,47 +76,64 @@ internal sealed class SshTransport : INodeTransport
     {
         if (_lastForCommands is { } client && IsSilent(client))
         {
-            throw await GiveUpAsync(_commands, client).ConfigureAwait(false);
+            throw await GiveUpAsync(_commands[_current], client).ConfigureAwait(false);
         }
     }
 
     public async Task<INodeProcess> StartAsync(
         IReadOnlyList<string> arguments, ChannelUse use, CancellationToken cancellation)
     {
-        var line = use switch
+        var own = use switch
         {
             ChannelUse.Bulk => _bulk,
-            ChannelUse.NewConnection =>
-                await ReplaceTrialAsync(new(() => _target.Value, _penalty)).ConfigureAwait(false),
-            _ => _commands,
+            ChannelUse.NewConnection => await ReplaceTrialAsync(new(Target, _penalty)).ConfigureAwait(false),
+            _ => null,
         };
-        var client = await line.ConnectedAsync(cancellation).ConfigureAwait(false);
-        if (line == _commands)
+        var clock = ElapsedTimer.StartNew();
+        for (var (index, attempt) = (_current, 1); ; attempt++)
         {
-            _lastForCommands = client;
-        }
+            var line = own ?? _commands[index];
+            var client = await line.ConnectedAsync(cancellation).ConfigureAwait(false);
+            if (own is null)
+            {
+                (_current, _lastForCommands) = (index, client);
+            }
 
-        try
-        {
-            var process = await StartAsync(line, client, new StartLine(arguments), cancellation).ConfigureAwait(false);
-            return await WaitForBeginAsync(process, cancellation).ConfigureAwait(false);
-        }
-        catch (SshOperationTimeoutException)
-        {
-            await line.LeaveAsync(client, cancellation).ConfigureAwait(false);
-            throw;
+            try
+            {
+                var process = await StartAsync(line, client, new(arguments), cancellation).ConfigureAwait(false);
+                return await WaitForBeginAsync(process, cancellation).ConfigureAwait(false);
+            }
+            catch (SshOperationTimeoutException)
+            {
+                await line.LeaveAsync(client, cancellation).ConfigureAwait(false);
+                throw;
+            }
+            catch (SshException refusal) when (IsChannelRefused(refusal) && clock.Elapsed < LoginLimit)
+            {
+                index = (index + 1) % MostConnections;
+                if (attempt >= MostConnections)
+                {
+                    _makeRoom?.Invoke();
+                }
+            }
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _commands.DisposeAsync().ConfigureAwait(false);
-        await _bulk.DisposeAsync().ConfigureAwait(false);
+        foreach (var line in _commands.Append(_bulk))
+        {
+            await line.DisposeAsync().ConfigureAwait(false);
+        }
+
         if (_trial is not null)
         {
             await _trial.DisposeAsync().ConfigureAwait(false);
         }
     }
+
+    private SshTarget Target() => _target.Value;
 
     private async Task<ReconnectingSshClient> ReplaceTrialAsync(ReconnectingSshClient next)
     {
@@ -174,7 +196,7 @@ internal sealed class SshTransport : INodeTransport
             }
 
             // SSH.NET itself opens no more than ten channels, and waits for a free one without asking sshd.
-            if (!starting.IsCompleted && line == _commands && !cancellation.IsCancellationRequested)
+            if (!starting.IsCompleted && _commands.Contains(line) && !cancellation.IsCancellationRequested)
             {
                 _makeRoom?.Invoke();
             }
@@ -216,8 +238,7 @@ internal sealed class SshTransport : INodeTransport
     }
 
     // sshd refuses a channel while MaxSessions programs run on the connection, and counts one for a moment after its
-    // channel is closed. SSH.NET asks again without a pause, and gives up within milliseconds. No command was sent by
-    // then.
+    // channel is closed. So a short pause often saves a new login. No command was sent by then.
     private SshProcess StartWhenAdmitted(SshClient client, StartLine line, CancellationToken cancellation)
     {
         var clock = ElapsedTimer.StartNew();
@@ -228,14 +249,8 @@ internal sealed class SshTransport : INodeTransport
                 return _spares.GetValue(client, one => new SpareChannel(one)).Start(line);
             }
             catch (SshException refusal)
-                when (IsChannelRefused(refusal) && client.IsConnected && clock.Elapsed < LoginLimit)
+                when (IsChannelRefused(refusal) && client.IsConnected && clock.Elapsed < 3 * s_admissionPause)
             {
-                // A burst of short commands soon makes room by itself, and would only start the shells again.
-                if (clock.Elapsed > 3 * s_admissionPause)
-                {
-                    _makeRoom?.Invoke();
-                }
-
                 cancellation.WaitHandle.WaitOne(s_admissionPause);
                 cancellation.ThrowIfCancellationRequested();
             }
