@@ -187,7 +187,9 @@ internal sealed class Deadline : IDisposable
         DrErrorKind.Timeout,
         node,
         tried,
-        $"there was no answer within {limit.TotalSeconds:0.#} s",
+        limit > TimeSpan.Zero
+            ? $"there was no answer within {limit.TotalSeconds:0.#} s"
+            : "the time limit was used up before it could be asked",
         "If the network link is slow, give it more time with -Timeout.",
         cause);
 }
