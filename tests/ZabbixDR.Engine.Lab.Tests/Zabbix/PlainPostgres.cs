@@ -44,8 +44,12 @@ public sealed class PlainPostgres(EngineLabFixture fixture) : IAsyncLifetime
         }
     }
 
-    public Task DisposeAsync() => fixture.ShellAsync(
-        Host, $"cd / && runuser -u postgres -- {Programs}/pg_ctl stop -s -m immediate -D $1/data; rm -r $1", Folder);
+    // Each test leaves whole databases. On a disk that discards freed blocks, their removal can take minutes.
+    public Task DisposeAsync()
+    {
+        var stop = $"cd / && runuser -u postgres -- {Programs}/pg_ctl stop -s -t 300 -m immediate -D $0/data; rm -r $0";
+        return fixture.Lab.ExecCheckedAsync(Host, ["sh", "-ec", stop, Folder], TimeSpan.FromMinutes(10));
+    }
 
     /// <summary>Copies a version's template, or another database.</summary>
     public async Task<PostgresSettings> CreateAsync(string template)
