@@ -29,7 +29,7 @@ namespace ZabbixDR.Engine.Checks.Diagnosis;
 /// <check id="s3.settings-differ">The node's settings for the object store differ from the topology.</check>
 /// <check id="s3.silent">The endpoint does not answer in time.</check>
 /// <check id="s3.unreachable">Nothing accepts connections at the endpoint.</check>
-/// <check id="s3.uri-style">The bucket's host name does not resolve: the store may need the URI style path.</check>
+/// <check id="s3.uri-style">The bucket's host name does not resolve: the store may need path-style URIs.</check>
 /// </checks>
 internal sealed class S3Diagnosis : ICheck
 {

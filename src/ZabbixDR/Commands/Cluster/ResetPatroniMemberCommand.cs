@@ -16,8 +16,8 @@ namespace ZabbixDR.Commands.Cluster;
 /// refuses while a recovery run holds the node (RunHoldsNode).</para>
 /// <para>It deletes nothing if the new replica could not follow: if its replication login fails
 /// (ReplicationLoginFails), or if Patroni would restore a backup that has damaged pages, is followed by a WAL gap, or
-/// is not in the primary's history (BackupCannotFollow). It also stops at WAL that only this server has
-/// (ReplicaHasUniqueWal), unless you give -DiscardWal.</para>
+/// is not in the primary's history (BackupCannotFollow). It also refuses if this server has WAL that neither the
+/// primary nor the archive has (ReplicaHasUniqueWal), unless you give -DiscardWal.</para>
 /// <para>With -Wait, the command returns when the replica streams. Several members are rebuilt one at a time, and each
 /// is waited for, so that only one standby is missing at a time.</para>
 /// </remarks>

@@ -27,10 +27,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// Restore-PgPointInTime or Restore-PgTable.</para>
 /// <para>WAL contains the numbers of files, not names. The names are from the primary's current catalogue. A relation
 /// that was dropped or rewritten since then has only the number of its file (tablespace, database, filenode), unless
-/// -NamesFrom gives a kept drill. From PostgreSQL 16 on, the drop itself usually has the table's name. A dropped table
-/// is several files: its own, and those of its indexes and its TOAST table. A dropped view, function or column has no
-/// file: it shows only with -All, as a change of the catalogue. Temporary and unlogged tables are not in the
-/// WAL.</para>
+/// you give -NamesFrom the result of Invoke-PgRestoreDrill -Keep for an earlier time. From PostgreSQL 16 on, the drop
+/// itself usually has the table's name. A dropped table is several files: its own, and those of its indexes and its
+/// TOAST table. A dropped view, function or column has no file: it shows only with -All, as a change of the catalogue.
+/// Temporary and unlogged tables are not in the WAL.</para>
 /// <para>Warnings tell which part of the time range cannot be seen: WAL gaps, the time before the archive begins, and
 /// WAL that the primary has not archived yet. If a transaction may have begun before the WAL that was read, IsPartial
 /// is true and its counts may be too low. An earlier -After shows all of it.</para>

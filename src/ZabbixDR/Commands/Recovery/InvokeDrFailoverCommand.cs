@@ -8,8 +8,8 @@ namespace ZabbixDR.Commands.Recovery;
 
 /// <summary>Fails the service over to the surviving site after another site was lost.</summary>
 /// <remarks>
-/// <para>One command for every lost site. -WhatIf shows the whole plan with its commands and what will be lost, and
-/// changes nothing.</para>
+/// <para>Use it when a site is lost, whether or not etcd still has its quorum. -WhatIf shows the whole plan with its
+/// commands and what will be lost, and changes nothing.</para>
 /// <para>If etcd still has its quorum, Patroni promotes a synchronous standby by itself. The command waits for it and
 /// commits a transaction there. With -Fenced, it also deletes the leader key of the lost server, so that Patroni does
 /// not wait until the key expires.</para>

@@ -13,8 +13,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// and that no backup runs (LockHeld). -WhatIf shows the plan and changes nothing.</para>
 /// <para>Then it switches Patroni's leader role over to this standby. If the standby is asynchronous, Patroni's
 /// synchronous mode is on for the switchover, and is set back after it. The run waits until the old primary is a
-/// standby again. Before that, do not touch the other site. Last, it makes a Zabbix server of the site the active one.
-/// For this it stops the other server for some seconds.</para>
+/// standby again. Until then, do not stop or restart anything at the old primary's site. Last, it makes a Zabbix server
+/// of the site the active one. For this it stops the other server for some seconds.</para>
 /// <para>If the run is interrupted or fails, the deployment still works. Resume the run with Resume-DrRun. To reverse
 /// it, run the command with the other site.</para>
 /// </remarks>

@@ -17,9 +17,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// or a server whose WAL contradicts it. It refuses the archive of another database, as after a major upgrade.</para>
 /// <para>First make sure that nothing archives this timeline any more: stop the wrong server, or turn archiving off in
 /// the copy (archive_mode=off).</para>
-/// <para>The WAL of the timeline is copied to the node first, as DATADIRECTORY.foreign-RUN. Get-PgKeptData lists it,
-/// and Remove-PgKeptData removes it. Then it is removed from the repositories, and its history file from the servers.
-/// -WhatIf shows the plan and changes nothing.</para>
+/// <para>The command first copies the WAL of the timeline to a database node, as DATADIRECTORY.foreign-RUN. Then it
+/// removes the timeline from the repositories, and its history file from the servers. Get-PgKeptData lists the copy,
+/// and Remove-PgKeptData removes it. -WhatIf shows the plan and changes nothing.</para>
 /// </remarks>
 /// <example>
 /// <code>Remove-PgForeignTimeline</code>

@@ -18,8 +18,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// (EtcdMemberAnswers), and checks this again right before the point of no return.</para>
 /// <para>The survivor keeps its keys, users and revision. The old data of each member stays in the data directory as
 /// member.before-RUN. how-it-works.md explains the steps (see about_ZabbixDR_Recovery).</para>
-/// <para>At the end it waits for Patroni's leader and commits a transaction there, if /sync names a server that
-/// answers. Otherwise it promotes nothing, and a warning says so.</para>
+/// <para>If a server that answers was the primary or a synchronous standby (by Patroni's key /sync), the command waits
+/// until Patroni has a leader, and commits a test transaction there. Otherwise a promotion could lose commits, so the
+/// command promotes nothing, and a warning says so.</para>
 /// <para>Start the nodes that were left out as "The site comes back" in site-lost.md says (see
 /// about_ZabbixDR_Recovery). Then run the command again. It adds these nodes and touches no other.</para>
 /// <para>If the run is interrupted or fails, resume it with Resume-DrRun. This is not possible if a node was lost
@@ -29,7 +30,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// </remarks>
 /// <example>
 /// <code>Repair-EtcdQuorum -WhatIf</code>
-/// <para>Shows what would be done with the member that is left, or with the one of several that has the newest
+/// <para>Shows the plan, and changes nothing. If several members are left, the plan uses the one with the newest
 /// data.</para>
 /// </example>
 /// <example>

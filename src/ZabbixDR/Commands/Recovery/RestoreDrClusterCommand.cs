@@ -13,12 +13,13 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Use it when all nodes are lost. You need the backup repository, one archive of Backup-DrConfiguration, the
 /// topology file and its secrets. Give the new hosts the names of the old ones, install the same
 /// packages, mount the repository, and let the management host log in: known_hosts needs the new host keys.</para>
-/// <para>It works in two runs, and asks before each one: pgBackRest can read the repository only when the first has
-/// restored the configuration files. -WhatIf shows the next one of them, and changes nothing. how-it-works.md explains
-/// the steps (see about_ZabbixDR_Recovery).</para>
-/// <para>What was committed after the last archived WAL segment is lost. The last line of the plan says so. The command
-/// refuses if a part of the deployment still works (DeploymentNotLost), if packages are missing (HostsNotPrepared), or
-/// if the WAL archive has several timelines that could be the right one (RecoveryPathAmbiguous).</para>
+/// <para>It works in two runs, and asks before each one. The first restores the configuration files, which pgBackRest
+/// needs to read the repository. The second restores everything else. With -RepositoryTime, one more run between them
+/// brings the deleted objects back. -WhatIf shows only the next run, and changes nothing. how-it-works.md explains the
+/// steps (see about_ZabbixDR_Recovery).</para>
+/// <para>What was committed after the last archived WAL segment is lost. The command refuses if a part of the
+/// deployment still works (DeploymentNotLost), if packages are missing (HostsNotPrepared), or if the WAL archive has
+/// several timelines that could be the right one (RecoveryPathAmbiguous).</para>
 /// <para>Each run has a journal, and holds the deployment's lock. If one is interrupted or fails, resume it with
 /// Resume-DrRun. If it was the first one, run this command again afterwards. Until the second run starts them, the
 /// services stay off, also after a reboot.</para>

@@ -27,11 +27,12 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>The result's ToDo names the running services that use the files and must be restarted. With -RestartService,
 /// the run restarts them, one after the other: a member of etcd only while the others are a healthy majority, and
 /// Patroni only on replicas. A stopped service is never started: on a rebuilt host, its data must be there first. ToDo
-/// has the command that starts it. The firewall and sshd are only named: they could lock you out.</para>
+/// has the command that starts it. The run never restarts the firewall or sshd, because that could lock you out: ToDo
+/// names them.</para>
 /// <para>With -RestartService, the run also applies restored kernel settings and modules, udev rules, tmpfiles, CA
 /// certificates and locales. Without it, ToDo has the commands.</para>
-/// <para>It also restores from the tar.gz of a backup script, which has no manifest. If the files do not tell which
-/// node they are of, name one node.</para>
+/// <para>It can also restore from a tar.gz that your own backup script has made. If the files do not show which node
+/// they belong to, name that node with -Node.</para>
 /// <para>The run has a journal, and it holds the deployment's lock. If it is interrupted or fails, resume it with
 /// Resume-DrRun or roll it back with Undo-DrRun.</para>
 /// </remarks>

@@ -16,8 +16,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// <list type="bullet">
 /// <item>Programs, PostgreSQL's extensions, users and groups are there (HostsNotPrepared, ConfigurationOwnersMissing).
 /// The error names what the old hosts had. A warning names other packages and enabled units that they had.</item>
-/// <item>etcd has a quorum (EtcdHasNoHealthyMember), and PostgreSQL has a primary (NoPrimary). If the other site does
-/// not serve yet, bring it into service first.</item>
+/// <item>etcd has a quorum (EtcdHasNoHealthyMember), and PostgreSQL has a primary (NoPrimary). If not, first fail over
+/// to the surviving site with Invoke-DrFailover.</item>
 /// <item>Each host is the machine that the topology names (OtherMachine).</item>
 /// </list>
 /// <para>A service that works is left alone, so you can run the command again. At the end, PostgreSQL has a synchronous

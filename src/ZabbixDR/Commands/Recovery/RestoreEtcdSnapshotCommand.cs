@@ -20,14 +20,15 @@ namespace ZabbixDR.Commands.Recovery;
 /// compares Patroni's key initialize with PostgreSQL's system identifier.</item>
 /// <item>Patroni can log in with the users of the snapshot (SnapshotWithoutPatroniUser, SnapshotPasswordDiffers).
 /// -Force does not skip this.</item>
-/// <item>If etcd is running, it accepts our login and permits the changes (EtcdRefusesUs, EtcdPermissionDenied).</item>
+/// <item>If etcd is running, it accepts the topology's login and permits the changes (EtcdRefusesUs,
+/// EtcdPermissionDenied).</item>
 /// <item>Every member has its unit, its data directory, the etcd tool (EtcdToolMissing) and enough disk space
 /// (EtcdRoomMissing).</item>
 /// <item>It is clear which PostgreSQL server accepts writes (SeveralServersWrite, PostgresUnknown).</item>
 /// </list>
-/// <para>PostgreSQL continues to run. Patroni is frozen meanwhile, so a load balancer that asks it drops the primary.
-/// The old data of etcd stays in the data directory as member.before-RUN.
-/// how-it-works.md explains the steps (see about_ZabbixDR_Recovery).</para>
+/// <para>PostgreSQL continues to run. Patroni is frozen meanwhile, and answers no health checks. A load balancer that
+/// uses them, such as HAProxy, sends no connections to the primary for that time. The old data of etcd stays in the
+/// data directory as member.before-RUN. how-it-works.md explains the steps (see about_ZabbixDR_Recovery).</para>
 /// <para>The run has a journal on the management host, on the nodes that it works on and on one node of each site, and
 /// it holds the deployment's lock. If it is interrupted or fails, resume it with Resume-DrRun or roll it back with
 /// Undo-DrRun. Get-DrRun shows its state.</para>
@@ -38,9 +39,9 @@ namespace ZabbixDR.Commands.Recovery;
 /// undamaged. A separate WAL directory (wal-dir) is replaced and kept like the data. Since etcd 3.6, the members need
 /// etcdutl.</para>
 /// <para>With -Fresh, etcd becomes a new, empty cluster. No old sync, leader or failsafe key can then mislead Patroni,
-/// which writes its state again, first on the server that accepts writes. Use it only if etcd serves Patroni alone: if
-/// there is any other key in etcd, or in the snapshot if etcd does not answer, the command refuses
-/// (EtcdServesOthers).</para>
+/// which writes its state again, first on the server that accepts writes. Use it only if nothing but this Patroni
+/// cluster uses etcd. The command refuses if it finds other keys (EtcdServesOthers). If etcd does not answer, it looks
+/// for them in the snapshot.</para>
 /// <para>With -Fresh, users, roles and passwords come from the snapshot in -Path, or from the newest one on the
 /// management host. Authentication is on from the start. Patroni's own user gets the password of Patroni's
 /// configuration. If etcd still answers and accepts Patroni's login, the snapshot must have its current

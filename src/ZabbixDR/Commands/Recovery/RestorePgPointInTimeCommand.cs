@@ -9,7 +9,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <summary>Restores the PostgreSQL cluster to a point in time, and puts it under Patroni again.</summary>
 /// <remarks>
 /// <para>Use it to undo committed changes: a dropped table, a mass delete, a broken upgrade. -WhatIf shows the whole
-/// plan with its commands and changes nothing. The last line of the plan says what will be lost.</para>
+/// plan with its commands and changes nothing. Its line Loses says what will be lost.</para>
 /// <para>Before it stops anything, it checks these points and refuses if one of them fails:</para>
 /// <list type="bullet">
 /// <item>The target can be reached (RecoveryTargetUnreachable): a backup set was complete by then, and the archive has
@@ -33,20 +33,21 @@ namespace ZabbixDR.Commands.Recovery;
 /// about_ZabbixDR_Recovery).</para>
 /// <para>Before the cutover you are asked whether to continue. You see the changes in Zabbix that are undone, which
 /// hosts, templates and tables come back and which get lost, and the alerts and retention jobs that will act. The
-/// choice Details has a command to inspect the data. After a no, the copy is removed. If what was to come back is gone
-/// again at the end, the command returns its result and the error RecoveredDataMissing.</para>
-/// <para>With -Confirm:$false, the facts of the question are warnings. The result always has them, as Findings. If the
-/// recovered schema is of another Zabbix version than the installed servers, such a run rolls itself back
-/// (ZabbixSchemaDiffers), unless you give -LeaveZabbixStopped.</para>
+/// choice Details has a command to inspect the data. After a no, the copy is removed. If a recovered table, host or
+/// template is deleted again before the run ends, for example by a retention job, the command returns its result and
+/// the error RecoveredDataMissing.</para>
+/// <para>With -Confirm:$false, you are not asked, and get the same information as warnings. The result always has it,
+/// as Findings. If the recovered schema is of another Zabbix version than the installed servers, such a run rolls
+/// itself back (ZabbixSchemaDiffers), unless you give -LeaveZabbixStopped.</para>
 /// <para>With -StopFirst or -InPlace, with -Latest on the current timeline, or if no server accepts writes, the service
 /// is stopped before the restore, and you are not asked a second time. The outage then lasts for the whole recovery.
 /// The plan tells what stops when. Zabbix proxies keep their values during an outage, for one hour by default
 /// (ProxyOfflineBuffer). The database roles keep their current passwords, because Zabbix and Patroni log in with
 /// them.</para>
 /// <para>The old data stays on the recovered node as DATADIRECTORY.before-RUN. Get-PgKeptData lists it, and
-/// Remove-PgKeptData removes it. Until Patroni has started on the recovered data, you can roll back with Undo-DrRun.
-/// The run has a journal on the management host and on the nodes, and holds the deployment's lock. Scheduled backups do
-/// not run meanwhile. If it is interrupted or fails, resume it with Resume-DrRun.</para>
+/// Remove-PgKeptData removes it. Until the run begins to start Patroni on the recovered data, you can roll back with
+/// Undo-DrRun. The run has a journal on the management host and on the nodes, and holds the deployment's lock.
+/// Scheduled backups do not run meanwhile. If it is interrupted or fails, resume it with Resume-DrRun.</para>
 /// <para>To find a transaction or a restore point, the command reads all archived WAL, from the end backwards. This can
 /// take long.</para>
 /// </remarks>

@@ -18,17 +18,18 @@ namespace ZabbixDR.Commands.Recovery;
 /// then holds for new rows only. Views that were dropped with the table, and its place in publications, do not come
 /// back.</para>
 /// <para>If the database still has a table of this name, the command refuses (TableExists). Restore the table under
-/// another name with -NewName, and take over the rows that you miss. Such a copy has neither triggers nor foreign
-/// keys.</para>
-/// <para>Zabbix servers keep most of their configuration in memory. If you restore a table of it, such as items,
-/// restart them afterwards.</para>
+/// another name with -NewName, and copy the missing rows from there yourself. Such a copy has neither triggers nor
+/// foreign keys.</para>
+/// <para>Zabbix servers keep most of their configuration in memory. If you restore a configuration table, such as
+/// items, restart them afterwards.</para>
 /// <para>A hypertable of TimescaleDB comes back as a hypertable with all its rows, but not compressed and without its
 /// policies. Under another name it is an ordinary table.</para>
 /// <para>It refuses tables that it cannot restore completely, such as unlogged tables (TableUnfit). It also refuses
 /// tables whose constraints, generated columns or indexes use functions that no superuser owns, or that are not
 /// immutable: the restore would run them as a superuser (TableRunsFunctions). If the database still has the table, it
-/// is checked before the copy is made, also with -WhatIf. With -Latest, it is refused then. With an earlier target you
-/// get a warning, because it may have been different then. A dropped table can be checked only in the copy.</para>
+/// is checked before the copy is made, also with -WhatIf. If it fails this check, -Latest is refused at once. With an
+/// earlier target you get only a warning, because the table may have been different at that time. A dropped table can
+/// be checked only in the copy.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-PgTable history_text '2026-03-14 02:40:00+00'</code>

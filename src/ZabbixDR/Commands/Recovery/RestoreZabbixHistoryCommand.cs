@@ -20,7 +20,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// Native partitions that were made after the target are created again.</para>
 /// <para>If anything was written, the active Zabbix server is restarted at the end, and a standby may take over.
 /// Otherwise its triggers would not see the values. The trends are completed from the history at that moment.</para>
-/// <para>The kept data must be on the primary's node (KeptDataNotOnPrimary), and its run must have ended.</para>
+/// <para>The kept data must be on the primary's node (KeptDataNotOnPrimary), and the recovery that kept it must have
+/// ended.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-ZabbixHistory</code>

@@ -20,18 +20,20 @@ namespace ZabbixDR.Commands.Recovery;
 /// whose partition or chunk was dropped since are left out. At the end, the copies are removed.</para>
 /// <para>The audit log does not say when a template was unlinked. If you name a template that exists, the command
 /// takes the last unlinking of the past 24 hours that changed or deleted items with the names of the template's items.
-/// Zabbix 6.0 does not log these, so there it is the last unlinking of any template. For another, pipe it in.</para>
-/// <para>The host fits into the Zabbix of today. Users may see it by the permissions that they have now. Its groups
-/// come back if they were deleted too, without permissions. What belonged to something that was deleted since, such as
-/// a dashboard or a maintenance, is left out. Items that their template no longer has belong to the host itself. A
-/// warning names each of these. What was added to a template since is not added to the host: link the template
-/// again.</para>
-/// <para>The active Zabbix server is told to read its configuration, and resumes monitoring the host at once. It
-/// removes the open problems of a deleted host. Those that still exist are reported again. While Zabbix's housekeeper
-/// deletes values, the command waits.</para>
+/// Zabbix 6.0 does not log these, so there it is the last unlinking of any template. To undo an earlier unlinking, pipe
+/// in its transaction from Find-PgRecoveryTarget.</para>
+/// <para>The rest of Zabbix's configuration may have changed since the deletion, and the host is adapted to that. The
+/// current permissions decide which users see it. Its groups come back if they were deleted too, without permissions.
+/// What belonged to something that was deleted since, such as a dashboard or a maintenance, is left out. Items that
+/// their template no longer has belong to the host itself. A warning names each of these. What was added to a template
+/// since is not added to the host: link the template again.</para>
+/// <para>The active Zabbix server is told to read its configuration, and resumes monitoring the host at once. Zabbix
+/// removes the open problems of a host when it is deleted. If their cause still exists, they are raised again. While
+/// Zabbix's housekeeper deletes values, the command waits.</para>
 /// <para>Nothing is changed if the host's name or the key of an item is taken, if something that it needs, such as its
 /// proxy, was deleted too, or if Zabbix has another major version now. The error names it. A new proxy with the same
-/// name takes the place of the old one. Only the copy shows a taken key, the proxy and the version.</para>
+/// name takes the place of the old one. The item keys, the proxy and the version can be checked only in the restored
+/// copy, so -WhatIf does not find these errors.</para>
 /// </remarks>
 /// <example>
 /// <code>Restore-ZabbixHost db01</code>
@@ -68,9 +70,9 @@ public sealed class RestoreZabbixHostCommand : ZabbixUndoCmdlet
     private bool _hasTransaction;
 
     /// <summary>
-    /// Technical names of hosts or templates. A name with wildcards stands for its matches in the last deletion that
-    /// has any, and a warning names the others. With -TargetXid, the default is all that the transaction deleted or
-    /// unlinked.
+    /// Technical names of hosts or templates. A name with wildcards, such as web*, takes only the last deletion that
+    /// matches. A warning names the matching hosts of earlier deletions. With -TargetXid, the default is all that the
+    /// transaction deleted or unlinked.
     /// </summary>
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "Name")]
     [Parameter(Position = 0, ParameterSetName = "Xid")]

@@ -13,9 +13,10 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>The target can be reached if a backup set without page errors was complete by then, WAL follows the set
 /// without a gap, and the archived WAL has a commit after the target, because PostgreSQL stops only there. If one of
 /// these is not certain, the answer is no, and Reason says what is not known.</para>
-/// <para>The recovery follows the timeline that the cluster is on. If an earlier recovery has undone the data of that
-/// time, there are two possible results: the data as it was, on the timeline that was left, and the recovered data.
-/// Then the answer is no until -TargetTimeline names one.</para>
+/// <para>The recovery follows the timeline that the cluster is on. After an earlier recovery, a time can have two
+/// meanings. Suppose that at 04:00 you recovered to 02:40, and now ask for 03:00. The old timeline has the data as it
+/// was at 03:00, and the current one has that of 02:40. The answer is then no, until you choose a timeline with
+/// -TargetTimeline.</para>
 /// <para>A time needs an offset or -TimeZone; there is no default. To find a transaction or a restore point, the
 /// command reads all archived WAL, from the end backwards.</para>
 /// </remarks>

@@ -17,7 +17,8 @@ namespace ZabbixDR.Commands.Recovery;
 /// only created objects is refused: delete them in the frontend.</para>
 /// <para>A field that was changed again since is a conflict. The error names it, and nothing is written without
 /// -Force. If a later change uses what this one added, or has taken a name that would come back, -Force does not help:
-/// remove that first. The question says when a user, a password or an API token works again.</para>
+/// remove that first. If the undo makes an old user, password or API token valid again, the confirmation prompt says
+/// so.</para>
 /// <para>The command restores a backup set to a temporary instance, without history, trends and events. It reads that
 /// copy just before and just after each change. It then undoes all changes in one transaction, the newest first, with
 /// entries of the user ZabbixDR in the audit log. If one cannot be undone, none is. There is one question, and one

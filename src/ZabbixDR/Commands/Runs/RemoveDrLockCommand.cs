@@ -9,8 +9,8 @@ namespace ZabbixDR.Commands.Runs;
 /// <summary>Removes the deployment's lock from a node, to abandon the recovery run that holds it.</summary>
 /// <remarks>
 /// Use it only if you cannot resume the run with Resume-DrRun, which knows what is half done. Everything stays as the
-/// run left it. If a command of the old run is still running on the node, the command waits for its end, up to 30
-/// seconds. It returns the lock that was removed.
+/// run left it: a service that the run has stopped and blocked stays blocked. If a command of the old run is still
+/// running on the node, Remove-DrLock waits for its end, up to 30 seconds. It returns the lock that was removed.
 /// </remarks>
 /// <example>
 /// <code>Get-DrLock | Where-Object Run | Remove-DrLock -Reason 'Restored by hand, ticket 4711'</code>

@@ -7,12 +7,13 @@ namespace ZabbixDR.Commands.Runs;
 
 /// <summary>Resumes a recovery run that was interrupted or has failed.</summary>
 /// <remarks>
-/// <para>It reads the run's journal on the management host and on the nodes. It takes the lock again with a higher
-/// number, so that a process that still works on the run can change nothing more. It checks each step that is not
-/// verified as done, and does not repeat what is done already. Its question sums up what is left; -WhatIf shows
-/// the remaining steps.</para>
-/// <para>It first starts the services again that the run has started and that have died since, with a warning for each.
-/// It starts none that is fenced, and no Patroni that could make a second primary.</para>
+/// <para>It reads the run's journal on the management host and on the nodes. It takes over the lock. If the interrupted
+/// process is still alive somewhere, that process can change nothing more. It checks each step that is not verified as
+/// done, and does not repeat what is done already. Its question sums up what is left; -WhatIf shows the remaining
+/// steps.</para>
+/// <para>A service that the run had started may have died since, for example in a reboot. The command first starts such
+/// services again, with a warning for each. It does not start a service whose unit a run has blocked, or a Patroni that
+/// could become a second primary.</para>
 /// <para>It also works from another management host, because the nodes keep the plan. There it changes only nodes that
 /// have a copy of this plan themselves (PlanUnconfirmed). So one node that somebody has taken over cannot decide what
 /// happens on the others.</para>

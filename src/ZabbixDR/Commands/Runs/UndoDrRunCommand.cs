@@ -24,11 +24,13 @@ namespace ZabbixDR.Commands.Runs;
 /// Patroni, first on the server that accepts writes, and commits a transaction through PostgreSQL. The restored data
 /// stays in the data directory as member.undone-RUN. What was written into etcd since the restore is then no longer in
 /// use.</para>
-/// <para>After Repair-EtcdQuorum: until the survivor has started as a cluster of its own, it removes the fences and
-/// starts etcd everywhere on the data that it had. After that, no rollback is possible (NothingToGoBackTo).</para>
-/// <para>After Restore-PgPointInTime: until Patroni has started on the recovered data, it deletes the copy, puts the
-/// old data back if it was moved, and starts Patroni, first on the former primary, and Zabbix. After -InPlace, a
-/// standby becomes the leader, since it has the old data. Later, no rollback is possible (NothingToGoBackTo).</para>
+/// <para>After Repair-EtcdQuorum or Invoke-DrFailover: it unblocks the etcd members that the run has stopped, and
+/// starts them on their old data. It does not undo changes to Patroni's settings, or what a hook did. No rollback is
+/// possible once the run has begun to start the surviving member as a cluster of one, to move the data of a returning
+/// member aside, or to promote the standby (NothingToGoBackTo).</para>
+/// <para>After Restore-PgPointInTime: until the run begins to start Patroni on the recovered data, it deletes the copy,
+/// puts the old data back if it was moved, and starts Patroni, first on the former primary, and Zabbix. After -InPlace,
+/// a standby becomes the leader, since it has the old data. Later, no rollback is possible (NothingToGoBackTo).</para>
 /// </remarks>
 /// <example>
 /// <code>Undo-DrRun 20261122T031500Z-1f3a -WhatIf</code>

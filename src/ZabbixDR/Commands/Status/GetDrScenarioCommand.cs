@@ -10,14 +10,14 @@ namespace ZabbixDR.Commands.Status;
 /// <para>Run it first in every emergency. It checks the whole deployment, as Get-DrStatus does, and names the evidence,
 /// what happens by itself and until when, what is lost, and the next command with its parameters. It changes
 /// nothing.</para>
-/// <para>Run the command that it names, and then ask again, until everything runs. Decision names what a person must
-/// decide or do before that command: for example, make sure that a site stays off. What could not be read is called
-/// not known, and never lost.</para>
+/// <para>Run the command that it names, and then Get-DrScenario again, until it says "Everything runs". Decision names
+/// what a person must decide or do before that command: for example, make sure that a site stays off. If something
+/// could not be read, the result says "not known". That does not mean that it is lost.</para>
 /// <para>For a service that does not work, Cause has its own last error, from the journal or its log file. The profile
-/// Observe reads no logs. Everything runs only if one primary can go on writing, each standby follows, Zabbix collects,
-/// WAL is archived and there is a usable backup.</para>
-/// <para>It cannot see that data was deleted or changed by mistake: everything runs then. Find-PgRecoveryTarget finds
-/// the point in time before the mistake, and Restore-PgPointInTime recovers to it.</para>
+/// Observe reads no logs. The result is "Everything runs" only if one primary can go on writing, each standby follows,
+/// Zabbix collects, WAL is archived and there is a usable backup.</para>
+/// <para>It cannot see that data was deleted or changed by mistake, and still says "Everything runs".
+/// Find-PgRecoveryTarget finds the point in time before the mistake, and Restore-PgPointInTime recovers to it.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-DrScenario</code>

@@ -9,11 +9,11 @@ namespace ZabbixDR.Commands.Status;
 /// <remarks>
 /// <para>It asks all nodes at the same time: SSH, etcd, Patroni, PostgreSQL, the Zabbix servers and proxies, the newest
 /// backup, the last restore drill and the scheduled jobs that failed. It also asks the frontends that the topology
-/// names, which must reach their database. The primary is the server that accepts writes now, whatever an old record
-/// says. The command changes nothing.</para>
-/// <para>A node that does not answer within -Timeout counts as silent, so that a dark site delays the result by only
-/// some seconds. LossBytes is the data that would be lost with the primary now. ArchiveAge tells how much would be lost
-/// with all PostgreSQL servers.</para>
+/// names, which must reach their database. The primary is the server that accepts writes now, even if Patroni's records
+/// still name another one. The command changes nothing.</para>
+/// <para>A node that does not answer within -Timeout counts as silent, so that a lost site delays the result by only
+/// some seconds. LossBytes tells how much data you would lose if the primary were lost now. ArchiveAge tells how much
+/// you would lose if all PostgreSQL servers were lost.</para>
 /// </remarks>
 /// <example>
 /// <code>Get-DrStatus</code>
