@@ -6,8 +6,12 @@ namespace ZabbixDR.Lab;
 /// <summary>Where the labs keep what they make.</summary>
 internal static class LabHome
 {
-    public static string Root { get; } =
-        Path.GetFullPath(Environment.GetEnvironmentVariable("ZABBIXDR_LAB_HOME") ?? "/var/lib/zabbixdr-lab");
+    private const string DefaultRoot = "/var/lib/zabbixdr-lab";
+
+    private static readonly string[] s_ownFolders = ["archives", "benchmarks", "labs", "saved", "tools", "trees"];
+
+    public static string Root { get; } = Path.GetFullPath(
+        Environment.GetEnvironmentVariable("ZABBIXDR_LAB_HOME") is { Length: > 0 } chosen ? chosen : DefaultRoot);
 
     public static string Tools => Path.Combine(Root, "tools");
 
@@ -35,6 +39,17 @@ internal static class LabHome
 
     /// <summary>A file or folder of the description of hosts and operator, which lies beside this program.</summary>
     public static string Description(string path) => Path.Combine(AppContext.BaseDirectory, path);
+
+    /// <summary>The command down --all removes the whole home, so a chosen one must contain nothing else.</summary>
+    public static void RequireDedicated(string root)
+    {
+        if (root == DefaultRoot || !Directory.Exists(root)) return;
+        var names = new DirectoryInfo(root).EnumerateFileSystemInfos().Select(entry => entry.Name);
+        if (names.Except(s_ownFolders).FirstOrDefault() is not { } foreign) return;
+        throw new LabException(
+            $"{root} contains {foreign}, which is not the lab's. Nothing was changed.\n"
+                + "  Set ZABBIXDR_LAB_HOME to a new folder: down --all removes it with all that it contains.");
+    }
 
     private static string TreeFingerprint(Generation generation) => Fingerprint(RootTree.Recipe(generation));
 

@@ -61,6 +61,7 @@ internal static class Lifecycle
     {
         using var held = LabLock.TakeOrRefuse($"lab-{name}");
         DemandOwn(name);
+        await ManagementJobs.RemoveAsync("/", LabHome.Lab(name), cancellation);
         await TearDownAsync(
             new TwoSiteLab(LabFolder.Read(name)?.PlanOf(name) ?? new LabPlan(name, Generation.Default, etcd3Site: "B")),
             cancellation);
@@ -69,6 +70,7 @@ internal static class Lifecycle
     /// <summary>Takes every lab down, then removes trees, saved states and tools.</summary>
     public static async Task PurgeAsync(CancellationToken cancellation)
     {
+        LabHome.RequireDedicated(LabHome.Root);
         foreach (var name in LabFolder.All()) await DownAsync(name, cancellation);
         foreach (var generation in Generation.All) await Cgroup.ForBuild(generation).KillAsync(cancellation);
         await Cgroup.CleanUpAsync(cancellation);
