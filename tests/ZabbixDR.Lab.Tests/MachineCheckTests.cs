@@ -34,8 +34,21 @@ public sealed class MachineCheckTests
     [Theory]
     [InlineData("Debian Backports http://other.example/\nDebian http://own.example/\n", "http://own.example/")]
     [InlineData("Ubuntu http://other.example/\n", "http://default.example/debian")]
+    [InlineData("Debian mirror+file:/etc/apt/mirrors/debian.list/\n", "http://default.example/debian")]
+    [InlineData("Debian file:/srv/debian/\nDebian https://own.example/\n", "https://own.example/")]
     public void Without_a_Debian_mirror_in_apt_that_of_debootstrap_is_used(string indexTargets, string mirror) =>
         Assert.Equal(mirror, DebianArchive.Choose(indexTargets, ["DEF_MIRROR=\"http://default.example/debian\""]));
+
+    [Theory]
+    [InlineData("overlay", false)]
+    [InlineData("9p", false)]
+    [InlineData("ext4", true)]
+    public void A_file_system_that_cannot_hold_an_overlay_is_refused(string type, bool isAccepted) =>
+        Assert.Equal(isAccepted, Record.Exception(() => s_fit.RequireOverlaySupport(type)) is null);
+
+    [Fact]
+    public void The_path_of_su_gets_the_system_folders() =>
+        Assert.Equal("/usr/bin:/bin:/usr/sbin:/sbin", Prerequisites.WithSystemFolders("/usr/bin:/bin"));
 
     private static string? Refusal(MachineCheck machine) => Record.Exception(machine.RequireLabSupport)?.Message;
 }

@@ -79,6 +79,8 @@ internal static class CommandLine
         if (command.Hidden || parsed.Action != command.Action) return;
         if (parsed.GetValue(TestCommand.UnitOnly)) MachineCheck.Here.RequireLinux();
         else MachineCheck.Here.RequireLabSupport();
+        var path = Environment.GetEnvironmentVariable("PATH");
+        Environment.SetEnvironmentVariable("PATH", Prerequisites.WithSystemFolders(path));
     }
 
     private static Command Up()

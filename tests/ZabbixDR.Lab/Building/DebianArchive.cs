@@ -38,8 +38,11 @@ internal static class DebianArchive
     public static string Choose(string indexTargets, string[] debootstrap)
     {
         const string Default = "DEF_MIRROR=";
+
+        // Debian's cloud images have a mirror+file: source, which debootstrap cannot read. A file: or cdrom: source
+        // does not exist inside the root tree.
         return indexTargets.Split('\n').Select(line => line.Split(' '))
-            .FirstOrDefault(fields => fields is ["Debian", _])?[1]
+            .FirstOrDefault(fields => fields is ["Debian", var uri] && uri.Split(':')[0] is "http" or "https")?[1]
             ?? Array.Find(debootstrap, line => line.StartsWith(Default, StringComparison.Ordinal))?[Default.Length..]
                 .Trim('"')
             ?? throw new LabException("neither this machine's apt nor debootstrap names a mirror of Debian");

@@ -45,19 +45,33 @@ internal sealed record MachineCheck(
         if (missing.Count > 0) Refuse(missing);
     }
 
+    /// <summary>The hosts write to overlays. The kernel refuses an upper layer on these file systems.</summary>
+    public void RequireOverlaySupport(string fileSystem)
+    {
+        if (fileSystem is not ("overlay" or "overlayfs" or "9p" or "v9fs" or "nfs" or "nfs4")) return;
+        Refuse(
+        [
+            $"The lab cannot keep its hosts in {LabHome.Root}: its file system is {fileSystem}.",
+            "Set ZABBIXDR_LAB_HOME to a new folder on ext4 or XFS, or use a virtual machine.",
+        ]);
+    }
+
     public void RequireDiskSpace(params IReadOnlyList<LabPlan> labs)
     {
+        LabHome.RequireDedicated(LabHome.Root);
         var folder = new DirectoryInfo(LabHome.Root);
         while (!folder.Exists) folder = folder.Parent!;
         var unsaved = labs.Select(LabHome.Saved).Distinct().Count(saved => !Directory.Exists(saved));
         var needed = (labs.Count * BytesOfRunningLab) + (unsaved * BytesOfTreeAndSavedState);
-        var free = new DriveInfo(folder.FullName).AvailableFreeSpace;
+        var drive = new DriveInfo(folder.FullName);
+        RequireOverlaySupport(drive.DriveFormat);
+        var free = drive.AvailableFreeSpace;
         if (free >= needed) return;
         Refuse(
         [
             Invariant($"The lab needs at least {needed / Gigabyte} GB in {LabHome.Root}. ")
                 + Invariant($"Only {(double)free / Gigabyte:0.0} GB are free."),
-            "Free some space, or set ZABBIXDR_LAB_HOME to a folder on another disk.",
+            "Free some space, or set ZABBIXDR_LAB_HOME to a new folder on another disk.",
         ]);
     }
 

@@ -13,6 +13,7 @@ internal static class Prerequisites
         ("sysctl", "procps", "lets its router forward"),
         ("nsenter", "util-linux", "enters its namespaces"),
         ("ssh-keygen", "openssh-client", "makes the hosts' and the operator's keys"),
+        ("wget", "wget", "downloads for debootstrap"),
         (DebianArchive.Keyring, "debian-archive-keyring", "verifies the hosts' packages"),
     ];
 
@@ -197,6 +198,10 @@ internal static class Prerequisites
         await new ExternalCommand("apt-get", "-qq", "update") { Limit = AptLimit }.RunCheckedAsync(cancellation);
         await apt.RunCheckedAsync(cancellation);
     }
+
+    /// <summary>On Debian, su keeps the user's PATH. The lab and dpkg need programs that are not on it.</summary>
+    public static string WithSystemFolders(string? path) =>
+        string.Join(':', (path ?? "/usr/bin:/bin").Split(':').Union(["/usr/sbin", "/sbin"]));
 
     /// <summary>The file of a program; null if there is none. A full path is taken as it is.</summary>
     public static string? FindOnPath(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
