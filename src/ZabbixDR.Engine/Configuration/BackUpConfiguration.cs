@@ -82,7 +82,7 @@ public static class BackUpConfiguration
                 .ConfigureAwait(false);
             var backup = manifest.Describe(path, new FileInfo(path).Length, key is not null);
             backup = backup with { Duration = clock.Elapsed, Sha256 = hash };
-            return new ConfigurationBackupOutcome(backup, failures) { Lost = [.. lost.Select(file => file.Warning)] };
+            return new ConfigurationBackupOutcome(backup, failures) { Lost = [.. LostFile.Warnings(lost)] };
         }
         finally
         {

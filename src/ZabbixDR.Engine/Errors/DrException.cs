@@ -123,7 +123,7 @@ public sealed class DrException : Exception
     }
 
     /// <summary>Runs work whose failure is a valid answer. Returns the value or the failure.</summary>
-    internal static async Task<(T? Value, DrException? Failure)> TryAsync<T>(Func<Task<T>> work)
+    public static async Task<(T? Value, DrException? Failure)> TryAsync<T>(Func<Task<T>> work)
         where T : class?
     {
         try

@@ -24,9 +24,10 @@ public static class PlanPrerequisites
         var failures = tried.SelectMany(found => found).OrderBy(one => one.IsOptional)
             .DistinctBy(one => one.Failure.Message).ToList();
         var refusal = failures.Find(one => !one.IsOptional).Failure;
-        foreach (var (failure, _) in failures.Where(one => one.Failure != refusal))
+        var others = failures.Select(one => one.Failure).Where(failure => failure != refusal);
+        foreach (var text in NameList.Merge(others.Select(failure => (failure.Node, failure.Message))))
         {
-            messages?.Report(new OperationMessage(IsWarning: true, $"A later step may fail. {failure.Message}"));
+            messages?.Report(new OperationMessage(IsWarning: true, $"A later step may fail. {text}"));
         }
 
         if (refusal is not null)
@@ -34,7 +35,8 @@ public static class PlanPrerequisites
             throw refusal;
         }
 
-        foreach (var text in plan.Steps.OfType<RunStep>().Select(step => step.Caution()).OfType<string>().Distinct())
+        var cautions = plan.Steps.OfType<RunStep>().Select(step => (step.Node, Text: step.Caution() ?? ""));
+        foreach (var text in NameList.Merge(cautions.Where(caution => caution.Text.Length > 0)))
         {
             messages?.Report(new OperationMessage(IsWarning: true, text));
         }

@@ -73,13 +73,13 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
     [Fact]
     public async Task A_number_of_backups_does_not_become_a_number_of_days()
     {
-        await using var kept = await NodeFileKept.OfAsync(fixture.Lab, Configuration, "pg-siteB");
-        await fixture.Lab.ExecCheckedAsync(
-            "pg-siteB", "sed", "-i", "/^pg1-path/a repo1-retention-full-type=time", Configuration);
+        await using var kept = await NodeFileKept.OfAsync(fixture.Lab, Configuration, s_hosts);
+        await Task.WhenAll(s_hosts.Select(host => fixture.Lab.ExecCheckedAsync(
+            host, "sed", "-i", "/^pg1-path/a repo1-retention-full-type=time", Configuration)));
 
-        var run = fixture.Session.Run("Install-PgBackRestConfiguration pg-siteB -Merge -Confirm:$false").Require();
+        var run = fixture.Session.Run("Install-PgBackRestConfiguration -Merge -Confirm:$false").Require();
 
-        Assert.Contains("2 full backups instead of 2 days", Assert.Single(run.Warnings), StringComparison.Ordinal);
+        Assert.Matches("^pg-siteA, pg-siteB: .*2 full backups instead of 2 days", Assert.Single(run.Warnings));
         var help = await _pgBackRest.RunAsync(
             "pg-siteB", "--stanza=zabbix-cluster", "help", "expire", "repo1-retention-full-type");
         Assert.Matches(@"current:\s+(repo1: )?count", help.Output);

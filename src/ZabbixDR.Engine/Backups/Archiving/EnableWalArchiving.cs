@@ -192,7 +192,7 @@ public sealed class EnableWalArchiving
         JsonObject before,
         JsonObject after)
     {
-        var (failures, warnings) = (new List<DrException>(), new List<string?>());
+        var (failures, warnings) = (new List<DrException>(), new List<(string?, string)>());
         List<(string?, string)> findings = [];
         foreach (var (node, patroni) in nodes)
         {
@@ -205,7 +205,10 @@ public sealed class EnableWalArchiving
             findings.AddRange(faults.Select(fault => ((string?)$"{node.Node}", $"{fault.Finding}. {fault.Remedy}")));
             try
             {
-                warnings.Add(new ArchivingOverrides(target).CheckRestoreCommand(node.Node, patroni, before, after));
+                if (new ArchivingOverrides(target).CheckRestoreCommand(node.Node, patroni, before, after) is { } text)
+                {
+                    warnings.Add((node.Node, text));
+                }
             }
             catch (DrException failure)
             {
@@ -213,8 +216,9 @@ public sealed class EnableWalArchiving
             }
         }
 
-        warnings.AddRange(NameList.ByText(findings));
-        return failures.Count == 0 ? [.. warnings.OfType<string>()] : throw ArchivingUnprepared(failures);
+        return failures.Count == 0
+            ? [.. NameList.Merge(warnings), .. NameList.ByText(findings)]
+            : throw ArchivingUnprepared(failures);
     }
 
     // Without a stanza every push fails, and WAL accumulates on the primary.

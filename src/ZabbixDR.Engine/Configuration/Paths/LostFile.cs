@@ -11,9 +11,14 @@ internal sealed record LostFile(string Node, string Path, string Archive)
     /// <summary>What the manifest says about it.</summary>
     public string Finding => $"{Path} was lost. {System.IO.Path.GetFileName(Archive)} has it";
 
-    /// <summary>What the user should know and do.</summary>
-    public string Warning => $"{Node} no longer has {Path}. If it is not needed, add it to configuration.exclude. "
-        + $"To put it back: Restore-DrConfiguration {Node} -Path {Path} -ArchivePath {Archive}";
+    /// <summary>What the user should know and do, once for all nodes that have lost the same file.</summary>
+    public static IEnumerable<string> Warnings(IEnumerable<LostFile> lost) =>
+        from file in lost
+        group file.Node by (file.Path, file.Archive) into same
+        let nodes = string.Join(", ", same)
+        select $"{nodes} no longer {(same.Count() == 1 ? "has" : "have")} {same.Key.Path}. "
+            + "If it is not needed, add it to configuration.exclude. "
+            + $"To put it back: Restore-DrConfiguration {nodes} -Path {same.Key.Path} -ArchivePath {same.Key.Archive}";
 
     /// <summary>Compares the nodes with all older archives.</summary>
     /// <param name="archives">The archives of the deployment.</param>

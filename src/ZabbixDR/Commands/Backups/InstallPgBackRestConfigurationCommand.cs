@@ -1,7 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Engine;
 using ZabbixDR.Engine.Backups;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
@@ -74,11 +73,23 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
     /// <inheritdoc/>
     protected override async Task EndAsync(CancellationToken cancellation)
     {
+        List<(InstallPgBackRestConfiguration? Install, DrException? Failure)> prepared = [];
         foreach (var node in InstallPgBackRestConfiguration.NodesOf(Deployment).Intersect(ChosenNodes()))
+        {
+            prepared.Add(await DrException.TryAsync(
+                () => InstallPgBackRestConfiguration.PrepareAsync(Deployment, node, Merge, cancellation)));
+        }
+
+        var warnings =
+            from install in prepared.Select(one => one.Install).OfType<InstallPgBackRestConfiguration>()
+            from warning in install.Warnings
+            select ((string?)install.Node.Name, warning);
+        NameList.Merge(warnings).ToList().ForEach(WriteWarning);
+        foreach (var one in prepared)
         {
             try
             {
-                await InstallAsync(node, cancellation);
+                await InstallAsync(one.Install ?? throw one.Failure!, cancellation);
             }
             catch (DrException failure) when (failure.Node is not null)
             {
@@ -87,10 +98,9 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
         }
     }
 
-    private async Task InstallAsync(INode node, CancellationToken cancellation)
+    private async Task InstallAsync(InstallPgBackRestConfiguration install, CancellationToken cancellation)
     {
-        var install = await InstallPgBackRestConfiguration.PrepareAsync(Deployment, node, Merge, cancellation);
-        install.Warnings.ToList().ForEach(WriteWarning);
+        var node = install.Node;
         if (install.IsRight)
         {
             WriteObject(install.Unchanged());

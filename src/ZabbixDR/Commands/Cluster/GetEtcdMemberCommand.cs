@@ -55,9 +55,11 @@ public sealed class GetEtcdMemberCommand : NamedCmdlet
     protected override async Task EndAsync(CancellationToken cancellation)
     {
         var list = await Deployment.Etcd.Membership.ListAsync(Endpoint, cancellation);
-        foreach (var node in Names.IsEmpty ? list.Absent : [])
+        if (Names.IsEmpty && list.Absent.ToList() is [var first, ..] absent)
         {
-            WriteWarning($"{node} has the role etcd in the topology, but is not a member of the cluster.");
+            WriteWarning(absent.Count == 1
+                ? $"{first} has the role etcd in the topology, but is not a member of the cluster."
+                : $"{string.Join(", ", absent)} have the role etcd in the topology, but are not in the cluster.");
         }
 
         var members = Names.Choose(

@@ -72,30 +72,35 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
     public SwitchParameter RetireCronJob { get; set; }
 
     /// <inheritdoc/>
-    protected override async Task WorkAsync(HostSchedule schedule, CancellationToken cancellation)
+    protected override async Task<HostSchedule> PrepareAsync(HostSchedule schedule, CancellationToken cancellation)
     {
         var wanted = await schedule.ToInstallAsync(ChosenOn(schedule), cancellation);
-        (await wanted.TryAsync(cancellation)).ToList().ForEach(WriteWarning);
-        if (wanted.IsRight)
+        var name = wanted.Node.Name;
+        AddHostWarnings(name, await wanted.TryAsync(cancellation));
+        if (wanted is { UsesCron: true, IsRight: false })
         {
-            Report(wanted.Jobs);
-            return;
+            AddHostWarnings(name, $"{name} has no systemd. cron starts the jobs, and makes up for no missed run.");
         }
 
-        if (wanted.UsesCron)
-        {
-            WriteWarning($"{wanted.Node.Name} has no systemd. cron starts the jobs, and makes up for no missed run.");
-        }
+        return wanted;
+    }
 
-        if (AskToChange(wanted.Node.Name, ActionOf("Install scheduled jobs", wanted)) is { } permit)
+    /// <inheritdoc/>
+    protected override async Task WorkAsync(HostSchedule schedule, CancellationToken cancellation)
+    {
+        if (schedule.IsRight)
         {
-            Report(await wanted.RunAsync(permit, cancellation));
+            Report(schedule.Jobs);
+        }
+        else if (AskToChange(schedule.Node.Name, ActionOf("Install scheduled jobs", schedule)) is { } permit)
+        {
+            Report(await schedule.RunAsync(permit, cancellation));
             SayArchiveIsOutdated();
         }
         else
         {
             _installed.AddRange(
-                wanted.Jobs.Select(job => IsWhatIf ? job with { State = DrScheduleState.Installed } : job));
+                schedule.Jobs.Select(job => IsWhatIf ? job with { State = DrScheduleState.Installed } : job));
         }
     }
 
@@ -118,6 +123,7 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
             }
         }
 
+        WriteHostWarnings();
         if (Deployment.Topology.Monitoring is null && _installed.Exists(job => job.Job == DrScheduledJob.Readiness))
         {
             Say("To be told of a failed job, run Install-DrMonitoring once, or set monitoring.hook in the topology.");
@@ -133,7 +139,7 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
     private async Task OfferAsync(HostCron cron, CancellationToken cancellation)
     {
         var (name, (replaced, warnings)) = (cron.Node.Name, cron.Compare(Deployment.Topology, _installed));
-        warnings.ToList().ForEach(WriteWarning);
+        AddHostWarnings(name, warnings);
         if (replaced.Count == 0)
         {
             return;
@@ -142,7 +148,7 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
         var list = string.Join(", ", replaced);
         if (!RetireCronJob)
         {
-            WriteWarning($"{name}: cron does what the schedule does: {list}. "
+            AddHostWarnings(name, $"{name}: cron does what the schedule does: {list}. "
                 + "Install-DrSchedule -RetireCronJob turns these lines off, and keeps a copy.");
         }
         else if (AskToChange(name, $"Retire {list}, with a copy in {HostCron.Copies}") is { } permit)

@@ -11,6 +11,7 @@ namespace ZabbixDR.Pipeline.Cmdlets;
 public abstract class ScheduleCmdlet : NodesCmdlet
 {
     private readonly HashSet<(string Node, DrScheduledJob Job)> _piped = [];
+    private readonly List<(string? Node, string Text)> _warnings = [];
 
     /// <summary>
     /// Names of the nodes. Wildcards are permitted. Default: all nodes on which the command can work.
@@ -56,14 +57,26 @@ public abstract class ScheduleCmdlet : NodesCmdlet
         var hosts = ChosenHosts();
         HostSchedule.RequireJobs(
             Deployment, hosts.Where(host => Names.Literals.Contains(host.Name, StringComparer.OrdinalIgnoreCase)));
+        List<(HostSchedule? Schedule, DrException? Failure)> prepared = [];
         await foreach (var outcome in HostSchedule.ReadAsync(Deployment, hosts, cancellation))
+        {
+            if (outcome.Failure is not null)
+            {
+                prepared.Add((null, outcome.Failure));
+            }
+
+            foreach (var schedule in outcome.Value ?? [])
+            {
+                prepared.Add(await DrException.TryAsync(() => PrepareAsync(schedule, cancellation)));
+            }
+        }
+
+        WriteHostWarnings();
+        foreach (var one in prepared)
         {
             try
             {
-                foreach (var schedule in outcome.Failure is { } failure ? throw failure : outcome.Value!)
-                {
-                    await WorkAsync(schedule, cancellation);
-                }
+                await WorkAsync(one.Schedule ?? throw one.Failure!, cancellation);
             }
             catch (DrException failure) when (failure.Node is not null)
             {
@@ -72,6 +85,21 @@ public abstract class ScheduleCmdlet : NodesCmdlet
         }
 
         await FinishAsync(hosts, cancellation);
+    }
+
+    /// <summary>Returns the schedule to work on. Runs for all hosts before the first one is changed.</summary>
+    protected virtual Task<HostSchedule> PrepareAsync(HostSchedule schedule, CancellationToken cancellation) =>
+        Task.FromResult(schedule);
+
+    /// <summary>Holds warnings back for <see cref="WriteHostWarnings"/>, since other hosts may have the same.</summary>
+    protected void AddHostWarnings(string host, params IEnumerable<string> warnings) =>
+        _warnings.AddRange(warnings.Select(warning => ((string?)host, warning)));
+
+    /// <summary>Writes each warning that was held back, once for all its hosts.</summary>
+    protected void WriteHostWarnings()
+    {
+        NameList.Merge(_warnings).ToList().ForEach(WriteWarning);
+        _warnings.Clear();
     }
 
     /// <summary>Runs after the schedules of all hosts.</summary>
