@@ -103,6 +103,7 @@ internal sealed class JobPrograms(DeploymentSession deployment)
             client.BackupCommand(node, request),
             client.ReadCommand(node, repository.Number),
             client.ExpireCommand(node, expire),
+            client.TryExpireCommand(node, expire),
         };
         var backUp = ShellQuoting.Quote(["back_up", .. commands.Select(AsUser)]);
         if (repository.Mount is null)

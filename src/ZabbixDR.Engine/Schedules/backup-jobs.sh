@@ -32,8 +32,8 @@ mounted() {
     return 1
 }
 
-# Takes a backup, reads the sets, and expires the old ones. Sets with page errors may only be the oldest ones: the
-# retention would replace sound sets with damaged ones.
+# Takes a backup, reads the sets, and expires the old ones. The retention counts a set with page errors like any other,
+# and could delete the last valid one before it. So nothing expires while a damaged set would become the oldest one.
 back_up() {
     eval "$1"
     result=$?
@@ -54,14 +54,25 @@ back_up() {
         failed=1 && return
         ;;
     esac
-    order=$(eval "$2" | grep -o '"error":[a-z]*' | sed 's/.*://; s/null/false/' | uniq | tr '\n' ' ')
+    info=$(eval "$2")
+    order=$(printf '%s\n' "$info" | grep -o '"error":[a-z]*' | sed 's/.*://; s/null/false/' | uniq | tr '\n' ' ')
     case $order in
     'false ' | 'true false ') ;;
     *'true ') failed=1 && echo "ERROR: the new backup has page errors: the database is damaged. Nothing was expired." && return ;;
     '') failed=1 && echo "ERROR: the new backup cannot be read. Nothing was expired." && return ;;
-    *) echo "Nothing was expired: a backup with page errors is newer than one without." && return ;;
+    *) oldest_kept_is_valid "$4" "$info" || {
+        echo "Nothing was expired: the backups before one with page errors stay until that one expires too." && return
+    } ;;
     esac
     [ "$(expire_auto)" = n ] || eval "$3" || failed=1
+}
+
+# Takes the command for a dry run of expire, and the output of info. There, each set has its error before its label.
+oldest_kept_is_valid() {
+    report=$(eval "$1") || return
+    expired=$(printf '%s\n' "$report" | sed -n 's/.* remove expired backup \(.*\)/"\1"/p')
+    [ -n "$expired" ] && printf '%s\n' "$2" | grep -oE '"error":(true|false|null)|"label":"[^"]*"' |
+        sed -n '/^"error"/{N;s/\n/ /p;}' | grep -vF -e "$expired" | head -n 1 | grep -qv '^"error":true'
 }
 
 # Prints expire-auto from the section that pgBackRest's backup prefers.

@@ -77,9 +77,8 @@ public sealed class JobProgramTests : IDisposable
     [InlineData("true false false", 0, true)]
     [InlineData("false true", 1, false)]
     [InlineData("true", 1, false)]
-    [InlineData("false true false", 0, false)]
     [InlineData("", 1, false)]
-    public async Task Sets_expire_only_while_those_with_page_errors_are_the_oldest(
+    public async Task Sets_expire_only_after_a_backup_without_page_errors(
         string sets, int code, bool isExpired)
     {
         SetSets(sets.Split(' ', StringSplitOptions.RemoveEmptyEntries));
@@ -87,6 +86,27 @@ public sealed class JobProgramTests : IDisposable
         Assert.Equal(code, await RunAsync());
         Assert.Equal(isExpired, Calls.Contains("expire", StringComparison.Ordinal));
         Assert.Equal(code != 0, Log.Contains("ERROR: the new backup", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, false)]
+    [InlineData(3, true)]
+    public async Task The_sets_before_one_with_page_errors_expire_only_together_with_it(int due, bool isExpired)
+    {
+        // The recording has a full backup, its differential and incremental backup, and another full one.
+        string[] labels =
+            ["20261122-211136F", "20261122-211136F_20261122-211155D", "20261122-211136F_20261122-211203I"];
+        var info = Recording.Text("2.55.1", "info-backup-running.json").Split("\"error\":false", 3);
+        File.WriteAllText(InFolder("info"), $"{info[0]}\"error\":false{info[1]}\"error\":true{info[2]}");
+        File.WriteAllLines(
+            InFolder("dry-run"),
+            labels[..due].Select(label => $"INFO: [DRY-RUN] repo1: remove expired backup {label}"));
+
+        Assert.Equal(0, await RunAsync());
+
+        Assert.Equal(isExpired, Calls.Contains("expire", StringComparison.Ordinal));
+        Assert.Equal(!isExpired, Log.Contains("Nothing was expired", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -255,7 +275,10 @@ public sealed class JobProgramTests : IDisposable
         File.WriteAllText(InFolder("info"), info[0] + string.Join(info[1], errors.Select(word => $"\"error\":{word}")));
         _programs.Add(
             "pgbackrest",
-            $"for job; do :; done; echo $job >>{InFolder("calls")}; [ $job != info ] || cat {InFolder("info")}");
+            $"""
+            case $* in *--dry-run*) exec cat {InFolder("dry-run")} ;; esac
+            for job; do :; done; echo $job >>{InFolder("calls")}; [ $job != info ] || cat {InFolder("info")}
+            """);
     }
 
     // root: the program changes to no other user then.
