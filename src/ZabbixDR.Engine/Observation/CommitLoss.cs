@@ -154,7 +154,7 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
                 ? time.ToString("u", culture)
                 : "the loss of the quorum";
             return state.Etcd.HasQuorum is false
-                ? $"nothing up to {until}: {Why}. If the lost site continued alone, that is lost"
+                ? $"nothing up to {until}: {Why}. If the lost site continued alone, those commits are lost"
                 : $"nothing: {Why}";
         }
 

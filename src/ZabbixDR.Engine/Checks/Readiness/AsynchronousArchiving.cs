@@ -17,7 +17,7 @@ internal sealed class AsynchronousArchiving : NodeCheck<ArchivePush>
 
     public override string Id => "repository.archive-async";
 
-    public override string Title => "A repository that fails does not keep WAL from the others";
+    public override string Title => "A repository that fails does not stop archiving to the others";
 
     public override string Tries =>
         "Reads archive-async, archive_command and the version of pgBackRest on each server.";

@@ -11,7 +11,7 @@ internal sealed class ClusterUnpaused : StateCheck
 
     public override string Title => "Patroni can fail over";
 
-    public override string Tries => "Reads the pause from Patroni's REST API on each server.";
+    public override string Tries => "Asks Patroni's REST API on each server whether the cluster is paused.";
 
     public override StateParts Parts => StateParts.PatroniCluster | StateParts.Etcd;
 

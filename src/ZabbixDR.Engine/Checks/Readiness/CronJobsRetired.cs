@@ -10,7 +10,7 @@ internal sealed class CronJobsRetired : Check<CronAndSchedule>
 
     public override string Id => "schedule.cron";
 
-    public override string Title => "No older cron job doubles a scheduled job";
+    public override string Title => "No older cron job duplicates a scheduled job";
 
     public override string Tries =>
         "Reads the cron files of each node and of the management host, and compares their jobs with the schedule.";

@@ -14,7 +14,7 @@ internal sealed class RestoreProven : Check<DrillRecords>
 
     public override string Tries =>
         "Reads the recorded drills on each node that can run one. The newest drill of the running database counts, "
-        + "also a failed one. The drill did the restore.";
+        + "also a failed one. The check itself restores nothing.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPgBackRest(topology);
 

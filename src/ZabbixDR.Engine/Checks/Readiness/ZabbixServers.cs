@@ -11,7 +11,7 @@ internal sealed class ZabbixServers : StateCheck
 
     public override string Title => "One Zabbix server is active, and another one is a standby";
 
-    public override string Tries => "Reads from Zabbix's database when each Zabbix server last wrote its report there.";
+    public override string Tries => "Reads from Zabbix's database when each Zabbix server last wrote its heartbeat.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingPatroni(topology)
         ?? (topology.NodesWith(NodeRole.ZabbixServer).Any()

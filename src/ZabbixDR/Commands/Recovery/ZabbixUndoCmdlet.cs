@@ -72,8 +72,8 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
         var operation = new Operation(permit, progress, Messages());
         if (await undo.RestoreConfigurationAsync(operation, cancellation))
         {
-            Say("The configuration is back. Missing values follow. If you interrupt that, repeat the command later "
-                + "with -ValuesOnly.");
+            Say("The configuration is back. The missing values are restored next. If you interrupt that, "
+                + "repeat the command later with -ValuesOnly.");
         }
 
         var failure = await undo.RestoreValuesAsync(operation, cancellation);

@@ -37,8 +37,10 @@ namespace ZabbixDR.Commands.Runs;
 /// <para>Shows the rollback of a run. Changes nothing.</para>
 /// </example>
 /// <example>
-/// <code>Get-DrRun | Where-Object { $_.Status -eq 'Failed' -and $_.CanUndo } | Select-Object -First 1 |
-///     Undo-DrRun</code>
+/// <code>
+/// Get-DrRun | Where-Object { $_.Status -eq 'Failed' -and $_.CanUndo } | Select-Object -First 1 |
+///     Undo-DrRun
+/// </code>
 /// <para>Rolls back the newest run that failed.</para>
 /// </example>
 /// <example>

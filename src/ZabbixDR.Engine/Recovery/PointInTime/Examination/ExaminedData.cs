@@ -118,7 +118,7 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
 
         var fate = chosen.SuspendRetention
             ? "will be suspended:"
-            : "may delete recovered data, unless suspended (-SuspendRetention):";
+            : "jobs that may delete recovered data, unless suspended (-SuspendRetention):";
         foreach (var finding in Findings.Listing("retention", fate, Jobs.Select(job => job.Name)))
         {
             yield return finding;
