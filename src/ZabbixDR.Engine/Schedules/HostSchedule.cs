@@ -33,9 +33,6 @@ public sealed class HostSchedule
     /// <summary>The jobs that are or should be installed.</summary>
     public IReadOnlyList<DrSchedule> Jobs { get; }
 
-    /// <summary>Whether cron starts the jobs, because the host has no systemd.</summary>
-    public bool UsesCron => _timers is CronTimers;
-
     /// <summary>Whether nothing has to be changed.</summary>
     public bool IsRight => Touched.Count == 0 && _files.All(file => file.IsRight);
 
@@ -136,12 +133,17 @@ public sealed class HostSchedule
         return With(wanted.Zip(_files, (file, old) => _timers.Compared(file, old.Found)), isChosen);
     }
 
-    /// <summary>Tries what the wanted jobs need in their own environment, and says why each would fail.</summary>
-    public Task<IReadOnlyList<string>> TryAsync(CancellationToken cancellation) =>
-        new JobTrial(_deployment, _host, [.. Jobs.Select(job => job.Job).Where(IsWanted)])
+    /// <summary>Tries the wanted jobs in their own environment, and says why one would fail or miss a run.</summary>
+    public async Task<IReadOnlyList<string>> TryAsync(CancellationToken cancellation)
+    {
+        var obstacles = await new JobTrial(_deployment, _host, [.. Jobs.Select(job => job.Job).Where(IsWanted)])
         {
             Replaced = [.. Touched.Select(job => job.Job)],
-        }.RunAsync(cancellation);
+        }.RunAsync(cancellation).ConfigureAwait(false);
+        return _timers is CronTimers && !IsRight
+            ? [.. obstacles, $"{Node.Name} has no systemd. cron starts the jobs, and makes up for no missed run."]
+            : obstacles;
+    }
 
     /// <summary>The same schedule, to be removed.</summary>
     /// <param name="isChosen">Whether to remove a job. The others stay, with the program that all share.</param>

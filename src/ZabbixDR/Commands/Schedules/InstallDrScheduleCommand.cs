@@ -74,13 +74,7 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
     protected override async Task<HostSchedule> PrepareAsync(HostSchedule schedule, CancellationToken cancellation)
     {
         var wanted = await schedule.ToInstallAsync(ChosenOn(schedule), cancellation);
-        var name = wanted.Node.Name;
-        AddHostWarnings(name, await wanted.TryAsync(cancellation));
-        if (wanted is { UsesCron: true, IsRight: false })
-        {
-            AddHostWarnings(name, $"{name} has no systemd. cron starts the jobs, and makes up for no missed run.");
-        }
-
+        AddHostWarnings(wanted.Node.Name, await wanted.TryAsync(cancellation));
         return wanted;
     }
 
