@@ -6,4 +6,5 @@ namespace ZabbixDR.Engine.Postgres;
 /// <param name="File">
 /// The file that sets it; null if it has another origin, or if the login may not see the file.
 /// </param>
-internal sealed record PgSettingOrigin(string Name, string Value, string? File);
+/// <param name="PendingRestart">Whether a new value waits for a restart.</param>
+internal sealed record PgSettingOrigin(string Name, string Value, string? File, bool PendingRestart);

@@ -328,9 +328,9 @@ public class PostgresClient(PostgresSettings settings)
         ReadAllAsync(
             node,
             "Reading the origin of PostgreSQL's settings",
-            "SELECT name, coalesce(reset_val, ''), sourcefile "
+            "SELECT name, coalesce(reset_val, ''), sourcefile, pending_restart "
                 + $"FROM pg_settings WHERE name IN ({Quoted(names)}) ORDER BY name",
-            row => new PgSettingOrigin(row.SafeString(0), row.SafeString(1), Text(row, 2)),
+            row => new PgSettingOrigin(row.SafeString(0), row.SafeString(1), Text(row, 2), row.GetBoolean(3)),
             cancellation);
 
     internal Task<IReadOnlyList<DatabaseAge>> GetDatabaseAgesAsync(INode node, CancellationToken cancellation) =>

@@ -33,8 +33,6 @@ internal sealed class ArchivingDiagnosis : ICheck
     // A few segments may always wait, and more during a backup.
     private const int ManyWaiting = 10;
 
-    // There is an attempt each second, with some lines each. This is more than the last minute.
-
     private static readonly string[] s_settings =
         ["archive_mode", "archive_command", "archive_library", "archive_timeout"];
 
@@ -76,19 +74,14 @@ internal sealed class ArchivingDiagnosis : ICheck
             look.Saw(origin.Name, $"set in {origin.File}");
         }
 
-        return await CheckModeAsync(look, context, archiver, origins, cancellation).ConfigureAwait(false)
+        return CheckMode(look, archiver, origins)
             ?? CheckCommand(look, context, archiver, origins)
             ?? await CheckFailureAsync(look, context, archiver, cancellation).ConfigureAwait(false)
             ?? await CheckFlowAsync(look, context, archiver, cancellation).ConfigureAwait(false)
             ?? look.Fine($"{archiver.LastArchivedWal} was archived at {archiver.LastArchivedTime:u}, no failure since");
     }
 
-    private static async Task<DrCheck?> CheckModeAsync(
-        Look look,
-        CheckContext context,
-        PgArchiver archiver,
-        IReadOnlyList<PgSettingOrigin> origins,
-        CancellationToken cancellation)
+    private static DrCheck? CheckMode(Look look, PgArchiver archiver, IReadOnlyList<PgSettingOrigin> origins)
     {
         if (archiver.ArchiveMode != PgArchiveMode.Off)
         {
@@ -100,8 +93,8 @@ internal sealed class ArchivingDiagnosis : ICheck
             return found;
         }
 
-        var state = await context.StateAsync(StateParts.PatroniCluster, cancellation).ConfigureAwait(false);
-        return state.MemberOf(state.RequireProvenPrimary()) is { PendingRestart: true }
+        // Patroni's flag comes a loop later, and is also set for any other setting. So PostgreSQL's own one counts.
+        return origins.Any(origin => origin is { Name: "archive_mode", PendingRestart: true })
             ? look.Fault(
                 "restart-pending",
                 "archive_mode is off, and a new value waits for a restart of PostgreSQL",
