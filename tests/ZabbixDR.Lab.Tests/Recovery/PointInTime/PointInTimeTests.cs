@@ -177,7 +177,7 @@ public sealed class PointInTimeTests(LabFixture fixture, ITestOutputHelper outpu
         var later = await LoseAsync();
 
         var said = await AnswerAsync(
-            $"Restore-PgPointInTime -TargetTime '{early:O}'", "Y", "L", $"{early:O}", "L", $"{later:O}", "Y");
+            $"Restore-PgPointInTime -TargetTime '{early:O}'", "Y", "T", $"{early:O}", "T", $"{later:O}", "Y");
 
         Assert.Contains("a recovery only goes forward", said, StringComparison.Ordinal);
         await Lab.WaitHealthyAsync();
