@@ -22,7 +22,7 @@ public sealed class ChangedSettingsTests(LabFixture fixture) : PointInTimeGround
             var message = stopped.SingleError.Exception.Message;
             Assert.Matches("the role replicator of Patroni .* may not log in", message);
             Assert.True(Assert.Single(Fixture.Session.Run("Get-DrRun").Require().As<DrRun>()).CanUndo);
-            var psql = Regex.Match(message, @"sudo -u .*? -p \d+").Value;
+            var psql = Regex.Match(message, @"sudo -u .*?read_only=off\S*").Value;
             await Lab.ExecCheckedAsync(Leader, "sh", "-c", $"{psql} -c 'ALTER ROLE replicator LOGIN'");
 
             var run = Fixture.Session.Run(KilledOperator.Resume).Require();
