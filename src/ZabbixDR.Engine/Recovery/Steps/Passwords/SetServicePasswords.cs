@@ -123,8 +123,8 @@ internal sealed record SetServicePasswords : StandaloneServerStep
         Node,
         "Comparing the logins of the services with the roles of the recovered database",
         SafeText.Of(string.Join("; ", obstacles)),
-        $"Correct the files on each host, or the role. This opens the recovered database on {Node}: "
-            + $"sudo -u {Server.Settings.User} {ShellQuoting.Quote(Writable().ByHand)}");
+        "Correct the files on each host, or the role. To open the recovered database, run "
+            + $"sudo -u {Server.Settings.User} {ShellQuoting.Quote(Writable().ByHand)} on {Node}.");
 
     private Psql Writable() => new(Server.Reached with { Database = "options=--default_transaction_read_only=off" });
 }
