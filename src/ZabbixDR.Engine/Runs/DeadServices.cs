@@ -56,7 +56,8 @@ internal sealed class DeadServices(
                 return;
             }
 
-            Warn($"{service} has stopped since the run started it. Starting it again.");
+            var state = service.IsDown ? "has stopped" : "has not come up";
+            Warn($"{service} {state} since the run started it. Starting it again.");
             var step = (NodeStep)service.Step.In(deployment, nodes);
             await start(step, service.Unit, cancellation).ConfigureAwait(false);
             started.Add(service);
@@ -80,7 +81,11 @@ internal sealed class DeadServices(
     private async Task<Service[]> FindDeadAsync(Service service, CancellationToken cancellation)
     {
         var node = nodes.Observe(service.Node);
-        if (!(await UnitReport.ReadAsync(node, service.Unit, cancellation).ConfigureAwait(false)).IsDown)
+        var report = await UnitReport.ReadAsync(node, service.Unit, cancellation).ConfigureAwait(false);
+
+        // systemd may restart a failing service for ever. From an old copy of its file, that service would never get
+        // the operator's correction. So it counts as dead until it is active.
+        if (!report.IsDown && !(report.ActiveState == "activating" && service.Step.StartsFromCopy()))
         {
             return [];
         }
@@ -88,7 +93,7 @@ internal sealed class DeadServices(
         var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
         var paths = new NodePaths(deployment.Topology, platform);
         var roles = node.Definition.Roles.Where(role => paths.UnitOf(role) == service.Unit);
-        return [service with { Role = roles.Cast<NodeRole?>().FirstOrDefault() }];
+        return [service with { Role = roles.Cast<NodeRole?>().FirstOrDefault(), IsDown = report.IsDown }];
     }
 
     private int StageOf(Service service) => service.Role switch
@@ -156,7 +161,7 @@ internal sealed class DeadServices(
 
     private void Warn(string text) => messages?.Report(new OperationMessage(IsWarning: true, text));
 
-    private sealed record Service(NodeStep Step, string Unit, NodeRole? Role = null)
+    private sealed record Service(NodeStep Step, string Unit, NodeRole? Role = null, bool IsDown = true)
     {
         public string Node => Step.Node!;
 

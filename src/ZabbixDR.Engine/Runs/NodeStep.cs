@@ -24,6 +24,9 @@ internal abstract record NodeStep : RunStep
     /// <summary>Whether its node is the primary once the step is done.</summary>
     public virtual bool MakesPrimary() => false;
 
+    /// <summary>Whether its service reads a copy of its configuration file, which each start here renews.</summary>
+    public virtual bool StartsFromCopy() => false;
+
     /// <summary>Starts one of the units of <see cref="LeavesRunning"/>, and does not wait for it.</summary>
     public virtual async Task StartAgainAsync(string unit, CancellationToken cancellation)
     {

@@ -74,6 +74,8 @@ internal sealed record JoinMember : NodeStep, ILiftsFence
 
     public override IEnumerable<string> LeavesRunning() => [Unit];
 
+    public override bool StartsFromCopy() => Settings?.ConfigFile is not null;
+
     // A reboot deletes the settings. Without them, a member that has no data yet could found a cluster of its own.
     public override Task StartAgainAsync(string unit, CancellationToken cancellation) => DoAsync(null, cancellation);
 
