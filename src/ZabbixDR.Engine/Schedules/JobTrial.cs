@@ -176,6 +176,12 @@ internal sealed class JobTrial(DeploymentSession deployment, ScheduledHost host,
             await FindAsync([], program, "a job", cancellation).ConfigureAwait(false);
         }
 
+        // The other trials would only repeat that a program is missing.
+        if (_warnings.Count > 0)
+        {
+            return;
+        }
+
         if (node.Definition.Roles.Contains(NodeRole.Postgres))
         {
             var query = Psql.OnCluster(postgres, "SELECT 1");

@@ -16,6 +16,7 @@ namespace ZabbixDR.Pipeline;
 public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
+    private readonly Queue<string> _tasks = [];
     private readonly Queue<DrException> _lastFailures = new();
     private PipelineProgress? _progress;
     private int _inputs;
@@ -139,6 +140,9 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
         WriteInformation(new InformationRecord(message, source ?? MyInvocation.MyCommand.Name) { Tags = { "PSHOST" } });
     }
 
+    /// <summary>Says what is left to do, once the results of all nodes are written.</summary>
+    protected void SayLast(string task) => _tasks.Enqueue(task);
+
     /// <summary>Writes the error of one item. The other items continue.</summary>
     protected void WriteFailure(DrException failure) => WriteError(ErrorRecords.From(failure));
 
@@ -248,6 +252,11 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
             foreach (var notice in _stop.IsCancellationRequested ? [] : Notices())
             {
                 WriteWarning(notice);
+            }
+
+            while (!_stop.IsCancellationRequested && _tasks.TryDequeue(out var task))
+            {
+                Say(task);
             }
 
             while (!_stop.IsCancellationRequested && _lastFailures.TryDequeue(out var failure))

@@ -47,6 +47,8 @@ namespace ZabbixDR.Commands.Backups;
 [OutputType(typeof(PgBackRestConfiguration))]
 public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
 {
+    private readonly HashSet<int> _withoutStanza = [];
+
     /// <summary>
     /// Also keeps the options that the topology could set and does not, comments, and the order of lines. Each option
     /// is set in the section that pgBackRest takes it from.
@@ -111,6 +113,12 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
         if (AskToChange($"{node.Name}:{install.Path}", $"Write pgBackRest's configuration{difference}\n") is { } permit)
         {
             var result = await install.RunAsync(permit, Force, Timeout, cancellation);
+            foreach (var number in result.Empty.Where(_withoutStanza.Add))
+            {
+                SayLast($"Repository {number} has no stanza, so archiving to it fails. If it is new, run "
+                    + "Initialize-PgBackRestStanza. Otherwise correct its path in the topology, and install again.");
+            }
+
             SayArchiveIsOutdated();
             WriteObject(result);
         }

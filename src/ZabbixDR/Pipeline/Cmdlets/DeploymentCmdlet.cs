@@ -57,7 +57,8 @@ public abstract class DeploymentCmdlet : AsyncCmdlet
         if (!_isArchiveOutdated && Deployment.Configuration.HasAny())
         {
             _isArchiveOutdated = true;
-            Say("The configuration archive lacks this change. Run Backup-DrConfiguration once all hosts work with it.");
+            SayLast(
+                "The configuration archive lacks this change. Run Backup-DrConfiguration once all hosts work with it.");
         }
     }
 

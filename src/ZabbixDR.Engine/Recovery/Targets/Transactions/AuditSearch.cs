@@ -115,7 +115,8 @@ internal sealed class AuditSearch(
             joined = discovery.Join(joined, late.Entries);
         }
 
-        Warn(AuditedTransactions.Warning(joined.Where(one => !writers.Contains(one.Xid)), log.IsOff, _tables));
+        var unknown = AuditedTransactions.Warning(joined.Where(one => !writers.Contains(one.Xid)), log.IsOff, _tables);
+        Warn(unknown is not null && search.IsByAudit ? $"{unknown} {AuditedTransactions.Instead}" : unknown);
         return joined;
     }
 

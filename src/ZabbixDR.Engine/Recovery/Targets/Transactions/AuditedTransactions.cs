@@ -43,8 +43,7 @@ internal static class AuditedTransactions
     {
         if (isOff)
         {
-            return "Zabbix's audit log is switched off, so users and names are unknown for changes since then. "
-                + Instead;
+            return "Zabbix's audit log is switched off, so users and names are unknown for changes since then.";
         }
 
         var silent = transactions.Count(one =>
@@ -52,7 +51,7 @@ internal static class AuditedTransactions
         return silent == 0
             ? null
             : "Zabbix's audit log has no entry for some changes. It was switched off then, the entries are gone, or "
-                + $"the change was made with SQL. Transactions without user and names: {silent}. {Instead}";
+                + $"the change was made with SQL. Transactions without user and names: {silent}.";
     }
 
     /// <summary>What a search by name or user may have missed; null if the WAL shows nothing of that kind.</summary>
