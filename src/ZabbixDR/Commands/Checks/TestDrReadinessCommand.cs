@@ -53,10 +53,10 @@ namespace ZabbixDR.Commands.Checks;
 /// </example>
 /// <example>
 /// <code>
-/// $failed = Test-DrReadiness | Where-Object Status -in Fail, Error
+/// $failed = Test-DrReadiness | Where-Object Status -in Warn, Fail, Error
 /// $failed | Test-DrReadiness
 /// </code>
-/// <para>After a repair, runs only the checks again that had failed, on all of their nodes.</para>
+/// <para>After a repair, runs only the checks again that had a finding, on all of their nodes.</para>
 /// </example>
 /// <seealso cref="PublishDrReadinessCommand"/>
 /// <seealso cref="DebugDrDeploymentCommand"/>
