@@ -235,7 +235,7 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
 
     [GeneratedRegex(
         "FATAL: .*(could not (access file|load )|files are incompatible|contains errors|invalid permissions"
-        + "|wrong ownership|private key file|locale)"
+        + "|wrong ownership|private key file|locale|listen tcp .*: bind: )"
         + "|(to the primary server|pg_basebackup: error).*(password authentication failed|no pg_hba.conf entry)"
         + "|system ID mismatch|cluster ID mismatch|has already been bootstrapped|permanently removed from the cluster|"
         + ServerProgram)]

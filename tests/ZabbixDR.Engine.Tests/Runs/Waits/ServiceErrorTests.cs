@@ -29,6 +29,17 @@ public sealed class ServiceErrorTests
         Assert.Equal(kind, $"{ServiceError.In([line])?.Kind}");
 
     [Theory]
+    [InlineData("cannot assign requested address")]
+    [InlineData("address already in use")]
+    public void Waiting_does_not_help_an_etcd_that_cannot_listen(string reason)
+    {
+        var line =
+            $$"""{"level":"fatal","ts":"x","msg":"failed","error":"listen tcp 10.0.0.1:2381: bind: {{reason}}"}""";
+
+        Assert.True(ServiceError.In([line])?.IsPermanent);
+    }
+
+    [Theory]
     [InlineData("ChecksumError: invalid checksum, actual '13ca' but expected '8d56'", "Unknown")]
     [InlineData("CryptoError: unable to flush", "Passphrase")]
     [InlineData("FormatError: key/value found outside of section at line 1: x", "Passphrase")]
