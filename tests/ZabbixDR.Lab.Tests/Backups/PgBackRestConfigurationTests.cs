@@ -224,10 +224,12 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
             var leader = await fixture.Lab.LeaderAsync();
             var before = await _pgBackRest.LabelsAsync(leader);
 
-            var installed = fixture.Session
-                .Run("param($t) Install-PgBackRestConfiguration -Confirm:$false -Topology $t", topology)
+            var output = fixture.Session
+                .Run("param($t) Install-PgBackRestConfiguration -Confirm:$false -Topology $t 6>&1", topology)
                 .Require()
-                .As<PgBackRestConfiguration>();
+                .Output;
+            var installed = output.Take(s_hosts.Length).Select(one => (PgBackRestConfiguration)one.BaseObject).ToList();
+            Assert.Single(output, one => $"{one}".StartsWith("Repository 2 has no stanza", StringComparison.Ordinal));
             var stanzas = fixture.Session
                 .Run("param($t) Initialize-PgBackRestStanza -Confirm:$false -Topology $t", topology)
                 .Require()
