@@ -61,7 +61,7 @@ back_up() {
     *'true ') failed=1 && echo "ERROR: the new backup has page errors: the database is damaged. Nothing was expired." && return ;;
     '') failed=1 && echo "ERROR: the new backup cannot be read. Nothing was expired." && return ;;
     *) oldest_kept_is_valid "$4" "$info" || {
-        echo "Nothing was expired: the backups before one with page errors stay until that one expires too." && return
+        echo "Nothing was expired: a backup with page errors must not become the oldest one." && return
     } ;;
     esac
     [ "$(expire_auto)" = n ] || eval "$3" || failed=1
@@ -69,7 +69,11 @@ back_up() {
 
 # Takes the command for a dry run of expire, and the output of info. There, each set has its error before its label.
 oldest_kept_is_valid() {
-    report=$(eval "$1") || return
+    if ! report=$(eval "$1"); then
+        failed=1
+        printf '%s\n' "$report"
+        return 1
+    fi
     expired=$(printf '%s\n' "$report" | sed -n 's/.* remove expired backup \(.*\)/"\1"/p')
     [ -n "$expired" ] && printf '%s\n' "$2" | grep -oE '"error":(true|false|null)|"label":"[^"]*"' |
         sed -n '/^"error"/{N;s/\n/ /p;}' | grep -vF -e "$expired" | head -n 1 | grep -qv '^"error":true'

@@ -110,6 +110,16 @@ public sealed class JobProgramTests : IDisposable
     }
 
     [Fact]
+    public async Task A_failed_dry_run_of_the_expiry_fails_the_job()
+    {
+        // Without its file, the stand-in's dry run ends with an error.
+        SetSets("false", "true", "false");
+
+        Assert.Equal(1, await RunAsync());
+        Assert.DoesNotContain("expire", Calls, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Nothing_expires_where_the_configuration_turns_it_off()
     {
         var configuration = InFolder("pgbackrest.conf");

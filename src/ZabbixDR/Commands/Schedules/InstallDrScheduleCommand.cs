@@ -25,7 +25,7 @@ namespace ZabbixDR.Commands.Schedules;
 /// has no systemd, cron starts them, and nothing is made up for; a warning says so. On Windows, they are tasks of
 /// the Task Scheduler.</para>
 /// <para>No backup starts while a recovery run holds the node. After a backup, old ones expire by the retention. But
-/// the backups before one with page errors stay until that one expires too. A scheduled backup does not estimate the
+/// nothing expires if a backup with page errors would become the oldest. A scheduled backup does not estimate the
 /// free space and does not look for a second primary, as Invoke-PgBackRestBackup does.</para>
 /// <para>A warning names each older cron job that backs up the same: in /etc/crontab, /etc/cron.d and the users'
 /// crontabs, also through a script. They stay unless you add -RetireCronJob.</para>
