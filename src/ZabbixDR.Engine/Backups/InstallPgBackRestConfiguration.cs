@@ -214,12 +214,13 @@ public sealed class InstallPgBackRestConfiguration
         var losses = new ConfigurationLosses(ConfigurationText.Parse(sources.Whole ?? ""), after, settings.Stanza);
         if (losses.Removed(entries) is [_, ..] removed)
         {
-            yield return $"the new {sources.Path} drops settings that the topology does not have: "
+            yield return $"the new {sources.Path} removes or resets settings that the topology does not have: "
                 + $"{SafeText.Of(string.Join(", ", removed))}. -Merge keeps those that still apply.";
         }
 
         var own = settings.Repositories.Where(one => entries.Any(entry => entry.Name == $"repo{one.Number}-path"));
-        foreach (var change in own.SelectMany(one => losses.OfRetention(one.Number)))
+        var changes = own.SelectMany(one => losses.OfLocation(one.Number).Concat(losses.OfRetention(one.Number)));
+        foreach (var change in changes)
         {
             yield return change;
         }

@@ -6,6 +6,8 @@ namespace ZabbixDR.Engine.PgBackRest.Config;
 /// <param name="stanza">The stanza.</param>
 internal sealed class ConfigurationLosses(ConfigurationText before, ConfigurationText after, string stanza)
 {
+    private static readonly string[] s_location = ["s3-bucket", "azure-container", "gcs-bucket", "sftp-host", "path"];
+
     /// <summary>The options that are removed, or that get the module's default: <c>[global] exclude</c>.</summary>
     /// <param name="entries">The options of the topology, which replace the host's on purpose.</param>
     public IReadOnlyList<string> Removed(IReadOnlyList<ConfigurationEntry> entries) =>
@@ -35,6 +37,26 @@ internal sealed class ConfigurationLosses(ConfigurationText before, Configuratio
         {
             yield return $"{name} keeps the WAL of only {@new.ArchiveText} (repo{repository}-retention-archive). "
                 + "Older backups allow no point-in-time recovery.";
+        }
+    }
+
+    /// <summary>The changes that point a repository of a configured stanza to another place.</summary>
+    public IEnumerable<string> OfLocation(int repository)
+    {
+        // A package's sample file has a path too, but no stanza, and so no backups that could be left behind.
+        if (!before.Options.Any(option => option.Section == stanza))
+        {
+            yield break;
+        }
+
+        foreach (var name in s_location.Select(option => $"repo{repository}-{option}"))
+        {
+            if (before.InEffect(stanza, null, name) is { } old && after.InEffect(stanza, null, name) is { } @new
+                && old.TrimEnd('/') != @new.TrimEnd('/'))
+            {
+                yield return SafeText.Of($"{name} changes from {old} to {@new}. The backups do not move with it, "
+                    + "and archiving fails until the new place has the stanza. Check the value in the topology file.");
+            }
         }
     }
 

@@ -89,6 +89,19 @@ public sealed class ConfigurationMergeTests
         Assert.Contains("loses its retention of 30 days", losses.OfRetention(1).Single(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("[global]\nrepo1-path=/old\n[main]\npg1-path=/data\n", "repo1-path changes from /old to /backup")]
+    [InlineData("[main]\nrepo-path=/old\n", "repo1-path changes from /old to /backup")]
+    [InlineData("[main]\nrepo1-path=/backup/\n", null)]
+    [InlineData("[global]\nrepo1-path=/var/lib/pgbackrest\n", null)]
+    [InlineData("", null)]
+    public void Another_path_for_the_repository_of_a_configured_stanza_is_a_warning(string host, string? expected)
+    {
+        var losses = new ConfigurationLosses(ConfigurationText.Parse(host), Merge(host, s_plain), "main");
+
+        Assert.Equal(expected, losses.OfLocation(1).SingleOrDefault()?.Split(". ")[0]);
+    }
+
     [Fact]
     public void A_change_of_the_unit_is_a_warning_and_no_removal()
     {
