@@ -60,6 +60,13 @@ internal static class DynamicArchiving
             (postgresql[section] ??= new JsonObject())[name] = value;
     }
 
+    /// <summary>Whether an archive_command that may feed another archive would be replaced.</summary>
+    public static bool ReplacesOtherArchiver(JsonObject configuration, ArchivingTarget target) => RoleSections
+        .Prepend(RecoverySettings.Parameters)
+        .Select(section => Text(configuration, "postgresql", section, "archive_command") ?? "")
+        // A placeholder such as /bin/true is not told the name of the segment, so it archives nothing.
+        .Any(command => command.Contains('%', StringComparison.Ordinal) && !target.IsPush(command));
+
     private static IEnumerable<(string Name, JsonNode Value)> Corrections(
         Func<string, string?> current, ArchivingTarget target)
     {

@@ -86,6 +86,12 @@ public sealed class EnableWalArchiving
         var desired = DynamicArchiving.Of(current, target, [.. nodes.Select(one => one.Patroni)]);
         var after = PatroniPatch.Between(current, desired).Result;
         var warnings = CheckNodes(nodes, target, current, after);
+        if (DynamicArchiving.ReplacesOtherArchiver(current, target))
+        {
+            warnings.Add("The present archive_command is replaced. If it feeds another backup tool or stanza, "
+                + "that one gets no more WAL.");
+        }
+
         var configuration = await ConfigurePatroni.PrepareAsync(deployment, desired, cancellation)
             .ConfigureAwait(false);
         return new EnableWalArchiving(deployment, request, target, leader, configuration, pending)
@@ -375,7 +381,7 @@ public sealed class EnableWalArchiving
     private static DrException ArchivingUnprepared(List<DrException> failures) => DrException.Of(
         DrErrorKind.Precondition,
         failures.Count == 1 ? failures[0].Node : null,
-        "Preparing to turn WAL archiving on",
+        "Preparing WAL archiving",
         string.Join("; ", failures.Select(failure => failure.Message.TrimEnd('.'))),
         "Nothing was changed on any node. Correct this, then run the command again.");
 

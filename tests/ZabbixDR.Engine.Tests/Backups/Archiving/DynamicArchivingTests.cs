@@ -29,6 +29,21 @@ public sealed class DynamicArchivingTests
     }
 
     [Theory]
+    [InlineData("parameters", "wal-g wal-push %p", true)]
+    [InlineData("parameters", "pgbackrest --stanza=other archive-push %p", true)]
+    [InlineData("parameters_primary", "cp pg_wal/%f /archive", true)]
+    [InlineData("parameters", "/usr/bin/pgbackrest --stanza=main archive-push %p", false)]
+    [InlineData("parameters", "cd .", false)]
+    [InlineData("parameters", null, false)]
+    public void Another_archiver_is_told_from_a_placeholder(string section, string? command, bool isOther)
+    {
+        var configuration = Complete();
+        configuration["postgresql"]![section] = new JsonObject { ["archive_command"] = command };
+
+        Assert.Equal(isOther, DynamicArchiving.ReplacesOtherArchiver(configuration, s_target));
+    }
+
+    [Theory]
     [InlineData("archive_mode", "true", "on")]
     [InlineData("archive_mode", "\"off\"", "on")]
     [InlineData("archive_timeout", "0", "60")]
