@@ -6,7 +6,7 @@ internal sealed class TransactionFilter(TransactionSearch search)
 {
     /// <summary>Selects by what the WAL says.</summary>
     /// <param name="all">The transactions.</param>
-    /// <param name="messages">Receives a warning if a table could not be compared, because it has no name.</param>
+    /// <param name="messages">Is told if a table has no name to compare, or if only other tables were changed.</param>
     public IReadOnlyList<PgWalTransaction> ByChanges(
         IEnumerable<PgWalTransaction> all, IProgress<OperationMessage>? messages)
     {
@@ -19,6 +19,11 @@ internal sealed class TransactionFilter(TransactionSearch search)
                 + $"Transactions left out for this reason: {NameList.Of(nameless, most: 5)}. "
                 + $"To list the drops: Find-PgRecoveryTarget -After '{search.After:u}' | Where-Object IsDestructive";
             messages?.Report(new OperationMessage(IsWarning: true, warning));
+        }
+        else if (!byTable[true].Any() && TablesOf(byTable[false]) is [_, ..] others)
+        {
+            var notice = $"No transaction matches -Table. The others changed {NameList.Of(others, most: 5)}.";
+            messages?.Report(new OperationMessage(IsWarning: false, notice) { IsNotice = true });
         }
 
         return [.. byTable[true]];
@@ -39,6 +44,14 @@ internal sealed class TransactionFilter(TransactionSearch search)
                     [.. one.Changes.OrderByDescending(IsAsked).ThenByDescending(change => IsHosts(change, tables))],
                 Activity = tables is null ? null : ZabbixWords.Of(one, tables, search.Name ?? (_ => false)),
             }),
+    ];
+
+    // The table that lost the most rows is the likeliest one behind a mistyped name.
+    private static List<string> TablesOf(IEnumerable<PgWalTransaction> transactions) =>
+    [
+        .. transactions.SelectMany(one => one.Changes)
+            .OrderBy(change => change.Fate == PgRelationFate.Kept).ThenByDescending(change => change.Deleted)
+            .Select(change => change.Table).Distinct(),
     ];
 
     private static bool IsCreation(PgWalTransaction transaction) =>

@@ -38,6 +38,19 @@ public sealed class ZabbixTransactionTests
         Assert.Empty(other);
     }
 
+    [Theory]
+    [InlineData("itmes", "No transaction matches -Table. The others changed public.items, public.hosts.")]
+    [InlineData("items", null)]
+    public void A_search_for_a_mistyped_table_names_the_changed_tables(string table, string? expected)
+    {
+        var messages = new Collected<OperationMessage>();
+
+        new TransactionFilter(s_search with { Table = name => name == table })
+            .ByChanges([Transaction(7, 0, "hosts:1"), Transaction(8, 1, "items:9 hosts:2")], messages);
+
+        Assert.Equal(expected, messages.SingleOrDefault(message => message.IsNotice && !message.IsWarning)?.Text);
+    }
+
     [Fact]
     public void A_search_for_a_dropped_table_names_the_transaction_and_the_command_that_finds_it()
     {
