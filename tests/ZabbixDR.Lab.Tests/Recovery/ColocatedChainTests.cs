@@ -3,6 +3,7 @@ namespace ZabbixDR.Lab.Tests;
 [Collection(LabTestGroup.Name)]
 [Trait(TestRun.GenerationTrait, "colocated")]
 [Trait("Category", "Campaign")]
+[Trait(TestMethod.MinutesTrait, "15")]
 public sealed class ColocatedChainTests(LabFixture fixture) : RecoveryChain(fixture)
 {
     private const string Refusal = "NewAddressNotAccepted";

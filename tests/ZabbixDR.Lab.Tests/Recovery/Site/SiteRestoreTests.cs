@@ -4,6 +4,7 @@ namespace ZabbixDR.Lab.Tests;
 
 /// <summary>A site that is destroyed while Zabbix' database takes writes, and rebuilt on new hosts.</summary>
 [Collection(LabTestGroup.Name)]
+[Trait(TestMethod.MinutesTrait, "15")]
 public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
 {
     private const string Writer = "zbx-siteB";
@@ -123,8 +124,10 @@ public sealed class SiteRestoreTests(LabFixture fixture) : IAsyncLifetime
         Assert.Equal("disabled", (await ShellAsync("etcd-1", "systemctl is-enabled nftables || :")).Trim());
     }
 
+    // On reference, etcd has a YAML file and Restart=always, so it keeps starting from the run's copy of that file.
     [Fact]
     [Trait("Category", "Campaign")]
+    [Trait(TestRun.GenerationTrait, "reference")]
     public async Task Missing_packages_are_told_first_and_then_a_run_that_is_killed_again_and_again_is_resumed()
     {
         await LoseAsync();
