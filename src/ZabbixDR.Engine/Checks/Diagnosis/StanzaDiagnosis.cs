@@ -177,7 +177,7 @@ internal sealed class StanzaDiagnosis : ICheck
         }
 
         var state = await context.StateAsync(StateParts.ServerRoles, cancellation).ConfigureAwait(false);
-        var hasStandby = state.Servers.Any(server => server.Postgres.Status is { IsInRecovery: true });
+        var hasStandby = state.Servers.Any(server => server.Postgres is { Failure: null, Status.IsInRecovery: true });
         var isNamed = configuration.Text.Options
             .Count(option => option.Name.Split('-') is [['p', 'g', ..], "path"]) > 1;
         var reason = hasStandby ? "it names no other server (pg2-host)" : "no standby answers";

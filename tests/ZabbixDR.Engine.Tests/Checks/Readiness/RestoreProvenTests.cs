@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
+using ZabbixDR.Engine.Tests.Observation;
 
 namespace ZabbixDR.Engine.Tests.Checks.Readiness;
 
@@ -22,6 +23,13 @@ public sealed class RestoreProvenTests
         Assert.Equal(CheckStatus.Pass, Evaluate(("a", Drill(0, s_database)), ("b", s_failed)).Status);
         Assert.Null(new DrillRecords([("b", s_failed)], []).PassedAt(s_database));
     }
+
+    [Theory]
+    [InlineData(SampleDeployment.Database, SampleDeployment.A)]
+    [InlineData(SampleDeployment.Database, SampleDeployment.B)]
+    [InlineData(null, SampleDeployment.A, SampleDeployment.B)]
+    public void The_running_database_is_that_of_a_server_that_answers(string? expected, params string[] lost) =>
+        Assert.Equal(expected, DrillRecords.DatabaseOf(new SampleDeployment().Without(lost)));
 
     [Theory]
     [InlineData(1, "6", false)]

@@ -12,7 +12,7 @@ internal sealed record DrillRecords(
 {
     /// <summary>The system identifier of the running database; null if no server tells it.</summary>
     public static string? DatabaseOf(DeploymentState state) => state.Servers.OrderBy(one => one != state.Primary)
-        .Select(one => one.Postgres.Status?.SystemIdentifier).FirstOrDefault(known => known is not null);
+        .FirstOrDefault(one => one.Postgres.Failure is null)?.Postgres.Status!.SystemIdentifier;
 
     /// <summary>The drill that counts for a database: its newest one, passed or failed.</summary>
     public (string? Node, ProvenRestore? Drill) Newest(string? database) =>
