@@ -36,6 +36,11 @@ public sealed class HostSchedule
     /// <summary>Whether nothing has to be changed.</summary>
     public bool IsRight => Touched.Count == 0 && _files.All(file => file.IsRight);
 
+    /// <summary>What the host's scheduler cannot do.</summary>
+    public IEnumerable<string> Limits => _timers is CronTimers
+        ? [$"{Node.Name} has no systemd, so cron starts the jobs. It skips a run that is due while the host is off."]
+        : [];
+
     /// <summary>What would change, one line for each file and timer.</summary>
     public IEnumerable<string> Changes =>
     [
@@ -133,17 +138,12 @@ public sealed class HostSchedule
         return With(wanted.Zip(_files, (file, old) => _timers.Compared(file, old.Found)), isChosen);
     }
 
-    /// <summary>Tries the wanted jobs in their own environment, and says why one would fail or miss a run.</summary>
-    public async Task<IReadOnlyList<string>> TryAsync(CancellationToken cancellation)
-    {
-        var obstacles = await new JobTrial(_deployment, _host, [.. Jobs.Select(job => job.Job).Where(IsWanted)])
+    /// <summary>Tries the wanted jobs in their own environment, and says why one would fail.</summary>
+    public Task<IReadOnlyList<string>> TryAsync(CancellationToken cancellation) =>
+        new JobTrial(_deployment, _host, [.. Jobs.Select(job => job.Job).Where(IsWanted)])
         {
             Replaced = [.. Touched.Select(job => job.Job)],
-        }.RunAsync(cancellation).ConfigureAwait(false);
-        return _timers is CronTimers && !IsRight
-            ? [.. obstacles, $"{Node.Name} has no systemd. cron starts the jobs, and makes up for no missed run."]
-            : obstacles;
-    }
+        }.RunAsync(cancellation);
 
     /// <summary>The same schedule, to be removed.</summary>
     /// <param name="isChosen">Whether to remove a job. The others stay, with the program that all share.</param>

@@ -248,7 +248,7 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         // As sd_booted(3) sees it. systemd's files are back before it is asked again.
         await Lab.ExecCheckedAsync(Management, "mv", "/run/systemd/system", "/run/systemd/away");
         var soon = (await Lab.ExecCheckedAsync(Management, "date", "-d", "2 minutes", "+%H:%M")).Output.Trim();
-        await InstallJobAsync($"\"{soon}\"");
+        Assert.Matches(@"(?m)^(?!.*WARNING).* has no systemd", await InstallJobAsync($"\"{soon}\""));
         await SnapshotComesAsync();
         await Wait.UntilAsync("its success", s_patience, async _ =>
         {
@@ -275,11 +275,13 @@ public sealed class ScheduleTests(LabFixture fixture) : IAsyncLifetime
         Assert.Equal("", await LeftAsync(Management));
     }
 
-    private async Task InstallJobAsync(string time)
+    private async Task<string> InstallJobAsync(string time)
     {
         const string Others = "configuration: never, restore-drill: never, readiness: never";
         await _management.AddToTopologyAsync($"schedule: {{ etcd-snapshot: {time}, {Others} }}");
-        Assert.DoesNotContain("would fail", await _management.RunAsync($"Install-DrSchedule {Here} -Confirm:$false"));
+        var said = await _management.RunAsync($"Install-DrSchedule {Here} -Confirm:$false");
+        Assert.DoesNotContain("would fail", said);
+        return said;
     }
 
     private Task SnapshotComesAsync() => Wait.UntilAsync(

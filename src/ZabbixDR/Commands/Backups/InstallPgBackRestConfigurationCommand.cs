@@ -19,8 +19,8 @@ namespace ZabbixDR.Commands.Backups;
 /// repository, nothing is written (RepositoryNotOpened).</para>
 /// <para>Options for which the topology has no key stay, such as the address and the keys of a repository on Azure, GCS
 /// or SFTP. The type of such a repository is never changed (RepositoryTypeDiffers).</para>
-/// <para>A warning names each setting that the node would lose, a retention that changes between days and backups, and
-/// a PGBACKREST_ variable that overrides the file.</para>
+/// <para>A warning names each setting that the node would lose, a retention that changes between days and backups,
+/// a repository that gets another path or bucket, and a PGBACKREST_ variable that overrides the file.</para>
 /// <para>A copy of the old file stays beside the new one. The new file belongs to the database user and has mode 0640.
 /// A second run changes nothing.</para>
 /// <para>Repository hosts come first, because the other nodes reach the repository through them. They connect with

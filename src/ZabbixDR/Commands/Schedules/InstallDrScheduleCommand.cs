@@ -22,8 +22,8 @@ namespace ZabbixDR.Commands.Schedules;
 /// <para>It first tries what each job needs in its own environment: secrets, the SSH login, directories, programs and
 /// repositories. A warning names what would fail, and the job is installed all the same.</para>
 /// <para>systemd starts the jobs, and makes up for a run that was due while the host was off. If the management host
-/// has no systemd, cron starts them, and nothing is made up for; a warning says so. On Windows, they are tasks of
-/// the Task Scheduler.</para>
+/// has no systemd, cron starts them, and nothing is made up for. On Windows, they are tasks of the Task
+/// Scheduler.</para>
 /// <para>No backup starts while a recovery run holds the node. After a backup, old ones expire by the retention. But
 /// nothing expires if a backup with page errors would become the oldest. A scheduled backup does not estimate the
 /// free space and does not look for a second primary, as Invoke-PgBackRestBackup does.</para>
@@ -88,6 +88,7 @@ public sealed class InstallDrScheduleCommand : ScheduleCmdlet
         else if (AskToChange(schedule.Node.Name, ActionOf("Install scheduled jobs", schedule)) is { } permit)
         {
             Report(await schedule.RunAsync(permit, cancellation));
+            schedule.Limits.ToList().ForEach(SayLast);
             SayArchiveIsOutdated();
         }
         else
