@@ -130,8 +130,11 @@ public sealed class UndoTests : IAsyncLifetime
         await IsAsBeforeAsync(undo.Id);
     }
 
+    // In failsafe mode, Patroni demotes the primary only after the run has frozen the standby. An undo during that
+    // restart is refused, so this needs a lab whose primary is demoted beforehand.
     [Fact]
     [Trait("Category", "Campaign")]
+    [Trait(TestRun.GenerationTrait, "plain")]
     public async Task Where_there_was_no_data_before_Patroni_is_let_go_on_and_etcd_is_not_started_empty()
     {
         foreach (var member in s_members)
