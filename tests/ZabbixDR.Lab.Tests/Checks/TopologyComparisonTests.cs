@@ -66,7 +66,7 @@ public sealed class TopologyComparisonTests(LabFixture fixture)
                 One(wrong, "pgbackrest.configFile", "pg-siteB"),
                 Files.Replace(" ", " or ", StringComparison.Ordinal),
                 "absent");
-            Assert.Equal(2, wrong.Count);
+            Assert.True(wrong.Count == 2, string.Join('\n', wrong));
         }
         finally
         {

@@ -33,7 +33,16 @@ public static class CompareTopology
             }
 
             var frontends = await LoginTrials.AtFrontendsAsync(deployment, stop.Token).ConfigureAwait(false);
-            foreach (var check in (await members.ConfigureAwait(false)).Concat(frontends))
+            var compared = await members.ConfigureAwait(false);
+
+            // On slow hosts, the SSH logins and the comparison of the nodes can use up the members' time limit. That
+            // must not make a healthy cluster an Error, so it is asked once more, now that nothing competes with it.
+            if (compared.Any(check => check.Status == CheckStatus.Error))
+            {
+                compared = await MemberComparison.RunAsync(deployment, stop.Token).ConfigureAwait(false);
+            }
+
+            foreach (var check in compared.Concat(frontends))
             {
                 yield return check;
             }
