@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
 
@@ -25,7 +26,7 @@ public static class ReadStatus
         await Task.WhenAll(reading, drill, frontends, jobs).ConfigureAwait(false);
         var status = DescribeStatus.Of(await reading.ConfigureAwait(false));
         var (failed, unread) = await jobs.ConfigureAwait(false);
-        var (passedAt, failedAt) = await drill.ConfigureAwait(false);
+        var (passedAt, failedAt, isUnknown) = await drill.ConfigureAwait(false);
         return status with
         {
             FailedJobs = failed,
@@ -33,20 +34,25 @@ public static class ReadStatus
             Elapsed = clock.Elapsed,
             RestoreProvenAt = passedAt,
             RestoreFailedAt = failedAt,
+            IsRestoreUnknown = isUnknown,
             Frontends = await frontends.ConfigureAwait(false),
         };
     }
 
-    private static async Task<(DateTimeOffset? PassedAt, DateTimeOffset? FailedAt)> ReadDrillAsync(
+    private static async Task<(DateTimeOffset? PassedAt, DateTimeOffset? FailedAt, bool IsUnknown)> ReadDrillAsync(
         DeploymentSession deployment, Task<DeploymentState> reading, CancellationToken cancellation)
     {
         var state = await reading.ConfigureAwait(false);
         using var deadline = new Deadline(deployment.Limits().Usual, cancellation);
-        var records = await DrillRecords
-            .ReadAsync(deployment, node => state.Node(node.Name).State == NodeState.Reachable, deadline)
-            .ConfigureAwait(false);
+        var records = await DrillRecords.ReadAsync(deployment, IsReachable, deadline).ConfigureAwait(false);
         var database = DrillRecords.DatabaseOf(state);
         var newest = records.Newest(database).Drill;
-        return (records.PassedAt(database), newest?.FailedChecks is null ? null : newest.StartedAt);
+        var failedAt = newest?.FailedChecks is null ? null : (DateTimeOffset?)newest.StartedAt;
+
+        // The record of a drill is only on the node that ran it. A lost node must not look like a drill that never ran.
+        var isComplete = records.Failures.Count == 0 && DrillRecords.NodesOf(deployment).All(IsReachable);
+        return (records.PassedAt(database), failedAt, newest is null && !isComplete);
+
+        bool IsReachable(INode node) => state.Node(node.Name).State == NodeState.Reachable;
     }
 }

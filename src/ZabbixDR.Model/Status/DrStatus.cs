@@ -82,6 +82,9 @@ public sealed record DrStatus
     /// <summary>The time of the newest restore drill, if it failed.</summary>
     public DateTimeOffset? RestoreFailedAt { get; init; }
 
+    /// <summary>True if no drill was found, and a node that can run one could not be read.</summary>
+    public bool IsRestoreUnknown { get; init; }
+
     /// <summary>The scheduled jobs whose last run failed or was missed, on this machine and on the nodes.</summary>
     public IReadOnlyList<DrSchedule> FailedJobs { get => field.Listed(); init; } = [];
 

@@ -194,7 +194,9 @@ public abstract class RecoveryChain(LabFixture fixture) : IAsyncLifetime, IDispo
         var archived = Rows.Count;
         await ArchiveAsync(await Lab.LeaderAsync());
         await Task.WhenAll(Lab.Plan.Sites.Select(site => Lab.KillAsync(site)));
-        Assert.Null(Assert.Single(Run("Get-DrStatus").As<DrStatus>()).Primary);
+        var status = Assert.Single(Run("Get-DrStatus").As<DrStatus>());
+        Assert.Null(status.Primary);
+        Assert.True(status.IsRestoreUnknown);
         await (replace ?? ReplaceInPlaceAsync)();
 
         var first = Lab.Plan.FirstServer.Name;

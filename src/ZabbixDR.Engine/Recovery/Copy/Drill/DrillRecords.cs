@@ -41,6 +41,11 @@ internal sealed record DrillRecords(
     public IReadOnlyList<string> FailedAmong(IEnumerable<string> checks, string database) =>
         [.. checks.Intersect(Newest(database).Drill?.FailedChecks ?? [])];
 
+    /// <summary>The nodes that can run a drill.</summary>
+    public static IEnumerable<INode> NodesOf(DeploymentSession deployment) => deployment.Topology.PgBackRest is null
+        ? []
+        : deployment.Nodes.With(NodeRole.Postgres).Union(deployment.Nodes.With(NodeRole.Scratch));
+
     /// <summary>Reads each node that can run a drill.</summary>
     public static Task<DrillRecords> ReadAsync(DeploymentSession deployment, CancellationToken cancellation) =>
         JoinAsync(NodesOf(deployment).Select(async Task<Fact<DrillRecords>> (node) =>
@@ -68,8 +73,4 @@ internal sealed record DrillRecords(
             ProvenRestore.ReadAsync(deployment, node, cancellation, passed: false)).ConfigureAwait(false);
         return new([.. both.OfType<ProvenRestore>().Select(drill => (node.Name, drill))], []);
     }
-
-    private static IEnumerable<INode> NodesOf(DeploymentSession deployment) => deployment.Topology.PgBackRest is null
-        ? []
-        : deployment.Nodes.With(NodeRole.Postgres).Union(deployment.Nodes.With(NodeRole.Scratch));
 }
