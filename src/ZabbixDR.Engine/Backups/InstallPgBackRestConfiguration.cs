@@ -53,6 +53,9 @@ public sealed class InstallPgBackRestConfiguration
     /// <summary>The settings that the node loses, and what overrides the new file.</summary>
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 
+    /// <summary>A sentence for each repository that the new file points to another place.</summary>
+    public IReadOnlyList<string> Moves { get; private init; } = [];
+
     /// <summary>Whether the file needs no change, owner and mode included.</summary>
     public bool IsRight { get; }
 
@@ -84,7 +87,8 @@ public sealed class InstallPgBackRestConfiguration
         var sources = await PgBackRestSources.ReadAsync(node, files, user, cancellation).ConfigureAwait(false);
         var wanted = await PgBackRestEntries.OfAsync(deployment, node, cancellation).ConfigureAwait(false);
         var settings = deployment.Topology.PgBackRest!;
-        var own = new HostOptions(ConfigurationText.Parse(sources.Whole ?? ""), settings.Stanza);
+        var before = ConfigurationText.Parse(sources.Whole ?? "");
+        var own = new HostOptions(before, settings.Stanza);
         RequireStorage(deployment.Topology, node, sources.Path, own);
         var entries = WithoutIncluded(node, sources, settings.Stanza, wanted);
         var file = sources.Main is null
@@ -96,11 +100,17 @@ public sealed class InstallPgBackRestConfiguration
         var (variables, _) = await DrException
             .TryAsync(() => PgBackRestEnvironment.FindConflictsAsync(deployment.Topology, node, wanted, cancellation))
             .ConfigureAwait(false);
-        var warnings = Losses(settings, sources, content, wanted)
+        var after = ConfigurationText.Parse($"{content}{sources.Elsewhere}");
+        var losses = new ConfigurationLosses(before, after, settings.Stanza);
+        var repositories = settings.Repositories.Select(one => one.Number)
+            .Where(number => wanted.Any(entry => entry.Name == $"repo{number}-path")).ToList();
+        var warnings = Removals(sources.Path, losses.Removed(wanted))
+            .Concat(repositories.SelectMany(losses.OfRetention))
             .Concat((variables ?? []).Select(variable => $"{variable} overrides {sources.Path}. Remove it."));
         return new InstallPgBackRestConfiguration(deployment, node, sources, file, content)
         {
             Warnings = [.. warnings.Select(warning => $"{node.Name}: {warning}")],
+            Moves = [.. repositories.SelectMany(losses.OfLocation).Select(move => $"{node.Name}: {move}")],
         };
     }
 
@@ -204,25 +214,12 @@ public sealed class InstallPgBackRestConfiguration
         return [.. entries.Where(entry => elsewhere.Find(entry.Section, entry.Name) is null)];
     }
 
-    private static IEnumerable<string> Losses(
-        PgBackRestSettings settings,
-        PgBackRestSources sources,
-        ConfigurationText content,
-        IReadOnlyList<ConfigurationEntry> entries)
+    private static IEnumerable<string> Removals(string path, IReadOnlyList<string> removed)
     {
-        var after = ConfigurationText.Parse($"{content}{sources.Elsewhere}");
-        var losses = new ConfigurationLosses(ConfigurationText.Parse(sources.Whole ?? ""), after, settings.Stanza);
-        if (losses.Removed(entries) is [_, ..] removed)
+        if (removed.Count > 0)
         {
-            yield return $"the new {sources.Path} removes or resets settings that the topology does not have: "
+            yield return $"the new {path} removes or resets settings that the topology does not have: "
                 + $"{SafeText.Of(string.Join(", ", removed))}. -Merge keeps those that still apply.";
-        }
-
-        var own = settings.Repositories.Where(one => entries.Any(entry => entry.Name == $"repo{one.Number}-path"));
-        var changes = own.SelectMany(one => losses.OfLocation(one.Number).Concat(losses.OfRetention(one.Number)));
-        foreach (var change in changes)
-        {
-            yield return change;
         }
     }
 

@@ -86,6 +86,19 @@ public sealed class PgBackRestConfigurationTests(LabFixture fixture)
     }
 
     [Fact]
+    public void Another_repository_path_is_named_once_and_ends_no_script_that_stops_at_warnings()
+    {
+        var topology = fixture.TopologyWith("path: /mnt/backup/pgbackrest", "path: /mnt/backup/elsewhere");
+
+        var run = fixture.Session.Run(
+            "param($t) Install-PgBackRestConfiguration -Merge -WhatIf -WarningAction Stop -Topology $t 6>&1", topology);
+
+        Assert.Matches(
+            @"(?s)^pg-siteA, pg-siteB: repo1-path changes .*/mnt/backup/elsewhere",
+            Assert.Single(run.Require().Output).ToString());
+    }
+
+    [Fact]
     public async Task A_passphrase_that_does_not_open_the_repository_is_refused_and_nothing_is_left_behind()
     {
         var secret = Path.Combine(fixture.Lab.OperatorFolder, "another-pass");

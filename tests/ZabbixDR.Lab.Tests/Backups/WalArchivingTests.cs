@@ -54,9 +54,11 @@ public sealed class WalArchivingTests(LabFixture fixture) : IAsyncLifetime
     public async Task Archiving_that_was_off_is_on_after_one_command_and_a_second_one_changes_nothing()
     {
         await TurnOffAsync();
+        await EditAsync("--apply", "postgresql:\n  parameters:\n    archive_command: wal-g wal-push %p\n");
         var configured = await PatroniAsync("show-config");
         var earlier = fixture.Session.Shown.Count;
-        Assert.Empty(fixture.Session.Run("Enable-PgWalArchiving -Restart -WhatIf").Require().Output);
+        var notice = Assert.Single(fixture.Session.Run("Enable-PgWalArchiving -Restart -WhatIf 6>&1").Require().Output);
+        Assert.StartsWith("This replaces the present archive_command.", notice.ToString(), StringComparison.Ordinal);
         var shown = string.Join('\n', fixture.Session.Shown.Skip(earlier));
         Assert.Contains("postgresql.parameters.archive_mode: (not set) → on", shown, StringComparison.Ordinal);
         Assert.Equal(configured, await PatroniAsync("show-config"));

@@ -54,6 +54,9 @@ public sealed class EnableWalArchiving
     /// <summary>Faults in patroni.yml that do not prevent archiving, each with its remedy.</summary>
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 
+    /// <inheritdoc cref="DynamicArchiving.ReplacesOtherArchiver"/>
+    public bool ReplacesOtherArchiver { get; private init; }
+
     /// <summary>Whether there is nothing to change, and no requested restart is pending.</summary>
     public bool IsDone => _configuration.Changes.Count == 0 && !(_request.Restart && _pending.Count > 0);
 
@@ -86,17 +89,12 @@ public sealed class EnableWalArchiving
         var desired = DynamicArchiving.Of(current, target, [.. nodes.Select(one => one.Patroni)]);
         var after = PatroniPatch.Between(current, desired).Result;
         var warnings = CheckNodes(nodes, target, current, after);
-        if (DynamicArchiving.ReplacesOtherArchiver(current, target))
-        {
-            warnings.Add("The present archive_command is replaced. If it feeds another backup tool or stanza, "
-                + "that one gets no more WAL.");
-        }
-
         var configuration = await ConfigurePatroni.PrepareAsync(deployment, desired, cancellation)
             .ConfigureAwait(false);
         return new EnableWalArchiving(deployment, request, target, leader, configuration, pending)
         {
             Warnings = warnings,
+            ReplacesOtherArchiver = DynamicArchiving.ReplacesOtherArchiver(current, target),
             Nodes = [.. nodes.Select(one => one.Node)],
             RestoreCommands = nodes.ToDictionary(
                 one => one.Node.Node, one => new RecoverySettings(after, one.Patroni).RestoreCommand!.Value),

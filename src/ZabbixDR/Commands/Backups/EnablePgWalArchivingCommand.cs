@@ -84,6 +84,13 @@ public sealed class EnablePgWalArchivingCommand : DeploymentCmdlet
             return;
         }
 
+        // A script may replace the command on purpose. A warning would end it if it stops at warnings.
+        if (archiving.ReplacesOtherArchiver)
+        {
+            Say("This replaces the present archive_command. If it feeds another backup tool or stanza, that one gets "
+                + "no more WAL.");
+        }
+
         var title = $"Turn WAL archiving on in {archiving.Scope}";
         if (AskToChange(archiving.Describe(), "Change this?", title) is not { } permit)
         {

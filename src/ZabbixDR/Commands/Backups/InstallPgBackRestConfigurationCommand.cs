@@ -19,8 +19,9 @@ namespace ZabbixDR.Commands.Backups;
 /// repository, nothing is written (RepositoryNotOpened).</para>
 /// <para>Options for which the topology has no key stay, such as the address and the keys of a repository on Azure, GCS
 /// or SFTP. The type of such a repository is never changed (RepositoryTypeDiffers).</para>
-/// <para>A warning names each setting that the node would lose, a retention that changes between days and backups,
-/// a repository that gets another path or bucket, and a PGBACKREST_ variable that overrides the file.</para>
+/// <para>A warning names each setting that the node would lose, a retention that changes between days and backups, and
+/// a PGBACKREST_ variable that overrides the file. If a repository gets another path or bucket, the command says so
+/// before it writes anything.</para>
 /// <para>A copy of the old file stays beside the new one. The new file belongs to the database user and has mode 0640.
 /// A second run changes nothing.</para>
 /// <para>Repository hosts come first, because the other nodes reach the repository through them. They connect with
@@ -82,11 +83,10 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
                 () => InstallPgBackRestConfiguration.PrepareAsync(Deployment, node, Merge, cancellation)));
         }
 
-        var warnings =
-            from install in prepared.Select(one => one.Install).OfType<InstallPgBackRestConfiguration>()
-            from warning in install.Warnings
-            select ((string?)install.Node.Name, warning);
-        NameList.Merge(warnings).ToList().ForEach(WriteWarning);
+        OfAllNodes(install => install.Warnings).ForEach(WriteWarning);
+
+        // A script may move a repository on purpose. A warning would end it if it stops at warnings.
+        OfAllNodes(install => install.Moves).ForEach(move => Say(move));
         foreach (var one in prepared)
         {
             try
@@ -98,6 +98,14 @@ public sealed class InstallPgBackRestConfigurationCommand : ChangedNodesCmdlet
                 WriteFailure(failure);
             }
         }
+
+        List<string> OfAllNodes(Func<InstallPgBackRestConfiguration, IEnumerable<string>> texts) =>
+        [
+            .. NameList.Merge(
+                from install in prepared.Select(one => one.Install).OfType<InstallPgBackRestConfiguration>()
+                from text in texts(install)
+                select ((string?)install.Node.Name, text)),
+        ];
     }
 
     private async Task InstallAsync(InstallPgBackRestConfiguration install, CancellationToken cancellation)

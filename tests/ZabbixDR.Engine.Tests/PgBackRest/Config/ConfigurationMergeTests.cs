@@ -95,11 +95,26 @@ public sealed class ConfigurationMergeTests
     [InlineData("[main]\nrepo1-path=/backup/\n", null)]
     [InlineData("[global]\nrepo1-path=/var/lib/pgbackrest\n", null)]
     [InlineData("", null)]
-    public void Another_path_for_the_repository_of_a_configured_stanza_is_a_warning(string host, string? expected)
+    public void Another_path_for_the_repository_of_a_configured_stanza_is_named(string host, string? expected)
     {
         var losses = new ConfigurationLosses(ConfigurationText.Parse(host), Merge(host, s_plain), "main");
 
         Assert.Equal(expected, losses.OfLocation(1).SingleOrDefault()?.Split(". ")[0]);
+    }
+
+    [Theory]
+    [InlineData("repo2-s3-bucket")]
+    [InlineData("repo2-azure-container")]
+    [InlineData("repo2-gcs-bucket")]
+    [InlineData("repo2-sftp-host")]
+    public void Another_bucket_or_host_is_named_for_its_repository(string option)
+    {
+        var losses = new ConfigurationLosses(With("old"), With("new"), "main");
+
+        Assert.Equal($"{option} changes from old to new", Assert.Single(losses.OfLocation(2)).Split(". ")[0]);
+        Assert.Empty(losses.OfLocation(1));
+
+        ConfigurationText With(string value) => ConfigurationText.Parse($"[main]\n{option}={value}\n");
     }
 
     [Fact]
