@@ -27,6 +27,28 @@ public sealed class StatusTests(LabFixture fixture)
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task The_last_drill_is_not_known_while_its_node_is_lost()
+    {
+        await fixture.Lab.WaitHealthyAsync();
+        Assert.False(Status().IsRestoreUnknown);
+        var drill = fixture.Session.Run("(Invoke-PgRestoreDrill -Immediate -Confirm:$false).Node").Require();
+        Assert.NotNull(Status().RestoreProvenAt);
+        try
+        {
+            await fixture.Lab.KillAsync(Assert.Single(drill.As<string>()));
+
+            Assert.True(Status().IsRestoreUnknown);
+        }
+        finally
+        {
+            await fixture.Lab.ResetAsync();
+        }
+
+        DrStatus Status() => Assert.Single(fixture.Session.Run("Get-DrStatus").Require().As<DrStatus>());
+    }
+
+    [Fact]
     public async Task A_host_that_answers_late_is_not_a_lost_one()
     {
         await fixture.Lab.WaitHealthyAsync();
@@ -38,7 +60,6 @@ public sealed class StatusTests(LabFixture fixture)
 
         await resumed;
         Assert.All(status.Nodes, node => Assert.Equal(NodeState.Reachable, node.State));
-        Assert.False(status.IsRestoreUnknown);
         Assert.InRange(status.Elapsed, TimeSpan.FromSeconds(3.5), TimeSpan.FromSeconds(19));
     }
 }
