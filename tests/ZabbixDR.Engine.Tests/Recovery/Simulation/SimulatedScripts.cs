@@ -80,8 +80,11 @@ internal static class SimulatedScripts
         const BindingFlags Static = BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
         var engine = typeof(AsOwner).Assembly;
         var files = engine.GetManifestResourceNames().Where(name => name.EndsWith(".sh", StringComparison.Ordinal));
+
+        // coverlet adds a type whose constants have no value. Reading one throws, so only the engine's own types count.
         var constants =
             from type in engine.GetTypes()
+            where type.FullName!.StartsWith("ZabbixDR.", StringComparison.Ordinal)
             from field in type.GetFields(Static)
             where field.IsLiteral && field.FieldType == typeof(string)
             select ($"{type.Name}.{field.Name}", (string)field.GetRawConstantValue()!);
