@@ -78,7 +78,7 @@ public static class SocketRelay
         }
         catch (DrException failure) when (NodeErrors.IsProgramMissing(failure))
         {
-            return await ByAsync("bash", "--norc", "-c", EmbeddedText.Read("tcp-relay.sh"), "zabbixdr")
+            return await ByAsync("bash", "--norc", "-p", "-c", EmbeddedText.Read("tcp-relay.sh"), "zabbixdr")
                 .ConfigureAwait(false);
         }
 

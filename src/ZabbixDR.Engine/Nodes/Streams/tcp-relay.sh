@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Does the work of socket-relay.py for the host $1, the port $2 and the optional limit $3, on a node without python3.
 if [ -n "${3-}" ]; then
-    timeout "$3" bash --norc -c ": <>\"/dev/tcp/\$0/\$1\"" "$1" "$2" 2>/dev/null
+    timeout "$3" bash --norc -p -c ": <>\"/dev/tcp/\$0/\$1\"" "$1" "$2" 2>/dev/null
     if [ $? -eq 124 ]; then
         echo timed out
         exit 1

@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Plans;
 
@@ -33,6 +34,11 @@ public static class AssumedFailover
         var request = new FailoverRequest(candidate.Next.Node.Site, [lost], candidate.NeedsForce);
         var plan = Draft(deployment, state, repair, lost, run).ToPlan(deployment, run, request);
         await PlanPrerequisites.TryAsync(deployment, plan, null, cancellation).ConfigureAwait(false);
+
+        // The lost hosts are on, and sshd penalizes connections without a login. So the probe runs without ports.
+        var silent = deployment.Nodes.All.Where(node => !IsLeft(state, node.Name, lost) || !state.Answers(node.Name));
+        FencedMember[] off = [.. silent.Select(node => new FencedMember(node.Name, []))];
+        await FencedMember.FindAnswerAsync(deployment, off, cancellation).ConfigureAwait(false);
         return plan;
     }
 

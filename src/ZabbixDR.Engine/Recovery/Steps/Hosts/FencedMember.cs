@@ -13,14 +13,16 @@ internal sealed record FencedMember(string Name, IReadOnlyList<string> Doors)
 
     // A reachable host answers within milliseconds, a host without power never. Bash opens the connections (bash(1),
     // REDIRECTION, /dev/tcp). A name has its own limit: each DNS server that is lost with its site costs 5 s.
+    // Under sshd, bash -c reads .bashrc, which may print, wait or exit. --norc prevents that, and -p ignores BASH_ENV.
     private const string Script =
         """
-        command -v bash >/dev/null && command -v timeout >/dev/null || exit 3
+        timeout 60 bash --norc -p -c : || exit 3
         found() { timeout $((limit * 6)) getent ahosts "$1" | sed -n 's/ *STREAM.*//p' | grep . || echo "$1"; }
         for door; do
             found "${door%:*}" | {
                 while read -r host; do
-                    timeout "$limit" bash -c ': <>"/dev/tcp/$0/$1"' "$host" "${door##*:}" 2>/dev/null && echo "$door" &
+                    timeout "$limit" bash --norc -p -c ': <>"/dev/tcp/$0/$1"' "$host" "${door##*:}" 2>/dev/null &&
+                        echo "$door" &
                 done
                 wait
             } &
@@ -56,9 +58,12 @@ internal sealed record FencedMember(string Name, IReadOnlyList<string> Doors)
     public static async Task<(string Member, string Seen)?> FindAnswerAsync(
         DeploymentSession deployment, IReadOnlyCollection<FencedMember> members, CancellationToken cancellation)
     {
-        var doors = members.SelectMany(member => member.Doors).Distinct(StringComparer.Ordinal);
+        var doors = members.SelectMany(member => member.Doors).Distinct(StringComparer.Ordinal).ToList();
         var limit = (int)deployment.Limits().Scale(TimeSpan.FromSeconds(2)).TotalSeconds;
-        var probe = new ObservingCommand("sh", ["-c", $"limit={limit}\n{Script}", "sh", .. doors]);
+        var probe = new ObservingCommand("sh", ["-c", $"limit={limit}\n{Script}", "sh", .. doors])
+        {
+            Title = "a script that tries the ports of fenced hosts with bash and timeout",
+        };
         (string, string)? answer = null;
         var others = deployment.Nodes.All.Where(node => members.All(member => member.Name != node.Name)).ToList();
         var probes = others.ForEachAsync(
@@ -76,7 +81,7 @@ internal sealed record FencedMember(string Name, IReadOnlyList<string> Doors)
                 silent.Add(outcome.Failure);
             }
 
-            if (outcome.Value?.Lines is [{ Length: > 0 } open, ..])
+            if (outcome.Value?.Lines.FirstOrDefault(doors.Contains) is { } open)
             {
                 var found = members.First(member => member.Doors.Contains(open));
                 answer ??= (found.Name, $"{outcome.Node.Name} reaches {open}");
