@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using System.Reflection;
 using ZabbixDR.Completers;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy;
@@ -57,6 +58,21 @@ public abstract class ZabbixUndoCmdlet : DeploymentCmdlet, ICopyParameters
     /// </summary>
     [Parameter, Alias("TimeLimit"), Duration(IsLimit = true)]
     public TimeSpan Timeout { get; set; } = CopyRequest.DefaultTimeLimit;
+
+    /// <summary>Short for -Verbose.</summary>
+    [Parameter(DontShow = true)]
+    public SwitchParameter V
+    {
+        get;
+        set
+        {
+            // PowerShell prefers a cmdlet's own parameters, so -v would mean -ValuesOnly, and undo nothing. It has no
+            // public way to turn -Verbose on. This sets the property that CommonParameters.Verbose sets.
+            field = value;
+            CommandRuntime?.GetType().GetProperty("Verbose", BindingFlags.Instance | BindingFlags.NonPublic)
+                ?.SetValue(CommandRuntime, value.IsPresent);
+        }
+    }
 
     private protected UndoOptions Options() => new(ICopyParameters.Apply(this, new CopyRequest { IsFull = FullCopy }))
     {
