@@ -71,8 +71,7 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
     [
         Primary is null ? null : ArchiveCurrentWal.Plan(Primary, Postgres, Run) with { For = Chosen },
         VerifyTargetReachable.Plan(Request, recovery.Path),
-        SavePatroniConfiguration.Plan(
-            Target.Node, recovery.EtcdMember, ConfigurationToKeep.Key(deployment), recovery.Configuration, Run),
+        SaveConfiguration(),
     ];
 
     public DrPlanStep? SaveCurrentPasswords() =>
@@ -139,12 +138,13 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
     /// </summary>
     public IEnumerable<DrPlanStep?> StartService() =>
     [
+        SaveConfiguration() is { } saved ? PutConfigurationBack.Plan(saved, recovery.NoOtherLeader.Voters) : null,
         Replicas.Count == 0 ? null : VerifyServersStopped.Plan(Target, Replicas),
         recovery.Off.Count == 0 ? null : VerifyFenced(deployment, recovery.Off),
         recovery.NoOtherLeader,
         UnfenceUnit.Plan(Target.Node, Target.Unit, IsRecovered) with { PointOfNoReturn = true },
         WaitForPrimary.Plan(Target.Node, "its new timeline", recovery.Path.Timeline, NoUndo),
-        VerifyPatroniConfiguration.Plan(
+        recovery.IsConfigurationLost ? null : VerifyPatroniConfiguration.Plan(
             recovery.EtcdMember, ConfigurationToKeep.Key(deployment), recovery.Configuration),
         .. PlanSteps.InParallel([
             .. recovery.Zabbix.Select(DrPlanStep (zabbix) => Request.LeaveZabbixStopped
@@ -193,6 +193,13 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
         recovery.Primary is { } primary ? FencePatroni(primary) : null,
         .. PlanSteps.InParallel(recovery.Servers.Select(server => StopLeftover(server, Postgres))),
     ];
+
+    private SavePatroniConfiguration? SaveConfiguration()
+    {
+        var step = SavePatroniConfiguration.Plan(
+            Target.Node, recovery.EtcdMember, ConfigurationToKeep.Key(deployment), recovery.Configuration, Run);
+        return recovery.IsConfigurationLost ? null : step with { Others = [.. Replicas.Select(one => one.Node.Name)] };
+    }
 
     private SetServicePasswords SetPasswordsOfFiles() => SetServicePasswords.Plan(
         Target.Node, _copy, recovery.Servers.Select(one => one.Node), recovery.Zabbix.Select(one => one.Node));

@@ -22,6 +22,9 @@ public static class PointInTimePlan
 
     internal const StateParts Parts = StateParts.Etcd | StateParts.ServerProcesses;
 
+    private const string CheckConfiguration = "Patroni's dynamic configuration is as old as the backup, because "
+        + "neither etcd nor a server had it. Check it with patronictl show-config.";
+
     /// <summary>
     /// Reads the state of the deployment and makes the plan. Refuses a recovery that cannot succeed. Changes nothing.
     /// </summary>
@@ -32,7 +35,7 @@ public static class PointInTimePlan
     /// <c>RecoveryTargetUnreachable</c>, <c>RecoveryPathAmbiguous</c>, <c>TargetInFuture</c>, <c>OtherDatabase</c>,
     /// <c>PrimaryUnknown</c>, <c>SeveralServersWrite</c>, <c>ClusterPaused</c>, <c>NotAServer</c>,
     /// <c>ServerNotFenced</c>, <c>DataDirectoryUnfit</c>, <c>DataRoomMissing</c>, <c>EtcdHasNoHealthyMember</c>,
-    /// <c>EtcdSplit</c>, <c>PatroniConfigurationUnknown</c>, <c>SectionMissing</c>, <c>LockHeld</c>,
+    /// <c>EtcdSplit</c>, <c>SectionMissing</c>, <c>LockHeld</c>,
     /// <c>TopologyDiffers</c>, and the errors of nodes and servers that do not answer.
     /// </exception>
     public static Task<DrPlan> MakeAsync(
@@ -89,6 +92,7 @@ public static class PointInTimePlan
                 ? $"except history and trends, {facts.Loss.Text}"
                 : facts.Loss.Text,
             Reverts = facts.Reverts,
+            ToDo = recovery.IsConfigurationLost ? [CheckConfiguration] : [],
             Observed = [.. Observe(recovery)],
         };
     }

@@ -5,7 +5,6 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Documents;
-using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
@@ -45,9 +44,11 @@ internal sealed record PointInTimeRecovery(
     public VerifyNoOtherLeader NoOtherLeader { get; init; } =
         VerifyNoOtherLeader.Plan([EtcdMember], Servers.Select(server => server.Node.Name));
 
-    /// <summary>Whether Zabbix can write only once a standby streams.</summary>
-    public bool CommitsNeedStandby =>
-        PatroniWords.IsTrue(JsonNode.Parse(Configuration.Json)?["synchronous_mode_strict"]?.ToString());
+    public bool IsConfigurationLost => Configuration == LastConfiguration.OfBackup;
+
+    /// <summary>Whether Zabbix can write only once a standby streams, or that is not known.</summary>
+    public bool CommitsNeedStandby => IsConfigurationLost
+        || PatroniWords.IsTrue(JsonNode.Parse(Configuration.Json)?["synchronous_mode_strict"]?.ToString());
 
     /// <summary>Whether Patroni lets the primary commit alone before it stops a synchronous standby.</summary>
     public bool ReleasesStandbys => !CommitsNeedStandby
@@ -64,8 +65,7 @@ internal sealed record PointInTimeRecovery(
     public static PointInTimeRecovery Of(DeploymentState state, RecoveryFacts facts, PointInTimeRequest request)
     {
         var (primary, target, member) = ChooseNodes(state, facts.Off, request);
-        var configuration = facts.Configuration
-            ?? throw EtcdFreshErrors.PatroniConfigurationUnknown(DcsKeys.Folder(state.Topology.Patroni!));
+        var configuration = facts.Configuration ?? LastConfiguration.OfBackup;
         if (configuration.IsPaused)
         {
             throw PointInTimeErrors.ClusterPaused();
@@ -119,8 +119,9 @@ internal sealed record PointInTimeRecovery(
         var primary = silent is null
             ? state.RequireAtMostOnePrimary(fenced)?.Name
             : throw PointInTimeErrors.ServerNotFenced(silent);
-        RequireAgreements(state, request.Node ?? primary, hasPrimary: primary is not null);
-        var target = request.Node ?? primary ?? throw PointInTimeErrors.PrimaryUnknown(
+        var chosen = request.Node ?? primary ?? (servers is [var only] ? only.Name : null);
+        RequireAgreements(state, chosen, hasPrimary: primary is not null);
+        var target = chosen ?? throw PointInTimeErrors.PrimaryUnknown(
             servers.Select(server => $"{server.Name}: {PatroniToReplace.Describe(server.Postgres)}"));
         if (!servers.Exists(server => server.Name == target))
         {

@@ -54,7 +54,8 @@ internal sealed record RecoveryFacts(
 
         // If several of them fail, the error of the first is thrown.
         var search = FindRecoveryPath.RunAsync(deployment, request.Search, primary is not null, cancellation);
-        var configuration = ConfigurationToKeep.FindAsync(deployment, member, target.Node, null, cancellation);
+        var targetFirst = nodes.OrderBy(node => node.Name != name);
+        var configuration = LastConfiguration.FindAsync(deployment, member, targetFirst, cancellation);
         var zabbix = Task.WhenAll(deployment.Nodes.With(NodeRole.ZabbixServer).Except(off).Select(ReadZabbixAsync));
         await Task.WhenAll(search, configuration, zabbix).ConfigureAwait(false);
         var (path, loss) = await search.ConfigureAwait(false);

@@ -116,7 +116,8 @@ namespace ZabbixDR.Commands.Recovery;
 public sealed class RestorePgPointInTimeCommand : RecoveryTargetCmdlet
 {
     /// <summary>
-    /// Node to recover on. Default: the server that accepts writes. This server is the leader afterwards.
+    /// Node to recover on. Default: the server that accepts writes, or the only one that is not fenced. This server is
+    /// the leader afterwards.
     /// </summary>
     [Parameter]
     [ArgumentCompleter(typeof(NodeCompleter))]

@@ -24,7 +24,8 @@ public sealed class PointInTimePlanTests
         $"{Prepare} SavePasswords VerifyNoOtherLeader FenceUnit SaveDataInUse {StopServers} {Recover} "
         + $"ExamineRecoveredData {Finish}";
     private const string Start =
-        "VerifyServersStopped VerifyNoOtherLeader UnfenceUnit WaitForPrimary VerifyPatroniConfiguration "
+        "PutConfigurationBack VerifyServersStopped VerifyNoOtherLeader UnfenceUnit WaitForPrimary "
+        + "VerifyPatroniConfiguration "
         + "UnfenceUnit WaitForZabbix TakeFullBackup WaitForReplica VerifyRecoveredData CommitTestMessage EndUnits";
 
     private static readonly PointInTimeRequest s_request =
@@ -109,6 +110,19 @@ public sealed class PointInTimePlanTests
             Draft(Healthy with { Stopped = [A, B] }, s_request with { Node = B }).Steps
                 .TakeWhile(step => !step.PointOfNoReturn),
             step => step is SetServicePasswords);
+
+    [Fact]
+    public void The_only_server_that_is_not_fenced_need_not_be_named() => Assert.Contains(
+        Draft(Healthy.Without(A) with { Stopped = [B] }, off: A).Steps, step => step.Id == $"restore-{B}");
+
+    [Fact]
+    public void If_Patronis_configuration_is_lost_everywhere_that_of_the_backup_counts()
+    {
+        var draft = Draft(Healthy, change: facts => facts with { Configuration = null });
+
+        Assert.DoesNotContain("Configuration", draft.Outline());
+        Assert.Contains("patronictl show-config", Assert.Single(draft.ToDo));
+    }
 
     [Fact]
     public void Two_writing_servers_are_refused() =>

@@ -19,6 +19,7 @@ internal sealed class SimulatedEtcdCalls(SimulatedEtcd etcd, SimulatedNode node,
     private static readonly string[] s_changing =
     [
         nameof(DeleteRangeRequest),
+        nameof(PutRequest),
         nameof(MemberAddRequest),
         nameof(MemberPromoteRequest),
         nameof(MemberRemoveRequest),
@@ -97,6 +98,7 @@ internal sealed class SimulatedEtcdCalls(SimulatedEtcd etcd, SimulatedNode node,
             AuthUserGetRequest user => new AuthUserGetResponse { Header = header, Roles = { user.Name } },
             AuthRoleListRequest => new AuthRoleListResponse { Header = header },
             RangeRequest read => Read(own, header, read),
+            PutRequest put => Put(own, header, put),
             DeleteRangeRequest delete => Delete(own, header, delete.Key.ToStringUtf8()),
             MemberAddRequest add => Add(own, header, new Uri(add.PeerURLs[0]).Host),
             MemberPromoteRequest promote => Promote(own, header, promote.ID),
@@ -140,6 +142,13 @@ internal sealed class SimulatedEtcdCalls(SimulatedEtcd etcd, SimulatedNode node,
             Value = ByteString.CopyFromUtf8(one.Value),
         }));
         return range;
+    }
+
+    private static PutResponse Put(EtcdState own, ResponseHeader header, PutRequest put)
+    {
+        own.Revision++;
+        own.Keys[put.Key.ToStringUtf8()] = put.Value.ToStringUtf8();
+        return new PutResponse { Header = header };
     }
 
     private static DeleteRangeResponse Delete(EtcdState own, ResponseHeader header, string key)

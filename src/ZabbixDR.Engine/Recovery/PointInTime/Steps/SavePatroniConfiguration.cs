@@ -20,6 +20,9 @@ internal sealed record SavePatroniConfiguration : NodeStep
     public required string Configuration { get; init; }
     public required string File { get; init; }
 
+    /// <summary>The other servers. Their copy counts if neither etcd nor the node has the configuration.</summary>
+    public IReadOnlyList<string> Others { get; init; } = [];
+
     /// <param name="node">The node.</param>
     /// <param name="member">The etcd member to read from.</param>
     /// <param name="key">The configuration's key in etcd.</param>
@@ -34,8 +37,8 @@ internal sealed record SavePatroniConfiguration : NodeStep
             Id = "save-configuration",
             Node = node.Name,
             What = $"Save Patroni's dynamic configuration in {file}",
-            Why = "The run does not change the key in etcd. If the key is lost meanwhile, "
-                + "Patroni takes the restored patroni.dynamic.json, which is as old as the backup.",
+            Why = "If etcd has lost the key, the run puts it back from this file. Otherwise "
+                + "Patroni would take the restored patroni.dynamic.json, which is as old as the backup.",
             Commands = [$"(etcd) read {key}", $"(write) {file}"],
             Preparatory = true,
             Idempotent = true,
@@ -60,9 +63,11 @@ internal sealed record SavePatroniConfiguration : NodeStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        if (await ConfigurationToKeep.ReadAsync(Deployment, Member, cancellation).ConfigureAwait(false) is { } now)
+        var servers = Others.Select(RunNodes.Observe).Prepend(Seen);
+        var now = await LastConfiguration.FindAsync(Deployment, Member, servers, cancellation).ConfigureAwait(false);
+        if (now is not null)
         {
-            await NodeFiles.WriteAsync(Changed, File, Encoding.UTF8.GetBytes(now), s_secret, cancellation)
+            await NodeFiles.WriteAsync(Changed, File, Encoding.UTF8.GetBytes(now.Json), s_secret, cancellation)
                 .ConfigureAwait(false);
         }
     }

@@ -40,13 +40,10 @@ internal sealed record ConfigurationToKeep(string Source, string Json)
         Func<Task<EtcdSnapshotCheck>>? snapshot,
         CancellationToken cancellation)
     {
-        if (healthy is not null)
+        if (healthy is not null
+            && await InEtcdAsync(deployment, healthy, cancellation).ConfigureAwait(false) is { } live)
         {
-            var json = await ReadAsync(deployment, healthy, cancellation).ConfigureAwait(false);
-            if (Of($"{Key(deployment)} in etcd", json) is { } live)
-            {
-                return live;
-            }
+            return live;
         }
 
         var platform = await NodePlatform.ReadAsync(first, cancellation).ConfigureAwait(false);
@@ -70,6 +67,10 @@ internal sealed record ConfigurationToKeep(string Source, string Json)
         var content = await snapshot().ConfigureAwait(false);
         return Of("the snapshot", content.Patroni.FirstOrDefault(scope => scope.Path == folder)?.Configuration);
     }
+
+    public static async Task<ConfigurationToKeep?> InEtcdAsync(
+        DeploymentSession deployment, string member, CancellationToken cancellation) =>
+        Of($"{Key(deployment)} in etcd", await ReadAsync(deployment, member, cancellation).ConfigureAwait(false));
 
     /// <summary>The configuration's key in etcd.</summary>
     public static string Key(DeploymentSession deployment) =>
