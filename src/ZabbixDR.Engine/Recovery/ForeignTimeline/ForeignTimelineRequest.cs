@@ -1,4 +1,6 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Runs.Figures;
+using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.ForeignTimeline;
@@ -10,6 +12,14 @@ public sealed record ForeignTimelineRequest(IReadOnlyList<int> Timelines) : Reco
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         ForeignTimelinePlan.MakeAsync(deployment, this, run, cancellation);
+
+    // The primary runs throughout, but the removed timeline may have confirmed commits. The run does not read them.
+    internal override RunFigures Measure(RunHistory history) => base.Measure(history) with { Lost = null };
+
+    internal override IEnumerable<string> ToDo(DrPlan plan) =>
+        from copy in plan.Steps.OfType<CopyTimeline>().DistinctBy(step => step.Timeline)
+        select $"What was committed on timeline {Convert.ToInt32(copy.Timeline, 16)} is not in the cluster. "
+            + $"Enter again what you need of it. Its archived WAL is in {copy.To} on {copy.Node}.";
 
     internal override PlanOutline Outline(DrPlan plan) =>
         new("the cluster's own timelines and backups", PlanOutline.NoDowntime, "only by hand, from the copy")

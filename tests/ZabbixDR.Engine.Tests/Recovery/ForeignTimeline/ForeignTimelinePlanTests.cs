@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.ForeignTimeline;
+using ZabbixDR.Engine.Runs.Journals;
 using static ZabbixDR.Engine.Tests.Observation.SampleDeployment;
 using static ZabbixDR.Engine.Tests.Recovery.SamplePlanning;
 
@@ -23,6 +24,17 @@ public sealed class ForeignTimelinePlanTests
     [Fact]
     public void An_archive_without_a_newer_timeline_has_nothing_to_remove() =>
         Assert.Equal("ForeignTimelineMissing", Refuse(Healthy, s_known));
+
+    [Fact]
+    public void The_result_does_not_say_that_nothing_is_lost()
+    {
+        var file = Path.Combine(AppContext.BaseDirectory, "Released", "fe3f6fba", "finished", "ForeignTimeline.jsonl");
+
+        var run = RunHistory.Merge([(RunHistory.Here, JournalLine.ReadAll(File.ReadAllText(file)))])!.Describe();
+
+        Assert.Equal((TimeSpan.Zero, null), (run.Outage, run.Lost));
+        Assert.Contains(run.ToDo, task => task.Contains("is not in the cluster", StringComparison.Ordinal));
+    }
 
     private static string Refuse(DeploymentState state, ClusterTimeline cluster) =>
         Refusal(() => ForeignTimelinePlan.Draft(

@@ -43,6 +43,25 @@ public sealed class ForeignTimelineSimulationTests : PlanSimulation
         Assert.NotEqual(0, refused);
     }
 
+    [Fact]
+    public async Task A_server_on_that_timeline_keeps_the_history_for_its_rewind_and_archives_nothing_of_it()
+    {
+        const string Status = $"{SimulatedPostgres.Directory}/pg_wal/archive_status";
+        const string Shared = $"{Status}/000000010000000000000002.ready";
+        var world = Create(0);
+        var promoted = world.Node("pg-b");
+        promoted.Units[SimulatedPatroni.Unit].IsActive = false;
+        SimulatedPostgres.In(promoted)!.Timeline = 2;
+        promoted.Files.Write($"{Status}/{History}.ready", "");
+        promoted.Files.Write($"{Status}/000000020000000000000005.ready", "");
+        promoted.Files.Write(Shared, "");
+
+        await new SimulatedRuns(world).LiveAsync(await PlanAsync(world), int.MaxValue);
+
+        Assert.Equal([promoted], world.Nodes.Where(node => node.Files.Has(Fetched)));
+        Assert.Equal([Shared], promoted.Files.In(Status));
+    }
+
     private protected override SimulatedDeployment Create(int seed)
     {
         var world = new SimulatedDeployment(seed);

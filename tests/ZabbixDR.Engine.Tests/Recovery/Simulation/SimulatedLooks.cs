@@ -35,6 +35,8 @@ internal static class SimulatedLooks
             ("find", [var directory, "-mindepth", "1", "-maxdepth", "1", "-printf", _]) =>
                 List(node, directory.TrimEnd('/')),
             ("find", ["/proc", ..]) => Ok(),
+            ("ls", ["--", var folder]) => Ok(string.Concat(
+                node.Files.In(folder).Select(path => $"{path[(folder.Length + 1)..]}\n"))),
             ("sha256sum", ["--zero", "--", var path]) => Ok(
                 Convert.ToHexString(SHA256.HashData(node.Files.Find(path)!.Content!)).ToLowerInvariant()
                     + $"  {path}\0"),
