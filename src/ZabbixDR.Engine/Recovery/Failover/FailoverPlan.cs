@@ -137,6 +137,9 @@ public static class FailoverPlan
             RunHook.DnsUpdate(hooks, failover.Site, run),
             deployment.Topology.NodesWith(NodeRole.ZabbixServer).Any() ? WaitForZabbix.Plan() : null,
             RunHook.Notify(hooks, failover.Site, run),
+
+            // 5. Tell if the fence has not held. A refusal before the promotion would not stop Patroni.
+            fenced.Count == 0 ? null : VerifyMembersFenced.PlanFinal(fenced),
         ];
         return steps.OfType<DrPlanStep>();
     }

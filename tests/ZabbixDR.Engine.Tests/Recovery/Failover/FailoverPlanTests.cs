@@ -18,7 +18,7 @@ public sealed class FailoverPlanTests
             "VerifyMembersFenced CloseLostConnections FenceUnit CopyMember ForceNewCluster RemoveDropIn "
                 + "WaitForEtcdVoters ",
             outline);
-        Assert.EndsWith("FreeLeaderKey PromoteSurvivor WaitForZabbix", outline);
+        Assert.EndsWith("FreeLeaderKey PromoteSurvivor WaitForZabbix VerifyMembersFenced", outline);
     }
 
     [Fact]

@@ -7,6 +7,9 @@ internal sealed record VerifyMembersFenced : RunStep
 {
     public required IReadOnlyList<FencedMember> Members { get; init; }
 
+    /// <summary>Whether the run's work is done, so that a member which is on again is only a warning.</summary>
+    public bool IsFinal { get; init; }
+
     public static VerifyMembersFenced Plan(IReadOnlyCollection<FencedMember> members) => new()
     {
         Id = "verify-fenced",
@@ -21,14 +24,26 @@ internal sealed record VerifyMembersFenced : RunStep
         Members = [.. members],
     };
 
+    public static VerifyMembersFenced PlanFinal(IReadOnlyCollection<FencedMember> members) => Plan(members) with
+    {
+        Id = "verify-still-fenced",
+        Why = "A site that has started during the run can form the old cluster, with a second primary.",
+        IsFinal = true,
+    };
+
     public override IEnumerable<string> LeavesOut() => Members.Select(member => member.Name);
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var answer = await FencedMember.FindAnswerAsync(Deployment, Members, cancellation).ConfigureAwait(false);
-        return answer is var (member, seen)
-            ? throw FencedNodes.FencedNodeAnswers(member, seen)
-            : StepState.Done("none of them accepts a connection");
+        return answer switch
+        {
+            null => StepState.Done("none of them accepts a connection"),
+            var (member, seen) when IsFinal => StepState.Incomplete(
+                $"{member}: it was fenced, but is on again ({seen}). "
+                + "Run Get-DrScenario now: there may be a second primary"),
+            var (member, seen) => throw FencedNodes.FencedNodeAnswers(member, seen),
+        };
     }
 
     public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
