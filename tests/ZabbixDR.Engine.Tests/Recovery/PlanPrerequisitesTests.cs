@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Recovery;
+using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Runs.Prerequisites;
 
@@ -16,6 +17,12 @@ public sealed class PlanPrerequisitesTests
         Assert.Contains(new UnitNeeded("zbx-siteB", "zabbix-server.service"), needs);
         Assert.False(Assert.Single(needs, need => need is PsqlLoginNeeded { Node: "pg-siteA" }).IsOptional);
     }
+
+    [Theory]
+    [InlineData("PointInTime")]
+    [InlineData("ClusterRestore")]
+    public void A_recovery_that_ends_with_a_backup_requires_that_pgBackRest_is_not_stopped(string plan) =>
+        Assert.Contains(PlanPrerequisites.Of(Plan(plan)), need => need is PgBackRestStartNeeded { IsOptional: false });
 
     [Fact]
     public void An_undo_is_never_refused() => Assert.All(

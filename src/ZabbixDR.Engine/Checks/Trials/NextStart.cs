@@ -202,12 +202,9 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
     private static async Task<List<string>> StopFilesAsync(
         DeploymentSession deployment, INode node, CancellationToken stop)
     {
-        var own = await PgBackRestOnNode.ReadAsync(deployment, node, stop).ConfigureAwait(false);
-        var folder = own.Text.InEffect(deployment.PgBackRest.Stanza, "archive-push", "lock-path") ?? "/tmp/pgbackrest";
-        var account = deployment.PgBackRest.UserOn(node.Definition);
-        var names = await NodeFiles.NamesAsync(node, folder, stop, account).ConfigureAwait(false);
-        return [.. names.Intersect(["all.stop", $"{deployment.PgBackRest.Stanza}.stop"]).Select(
-            name => $"the stop file {folder}/{name} blocks archiving and backups until you run pgbackrest start")];
+        var files = await StopFile.FindAsync(deployment, node, "archive-push", stop).ConfigureAwait(false);
+        return files.ConvertAll(
+            file => $"the stop file {file.Path} blocks archiving and backups until you run {file.Start}");
     }
 
     private static Task<CommandResult> RunAsync(

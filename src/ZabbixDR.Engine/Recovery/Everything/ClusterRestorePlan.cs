@@ -163,7 +163,10 @@ public static class ClusterRestorePlan
                 facts.Zabbix.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, PrimaryIsUp))),
 
             // 4. Take a full backup on the new timeline. Then Patroni builds the replicas from it.
-            FinalSteps.BackUp(deployment, backupNode, set.Repository, set.DatabaseSize, run),
+            FinalSteps.BackUp(deployment, backupNode, set.Repository, set.DatabaseSize, run) with
+            {
+                Primary = target.Node.Name,
+            },
             .. PlanSteps.InParallel([
                 .. replicas.Select(server => UnfenceUnit.Plan(server.Node, server.Unit, BuildsReplica)),
                 .. Start(node => replicas.Any(server => server.Node.Name == node.Name)),

@@ -161,6 +161,7 @@ internal sealed class PointInTimePhases(DeploymentSession deployment, PointInTim
     [
         FinalSteps.BackUp(deployment, BackupNode, Set.Repository, Set.DatabaseSize, Run) with
         {
+            Primary = Target.Node.Name,
             MayFail = recovery.IsArchivingBroken,
         },
         .. PlanSteps.InParallel(Replicas.Select(

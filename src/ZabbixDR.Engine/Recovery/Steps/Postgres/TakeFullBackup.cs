@@ -26,6 +26,9 @@ internal sealed record TakeFullBackup : UnitStep
     /// <summary>Whether a failure is only a warning, since archiving failed before the recovery too.</summary>
     public bool MayFail { get; init; }
 
+    /// <summary>The server that is backed up; null if the plan does not name it.</summary>
+    public string? Primary { get; init; }
+
     /// <param name="node">The node where pgBackRest runs: the primary or the repository host.</param>
     /// <param name="command">The backup command.</param>
     /// <param name="repository">The repository's number.</param>
@@ -51,7 +54,13 @@ internal sealed record TakeFullBackup : UnitStep
             Repository = repository,
         };
 
-    public override IEnumerable<Prerequisite> Needs() => [.. base.Needs(), new ProgramNeeded(Node!, User, Command[0])];
+    public override IEnumerable<Prerequisite> Needs() =>
+    [
+        .. base.Needs(),
+        new ProgramNeeded(Node!, User, Command[0]),
+        new PgBackRestStartNeeded(Node!) { IsOptional = MayFail },
+        new PgBackRestStartNeeded(Primary ?? Node!) { IsOptional = MayFail },
+    ];
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
@@ -148,6 +157,11 @@ internal sealed record TakeFullBackup : UnitStep
     /// <error>The full backup after the recovery failed.</error>
     private DrException BackupFailed(UnitReading end, string said)
     {
+        const int StopFileExists = 62;
+        var start = end.ExitCode == StopFileExists
+            ? " Somebody ran pgbackrest stop. On that host, run as pgBackRest's user: "
+                + $"pgbackrest start; pgbackrest start --stanza={Deployment.PgBackRest.Stanza}."
+            : "";
         var exitCode = end.ExitCode is { } code ? $", exit code {code}" : "";
         return DrException.Of(
             DrErrorKind.Remote,
@@ -155,6 +169,6 @@ internal sealed record TakeFullBackup : UnitStep
             What,
             $"{end.State}{exitCode}: {PgBackRestErrors.Printable(said)}",
             "Zabbix runs on the recovered data. "
-                + "Until this backup succeeds, another recovery must start from an older set.");
+                + $"Until this backup succeeds, another recovery must start from an older set.{start}");
     }
 }

@@ -1,0 +1,29 @@
+using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Runs.Prerequisites;
+
+namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
+
+/// <summary>No pgbackrest stop is in effect on a node. Otherwise the run fails after its point of no return.</summary>
+internal sealed record PgBackRestStartNeeded(string Node) : Prerequisite(Node)
+{
+    public override async Task TryAsync(DeploymentSession deployment, CancellationToken cancellation)
+    {
+        // A backup may work although its settings cannot be read here. So only a file that is found refuses the run.
+        var node = deployment.Nodes.Get(Node!);
+        var (files, _) = await DrException.TryAsync(() => StopFile.FindAsync(deployment, node, "backup", cancellation))
+            .ConfigureAwait(false);
+        if (files is [_, ..])
+        {
+            throw PgBackRestStopped(files, deployment.PgBackRest.UserOn(node.Definition));
+        }
+    }
+
+    /// <error>pgbackrest stop would block the backup at the end of a recovery.</error>
+    private DrException PgBackRestStopped(List<StopFile> files, string user) => DrException.Of(
+        DrErrorKind.Precondition,
+        Node,
+        "Checking that the recovered database can be backed up",
+        $"somebody ran pgbackrest stop: {files[0].Path} blocks archiving and backups",
+        $"Nothing was changed. Run as {user} on {Node}: {string.Join("; ", files.Select(file => file.Start))}");
+}
