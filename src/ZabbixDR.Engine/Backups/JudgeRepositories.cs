@@ -52,6 +52,7 @@ public static class JudgeRepositories
             var judge = new RepositoryJudge(stanza, repository, read.Waiting, request.ArchiveDelay, Clock.Now)
             {
                 Sets = sets,
+                HasPrimary = read.Cluster is { Primary: not null } or { IsSplit: true },
             };
             checks.AddRange(judge.Judge());
             if (request.Full)

@@ -32,8 +32,11 @@ internal sealed class RepositoryJudge(
     private const string ContentId = "repository.content";
     private const string Manifest = "backup.manifest";
     private const string Copy = ".copy";
-    private const string TakeFull = "Take a full backup now: Invoke-PgBackRestBackup -Type Full. "
+    private const string TakeFullNow = "Take a full backup now: Invoke-PgBackRestBackup -Type Full. "
         + "Keep the older sets from expiring until it is complete.";
+    private const string RecoverFirst = "No primary was found, so keep every backup set and the servers' data. "
+        + "Get-PgRecoveryWindow shows the backups and WAL that are left, and Get-DrScenario the next step. "
+        + "Take a full backup once a primary runs.";
 
     private readonly Dictionary<string, PgWaitingWal> _waiting =
         (waiting ?? []).ToDictionary(file => file.Name, StringComparer.Ordinal);
@@ -43,6 +46,10 @@ internal sealed class RepositoryJudge(
 
     /// <summary>The labels of the only backup sets whose faults count; null for all faults.</summary>
     public IReadOnlyList<string>? Sets { get; init; }
+
+    public bool HasPrimary { get; init; } = true;
+
+    private string TakeFull => HasPrimary ? TakeFullNow : RecoverFirst;
 
     private bool IsAnySound => content.Backups.Any(backup => backup.HasPageErrors != true);
 
