@@ -38,8 +38,18 @@ internal sealed class FindInWal(DeploymentSession deployment, RecoverySearch sea
             found ??= await FindAsync(window, default, cancellation).ConfigureAwait(false);
         }
 
-        if (search.Timeline is null
-            && await FindOnLeftTimelineAsync(path.Followed[0], cancellation).ConfigureAwait(false) is { } other)
+        var (other, failure) = search.Timeline is null
+            ? await DrException.TryAsync(() => FindOnLeftTimelineAsync(path.Followed[0], cancellation))
+                .ConfigureAwait(false)
+            : default;
+        if (failure is not null)
+        {
+            throw found is null ? failure : failure.With(
+                "This segment is on a timeline that the cluster has left. The current one has the target: "
+                + $"-TargetTimeline {found.Timeline} skips the search of the others.");
+        }
+
+        if (other is not null)
         {
             var what = search.Target.Kind == RecoveryTargetKind.Xid
                 ? "a transaction with that ID"
