@@ -32,6 +32,9 @@ public sealed class DrException : Exception
     /// <summary>The message without the remedy and the last full stop, for an error that lists several.</summary>
     public string Finding => Message[..^Remedy.Length].TrimEnd().TrimEnd('.');
 
+    /// <summary>What came back, without what was tried.</summary>
+    internal string CameBack { get; private init; } = "";
+
     /// <summary>The <see cref="RepairCmdlets"/> that the remedy advises.</summary>
     internal IReadOnlyList<string> AdvisedCmdlets { get; private set; } = [];
 
@@ -77,7 +80,10 @@ public sealed class DrException : Exception
     {
         var finding = SafeText.Of(Lead(tried, node) + cameBack.TrimEnd().TrimEnd('.'));
         var action = SafeText.Of(remedy);
-        return new DrException(id, kind, node, $"{finding}{(finding is [.., '?'] ? "" : ".")} {action}", action, cause);
+        return new DrException(id, kind, node, $"{finding}{(finding is [.., '?'] ? "" : ".")} {action}", action, cause)
+        {
+            CameBack = SafeText.Of(cameBack),
+        };
     }
 
     /// <summary>The start of a message, up to what came back.</summary>
@@ -140,6 +146,7 @@ public sealed class DrException : Exception
         new(Id, Kind, node, message, remedy, InnerException)
         {
             AdvisedCmdlets = AdvisedCmdlets,
+            CameBack = CameBack,
             EndsRun = EndsRun,
             WasConnected = WasConnected,
             IsOfRoute = IsOfRoute,

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.PgBackRest.Info;
+using ZabbixDR.Engine.Runs.Leftovers;
 
 namespace ZabbixDR.Engine.Observation;
 
@@ -54,6 +55,9 @@ public sealed class DeploymentState
     internal ZabbixRules Zabbix => field ??= new ZabbixRules(Part(StateParts.Zabbix, this));
 
     internal Descriptions Descriptions => Readings.Descriptions;
+
+    /// <summary>The locks, blocked units and unfinished data of runs.</summary>
+    internal RunLeftovers Leftovers => Readings.Leftovers;
 
     /// <summary>Where the topology, the running cluster and the backups differ, as far as they were read.</summary>
     internal DeploymentDrift Drift => field ??= new DeploymentDrift(this);

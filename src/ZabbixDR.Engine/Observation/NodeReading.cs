@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
-using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Observation;
@@ -31,9 +30,6 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
     public string? HostName { get; init; }
 
     public Fact<DrLock> Lock { get; init; }
-
-    /// <summary>Why the run that holds the lock can only be abandoned, if its journal here says so.</summary>
-    public string? WhyRunEnded { get; init; }
 
     /// <summary>The units of its roles, as far as they could be read.</summary>
     public IReadOnlyList<ServiceReading> Services { get; init; } = [];
@@ -69,22 +65,14 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
         }
 
         var services = await units.ConfigureAwait(false);
-        var (ended, _) = (await held.ConfigureAwait(false)).Value?.Run is { } run
-            ? await deadline.AskAsync(node.Name, "Reading the journal", stop => WhyEndedAsync(run, stop))
-                .ConfigureAwait(false)
-            : default;
         return new NodeReading(node.Definition, NodeState.Reachable, null)
         {
             IsOn = true,
             Uptime = seen.Uptime,
             HostName = seen.HostName,
             Lock = await held.ConfigureAwait(false),
-            WhyRunEnded = ended is [_, ..] ? SafeText.Of(ended) : null,
             Services = services.Value ?? [],
         };
-
-        async Task<string> WhyEndedAsync(string id, CancellationToken stop) =>
-            (await RunJournals.ReadLastOnAsync(node, id, stop).ConfigureAwait(false))?.WhyRunEnded ?? "";
 
         async Task<bool> AnswersAsync() =>
             (await login.ConfigureAwait(false)).Value is { State: not NodeState.Unreachable }

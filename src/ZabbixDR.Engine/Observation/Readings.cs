@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.PgBackRest.Info;
 using ZabbixDR.Engine.PgBackRest.Repository;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Zabbix;
 
 namespace ZabbixDR.Engine.Observation;
@@ -23,6 +24,9 @@ internal sealed record Readings(DrTopology Topology, DateTimeOffset At)
     public Fact<StanzaContent> Backups { get; init; }
 
     public Descriptions Descriptions { get; init; } = new();
+
+    /// <summary>Advice and the plan that lifts blocks add them.</summary>
+    public RunLeftovers Leftovers { get; init; } = RunLeftovers.None;
 
     /// <summary>The repositories as each server sees them. Only <see cref="ReadRepositoryViews"/> adds them.</summary>
     public IReadOnlyList<RepositoryView> RepositoryViews { get; init; } = [];

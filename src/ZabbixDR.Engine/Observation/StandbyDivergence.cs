@@ -30,18 +30,9 @@ internal static class StandbyDivergence
         DeploymentSession deployment, INode node, CancellationToken cancellation)
     {
         var paths = await ServiceFiles.PathsAsync(deployment.Topology, node, cancellation).ConfigureAwait(false);
-        var read = new ObservingCommand(
-            $"{paths.PostgresBinDirectory}/pg_controldata", "-D", paths.PostgresDataDirectory!)
-        {
-            User = deployment.Topology.Postgres!.User,
-            AcceptedExitCodes = [0, 1],
-        };
-
-        // Of a damaged file, it prints a warning about the CRC, and then whatever the bytes say.
-        var printed = await node.RunAsync(read, cancellation).ConfigureAwait(false);
-        return $"{printed.Output}{printed.Error}".Contains(" CRC ", StringComparison.Ordinal)
-            ? null
-            : ControlFile.Parse(printed.Lines);
+        var (bin, user) = (paths.PostgresBinDirectory!, deployment.Topology.Postgres!.User);
+        return await ControlFile.ReadAsync(node, bin, paths.PostgresDataDirectory!, user, cancellation)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Reads the history of a server's timeline; null if it has no such file.</summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ZabbixDR.Engine.Nodes;
 
 namespace ZabbixDR.Engine.Postgres;
 
@@ -22,6 +23,9 @@ internal sealed record ControlFile(
     /// <summary>Whether it belongs to a primary that was shut down cleanly.</summary>
     public bool IsOfStoppedPrimary => State == WasPrimary;
 
+    /// <summary>Whether the server last ran as a primary, however it ended (DBState in pg_control.h).</summary>
+    public bool IsOfPrimary => State is WasPrimary or "shutting down" or "in production" or "in crash recovery";
+
     /// <summary>The end of the WAL that the server has.</summary>
     public (int Timeline, PgLsn Lsn) End
     {
@@ -42,6 +46,22 @@ internal sealed record ControlFile(
     public bool WroteAfter(int? timeline, PgLsn end) => IsOfStoppedPrimary
         && (timeline ?? Timeline) <= Timeline
         && end.Position / SegmentSize < (Checkpoint.Position / SegmentSize) - 1;
+
+    /// <summary>Reads the control file of a data directory; null if it has no valid one.</summary>
+    public static async Task<ControlFile?> ReadAsync(
+        INode node, string bin, string data, string user, CancellationToken cancellation)
+    {
+        var read = new ObservingCommand($"{bin}/pg_controldata", "-D", data)
+        {
+            User = user,
+            AcceptedExitCodes = [0, 1],
+        };
+
+        // Of a damaged file, it prints a warning about the CRC, and then whatever the bytes say.
+        var printed = await node.RunAsync(read, cancellation).ConfigureAwait(false);
+        var isDamaged = $"{printed.Output}{printed.Error}".Contains(" CRC ", StringComparison.Ordinal);
+        return isDamaged ? null : Parse(printed.Lines);
+    }
 
     /// <summary>Reads the output; null if it has another format.</summary>
     public static ControlFile? Parse(IEnumerable<string> lines)

@@ -24,6 +24,11 @@ internal abstract record NodeStep : RunStep
     /// <summary>Whether its node is the primary once the step is done.</summary>
     public virtual bool MakesPrimary() => false;
 
+    /// <summary>The configuration files that the step replaces.</summary>
+    public virtual IEnumerable<string> ReplacesFiles() => [];
+
+    public override IReadOnlyList<string>? AcceptedPrimaries() => MakesPrimary() ? [Node!] : null;
+
     /// <summary>Whether its service reads a copy of its configuration file, which each start here renews.</summary>
     public virtual bool StartsFromCopy() => false;
 

@@ -6,32 +6,14 @@ namespace ZabbixDR.Engine.Runs;
 /// <summary>Refuses a run whose journal has steps without a type. This version can read it, but not do them.</summary>
 internal static class OutdatedRun
 {
-    /// <exception cref="DrException"><c>PlanOutdated</c>.</exception>
-    public static void RefuseResume(RunHistory history)
-    {
-        if (IsOne(history.Plan))
-        {
-            throw PlanOutdated(history.Plan);
-        }
-    }
-
-    /// <exception cref="DrException"><c>UndoUnknown</c>.</exception>
-    public static void RefuseUndo(RunHistory history)
-    {
-        if (IsOne(history.Plan))
-        {
-            throw UndoUnknown(history);
-        }
-    }
-
-    private static bool IsOne(DrPlan plan) => plan.Steps.Any(step => step is not RunStep);
+    public static bool IsOne(DrPlan plan) => plan.Steps.Any(step => step is not RunStep);
 
     private static string Finding(DrPlan plan) =>
         $"version {plan.ModuleVersion} of the module began it, with steps that this version cannot do. "
         + "Nothing was changed";
 
     /// <error>The plan has a format that this version cannot run.</error>
-    private static DrException PlanOutdated(DrPlan plan) => DrException.Of(
+    public static DrException PlanOutdated(DrPlan plan) => DrException.Of(
         DrErrorKind.InvalidInput,
         null,
         $"Resuming the run {plan.Id}",
@@ -40,7 +22,7 @@ internal static class OutdatedRun
             + $"If you do not have it, Undo-DrRun {plan.Id} -WhatIf lists how to roll back by hand.");
 
     /// <error>The run has a format that this version cannot roll back.</error>
-    private static DrException UndoUnknown(RunHistory history)
+    public static DrException UndoUnknown(RunHistory history)
     {
         var plan = history.Plan;
         var byHand = plan.Steps.Where(history.HasBegun).Reverse()

@@ -21,7 +21,7 @@ internal sealed class PatroniRestartGuard(DeploymentSession deployment, RunNodes
     public async Task<string?> FindObstacleAsync(string node, string unit, CancellationToken cancellation)
     {
         var steps = history.Plan.Steps.OfType<RunStep>().ToList();
-        var leftOut = steps.SelectMany(step => step.LeavesOut()).Where(name => !nodes.IsReached(name)).Append(node);
+        var leftOut = history.LeftOut.Where(name => !nodes.IsReached(name)).Append(node);
         var others = deployment.Nodes.With(NodeRole.Postgres).ExceptBy(leftOut, other => other.Name).ToList();
         if (node != Primary)
         {

@@ -1,70 +1,49 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Runs.Journals;
-using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs;
 
-/// <summary>Finds a run, and decides whether it can be resumed.</summary>
+/// <summary>Finds a run, and refuses it if it must not be resumed.</summary>
 public static class ResumableRun
 {
-    /// <summary>The plan of a run, with only the steps that are not done yet.</summary>
+    /// <summary>The plan of a run, with only the steps that are not done yet, and with what they lose now.</summary>
     /// <exception cref="DrException">
-    /// <c>RunNotFound</c>, <c>RunNeverBegan</c>, <c>RunHasSucceeded</c> if the run holds no lock any more, and
-    /// <c>RunUndone</c>.
+    /// <c>RunNotFound</c>, those of <see cref="RunRefusals"/>, and that of a needed node that does not answer.
     /// </exception>
     public static async Task<PlanSummary> FindRestAsync(
-        DeploymentSession deployment, string run, CancellationToken cancellation) =>
-        PlanSummary.OfRest(await FindAsync(deployment, run, cancellation).ConfigureAwait(false));
-
-    /// <inheritdoc cref="FindRestAsync" path="/exception"/>
-    internal static async Task<RunHistory> FindAsync(
-        DeploymentSession deployment, string run, CancellationToken cancellation)
+        DeploymentSession deployment, ResumeRequest request, CancellationToken cancellation)
     {
-        var (histories, _) = await KnownRuns.ReadAsync(deployment, cancellation).ConfigureAwait(false);
-        var history = histories.FirstOrDefault(one => one.Plan.Id == run) ?? throw KnownRuns.RunNotFound(run);
-        if (history.UndoneBy is { } undo)
-        {
-            throw RunUndone(run, undo);
-        }
-
-        if (history.Describe().Status == DrRunStatus.Abandoned)
-        {
-            throw RunNeverBegan(run);
-        }
-
-        if (history.HasSucceeded
-            && !await DeploymentLock.IsHeldByAsync(deployment, run, cancellation).ConfigureAwait(false))
-        {
-            throw RunHasSucceeded(run);
-        }
-
-        OutdatedRun.RefuseResume(history);
-        return history;
+        var (history, loss) = await FindAsync(deployment, request, cancellation).ConfigureAwait(false);
+        return PlanSummary.OfRest(history, loss?.Text);
     }
 
-    /// <error>Another run rolls this run back, or has done so.</error>
-    internal static DrException RunUndone(string run, string undo) => DrException.Of(
-        DrErrorKind.Precondition,
-        null,
-        $"Checking the run {run}",
-        $"run {undo} undoes it, or has undone it",
-        $"See Get-DrRun {undo}. If that run stopped early, continue it with Resume-DrRun {undo}. "
-            + $"To start a new undo instead, first abandon that run: {LockErrors.Abandon(undo)}");
+    /// <inheritdoc cref="FindRestAsync" path="/exception"/>
+    internal static async Task<(RunHistory History, ResumeLoss? Loss)> FindAsync(
+        DeploymentSession deployment, ResumeRequest request, CancellationToken cancellation)
+    {
+        var found = await ReadLeftovers.AllAsync(deployment, request.Fenced, cancellation).ConfigureAwait(false);
+        var history = found.Find(request.Run) ?? throw KnownRuns.RunNotFound(request.Run);
+        var options = new RunOptions(history, found);
+        if (options.NoResume is { } refusal)
+        {
+            throw refusal;
+        }
 
-    /// <error>The run ended before it changed anything in use, so there is nothing to resume.</error>
-    private static DrException RunNeverBegan(string run) => DrException.Of(
-        DrErrorKind.Precondition,
-        null,
-        $"Resuming the run {run}",
-        "it ended before it changed anything in use, and has released the lock",
-        "Start again with the original command. It makes a new plan from the current state.");
+        var dropped = options.Missing.Intersect(request.Fenced).ToList();
+        if (dropped.Count > 0 && !options.CanDrop(dropped))
+        {
+            throw RunRefusals.RunNeedsNode(request.Run, dropped, options.Advice);
+        }
 
-    /// <error>The run has succeeded, so there is nothing to resume.</error>
-    private static DrException RunHasSucceeded(string run) => DrException.Of(
-        DrErrorKind.Precondition,
-        null,
-        $"Resuming the run {run}",
-        "it has succeeded already",
-        "Get-DrRun shows it.");
+        history = history.Dropping(request.Fenced.Except(history.LeftOut));
+        options.RequireNodesOf(history.StepsLeft);
+        var loss = history is { HasSucceeded: false, Plan.Request: RecoveryRequest recovery }
+            ? await recovery.ReadLossAsync(deployment, history, found, cancellation).ConfigureAwait(false)
+            : null;
+        return loss is { ExceedsConsent: true } && !request.AcceptsLoss
+            ? throw RunRefusals.LossHasGrown(request.Run, loss.Text, options)
+            : (history, loss);
+    }
 }

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Runs.Waits;
@@ -66,7 +67,7 @@ public static class RunControl
 
     /// <summary>Continues a run where its journal ends. The journal may be on this machine or on a node.</summary>
     /// <param name="deployment">The deployment.</param>
-    /// <param name="run">The run's id, as <see cref="KnownRuns.ListAsync"/> returns it.</param>
+    /// <param name="request">The run, and what the operator accepts.</param>
     /// <param name="permit">The user's confirmation.</param>
     /// <param name="onStep">Receives each step when it begins and when it ends.</param>
     /// <param name="messages">Receives the messages of the steps.</param>
@@ -77,13 +78,13 @@ public static class RunControl
     /// </exception>
     public static async Task<DrRun?> ResumeAsync(
         DeploymentSession deployment,
-        string run,
+        ResumeRequest request,
         ChangePermit permit,
         Action<DrStepResult> onStep,
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
-        var history = await ResumableRun.FindAsync(deployment, run, cancellation).ConfigureAwait(false);
+        var (history, _) = await ResumableRun.FindAsync(deployment, request, cancellation).ConfigureAwait(false);
         return await RunAsync(deployment, history, permit, onStep, messages, cancellation).ConfigureAwait(false);
     }
 
@@ -106,7 +107,7 @@ public static class RunControl
             stopped.InnerException is DrException failure && plan.Request is UndoableRequest request
             && (request.IsDeclined(failure) || request.IsUndoneAfter(failure)))
         {
-            var undo = await UndoPlan.MakeAsync(deployment, plan.Id, cancellation).ConfigureAwait(false);
+            var undo = await UndoPlan.MakeAsync(deployment, new(plan.Id), cancellation).ConfigureAwait(false);
             await StartAsync(deployment, undo, permit, onStep, messages, cancellation).ConfigureAwait(false);
             return request.IsDeclined(failure) ? null : throw failure;
         }
@@ -129,8 +130,7 @@ public static class RunControl
         // A step that may wait does not need its node now.
         var left = history.StepsLeft.Where(step => step.Node is not null).ToList();
         var needed = left.Where(step => !step.MayWait).Select(step => step.Node!).ToHashSet(StringComparer.Ordinal);
-        var fenced = history.Plan.Steps.OfType<RunStep>().SelectMany(step => step.LeavesOut())
-            .Except(needed).ToHashSet(StringComparer.Ordinal);
+        var fenced = history.LeftOut.Except(needed).ToHashSet(StringComparer.Ordinal);
         var tried = deployment.Nodes.All.Where(node => !fenced.Contains(node.Name));
         var nodes = await RunNodes.ReachAsync(deployment, tried, permit, needed, messages, cancellation)
             .ConfigureAwait(false);
@@ -141,9 +141,16 @@ public static class RunControl
             Services = step => ServiceWatch.Of(deployment, nodes, history.Plan.Id, (RunStep)step).ReadAsync,
             DeadServices = new(deployment, nodes, history, messages),
             Waited = () => permit.Waited,
+            Observe = ObserveAsync,
             Measure = stop => MeasureAsync(deployment, nodes, history, stop),
         };
         return await executor.RunAsync(messages, cancellation).ConfigureAwait(false);
+
+        async Task<RunLeftovers> ObserveAsync(CancellationToken stop)
+        {
+            var found = await ReadLeftovers.AllAsync(deployment, fenced, stop).ConfigureAwait(false);
+            return await ReadLeftovers.AddTrialAsync(deployment, found, stop).ConfigureAwait(false);
+        }
 
         IStepWork WorkOf(DrPlanStep step) =>
             step is RunStep known ? known.In(deployment, nodes) : throw PlanControl.PlanOutdated(history.Plan);

@@ -1,7 +1,7 @@
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Locks;
-using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Runs;
 
@@ -10,30 +10,14 @@ internal sealed class RunErrors(RunHistory history)
 {
     private DrPlan Plan => history.Plan;
 
-    /// <error>A step failed. The run keeps its lock and can be resumed.</error>
-    public DrException StepFailed(DrPlanStep? step, DrException failure) => DrException.Of(
+    /// <error>A step failed. The run keeps its lock, and the error names the ways on.</error>
+    public DrException StepFailed(DrPlanStep? step, DrException failure, RunLeftovers found) => DrException.Of(
         failure.Kind,
         step?.Node ?? failure.Node,
         Tried(step),
         string.Join(' ', history.EarlierFailures.Prepend(Cause(step, failure))),
-        (failure.EndsRun ? "" : ResumeHint())
-            + $"To abandon the run, and leave everything as it is: {LockErrors.Abandon(Plan.Id)}. {NodesNow()}",
+        $"{new RunOptions(history, found).Advice} The run keeps its lock until then. {NodesNow()}",
         failure);
-
-    private string ResumeHint() =>
-        $"Fix the cause, then resume with: Resume-DrRun {Plan.Id}.{UndoHint()} The run keeps its lock until then. ";
-
-    private string UndoHint()
-    {
-        if (Plan.Request is not UndoableRequest)
-        {
-            return "";
-        }
-
-        return history.PastReturn is { } begun
-            ? $" The run cannot be undone any more, because this step has begun: {begun.What}."
-            : $" Or undo the run with: Undo-DrRun {Plan.Id}.";
-    }
 
     /// <error>Another operator has taken over or abandoned the run.</error>
     public DrException RunTakenOver(DrException failure) => DrException.Of(

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Waits;
 
@@ -63,6 +64,9 @@ internal sealed class RunExecutor
     /// <summary>Starts the services that have died since their steps were done. Default: none is started.</summary>
     public DeadServices? DeadServices { get; init; }
 
+    /// <summary>Reads the nodes after a failure, so that the error advises only what would work.</summary>
+    public Func<CancellationToken, Task<RunLeftovers>>? Observe { get; init; }
+
     private DrPlan Plan => _history.Plan;
 
     /// <summary>Runs the plan to its end.</summary>
@@ -85,8 +89,11 @@ internal sealed class RunExecutor
         var fence = await TakeAsync(isNew, cancellation).ConfigureAwait(false);
         try
         {
-            await WriteAsync(JournalEvent.Taken, null, line => line with { Fence = fence }, cancellation)
-                .ConfigureAwait(false);
+            var dropped = _history.Dropped is []
+                ? null
+                : new Dictionary<string, string> { [JournalLine.FencedFact] = string.Join(',', _history.Dropped) };
+            JournalLine Take(JournalLine line) => line with { Fence = fence, Facts = dropped };
+            await WriteAsync(JournalEvent.Taken, null, Take, cancellation).ConfigureAwait(false);
             if (DeadServices is { } dead && !_history.HasSucceeded)
             {
                 await dead.StartAsync(RepeatStartAsync, cancellation).ConfigureAwait(false);
@@ -211,7 +218,7 @@ internal sealed class RunExecutor
 
     private async Task RunAsync(DrPlanStep step, IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        if (_history.IsDone(step))
+        if (_history.IsDone(step) || _history.IsDropped(step))
         {
             return;
         }
@@ -232,8 +239,9 @@ internal sealed class RunExecutor
                 _ when cancellation.IsCancellationRequested => _errors.StepStopped(step, error),
                 _ => await TimeOutAsync(step, watch.Last, error).ConfigureAwait(false),
             };
-            await EndAsync(step, DrStepStatus.Failed, StepState.NotDone(failure.Message), Worked())
-                .ConfigureAwait(false);
+            var facts = new Dictionary<string, string> { [JournalLine.ErrorFact] = failure.Id };
+            var state = StepState.NotDone(failure.Message) with { Facts = facts };
+            await EndAsync(step, DrStepStatus.Failed, state, Worked()).ConfigureAwait(false);
             throw failure;
         }
 
@@ -284,7 +292,7 @@ internal sealed class RunExecutor
             return _errors.RunTakenOver(failure);
         }
 
-        var isUntouched = Plan.Undoes is null && !Plan.Steps.Any(step => !step.Preparatory && _history.HasBegun(step));
+        var isUntouched = Plan.Undoes is null && !_history.HasChangedAnything;
         var outcome = isUntouched ? DrRunStatus.Abandoned : DrRunStatus.Failed;
         var facts = failure is { EndsRun: true }
             ? new Dictionary<string, string> { [JournalLine.EndedFact] = failure.Finding }
@@ -300,7 +308,16 @@ internal sealed class RunExecutor
                 await TryAsync(() => _lock.AdmitAsync(advised, limit.Token)).ConfigureAwait(false);
             }
 
-            return _errors.StepFailed(at, failure);
+            // Ctrl+C must not wait for nodes. Without their answers, the journal alone decides the advice.
+            var found = RunLeftovers.None;
+            if (Observe is { } observe && failure.Id != nameof(RunErrors.StepStopped))
+            {
+                using var reading = Clock.Limit(2 * s_lastCheck, CancellationToken.None);
+                await TryAsync(async () => found = await observe(reading.Token).ConfigureAwait(false))
+                    .ConfigureAwait(false);
+            }
+
+            return _errors.StepFailed(at, failure, found);
         }
 
         var unreleased = await TryAsync(() => _lock.ReleaseAsync(limit.Token)).ConfigureAwait(false);

@@ -44,6 +44,14 @@ internal abstract record RunStep : DrPlanStep, IStepWork
     /// <summary>Whether its check must pass again before a resumed run starts its dead primary.</summary>
     public virtual bool GuardsPrimary() => false;
 
+    /// <summary>
+    /// The servers that may be the primary up to this step. Empty: any server. Null: a later step decides.
+    /// </summary>
+    public virtual IReadOnlyList<string>? AcceptedPrimaries() => null;
+
+    /// <summary>Whether it would stop this primary, replace its data, or promote another server beside it.</summary>
+    public virtual bool Displaces(string primary, string patroniUnit) => false;
+
     /// <summary>Gets servers past a dead repository, until the result is disposed.</summary>
     protected ConfiguredAsyncDisposable Begin(ArchiveBypass bypass, IProgress<OperationMessage>? messages) =>
         new BypassWatch(bypass, Deployment, RunNodes, messages).ConfigureAwait(false);

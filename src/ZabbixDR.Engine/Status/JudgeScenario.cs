@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Postgres;
-using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -21,13 +20,15 @@ public static class JudgeScenario
         NothingAnswers,
         SplitBrain.Judge,
         UnlistedMember.Leads,
-        UnfinishedRun,
+        UnfinishedRun.Judge,
         UnlistedMember.MayTakeOver,
         LostService.Suspended,
         OutsideTopology.WithoutPrimary,
         LostQuorum.Late,
         NotKnown,
         OutOfSight,
+        BlockedServices.Judge,
+        StoppedServers.Judge,
         LostData.Judge,
         FullDisk.StopsDatabase,
         BlockedCommits,
@@ -42,6 +43,7 @@ public static class JudgeScenario
         LostQuorum.Judge,
         LostEtcdData.LoginRefused,
         LostPrimary.Judge,
+        StrayMember.Judge,
         LostLink,
         LostQuorum.LeftOut,
         FullDisk.OnAnyNode,
@@ -63,6 +65,7 @@ public static class JudgeScenario
         var now = new Situation(state);
         var scenario = FirstOf(s_outages)
             ?? (FirstOf(s_faults) is { } fault ? LostZabbix.NameOutageFirst(now, fault) : Healthy(now));
+        scenario = BlockedServices.WithoutBlockedStart(now, scenario);
         return state.Topology.Postgres?.MonitorUser is null || scenario.IsHealthy
             ? scenario
             : scenario with { Note = $"{OnlyObserves} {scenario.Note}".TrimEnd() };
@@ -81,38 +84,6 @@ public static class JudgeScenario
             Note = "The management host may have lost its network. Check from another host before you act. "
                 + "If all hosts are gone, Restore-DrCluster rebuilds everything on new ones.",
         };
-
-    private static DrScenario? UnfinishedRun(Situation now)
-    {
-        if (now.State.Nodes.Select(node => node.Lock.Value).FirstOrDefault(one => one?.Run is not null) is not { } held)
-        {
-            return null;
-        }
-
-        var lost = string.Join(",", now.LostSites);
-        var withoutSite = lost.Length == 0
-            ? ""
-            : $" If it needs site {lost}, abandon it with {LockErrors.Abandon(held.Run)}, "
-                + $"and repeat its command with -Fenced {lost}.";
-        var scenario = now.Scenario("A recovery is not finished", "nothing, if the run has stopped", "nothing more");
-        scenario = scenario with
-        {
-            Since = held.Since,
-            Evidence = [$"run {held.Run} of {held.Owner} holds the lock", .. scenario.Evidence],
-            Decision = "Make sure that the run is not working any more. If a step has failed, correct its cause.",
-            Next = $"Resume-DrRun {held.Run}",
-            Note = $"Ask {held.Owner}. Get-DrRun {held.Run} shows its steps and its error.{withoutSite}",
-        };
-        var ended = now.State.Nodes.FirstOrDefault(
-            node => node.Lock.Value?.Run == held.Run && node.WhyRunEnded is not null);
-        return ended is null ? scenario : scenario with
-        {
-            Cause = ended.WhyRunEnded,
-            Decision = "Abandon the run: it can be neither resumed nor undone.",
-            Next = LockErrors.Abandon(held.Run),
-            Note = $"Get-DrRun {held.Run} shows its error, which says what to do afterwards.",
-        };
-    }
 
     // A server that cannot be asked may be the primary. No advice is safe then.
     private static DrScenario? NotKnown(Situation now)
@@ -232,6 +203,7 @@ public static class JudgeScenario
             .. state.Servers.Select(server => server.Facts.Unknown),
             .. state.Nodes.SelectMany(node => new[] { node.Disks.Unknown, node.Pooler.Unknown }),
             state.Readings.Collection.Unknown,
+            .. state.Leftovers.Failures,
         ];
         if (unread.OfType<DrException>().FirstOrDefault() is { } failure)
         {

@@ -1,3 +1,6 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Runs.Leftovers;
+
 namespace ZabbixDR.Engine.Status;
 
 /// <summary>No PostgreSQL server with data answers. Only backups, or hosts that are off, have the database.</summary>
@@ -21,20 +24,38 @@ internal static class LostData
                 : $"Switch on what still has its disks, and replace the rest: {string.Join(", ", now.Silent)}.",
             Note = silent.Count == 0 ? null : $"Nothing is lost if {string.Join(" and ", silent)} can be started.",
         };
+        var (configured, fenced) = (state.Servers.Except(silent).Where(IsConfigured).ToList(), now.Fenced.ToList());
+        var outdated = state.Leftovers.Blocks.Select(block => block.Data).FirstOrDefault(
+            data => data is { Kind: LeftDataKind.Outdated or LeftDataKind.HalfRestored })?.Run.Plan;
         if (state.Etcd.HasQuorum is not true || state.Keys?.SystemIdentifier is null)
         {
-            return scenario with { Next = "Restore-DrCluster" };
+            var smaller = "To go on without a host, take it out of the topology file, and connect again.";
+            var note = state.Leftovers.Blocks is [] || fenced is [] ? scenario.Note : smaller;
+            return scenario with { Next = "Restore-DrCluster", Note = note };
         }
 
         // etcd still has Patroni's keys, so only the database is recovered.
-        var unconfigured = state.Servers
-            .Where(server => state.Node(server.Name).Service(NodeRole.Postgres)?.IsConfigured is not true)
-            .Select(server => server.Name).ToList();
+        var unconfigured = state.Servers.Except(configured).Except(configured is [] ? [] : silent).ToList();
+        if (unconfigured.Count > 0)
+        {
+            var names = NextCommand.Names(unconfigured.Select(server => server.Name));
+            return scenario with { Next = $"Restore-DrConfiguration -Node {names}" };
+        }
+
         return scenario with
         {
-            Next = unconfigured.Count > 0
-                ? $"Restore-DrConfiguration -Node {NextCommand.Names(unconfigured)}"
-                : NextCommand.RecoverLatest(state.Servers[0].Name, []),
+            Title = outdated is null ? scenario.Title : "No PostgreSQL server has data that may lead",
+            Decision = fenced is []
+                ? null
+                : $"Switch on what still has its disks, and keep the rest off: {string.Join(", ", now.Silent)}.",
+            Next = NextCommand.RecoverLatest(configured[0].Name, fenced),
+            Note = outdated is null
+                ? scenario.Note
+                : $"Run {outdated.Id} was to \"{outdated.Title}\". If its new timeline was not archived, -Latest "
+                    + "brings back the data from before that run. To be sure, give that target instead.",
         };
+
+        bool IsConfigured(ServerReading server) =>
+            state.Node(server.Name).Service(NodeRole.Postgres)?.IsConfigured is true;
     }
 }

@@ -26,6 +26,7 @@ internal static class LostPart
     {
         var lacksOnlyData = bare.All(node =>
             !node.IsBareFor(NodeRole.Etcd) && !now.State.Zabbix.IsUnconfigured(node.Name)
+            && now.State.Leftovers.Blocks.All(block => block.Node != node.Name)
             && node.Service(NodeRole.Postgres) is { IsConfigured: true, ActiveState: "inactive" });
         return !lacksOnlyData ? null : Of(now, $"No data on {bare[0]}, and its Patroni is stopped") with
         {
@@ -110,7 +111,10 @@ internal static class LostPart
     private static DrScenario? Postgres(Situation now)
     {
         var state = now.State;
-        var stopped = First(state.Servers, server => state.MemberOf(server) switch
+
+        // The primary first: the Patroni of a standby that finds no leader would promote it beside the primary.
+        var servers = state.Servers.OrderBy(server => server != state.Primary);
+        var stopped = First(servers, server => state.MemberOf(server) switch
         {
             { IsAnswering: true, Host: null } when server == state.Primary => Silent(server, "does not reach etcd"),
             { IsAnswering: true } => null,

@@ -21,10 +21,10 @@ internal static class LostQuorum
         };
         var members = state.Readings.Etcd.Select(member => state.Node(member.Name)).ToList();
         var silent = members.Where(now.Silent.Contains).Select(node => node.Name).ToList();
-        var kept = members.Where(node => state.Has(node.Name, NodeRole.Etcd) && !IsDamaged(node)).ToList();
+        var kept = WithData(state);
 
         // A member that runs also logs the faults of its clients. They must not hide that the majority is gone.
-        var isMajority = kept.Count * 2 > (state.Etcd.Voters ?? members.Count);
+        var isMajority = HasMajorityOfData(now);
         bool Fails(ServiceReading? unit) => unit is { IsStopped: true }
             || (unit is { Error.Value.IsSpecific: true } && (isMajority || unit.ActiveState != "active"));
         if (kept.Find(node => Fails(node.Service(NodeRole.Etcd))) is { } stopped)
@@ -166,6 +166,18 @@ internal static class LostQuorum
             Decision = member.Reason,
             Next = $"Test-EtcdEndpoint {NextCommand.Names(member.Name)}",
         };
+
+    /// <summary>Whether the members that answer would have a quorum if they all ran.</summary>
+    public static bool HasMajorityOfData(Situation now) =>
+        WithData(now.State).Count * 2 > (now.State.Etcd.Voters ?? now.State.Readings.Etcd.Count);
+
+    /// <summary>The members that answer, and whose data may start.</summary>
+    public static List<NodeReading> WithData(DeploymentState state) =>
+    [
+        .. state.Readings.Etcd.Select(member => state.Node(member.Name))
+            .Where(node => state.Has(node.Name, NodeRole.Etcd) && !IsDamaged(node))
+            .Where(node => state.Leftovers.BlockOn(node.Name, NodeRole.Etcd) is null),
+    ];
 
     private static bool IsDamaged(NodeReading node) =>
         node.Service(NodeRole.Etcd)?.Error.Value?.Kind == FaultKind.DataDamaged;

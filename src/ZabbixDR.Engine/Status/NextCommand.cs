@@ -32,6 +32,8 @@ internal static class NextCommand
     public static string RecoverLatest(string server, IEnumerable<string> fenced) =>
         $"Restore-PgPointInTime -Latest -Node {Names(server)}{Fenced(fenced)}";
 
+    public static string Unblock(IEnumerable<string> fenced) => $"Unblock-DrService{Fenced(fenced)}";
+
     public static string RepairQuorum(IEnumerable<string> fenced) => $"Repair-EtcdQuorum{Fenced(fenced)}";
 
     /// <summary>Rebuilds nodes: by the name of their site if they are all of it.</summary>

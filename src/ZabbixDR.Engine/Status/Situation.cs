@@ -15,7 +15,12 @@ internal sealed class Situation
         Silent = [.. state.Nodes.Where(node => !state.Answers(node.Name))];
         var alive = state.Nodes.Except(Silent).Select(node => node.Site);
         LostSites = [.. Silent.Select(node => node.Site).Except(alive).Order(StringComparer.Ordinal)];
-        Servers = [.. state.Servers.Where(server => state.Has(server.Name, NodeRole.Postgres))];
+        Servers =
+        [
+            .. state.Servers.Where(server => state.Has(server.Name, NodeRole.Postgres))
+                .Where(one => one.Facts.Value is not null
+                    || state.Leftovers.BlockOn(one.Name, NodeRole.Postgres) is null),
+        ];
         var leaderless = state.Readings.Etcd.Except(state.Etcd.LeftOut).Where(one => one.Endpoint.HasLeader is false);
         var apart = leaderless.Select(one => one.Endpoint.Site)
             .Except(state.Etcd.Healthy.Select(node => state.Node(node).Site));
@@ -42,7 +47,7 @@ internal sealed class Situation
     /// <summary>The site whose members of etcd answer this machine, and do not reach the majority.</summary>
     public string? CutOffSite { get; }
 
-    /// <summary>The PostgreSQL servers whose hosts answer, and are not new.</summary>
+    /// <summary>The PostgreSQL servers whose hosts answer, and are neither new nor blocked.</summary>
     public IReadOnlyList<ServerReading> Servers { get; }
 
     /// <summary>The server that would follow the primary; null if there is none.</summary>
@@ -135,6 +140,7 @@ internal sealed class Situation
         [
             .. sites,
             Bare.Count == 0 ? null : $"without data or configuration: {BareNames}",
+            .. State.Leftovers.Blocks.Select(block => $"{block}"),
             State.Readings.Etcd.Count == 0 ? null : EtcdEvidence(),
             .. Servers.Select(one => $"{one}: {DescribeStatus.ServicesOf(State, one.Name) ?? "not known"}"),
             .. State.Zabbix.Reports.Where(server => !IsSilent(server))

@@ -18,6 +18,16 @@ internal static class SplitBrain
             : "There are two etcd clusters";
         var scenario = now.Scenario(title, "split brain: each side has or gets a primary, and their data diverges", "");
         var leader = state.Servers.FirstOrDefault(server => state.MemberName(server) == state.Keys?.Leader);
+        if (state.Etcd.IsDisputed && state.Writers.Count < 2 && FindAbandonedMember(state) is { } stale)
+        {
+            return scenario with
+            {
+                Loses = "nothing: the data is in PostgreSQL",
+                Next = NextCommand.Systemctl(state, stale, "stop", NodeRole.Etcd),
+                Note = $"{stale} has the cluster of a repair that a later one has replaced.",
+            };
+        }
+
         if (state.Etcd.IsDisputed || (rivals.Count == 0 && !state.Writers.Contains(leader)))
         {
             return scenario with
@@ -69,6 +79,11 @@ internal static class SplitBrain
             Note = "If a copy of the database archives into this stanza, turn archiving off there first.",
         };
     }
+
+    // The survivor of an abandoned repair comes back as a cluster of one, and with that run's lock.
+    private static string? FindAbandonedMember(DeploymentState state) => state.Leftovers.Locks
+        .Where(held => state.Leftovers.Find(held.Run) is { OvertakenBy: not null }).Select(held => held.Node)
+        .FirstOrDefault(node => state.Etcd.All.Any(one => one.Name == node && one.Members.Value is [_]));
 
     // A Patroni that talks to the second cluster leads there, or can win its next race.
     private static bool IsWrong(DeploymentState state, ServerReading server, ServerReading? leader)

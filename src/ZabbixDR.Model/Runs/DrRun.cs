@@ -23,8 +23,17 @@ public record DrRun
     public string? UndoneBy { get; init; }
 
     /// <summary>
-    /// Whether the recovery has an undo, and the run has neither passed its point of no return nor been undone.
-    /// The undo checks the nodes too.
+    /// The later run that has changed what this one relies on; null if there is none. An overtaken run can be neither
+    /// resumed nor undone.
+    /// </summary>
+    public string? OvertakenBy { get; init; }
+
+    /// <summary>Whether the journals allow Resume-DrRun. That command checks the nodes too.</summary>
+    public bool CanResume { get; init; }
+
+    /// <summary>
+    /// Whether the recovery has an undo, and the run has neither passed its point of no return nor been undone or
+    /// overtaken. The undo checks the nodes too.
     /// </summary>
     public bool CanUndo { get; init; }
 

@@ -12,7 +12,10 @@ public enum DrRunStatus
     /// <summary>A step failed, or somebody stopped the run. <c>Resume-DrRun</c> continues it.</summary>
     Failed,
 
-    /// <summary>The run ended before it changed anything that is in use, and holds no lock. Start again.</summary>
+    /// <summary>
+    /// The run has ended for good: it failed before it changed anything in use, an operator has abandoned it, or a
+    /// later run has overtaken it.
+    /// </summary>
     Abandoned,
 
     /// <summary>Another run undoes this one, or has done so: see <c>UndoneBy</c>.</summary>

@@ -19,6 +19,12 @@ internal sealed partial record ChaosPlan(
     /// <summary>The cells of the matrix that are caused and undone before the settings apply.</summary>
     public FaultCell[] Cells { get; init; } = [];
 
+    /// <summary>A recovery with a second fault, which takes the place of the settings and the failures.</summary>
+    public SecondFault? Second { get; init; }
+
+    public static ChaosPlan Of(SecondFault fault) =>
+        Draw(0, 0) with { Etcd3Site = SecondFault.Etcd3Site, Settings = [], StorageSite = null, Second = fault };
+
     /// <summary>The generation of a seed, unless one is named. Every third has hosts with several roles.</summary>
     public static Generation GenerationOf(int seed) => seed % 3 == 0 ? Generation.Colocated : Generation.Default;
 
@@ -57,7 +63,8 @@ internal sealed partial record ChaosPlan(
         return NodeEntry().Replace(topology, _ => nodes[next.Dequeue()]);
     }
 
-    public override string ToString() => $"etcd-3 at site {Etcd3Site}; storage at site {StorageSite ?? "none"}; "
+    public override string ToString() => Second?.ToString() ??
+        $"etcd-3 at site {Etcd3Site}; storage at site {StorageSite ?? "none"}; "
         + string.Concat(Cells.Select(cell => $"{cell}; "))
         + (IsArchivingEnabled ? "Enable-PgWalArchiving, " : "")
         + $"{string.Join(", ", Settings.Select(one => one.Name))}; {string.Join(", ", Failures.AsEnumerable())}";

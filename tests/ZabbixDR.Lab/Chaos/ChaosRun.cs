@@ -7,14 +7,19 @@ namespace ZabbixDR.Lab;
 /// Causes each failure of a plan, follows the module's advice, and compares what the module said with what came. The
 /// only thing that it does by itself is what no command can do: it brings lost hosts and links back.
 /// </summary>
-internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<string> say, CancellationToken cancellation)
+internal sealed partial class ChaosRun(
+    TwoSiteLab lab, OperatorShell shell, Action<string> say, CancellationToken cancellation)
 {
+    private const string BackUp = "Invoke-PgBackRestBackup Full; Save-EtcdSnapshot; Backup-DrConfiguration";
+
     // A server that the machine's load holds up is not the module's fault.
     private static readonly TimeSpan s_slack = TimeSpan.FromSeconds(75);
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(3);
     private readonly List<string> _findings = [];
     private int[] _lost = [];
     private List<FuseShare> _hung = [];
+
+    public required Func<Task<OperatorShell>> Reopen { get; init; }
 
     /// <summary>Runs a seed on a new lab, which stays up only if something was found.</summary>
     public static async Task<int> RunAsync(
@@ -49,27 +54,35 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
         // A cell may move the primary, and the settings expect it on the first server.
         if (plan.Cells.Length > 0) await lab.ResetAsync(cancellation);
         await File.WriteAllTextAsync(topology, plan.Reshape(text), cancellation);
-        await using var shell = await OperatorShell.OpenAsync(lab, module, topology, cancellation);
-        var run = new ChaosRun(lab, shell, say, cancellation);
+        var open = () => OperatorShell.OpenAsync(lab, module, topology, cancellation);
+        var run = new ChaosRun(lab, await open(), say, cancellation) { Reopen = open };
         run._findings.AddRange(halves.Where(half => half.IsFailure).Select(half => $"{half}"));
         try
         {
-            await run.RunAsync(plan);
+            await (plan.Second is { } second ? run.RunAsync(second) : run.RunAsync(plan));
         }
-        catch (TimeoutException)
+        catch (TimeoutException late)
         {
-            run.Find("the last command does not end");
+            run.Find(late.Message);
+        }
+        finally
+        {
+            await run.CloseAsync();
         }
 
         return run._findings;
     }
+
+    private static bool IsLooking(string next) => next.Split('-')[0] is "" or "Get" or "Test" or "Debug"
+        || FaultCell.Matches(next, "journalctl| tail ");
+
+    private ValueTask CloseAsync() => shell.DisposeAsync();
 
     private async Task RunAsync(ChaosPlan plan)
     {
         await using var rows = await ConfirmedRows.BeginAsync(lab, TimeSpan.FromSeconds(0.3));
         if (plan.IsArchivingEnabled) (await shell.TypeAsync("Enable-PgWalArchiving")).OrThrow();
         foreach (var setting in plan.Settings.OrderBy(one => one.Name == "paused")) await setting.ApplyAsync(lab);
-        const string BackUp = "Invoke-PgBackRestBackup Full; Save-EtcdSnapshot; Backup-DrConfiguration";
         var backingUp = shell.TypeAsync(BackUp);
 
         // Patroni takes two of its loops for a change.
@@ -132,8 +145,6 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
             var advice = $"{scenario["Title"]}: {next}";
             if (advice != last) say($"  {advice} [loses {loses}] {scenario["Decision"]}");
             last = advice;
-            var isLooking = next.Split('-')[0] is "" or "Get" or "Test" or "Debug"
-                || next.Contains("journalctl", StringComparison.Ordinal);
             var isLate = idle.Elapsed > s_patience;
             if (!isBack && (isLate || await witness.ServingAsync(TimeSpan.FromSeconds(8)) is not null))
             {
@@ -158,7 +169,7 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
                 say("  It ends in this decision.");
                 return false;
             }
-            else if (isLooking)
+            else if (IsLooking(next))
             {
                 await Task.Delay(TimeSpan.FromSeconds(5), cancellation);
             }
@@ -172,7 +183,7 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
         }
     }
 
-    private async Task TypeAsync(string command, ChaosWitness witness)
+    private async Task<bool> TypeAsync(string command, ChaosWitness witness)
     {
         var (before, clock) = (await witness.PrimariesAsync(), Stopwatch.StartNew());
         var outcome = await shell.TypeAsync(command);
@@ -180,6 +191,7 @@ internal sealed class ChaosRun(TwoSiteLab lab, OperatorShell shell, Action<strin
         if (outcome.Error.Contains("ParameterBindingException", StringComparison.Ordinal))
             Find($"{command} does not bind");
         if (before.Length < 2 && (await witness.PrimariesAsync()).Length > 1) Find($"{command} made a second primary");
+        return outcome.Succeeded;
     }
 
     private async Task BringBackAsync(ChaosFailure failure)

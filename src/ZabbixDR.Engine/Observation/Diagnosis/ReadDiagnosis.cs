@@ -22,13 +22,15 @@ public static class ReadDiagnosis
         var nodes = Task.WhenAll(state.Nodes.Select(one => NodeDiagnosis.ReadAsync(deployment, state, one, deadline)));
         var servers = Task.WhenAll(state.Servers.Select(one => ReadServerAsync(deployment, state, one, deadline)));
         var values = ReadValuesAsync(deployment, state, deadline);
-        await Task.WhenAll(nodes, servers, values).ConfigureAwait(false);
-        return new DeploymentState(state.Readings with
+        var runs = RunDiagnosis.ReadAsync(deployment, state, limit, cancellation);
+        await Task.WhenAll(nodes, servers, values, runs).ConfigureAwait(false);
+        var diagnosed = new DeploymentState(state.Readings with
         {
             Nodes = await nodes.ConfigureAwait(false),
             Servers = await servers.ConfigureAwait(false),
             Collection = await values.ConfigureAwait(false),
         });
+        return RunDiagnosis.With(diagnosed, await runs.ConfigureAwait(false));
     }
 
     private static async Task<ServerReading> ReadServerAsync(

@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.Configuration;
@@ -14,12 +15,18 @@ public sealed record ConfigurationRestoreRequest(
     IReadOnlyList<ConfigurationFile> Files,
     bool RestartService) : UndoableRequest
 {
+    internal override bool ChangesOnlyFiles => true;
+
     internal override Task<DrPlan> PlanAsync(
         DeploymentSession deployment, string run, CancellationToken cancellation) =>
         ConfigurationRestorePlan.MakeAsync(deployment, this, run, cancellation);
 
     internal override Task<DrPlan> PlanUndoAsync(
-        DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation) =>
+        DeploymentSession deployment,
+        RunHistory undone,
+        RunLeftovers found,
+        string run,
+        CancellationToken cancellation) =>
         Task.FromResult(ConfigurationUndoPlan.Make(deployment, undone, run));
 
     internal override PlanOutline Outline(DrPlan plan)

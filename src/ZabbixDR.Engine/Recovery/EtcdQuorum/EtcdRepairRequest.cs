@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.EtcdQuorum;
@@ -22,7 +23,11 @@ public sealed record EtcdRepairRequest(string? Survivor, IReadOnlyCollection<str
         (await EtcdRepairPlan.MakeAsync(deployment, this, run, cancellation).ConfigureAwait(false)).Plan;
 
     internal override Task<DrPlan> PlanUndoAsync(
-        DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation) =>
+        DeploymentSession deployment,
+        RunHistory undone,
+        RunLeftovers found,
+        string run,
+        CancellationToken cancellation) =>
         EtcdRepairUndoPlan.MakeAsync(deployment, undone, run, cancellation);
 
     internal override PlanOutline Outline(DrPlan plan)
@@ -45,4 +50,7 @@ public sealed record EtcdRepairRequest(string? Survivor, IReadOnlyCollection<str
                 ],
             };
     }
+
+    internal override LeftData? DataLeftOn(RunHistory history, string node, NodeRole role) =>
+        OldMembers.DataLeftBy(history);
 }

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Runs.Plans;
 

@@ -182,14 +182,15 @@ public static class EtcdRestorePlan
     /// <exception cref="DrException">
     /// <c>SeveralServersWrite</c>, <c>ServerStarting</c>, <c>PostgresUnknown</c>.
     /// </exception>
-    internal static PatroniToReplace? First(DeploymentState state, PatroniToReplace[] patronis)
+    internal static PatroniToReplace? First(
+        DeploymentState state, PatroniToReplace[] patronis, params IEnumerable<string> fenced)
     {
         if (patronis.Length == 0)
         {
             return null;
         }
 
-        if (state.RequireAtMostOnePrimary() is { } primary)
+        if (state.RequireAtMostOnePrimary(fenced) is { } primary)
         {
             return patronis.First(patroni => patroni.Node.Name == primary.Name);
         }

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.EtcdRestore;
@@ -16,9 +17,19 @@ public sealed record EtcdRestoreRequest(string Snapshot, bool Force) : UndoableR
         EtcdRestorePlan.MakeAsync(deployment, this, run, cancellation);
 
     internal override Task<DrPlan> PlanUndoAsync(
-        DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation) =>
-        EtcdRestoreUndoPlan.MakeAsync(deployment, undone, run, cancellation);
+        DeploymentSession deployment,
+        RunHistory undone,
+        RunLeftovers found,
+        string run,
+        CancellationToken cancellation) =>
+        EtcdRestoreUndoPlan.MakeAsync(deployment, undone, found, run, cancellation);
 
     internal override PlanOutline Outline(DrPlan plan) => EtcdOutline.Of(
         plan, "Restore the snapshot on each member", "changes in etcd since the snapshot, such as Patroni's settings");
+
+    internal override bool CanDropNodes(RunHistory history) => InterruptedRestore.CanDropNodes(history);
+
+    internal override Task<ResumeLoss?> ReadLossAsync(
+        DeploymentSession deployment, RunHistory history, RunLeftovers found, CancellationToken cancellation) =>
+        Task.FromResult(InterruptedRestore.FindLoss(history, found));
 }

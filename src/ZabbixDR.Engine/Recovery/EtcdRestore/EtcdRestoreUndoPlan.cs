@@ -4,10 +4,13 @@ using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Files;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
+using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Engine.Runs.Waits;
 
@@ -17,9 +20,18 @@ namespace ZabbixDR.Engine.Recovery.EtcdRestore;
 internal static class EtcdRestoreUndoPlan
 {
     public static async Task<DrPlan> MakeAsync(
-        DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation)
+        DeploymentSession deployment,
+        RunHistory undone,
+        RunLeftovers found,
+        string run,
+        CancellationToken cancellation)
     {
-        var looking = undone.Plan.Steps.OfType<SwapMember>()
+        if (!InterruptedRestore.HasMajority(undone))
+        {
+            throw RunRefusals.RunNeedsNode(undone.Plan.Id, undone.Dropped, "Get-DrScenario tells how to go on.");
+        }
+
+        var looking = undone.Plan.Steps.OfType<SwapMember>().Where(swap => !undone.IsDropped(swap))
             .Select(swap => MemberToPutBack.LookAsync(deployment.Nodes.Get(swap.Node!), undone, swap, cancellation));
         var members = await Task.WhenAll(looking).ConfigureAwait(false);
 
@@ -27,10 +39,16 @@ internal static class EtcdRestoreUndoPlan
         RequireOldData(undone.Plan, members);
         var state = await ReadDeployment.ForChangeAsync(deployment, PatroniUnit.PartsFor(deployment), cancellation)
             .ConfigureAwait(false);
-        var units = await PatroniUnit.ReadAsync(deployment, state, cancellation).ConfigureAwait(false);
+        var units = await PatroniUnit.ReadAsync(deployment, state, cancellation, undone.Dropped).ConfigureAwait(false);
         var patronis = await Task.WhenAll(units.Select(unit => PatroniUnitState.ReadAsync(unit, cancellation)))
             .ConfigureAwait(false);
-        return Draft(deployment, state, (members, patronis), undone, run).ToUndoPlan(deployment, run, undone.Plan);
+        var draft = Draft(deployment, state, (members, patronis), undone, run);
+        draft = draft with
+        {
+            Steps = [.. VerifyMembersFenced.BeforeUndo(deployment, undone, found), .. draft.Steps],
+            Loses = InterruptedRestore.FindLoss(undone, found)?.Text,
+        };
+        return draft.ToUndoPlan(deployment, run, undone.Plan);
     }
 
     /// <summary>Refuses the undo if old data is gone, or lists its steps.</summary>
@@ -58,7 +76,9 @@ internal static class EtcdRestoreUndoPlan
         var isNeeded = isSwapped
             || Array.Exists(patronis, one => one.IsHeld)
             || Array.Exists(members, member => member.WasStopped);
-        var first = isNeeded ? EtcdRestorePlan.First(state, [.. patronis.Select(one => one.Patroni)]) : null;
+        var first = isNeeded
+            ? EtcdRestorePlan.First(state, [.. patronis.Select(one => one.Patroni)], undone.Dropped)
+            : null;
         DrPlanStep[] steps =
         [
             .. isSwapped
@@ -200,7 +220,7 @@ internal static class EtcdRestoreUndoPlan
             lost[0].Node.Name,
             $"Looking for the old data of run {undone.Id}",
             string.Join("; ", found),
-            $"An undo is impossible. If the run stopped early, continue it with Resume-DrRun {undone.Id}. "
+            "An undo is impossible. If the run stopped early, Get-DrScenario tells how to go on. "
                 + "Otherwise restore another snapshot with Restore-EtcdSnapshot.");
     }
 

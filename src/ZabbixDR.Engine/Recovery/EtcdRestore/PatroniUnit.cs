@@ -17,10 +17,13 @@ internal sealed record PatroniUnit(INode Node, string Unit)
     /// <c>WatchdogArmed</c>, the failure of a server that may accept writes, and those of the nodes.
     /// </exception>
     public static async Task<PatroniUnit[]> ReadAsync(
-        DeploymentSession deployment, DeploymentState state, CancellationToken cancellation)
+        DeploymentSession deployment,
+        DeploymentState state,
+        CancellationToken cancellation,
+        params IEnumerable<string> fenced)
     {
         var nodes = deployment.Topology.Patroni is null ? [] : deployment.Nodes.With(NodeRole.Postgres);
-        return await Task.WhenAll(nodes.Select(ReadOneAsync)).ConfigureAwait(false);
+        return await Task.WhenAll(nodes.ExceptBy(fenced, node => node.Name).Select(ReadOneAsync)).ConfigureAwait(false);
 
         // A frozen Patroni does not feed the watchdog, which would then reset the node.
         async Task<PatroniUnit> ReadOneAsync(INode node)

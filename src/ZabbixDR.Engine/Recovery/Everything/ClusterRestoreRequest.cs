@@ -1,10 +1,12 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
@@ -59,5 +61,16 @@ public sealed record ClusterRestoreRequest(string? Node, int? Timeline) : Recove
             Outage = RunFigures.Between(reached, times.WritableAt(primary)),
             RecoveryTime = times.WorkUntil(history.Plan.First<WaitForZabbix>() ?? primary),
         };
+    }
+
+    internal override LeftData DataLeftOn(RunHistory history, string node, NodeRole role) =>
+        new(history, LeftDataKind.HalfRebuilt);
+
+    // The restored server and its backup cannot move. The other hosts are rebuilt later, by Restore-DrSite.
+    internal override bool CanDropNodes(RunHistory history)
+    {
+        var members = history.Plan.Steps.OfType<JoinMember>().ToList();
+        return members.Count(history.IsDropped) * 2 < members.Count
+            && !history.Plan.Steps.Any(step => step is RestoreBackupSet or TakeFullBackup && history.IsDropped(step));
     }
 }

@@ -15,6 +15,8 @@ internal sealed record CreateEtcdUsers : RunStep
     public required string Member { get; init; }
     public required EtcdUsersToCreate Users { get; init; }
 
+    private string Asked => RunNodes.EtcdMember(Member);
+
     public static CreateEtcdUsers Plan(string member, EtcdUsersToCreate users) => new()
     {
         Id = "create-etcd-users",
@@ -37,14 +39,14 @@ internal sealed record CreateEtcdUsers : RunStep
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var found = await Deployment.Etcd
-            .WithAsync(Member, etcd => EtcdUsers.ReadAsync(etcd, cancellation), cancellation).ConfigureAwait(false);
+            .WithAsync(Asked, etcd => EtcdUsers.ReadAsync(etcd, cancellation), cancellation).ConfigureAwait(false);
         return found is (true, var names)
             ? StepState.Done($"authentication is on, for {string.Join(", ", names)}")
             : StepState.NotDone("authentication is off");
     }
 
     public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
-        Deployment.Etcd.WithAsync(Member, etcd => CreateAsync(etcd, cancellation), cancellation);
+        Deployment.Etcd.WithAsync(Asked, etcd => CreateAsync(etcd, cancellation), cancellation);
 
     private async Task<bool> CreateAsync(EtcdConnection etcd, CancellationToken cancellation)
     {

@@ -1,4 +1,6 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.Everything;
@@ -18,4 +20,7 @@ public sealed record HostFilesRequest(IReadOnlyDictionary<string, string> Archiv
         "a copy of each file that is replaced",
         "the service stays down until the next run of Restore-DrCluster has restored the database",
         PlanOutline.NoRollback);
+
+    internal override LeftData DataLeftOn(RunHistory history, string node, NodeRole role) =>
+        new(history, LeftDataKind.HalfRebuilt);
 }

@@ -21,6 +21,8 @@ internal sealed record PutPatroniConfiguration : RunStep
     /// <summary>The addresses to replace in it; null if none has changed.</summary>
     public AddressChange? Change { get; init; }
 
+    private string Asked => RunNodes.EtcdMember(Member);
+
     public static PutPatroniConfiguration Plan(string member, string key, ConfigurationToKeep settings) => new()
     {
         Id = "put-configuration",
@@ -46,7 +48,7 @@ internal sealed record PutPatroniConfiguration : RunStep
 
     // The cluster is new, so another value is a later change of the administrator's.
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
-        await ConfigurationToKeep.ReadAsync(Deployment, Member, cancellation).ConfigureAwait(false) is null
+        await ConfigurationToKeep.ReadAsync(Deployment, Asked, cancellation).ConfigureAwait(false) is null
             ? StepState.NotDone("etcd has no configuration of Patroni")
             : StepState.Done("etcd has the configuration");
 
@@ -60,7 +62,7 @@ internal sealed record PutPatroniConfiguration : RunStep
         }
 
         var json = Change?.ApplyToJson(settings.Json) ?? settings.Json;
-        await ConfigurationToKeep.WriteAsync(Deployment, Member, json, cancellation).ConfigureAwait(false);
+        await ConfigurationToKeep.WriteAsync(Deployment, Asked, json, cancellation).ConfigureAwait(false);
     }
 
     /// <error>The etcd snapshot is not the file that the run was planned with.</error>

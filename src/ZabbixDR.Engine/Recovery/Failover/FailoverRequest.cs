@@ -1,8 +1,10 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.Failover;
@@ -19,7 +21,11 @@ public sealed record FailoverRequest(string To, IReadOnlyCollection<string> Fenc
 
     // Until the point of no return, the run only stops etcd.
     internal override Task<DrPlan> PlanUndoAsync(
-        DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation) =>
+        DeploymentSession deployment,
+        RunHistory undone,
+        RunLeftovers found,
+        string run,
+        CancellationToken cancellation) =>
         EtcdRepairUndoPlan.MakeAsync(deployment, undone, run, cancellation);
 
     internal override PlanOutline Outline(DrPlan plan) => FailoverOutline.Of(plan);
@@ -37,5 +43,26 @@ public sealed record FailoverRequest(string To, IReadOnlyCollection<string> Fenc
             ZabbixOutage = RunFigures.Between(times.Promotion - observed.Outage, times.EndOf(zabbix)),
             RecoveryTime = times.WorkUntil(zabbix ?? promote),
         };
+    }
+
+    internal override LeftData? DataLeftOn(RunHistory history, string node, NodeRole role) =>
+        OldMembers.DataLeftBy(history);
+
+    // The lost primary may have been back, and have committed alone. The step would still request the promotion.
+    internal override async Task<ResumeLoss?> ReadLossAsync(
+        DeploymentSession deployment, RunHistory history, RunLeftovers found, CancellationToken cancellation)
+    {
+        if (found.Writers.Any()
+            || history.StepsLeft.OfType<PromoteSurvivor>().FirstOrDefault() is not { MayLackCommits: true } promote)
+        {
+            return null;
+        }
+
+        var state = await ReadDeployment.ForChangeAsync(deployment, FailoverPlan.Parts, cancellation)
+            .ConfigureAwait(false);
+        var left = promote.Servers.Select(state.Server).ToList();
+        return CommitLoss.Of(state, left[0], left) is { IsPossible: true } loss
+            ? new ResumeLoss(loss.Text, ExceedsConsent: promote.HasEveryCommit)
+            : null;
     }
 }

@@ -111,6 +111,8 @@ internal sealed record PromoteSurvivor : RunStep
     public override IEnumerable<AwaitedService> Awaits() =>
         Servers.Select(name => new AwaitedService(name, NodeRole.Postgres, HasAlternative: true) { IsPromoted = true });
 
+    public override IReadOnlyList<string> AcceptedPrimaries() => Servers;
+
     public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(
         _committed is null ? StepState.NotDone("nothing was committed yet") : StepState.Done(_committed));
 

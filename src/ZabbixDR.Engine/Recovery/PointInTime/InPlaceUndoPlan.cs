@@ -2,8 +2,10 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
@@ -14,37 +16,29 @@ namespace ZabbixDR.Engine.Recovery.PointInTime;
 internal static class InPlaceUndoPlan
 {
     /// <exception cref="DrException"><c>OldDataOverwritten</c>: there is no standby.</exception>
-    public static PlanDraft Draft(DeploymentSession deployment, RunHistory undone, string run)
+    public static PlanDraft Draft(DeploymentSession deployment, RunHistory undone, RunLeftovers found, string run)
     {
         var restore = undone.Plan.Step<RestoreBackupSet>();
         var target = deployment.Nodes.Get(restore.Node!);
-        var fences = PointInTimeUndoPlan.Begun(undone);
-        var isOverwritten = undone.Last(restore) is not null;
-        var standby = fences.Find(fence => fence.Node != target.Name && PointInTimeUndoPlan.IsPatroni(undone, fence));
-        if (isOverwritten && standby is null)
-        {
-            throw OldDataOverwritten(undone.Plan, restore);
-        }
-
+        var isOverwritten = undone.HasBegun(restore);
+        var leader = UndoLeader.Choose(undone, found) ?? throw OldDataOverwritten(undone);
         DrPlanStep[] steps =
         [
-            .. isOverwritten ? Clear(undone, restore, target) : [],
-            .. PointInTimeUndoPlan.Start(
-                deployment, undone, run, fences, isOverwritten ? standby!.Node! : target.Name),
+            .. VerifyMembersFenced.BeforeUndo(deployment, undone, found),
+            .. isOverwritten ? Clear(undone, target) : [],
+            .. PointInTimeUndoPlan.Start(deployment, undone, run, leader.Name),
         ];
+        var place = undone.IsDropped(restore) ? $"left out; {leader.Name} has it" : $"in place, {restore.Data}";
         return PlanDraft.Undoing(undone.Plan, steps) with
         {
-            Observed =
-            [
-                new(
-                    $"{target.Name} old data",
-                    isOverwritten ? $"overwritten; {standby!.Node} has it" : $"in place, {restore.Data}"),
-            ],
+            Loses = leader.Loses,
+            Observed = [new($"{target.Name} old data", isOverwritten ? $"overwritten; {leader.Name} has it" : place)],
         };
     }
 
-    private static IEnumerable<DrPlanStep> Clear(RunHistory undone, RestoreBackupSet restore, INode target)
+    public static IEnumerable<DrPlanStep> Clear(RunHistory undone, INode target)
     {
+        var restore = undone.Plan.Step<RestoreBackupSet>();
         var bin = undone.Plan.Step<RecoverToTarget>().Server.BinDirectory;
         return
         [
@@ -60,12 +54,12 @@ internal static class InPlaceUndoPlan
         ];
     }
 
-    /// <error>An in-place restore cannot be rolled back, because no standby has the old data.</error>
-    private static DrException OldDataOverwritten(DrPlan undone, RestoreBackupSet restore) => DrException.Of(
+    /// <error>A recovery cannot be rolled back, because no server that answers has the old data.</error>
+    public static DrException OldDataOverwritten(RunHistory undone) => DrException.Of(
         DrErrorKind.Precondition,
-        restore.Node,
-        $"Planning the undo of run {undone.Id}",
-        $"the restore has overwritten {restore.Data}, and no standby has the old data",
-        $"Continue with Resume-DrRun {undone.Id}. To get the newest state back, "
+        undone.Plan.Step<RestoreBackupSet>().Node,
+        $"Planning the undo of run {undone.Plan.Id}",
+        "the old data there is overwritten or out of reach, and no standby has it",
+        "Get-DrScenario tells how to go on. To get the newest state back, "
             + "run Restore-PgPointInTime -Latest afterwards.");
 }

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Recovery.Steps.Files;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Journals;
@@ -161,7 +162,10 @@ public static class KeptPgData
 
         // The old data is back in place only after the undo run has ended.
         var last = history.UndoneBy is { } undo && runs.TryGetValue(undo, out var back) ? back : history;
-        var isOver = last.Describe().Status is DrRunStatus.Succeeded or DrRunStatus.Abandoned;
+        // An abandoned run may have left its server without other data, until a later run brings the service back.
+        var hasMoved = history.Plan.Steps.OfType<MoveDataAside>().Any(history.HasBegun);
+        var isOver = last.HasSucceeded || last.OvertakenBy is not null
+            || (last.Status == DrRunStatus.Abandoned && !hasMoved);
         return isOver || history.PastReturn is not null
             ? null
             : $"run {last.Plan.Id} has not ended, and its undo needs the data";
@@ -173,7 +177,7 @@ public static class KeptPgData
         data.Node,
         $"Removing {data.Path}",
         why,
-        $"First finish the run with Resume-DrRun {data.Run}, or with Undo-DrRun {data.Run}.");
+        "First bring the run to an end, and the service back. Get-DrScenario names the next command.");
 
     /// <error>A process uses the retained data directory.</error>
     private static DrException KeptDataInUse(PgKeptData data, string user) => DrException.Of(

@@ -1,9 +1,11 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.PointInTime.Examination;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Targets;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
@@ -51,8 +53,12 @@ public sealed record PointInTimeRequest(
         PointInTimePlan.MakeAsync(deployment, this, run, cancellation);
 
     internal override Task<DrPlan> PlanUndoAsync(
-        DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation) =>
-        PointInTimeUndoPlan.MakeAsync(deployment, undone, run, cancellation);
+        DeploymentSession deployment,
+        RunHistory undone,
+        RunLeftovers found,
+        string run,
+        CancellationToken cancellation) =>
+        PointInTimeUndoPlan.MakeAsync(deployment, undone, found, run, cancellation);
 
     internal override PlanOutline Outline(DrPlan plan) => PointInTimeOutline.Of(this, plan);
 
@@ -74,10 +80,32 @@ public sealed record PointInTimeRequest(
 
         if (Fenced is { Count: > 0 })
         {
-            yield return $"{string.Join(", ", Fenced)} was left out. When a database host is back, start Patroni "
-                + "there: it rewinds the old data. If it cannot, rebuild the member with Reset-PatroniMember.";
+            yield return $"{string.Join(", ", Fenced)} was left out. When a host is back, follow Get-DrScenario. "
+                + "Patroni rewinds the old data of a database host.";
         }
     }
+
+    internal override bool CanDropNodes(RunHistory history) => new InterruptedRecovery(history).CanDropNodes;
+
+    internal override Overtaking? FindOvertaking(RunHistory history, RunLeftovers found) =>
+        new InterruptedRecovery(history).FindOvertaking(found);
+
+    internal override LeftData? DataLeftOn(RunHistory history, string node, NodeRole role) =>
+        role == NodeRole.Postgres ? new InterruptedRecovery(history).DataLeftOn(node) : null;
+
+    internal override IEnumerable<DrPlanStep> CleanUp(LeftData data, INode node, string run) => data.Kind switch
+    {
+        LeftDataKind.HalfRestored => InPlaceUndoPlan.Clear(data.Run, node),
+        LeftDataKind.Copy or LeftDataKind.Moved => PointInTimeUndoPlan.RestoreOldData(data.Run, node, run),
+        _ => [],
+    };
+
+    internal override bool KeepsZabbixStopped(RunHistory history) =>
+        LeaveZabbixStopped && history.PastReturn is not null;
+
+    internal override Task<ResumeLoss?> ReadLossAsync(
+        DeploymentSession deployment, RunHistory history, RunLeftovers found, CancellationToken cancellation) =>
+        new InterruptedRecovery(history).ReadLossAsync(deployment, found, cancellation);
 
     internal override bool IsDeclined(DrException failure) =>
         failure.Id == nameof(PointInTimeErrors.ExchangeDeclined);

@@ -6,11 +6,13 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.PointInTime.Steps;
 using ZabbixDR.Engine.Recovery.Steps.Files;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime;
@@ -25,19 +27,24 @@ internal static class PointInTimeUndoPlan
     private const string NothingToUndo = "Nothing to undo: this is the state before the run.";
 
     public static async Task<DrPlan> MakeAsync(
-        DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation)
+        DeploymentSession deployment,
+        RunHistory undone,
+        RunLeftovers found,
+        string run,
+        CancellationToken cancellation)
     {
         if (!undone.Plan.Steps.OfType<MoveDataAside>().Any())
         {
-            return InPlaceUndoPlan.Draft(deployment, undone, run).ToUndoPlan(deployment, run, undone.Plan);
+            return InPlaceUndoPlan.Draft(deployment, undone, found, run).ToUndoPlan(deployment, run, undone.Plan);
         }
 
-        var facts = await ReadFactsAsync(deployment, undone, cancellation).ConfigureAwait(false);
-        return Draft(deployment, facts, undone, run).ToUndoPlan(deployment, run, undone.Plan);
+        var facts = await ReadFactsAsync(deployment, undone, found, cancellation).ConfigureAwait(false);
+        return Draft(deployment, facts, undone, found, run).ToUndoPlan(deployment, run, undone.Plan);
     }
 
     /// <summary>Refuses the undo if the old data cannot start, or lists its steps.</summary>
-    internal static PlanDraft Draft(DeploymentSession deployment, UndoFacts facts, RunHistory undone, string run)
+    internal static PlanDraft Draft(
+        DeploymentSession deployment, UndoFacts facts, RunHistory undone, RunLeftovers found, string run)
     {
         var move = undone.Plan.Step<MoveDataAside>();
         var (target, old, history) = (deployment.Nodes.Get(move.Node!), facts.Old, undone.Describe());
@@ -51,24 +58,29 @@ internal static class PointInTimeUndoPlan
             throw WayBackClosed(undone.Plan, target, facts.Timeline, facts.Newer);
         }
 
-        // The data of the old primary is the newest. Without a primary, the recovered node had the newest data.
-        var primary = undone.Plan.Steps.OfType<ArchiveCurrentWal>().FirstOrDefault()?.Node ?? target.Name;
+        var leader = UndoLeader.Choose(undone, found) ?? throw InPlaceUndoPlan.OldDataOverwritten(undone);
         DrPlanStep[] steps =
         [
-            .. DeleteCopy(undone, target),
-            .. PutOldDataBack(undone, run, move, target),
-            .. Start(deployment, undone, run, Begun(undone), primary),
+            .. VerifyMembersFenced.BeforeUndo(deployment, undone, found),
+            .. RestoreOldData(undone, target, run),
+            .. Start(deployment, undone, run, leader.Name),
         ];
+        var place = old == OldData.Aside ? move.Aside : $"in place, {move.Member}";
         var progress = $"{history.Done} of {undone.Plan.Steps.Count} steps done";
         return PlanDraft.Undoing(undone.Plan, steps) with
         {
+            Loses = leader.Loses,
             Observed =
             [
                 new("run", $"{history.Id}, {history.Status}, {progress}"),
-                new($"{target.Name} old data", old == OldData.Aside ? move.Aside : $"in place, {move.Member}"),
+                new($"{target.Name} old data", undone.IsDropped(move) ? $"left out; {leader.Name} has it" : place),
             ],
         };
     }
+
+    /// <summary>The steps that leave the recovered server with its old data, and without the copy.</summary>
+    internal static IEnumerable<DrPlanStep> RestoreOldData(RunHistory undone, INode target, string run) =>
+        [.. DeleteCopy(undone, target), .. PutOldDataBack(undone, run, undone.Plan.Step<MoveDataAside>(), target)];
 
     // 1. Stop what the run has started beside the old data, and delete what it has restored.
     private static IEnumerable<DrPlanStep> DeleteCopy(RunHistory undone, INode target)
@@ -97,6 +109,10 @@ internal static class PointInTimeUndoPlan
             ? []
             : [PutDataBack.Plan(target, move.Unit, move.Member, move.Aside, PgControl, move.Mark, run)];
 
+    /// <summary>The plan's fence of Patroni on each server.</summary>
+    internal static IEnumerable<FenceUnit> Patronis(RunHistory undone) =>
+        undone.Plan.Steps.OfType<FenceUnit>().Where(fence => IsPatroni(undone, fence));
+
     /// <summary>The fences that the run has set.</summary>
     internal static List<FenceUnit> Begun(RunHistory undone) =>
         [.. undone.Plan.Steps.OfType<FenceUnit>().Where(step => undone.Last(step) is not null)];
@@ -106,18 +122,25 @@ internal static class PointInTimeUndoPlan
     /// Zabbix.
     /// </summary>
     internal static IEnumerable<DrPlanStep> Start(
-        DeploymentSession deployment, RunHistory undone, string run, List<FenceUnit> fences, string primary)
+        DeploymentSession deployment, RunHistory undone, string run, string primary)
     {
+        var fences = Begun(undone);
         var primaryNode = deployment.Nodes.Get(primary);
-        var servers = deployment.Nodes.With(NodeRole.Postgres).OrderByDescending(node => node.Name == primary);
+        var servers = deployment.Nodes.With(NodeRole.Postgres).ExceptBy(undone.Dropped, node => node.Name)
+            .OrderByDescending(node => node.Name == primary);
         var zabbix = fences.Where(fence => !IsPatroni(undone, fence)).ToList();
         var patronis = fences.Except(zabbix).OrderBy(fence => fence.Node != primary).ToList();
         var replicas = patronis.Where(fence => fence.Node != primary);
+        var isPrimaryLost = undone.Dropped.Contains(new InterruptedRecovery(undone).OldPrimary);
+        var waits = patronis.Count > 0 || (isPrimaryLost && zabbix.Count > 0);
+
+        // Beside the old primary, any standby may start. Without it, the first one to start could win the race.
+        var first = patronis.Take(1).Where(fence => fence.Node == primary || !isPrimaryLost).ToList();
         IEnumerable<DrPlanStep?> steps =
         [
-            .. patronis.Take(1).Select(Unfence),
-            patronis.Count == 0 ? null : WaitForPrimary.Plan(primaryNode, "its old data", 0, NothingToUndo),
-            .. patronis.Skip(1).Concat(zabbix).Select(Unfence),
+            .. first.Select(Unfence),
+            waits ? WaitForPrimary.Plan(primaryNode, "its old data", 0, NothingToUndo) : null,
+            .. patronis.Except(first).Concat(zabbix).Select(Unfence),
             zabbix.Count == 0 ? null : WaitForZabbix.Plan(),
             .. replicas.Select(fence => WaitForReplica.Plan(deployment.Nodes.Get(fence.Node!), primaryNode, 0)),
             patronis.Count == 0 ? null : CommitTestMessage.Plan(servers, deployment.Topology.Postgres!, run),
@@ -129,21 +152,21 @@ internal static class PointInTimeUndoPlan
     }
 
     private static async Task<UndoFacts> ReadFactsAsync(
-        DeploymentSession deployment, RunHistory undone, CancellationToken cancellation)
+        DeploymentSession deployment, RunHistory undone, RunLeftovers found, CancellationToken cancellation)
     {
         var move = undone.Plan.Step<MoveDataAside>();
         var target = deployment.Nodes.Get(move.Node!);
-        var old = await FindOldDataAsync(target, move, cancellation).ConfigureAwait(false);
+        var old = undone.IsDropped(move)
+            ? OldData.InPlace
+            : await FindOldDataAsync(target, move, cancellation).ConfigureAwait(false);
         if (old == OldData.Gone || !Begun(undone).Exists(fence => IsPatroni(undone, fence)))
         {
             return new UndoFacts(old, 0, []);
         }
 
         // The old data starts as a standby, which looks for the newest timeline in the archive.
-        var data = old == OldData.Aside ? move.Aside : move.Member;
-        var bin = undone.Plan.Step<RecoverToTarget>().Server.BinDirectory;
-        var look = new ObservingCommand($"{bin}/pg_controldata", "-D", data) { User = "root" };
-        var control = ControlFile.Parse((await target.RunAsync(look, cancellation).ConfigureAwait(false)).Lines);
+        var leader = UndoLeader.Choose(undone, found)?.Name;
+        var control = found.Servers.FirstOrDefault(server => server.Name == leader)?.Control.Value;
 
         // If no repository can be read, the server finds no timeline there either.
         var limit = ReadRepositories.DefaultTimeLimit;
@@ -189,7 +212,7 @@ internal static class PointInTimeUndoPlan
         $"Planning the undo of run {undone.Id}",
         $"the old data is on timeline {timeline}, and a copy of the database has archived "
             + $"a newer one ({string.Join(", ", newer)}). The old server would look for that timeline and not start",
-        $"Continue with Resume-DrRun {undone.Id}: its new timeline is above that one. "
+        "Get-DrScenario tells how to go on: a recovery takes a timeline above that one. "
             + "If you must undo the run, first move those files out of the repository.");
 
     /// <error>The run cannot be rolled back: its old data is gone, or it passed the point of no return.</error>
@@ -198,5 +221,5 @@ internal static class PointInTimeUndoPlan
         move.Node,
         $"Looking for the old data of run {undone.Id}",
         $"{move.Aside} holds no PostgreSQL data: there was none, or it was deleted since",
-        $"An undo is impossible. Continue with Resume-DrRun {undone.Id}.");
+        "An undo is impossible. Get-DrScenario tells how to go on.");
 }

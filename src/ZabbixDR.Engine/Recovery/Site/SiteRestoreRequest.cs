@@ -4,6 +4,8 @@ using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Zabbix;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Recovery.Site;
@@ -36,4 +38,7 @@ public sealed record SiteRestoreRequest(IReadOnlyDictionary<string, string> Arch
             new("Wait until the new hosts work", step => step is WaitForReplica or WaitForZabbix),
         ],
     };
+
+    internal override LeftData DataLeftOn(RunHistory history, string node, NodeRole role) =>
+        new(history, LeftDataKind.HalfRebuilt);
 }

@@ -58,6 +58,8 @@ internal sealed record SwitchPrimary : NodeStep
     public override IEnumerable<AwaitedService> Awaits() =>
         [new(CandidateNode, NodeRole.Postgres), new(Node!, NodeRole.Postgres, HasAlternative: true)];
 
+    public override IReadOnlyList<string> AcceptedPrimaries() => [];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var (primary, failure) = await DrException.TryAsync(() => FindPrimary.RunAsync(Deployment, cancellation))

@@ -61,6 +61,8 @@ internal sealed record FenceUnit : NodeStep
 
     public override string Stops() => Unit;
 
+    public override bool Displaces(string primary, string patroniUnit) => Node == primary && Unit == patroniUnit;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var (fence, report) = await UnitFence.ReadWithUnitAsync(Seen, Unit, cancellation).ConfigureAwait(false);

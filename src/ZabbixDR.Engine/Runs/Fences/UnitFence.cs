@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Units;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Runs.Fences;
@@ -57,6 +58,15 @@ internal static class UnitFence
         await Task.WhenAll(file, shown).ConfigureAwait(false);
         var isThere = await file.ConfigureAwait(false) is not null;
         return new UnitFenceState(isThere, (await shown.ConfigureAwait(false))["NeedDaemonReload"] != "yes");
+    }
+
+    /// <summary>Reads which run has set the fence; null if there is no fence.</summary>
+    public static async Task<UnitBlock?> ReadBlockAsync(
+        INode node, NodeRole role, string unit, CancellationToken cancellation)
+    {
+        var text = await NodeFiles.ReadTextAsync(node, PathFor(unit), cancellation, user: null).ConfigureAwait(false);
+        var run = text?.Split(' ') is ["#", "Fenced", "by", "run", var id, ..] && SafeName.Is(id) ? id : null;
+        return text is null ? null : new UnitBlock(node.Name, role, unit, run);
     }
 
     /// <summary>Reads the fence and its service at the same time.</summary>

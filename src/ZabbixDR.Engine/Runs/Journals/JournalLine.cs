@@ -12,6 +12,15 @@ internal sealed record JournalLine
     /// <summary>The fact behind <see cref="WhyRunEnded"/>. As a fact, earlier versions can read it.</summary>
     public const string EndedFact = "ended";
 
+    /// <summary>The fact with the operator's reason, in the line that abandons a run.</summary>
+    public const string AbandonedFact = "abandoned";
+
+    /// <summary>The fact with the nodes that a resumed run leaves out, in the line that takes the lock.</summary>
+    public const string FencedFact = "fenced";
+
+    /// <summary>The fact with the error's id, in the line of a failed step.</summary>
+    public const string ErrorFact = "error";
+
     /// <summary>The run's id.</summary>
     public required string Run { get; init; }
 

@@ -31,11 +31,11 @@ public static class KnownRuns
     /// <summary>Reads the journals of the deployment's runs and merges the copies of each.</summary>
     /// <returns>The runs, and the errors of nodes that could not be read.</returns>
     internal static async Task<(IReadOnlyList<RunHistory> Histories, IReadOnlyList<DrException> Failures)> ReadAsync(
-        DeploymentSession deployment, CancellationToken cancellation)
+        DeploymentSession deployment, CancellationToken cancellation, IEnumerable<INode>? nodes = null)
     {
         var failures = new List<DrException>();
         var copies = CopiesHere(deployment.Journals, failures).ToList();
-        var nodes = deployment.Nodes.All;
+        nodes ??= deployment.Nodes.All;
         var remote = nodes.ForEachAsync(RunJournals.ReadOnAsync, NodeFanOut.DefaultThrottleLimit, cancellation);
         await foreach (var outcome in remote.ConfigureAwait(false))
         {
@@ -66,7 +66,7 @@ public static class KnownRuns
             .OfType<RunHistory>()
             .Where(history => DeploymentIdentity.Of(history.Plan).IsSameAs(deployment))
             .ToList();
-        RunHistory.Relate(histories);
+        RunSuccession.Relate(histories);
         return histories;
     }
 

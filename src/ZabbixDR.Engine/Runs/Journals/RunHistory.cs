@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Plans;
 
@@ -24,6 +25,8 @@ internal sealed class RunHistory
         _lines = lines;
         FoundAt = foundAt;
         DisputedBy = disputedBy;
+        Dropped = lines.Select(line => line.Facts?.GetValueOrDefault(JournalLine.FencedFact))
+            .LastOrDefault(names => names is not null)?.Split(',') ?? [];
     }
 
     public DrPlan Plan { get; }
@@ -42,19 +45,43 @@ internal sealed class RunHistory
     public bool HasSucceeded => _lines.Exists(line => line.Outcome == DrRunStatus.Succeeded);
 
     /// <summary>The run that undoes or has undone this one; null if there is none.</summary>
-    public string? UndoneBy { get; private set; }
+    public string? UndoneBy { get; set; }
+
+    /// <summary>The first later run that has changed what this one relies on; null if there is none.</summary>
+    public string? OvertakenBy { get; set; }
+
+    /// <summary>The line in which an operator has abandoned the run; null if nobody has.</summary>
+    public JournalLine? Abandonment =>
+        HasSucceeded ? null : _lines.Find(line => line.Facts?.ContainsKey(JournalLine.AbandonedFact) is true);
+
+    /// <summary>The nodes that were lost after the plan was made, and whose remaining steps are skipped.</summary>
+    public IReadOnlyList<string> Dropped { get; private set; }
+
+    /// <summary>All nodes that the operator has fenced, for the plan or later.</summary>
+    public IEnumerable<string> LeftOut =>
+        Plan.Steps.OfType<RunStep>().SelectMany(step => step.LeavesOut()).Union(Dropped)
+            .Union((Plan.Request as UndoRequest)?.Fenced ?? []);
+
+    public bool HasChangedAnything => Plan.Steps.Any(step => !step.Preparatory && HasBegun(step));
+
+    public DrRunStatus Status => this switch
+    {
+        { UndoneBy: not null } => DrRunStatus.Undone,
+        { Abandonment: not null } or { OvertakenBy: not null, HasSucceeded: false } => DrRunStatus.Abandoned,
+        _ => LastOfRun?.Outcome ?? DrRunStatus.Unfinished,
+    };
 
     /// <summary>The step that passed the point of no return; null while the run can be undone.</summary>
     public DrPlanStep? PastReturn => Plan.Steps.FirstOrDefault(step => step.PointOfNoReturn && Last(step) is not null);
 
     /// <summary>The steps that are not done yet.</summary>
-    public IEnumerable<DrPlanStep> StepsLeft => Plan.Steps.Where(step => !IsDone(step));
+    public IEnumerable<DrPlanStep> StepsLeft => Plan.Steps.Where(step => !IsDone(step) && !IsDropped(step));
 
     /// <summary>What has failed in the incomplete steps, one sentence each.</summary>
     public IReadOnlyList<string> EarlierFailures =>
     [
-        .. Plan.Steps.Where(step => StatusOf(step) == DrStepStatus.Incomplete)
-            .Select(step => $"Earlier in this run, on {step.Node}: {Last(step)!.Detail}."),
+        .. StepsLeft.Where(step => StatusOf(step) == DrStepStatus.Incomplete)
+            .Select(step => $"Earlier in this run, on {step.Node ?? "the cluster"}: {Last(step)!.Detail}."),
     ];
 
     /// <summary>What the run, as far as it has come, leaves for the user to do.</summary>
@@ -66,7 +93,7 @@ internal sealed class RunHistory
     ];
 
     /// <summary>Why the run can only be abandoned; null if it can continue.</summary>
-    public string? WhyEnded => LastOfRun?.WhyRunEnded;
+    public string? WhyEnded => HasSucceeded ? null : _lines.FindLast(line => line.WhyRunEnded is not null)?.WhyRunEnded;
 
     private JournalLine? LastOfRun => _lines.FindLast(line => line.Event is JournalEvent.Taken or JournalEvent.Closed);
 
@@ -104,24 +131,25 @@ internal sealed class RunHistory
             : null;
     }
 
-    /// <summary>
-    /// Sets <see cref="UndoneBy"/> of each run. If an undo was given up and another one started, the last one counts.
-    /// An undo that never took the lock does not count.
-    /// </summary>
-    public static void Relate(IReadOnlyCollection<RunHistory> histories)
+    /// <summary>The run as it continues without further nodes.</summary>
+    public RunHistory Dropping(IEnumerable<string> nodes)
     {
-        var undos = histories.Where(one => one.Plan.Undoes is not null)
-            .Where(one => one.Lines.Any(line => line.Event == JournalEvent.Taken));
-        foreach (var group in undos.GroupBy(one => one.Plan.Undoes, StringComparer.Ordinal))
-        {
-            var last = group.OrderBy(undo => undo.Lines[0].At).Last();
-            var undone = histories.Where(one => one.Plan.Id == group.Key).Concat(group.Where(undo => undo != last));
-            foreach (var history in undone)
-            {
-                history.UndoneBy = last.Plan.Id;
-            }
-        }
+        var copy = (RunHistory)MemberwiseClone();
+        copy.Dropped = [.. Dropped.Union(nodes)];
+        return copy;
     }
+
+    /// <summary>The run as an undo without some nodes sees it: nothing has happened on those.</summary>
+    public RunHistory Without(IReadOnlyList<string> nodes)
+    {
+        var copy = (RunHistory)MemberwiseClone();
+        copy.Dropped = nodes;
+        var theirs = Plan.Steps.Where(copy.IsDropped).Select(step => step.Id).ToHashSet();
+        copy._lines = _lines.FindAll(line => line.Step is null || !theirs.Contains(line.Step));
+        return copy;
+    }
+
+    public bool IsDropped(DrPlanStep step) => Dropped.Contains(step.Node);
 
     /// <summary>
     /// Refuses to resume or undo the run if it would change a node that has no copy of the plan: an attacker who
@@ -181,8 +209,10 @@ internal sealed class RunHistory
         Title = Plan.Title,
         Undoes = Plan.Undoes,
         UndoneBy = UndoneBy,
-        CanUndo = Plan.Request is UndoableRequest && PastReturn is null && UndoneBy is null && WhyEnded is null,
-        Status = UndoneBy is not null ? DrRunStatus.Undone : LastOfRun?.Outcome ?? DrRunStatus.Unfinished,
+        OvertakenBy = OvertakenBy,
+        CanResume = new RunOptions(this, RunLeftovers.None).NoResume is null,
+        CanUndo = UndoneBy is null && new RunOptions(this, RunLeftovers.None).NoUndo is null,
+        Status = Status,
         StartedAt = _lines.Count == 0 ? Plan.CreatedAt : _lines[0].At,
         EndedAt = LastOfRun is { Event: JournalEvent.Closed } closed ? closed.At : null,
         Operator = _lines.Count == 0 ? Plan.CreatedBy : _lines[^1].Operator,
@@ -195,6 +225,7 @@ internal sealed class RunHistory
     public DrStepResult Result(DrPlanStep step)
     {
         var line = Last(step);
+        var isSkipped = IsDropped(step) && !IsDone(step);
         var index = Plan.Steps.TakeWhile(other => other.Id != step.Id).Count();
         return new DrStepResult
         {
@@ -205,8 +236,8 @@ internal sealed class RunHistory
             Step = step.Id,
             Node = step.Node,
             What = step.What,
-            Status = StatusOf(step),
-            Detail = line?.Detail,
+            Status = isSkipped ? DrStepStatus.Incomplete : StatusOf(step),
+            Detail = isSkipped ? "the node is fenced. When it is back, follow Get-DrScenario" : line?.Detail,
             Facts = line?.Facts ?? new Dictionary<string, string>(),
             Elapsed = line?.Elapsed,
         };

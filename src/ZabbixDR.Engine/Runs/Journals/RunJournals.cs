@@ -119,15 +119,6 @@ internal static class RunJournals
         return read;
     }
 
-    /// <summary>Reads the last line of a run's journal on a node; null if there is none.</summary>
-    public static async Task<JournalLine?> ReadLastOnAsync(INode node, string run, CancellationToken cancellation)
-    {
-        var path = $"{NodeFolder}/{run}{Extension}";
-        var tail = new ObservingCommand("tail", "-n", "1", "--", path) { AcceptedExitCodes = [0, 1] };
-        var text = SafeName.Is(run) ? (await node.RunAsync(tail, cancellation).ConfigureAwait(false)).Output : "";
-        return Parse($"{node.Name}:{path}", text) is [var line] ? line : null;
-    }
-
     private static IReadOnlyList<JournalLine> Parse(string place, string text)
     {
         try

@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 
 namespace ZabbixDR.Engine.Runs.Locks;
 
@@ -11,36 +13,22 @@ public static class DeploymentLock
     public static Task<DrLock> ReadAsync(INode node, CancellationToken cancellation) =>
         NodeLock.ReadAsync(node, cancellation);
 
-    /// <summary>
-    /// Whether a run holds the lock on any node that answers. A run that died while it released the lock still holds it
-    /// on some nodes.
-    /// </summary>
-    internal static async Task<bool> IsHeldByAsync(
-        DeploymentSession deployment, string run, CancellationToken cancellation)
-    {
-        var nodes = deployment.Nodes.All;
-        var locks = nodes.ForEachAsync(NodeLock.ReadAsync, NodeFanOut.DefaultThrottleLimit, cancellation);
-        await foreach (var outcome in locks.ConfigureAwait(false))
-        {
-            if (outcome.Value?.Run == run)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
     /// <summary>Removes the lock from a node, whoever holds it. The run that held it is given up.</summary>
     /// <param name="deployment">The deployment.</param>
     /// <param name="node">The node.</param>
     /// <param name="permit">The user's confirmation.</param>
-    /// <param name="reason">The reason, which is written to the node's system journal.</param>
+    /// <param name="reason">The reason, which is written to the run's journal and to the node's.</param>
+    /// <param name="messages">Receives a warning if the run's journal cannot be written.</param>
     /// <param name="cancellation">Cancels the operation.</param>
     /// <returns>The lock that was removed; null if there was none.</returns>
     /// <exception cref="DrException">Those of <see cref="INode"/>.</exception>
     public static async Task<DrLock?> BreakAsync(
-        DeploymentSession deployment, INode node, ChangePermit permit, string reason, CancellationToken cancellation)
+        DeploymentSession deployment,
+        INode node,
+        ChangePermit permit,
+        string reason,
+        IProgress<OperationMessage>? messages,
+        CancellationToken cancellation)
     {
         var held = await NodeLock.ReadAsync(node, cancellation).ConfigureAwait(false);
         if (held.Run is null)
@@ -48,11 +36,9 @@ public static class DeploymentLock
             return null;
         }
 
-        var changing = await deployment.Nodes.ChangingAsync(node, permit, cancellation).ConfigureAwait(false);
-        var note = $"the lock of run {held.Run} ({held.Owner}) was removed by {RunIdentity.Operator}: {reason}";
-        var log = new ChangingCommand("logger", "-t", "zabbixdr", "--", note) { User = "root" };
-        await changing.RunAsync(log, cancellation).ConfigureAwait(false);
-        await NodeLock.ReleaseAsync(changing, held.Run, cancellation).ConfigureAwait(false);
+        var (runs, _) = await KnownRuns.ReadAsync(deployment, cancellation, [node]).ConfigureAwait(false);
+        var abandoned = new AbandonRun(deployment, held.Run, new RunLeftovers { Runs = runs, Locks = [held] });
+        await abandoned.RunAsync(permit, reason, stopsWork: false, messages, cancellation).ConfigureAwait(false);
         return held;
     }
 }

@@ -11,11 +11,14 @@ internal static class LockErrors
         held.Node,
         Tried,
         $"run {held.Run} holds it, taken by {held.Owner} at {held.Since:u}",
-        $"Wait until that run ends. Get-DrRun {held.Run} shows its progress. If it was interrupted, continue it with "
-            + $"Resume-DrRun {held.Run}. Or abandon it: {Abandon(held.Run)}");
+        WaitFor(held.Run));
 
-    /// <summary>The command that removes the lock of a run from all nodes.</summary>
+    /// <summary>The remedy for a command that meets a lock. Only the journals tell how its run can go on.</summary>
+    public static string WaitFor(string? run) =>
+        $"Wait until that run ends. {$"Get-DrRun {run}".TrimEnd()} shows its progress. If it has stopped, "
+            + "Get-DrScenario tells whether to resume, undo or abandon it.";
+
+    /// <summary>The command that abandons a run.</summary>
     /// <param name="run">The run's id; null for whichever holds the lock.</param>
-    public static string Abandon(string? run) =>
-        $"Get-DrLock | Where-Object Run{(run is null ? "" : $" -eq {run}")} | Remove-DrLock -Reason 'abandoned'";
+    public static string Abandon(string? run) => SafeName.Is(run ?? "") ? $"Stop-DrRun {run}" : "Stop-DrRun";
 }

@@ -121,6 +121,14 @@ internal sealed class RunNodes : IRunLock
     /// <summary>Whether a node answered when the run began.</summary>
     public bool IsReached(string name) => _nodes.ContainsKey(name);
 
+    /// <summary>Those of some nodes that the operator has not fenced.</summary>
+    public List<string> Unfenced(IEnumerable<string> names) => [.. names.Intersect(Tried.Select(node => node.Name))];
+
+    /// <summary>The member of etcd that a plan names, or another one if the operator has fenced it.</summary>
+    public string EtcdMember(string planned) => Unfenced([planned]).Count > 0
+        ? planned
+        : _deployment.Nodes.With(NodeRole.Etcd).Select(node => node.Name).FirstOrDefault(IsReached, planned);
+
     /// <summary>A node for observing commands.</summary>
     public INode Observe(string name) => _deployment.Nodes.Get(name);
 
@@ -223,8 +231,16 @@ internal sealed class RunNodes : IRunLock
 
     private async Task ReleaseAsync(IChangingNode node, CancellationToken cancellation)
     {
-        var held = await NodeLock.ReadAsync(node, cancellation).ConfigureAwait(false);
-        if (held.Run is { } run && held.FencingNumber == _fence)
+        var (held, failure) = await DrException.TryAsync(() => NodeLock.ReadAsync(node, cancellation))
+            .ConfigureAwait(false);
+        if (held is null)
+        {
+            // The run has ended. A node that it did not need must not turn its result into an error.
+            var text = $"{node.Name} does not answer, and keeps the lock. When it is back, follow Get-DrScenario.";
+            var message = failure!.IsAway ? new OperationMessage(IsWarning: true, text) : throw failure;
+            _messages?.Report(message);
+        }
+        else if (held.Run is { } run && held.FencingNumber == _fence)
         {
             await NodeLock.ReleaseAsync(node, run, cancellation).ConfigureAwait(false);
         }

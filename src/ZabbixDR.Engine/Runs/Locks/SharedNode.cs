@@ -86,9 +86,7 @@ internal sealed class SharedNode : GuardedNode
         node.Name,
         title,
         $"a recovery run holds the deployment's lock ({Describe(owner.Trim())}); nothing was done",
-        "Wait until the run ends. Get-DrRun shows its progress. If it was interrupted, continue it with "
-            + $"Resume-DrRun{(RunOf(owner) is { } run ? $" {run}" : "")}. "
-            + $"Or abandon it: {LockErrors.Abandon(RunOf(owner))}");
+        LockErrors.WaitFor(RunOf(owner)));
 
     private static string? RunOf(string owner)
     {

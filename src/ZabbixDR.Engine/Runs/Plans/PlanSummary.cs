@@ -33,7 +33,7 @@ public sealed class PlanSummary
             Lines = 5,
         },
         new("Undoes", Plan.Reverts) { Lines = 6 },
-        new("Loses", _outline?.Loses ?? Plan.Loses ?? "nothing"),
+        new("Loses", Loses),
         .. _outline is null
             ? Array.Empty<QuestionPart>()
             :
@@ -44,6 +44,10 @@ public sealed class PlanSummary
             ],
         new("Run", Run) { Lines = 2 },
     ];
+
+    internal string Loses => LossNow ?? _outline?.Loses ?? Plan.Loses ?? "nothing";
+
+    private string? LossNow { get; init; }
 
     private string UndoCommand => _whole.Request is UndoableRequest ? ", with Undo-DrRun" : "";
 
@@ -66,11 +70,11 @@ public sealed class PlanSummary
     }
 
     /// <summary>The summary of what is left of a run.</summary>
-    internal static PlanSummary OfRest(RunHistory history)
+    internal static PlanSummary OfRest(RunHistory history, string? loss)
     {
         var plan = history.Plan;
         var rest = plan with { Title = $"Resume run {plan.Id}: {plan.Title}", Steps = [.. history.StepsLeft] };
-        return new(plan, rest, history.PastReturn is not null);
+        return new(plan, rest, history.PastReturn is not null) { LossNow = loss };
     }
 
     private string DowntimeOf(PlanOutline outline)

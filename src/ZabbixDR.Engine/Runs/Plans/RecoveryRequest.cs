@@ -1,6 +1,8 @@
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 
 namespace ZabbixDR.Engine.Runs.Plans;
 
@@ -11,6 +13,8 @@ public abstract record RecoveryRequest : DrPlanRequest
 
     /// <summary>The recovery's name in plans and runs.</summary>
     internal string Runbook => GetType().Name[..^Suffix.Length];
+
+    internal virtual bool ChangesOnlyFiles => false;
 
     /// <summary>Checks the deployment and creates the plan. Changes nothing.</summary>
     /// <param name="deployment">The deployment.</param>
@@ -34,4 +38,30 @@ public abstract record RecoveryRequest : DrPlanRequest
 
     /// <summary>The result of a run that has succeeded. Default: the run itself.</summary>
     internal virtual DrRun ResultOf(DrPlan plan, DrRun run) => run;
+
+    /// <summary>Whether the rest of a run can do its job if the steps of its dropped nodes are skipped.</summary>
+    internal virtual bool CanDropNodes(RunHistory history) => false;
+
+    /// <summary>The evidence that a new primary has overtaken a run that has not ended; null if none has.</summary>
+    internal virtual Overtaking? FindOvertaking(RunHistory history, RunLeftovers found)
+    {
+        // The package of a new host may have started a database of its own, but never under Patroni.
+        var primary = found.Writers.FirstOrDefault(server => server.RunsPatroni
+            && history.StepsLeft.OfType<RunStep>().Any(step => step.Displaces(server.Name, found.PatroniUnit)));
+        return primary is null ? null : new($"{primary.Name} has become the primary");
+    }
+
+    /// <summary>What the run has done to the data of a service that is still blocked; null for nothing.</summary>
+    internal virtual LeftData? DataLeftOn(RunHistory history, string node, NodeRole role) => null;
+
+    /// <summary>The steps that make a blocked server fit to start, after <see cref="DataLeftOn"/>.</summary>
+    internal virtual IEnumerable<DrPlanStep> CleanUp(LeftData data, INode node, string run) => [];
+
+    /// <summary>Whether the operator has asked to start Zabbix by hand after this run.</summary>
+    internal virtual bool KeepsZabbixStopped(RunHistory history) => false;
+
+    /// <summary>Works out again what the rest of a run loses; null if the plan's own text still holds.</summary>
+    internal virtual Task<ResumeLoss?> ReadLossAsync(
+        DeploymentSession deployment, RunHistory history, RunLeftovers found, CancellationToken cancellation) =>
+        Task.FromResult<ResumeLoss?>(null);
 }

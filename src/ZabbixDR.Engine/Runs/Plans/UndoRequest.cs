@@ -2,6 +2,7 @@ using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 
 namespace ZabbixDR.Engine.Runs.Plans;
 
@@ -9,15 +10,22 @@ namespace ZabbixDR.Engine.Runs.Plans;
 /// <param name="Run">The run's id.</param>
 public sealed record UndoRequest(string Run) : RecoveryRequest
 {
-    internal override Task<DrPlan> PlanAsync(
-        DeploymentSession deployment, string run, CancellationToken cancellation) =>
-        UndoPlan.MakeAsync(deployment, Run, run, cancellation);
+    /// <summary>The nodes that the operator has fenced for the undo; null for none.</summary>
+    public IReadOnlyList<string>? Fenced { get; init; }
+
+    internal override async Task<DrPlan> PlanAsync(
+        DeploymentSession deployment, string run, CancellationToken cancellation)
+    {
+        var found = await ReadLeftovers.AllAsync(deployment, Fenced ?? [], cancellation).ConfigureAwait(false);
+        return await UndoPlan.MakeAsync(deployment, this, found, run, cancellation).ConfigureAwait(false);
+    }
 
     // The primary may have run all the time while Zabbix was stopped. Only the other run's journal tells since when.
     internal override RunFigures Measure(RunHistory history)
     {
         var figures = base.Measure(history);
         var wasStopped = history.Plan.First<UnfenceUnit>() is not null;
+        figures = history.Plan.Loses is null ? figures : figures with { Lost = null };
         return wasStopped && figures.Outage == TimeSpan.Zero ? figures with { Outage = null } : figures;
     }
 
@@ -28,7 +36,7 @@ public sealed record UndoRequest(string Run) : RecoveryRequest
             : "none, but for a service that a step restarts",
         "not possible; run the recovery again instead")
     {
-        Loses = "what that run has restored",
+        Loses = plan.Loses ?? "what that run has restored",
         Phases =
         [
             PlanPhase.First("Put back what that run has changed"),

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 
 namespace ZabbixDR.Engine.Runs.Plans;
 
@@ -8,11 +9,16 @@ public abstract record UndoableRequest : RecoveryRequest
 {
     /// <summary>Creates the plan that undoes a run of this recovery.</summary>
     /// <param name="deployment">The deployment.</param>
-    /// <param name="undone">The run to undo.</param>
+    /// <param name="undone">The run to undo, without its work on nodes that are lost.</param>
+    /// <param name="found">What runs have left on the nodes.</param>
     /// <param name="run">The id of the new run.</param>
     /// <param name="cancellation">Cancels the planning.</param>
     internal abstract Task<DrPlan> PlanUndoAsync(
-        DeploymentSession deployment, RunHistory undone, string run, CancellationToken cancellation);
+        DeploymentSession deployment,
+        RunHistory undone,
+        RunLeftovers found,
+        string run,
+        CancellationToken cancellation);
 
     /// <summary>What the user can do instead of an undo, once that is impossible; null for nothing special.</summary>
     internal virtual string? InsteadOfUndo(RunHistory history) => null;

@@ -32,7 +32,14 @@ internal sealed class WatchedService(DeploymentSession deployment, INode node, N
     public async Task<WaitReport> ReadAsync(CancellationToken cancellation)
     {
         var (report, failure) = await DrException.TryAsync(() => AskAsync(cancellation)).ConfigureAwait(false);
-        return report ?? new(false, [$"The log on {node.Name} is unknown: {failure!.Finding}"], false);
+        if (report is not null)
+        {
+            return report;
+        }
+
+        // A host that only reboots comes back in time, so the wait goes on. The operator knows better.
+        var lost = failure!.MayBeOff && isAwaited ? ". If the host is lost, press Ctrl+C, and run Get-DrScenario" : "";
+        return new(false, [$"The log on {node.Name} is unknown: {failure.Finding}{lost}"], false);
     }
 
     /// <summary>Evaluates a reading together with the earlier ones.</summary>

@@ -8,15 +8,17 @@ namespace ZabbixDR.Commands.Runs;
 
 /// <summary>Removes the deployment's lock from a node, to abandon the recovery run that holds it.</summary>
 /// <remarks>
-/// Use it only if you cannot resume the run with Resume-DrRun, which knows what is half done. Everything stays as the
-/// run left it: a service that the run has stopped and blocked stays blocked. If a command of the old run is still
-/// running on the node, Remove-DrLock waits for its end, up to 30 seconds. It returns the lock that was removed.
+/// The run is recorded as abandoned, and can never be resumed. Everything stays as the run left it: a service that the
+/// run has blocked stays blocked, and a restore goes on. Stop-DrRun abandons a run on all nodes at once, and stops such
+/// work. If a command of the old run is still running on the node, Remove-DrLock waits for its end. It returns the lock
+/// that was removed.
 /// </remarks>
 /// <example>
 /// <code>Get-DrLock | Where-Object Run | Remove-DrLock -Reason 'Restored by hand, ticket 4711'</code>
 /// <para>Removes the lock from every locked node.</para>
 /// </example>
 /// <seealso cref="GetDrLockCommand"/>
+/// <seealso cref="StopDrRunCommand"/>
 /// <seealso cref="ResumeDrRunCommand"/>
 /// <seealso cref="UndoDrRunCommand"/>
 /// <seealso href="about_ZabbixDR_Recovery"/>
@@ -61,7 +63,7 @@ public sealed class RemoveDrLockCommand : DeploymentCmdlet
         var action = $"Remove the lock of run {held.Run}, taken by {held.Owner} at {held.Since:u}";
         if (AskToChange(node.Name, action) is { } permit)
         {
-            WriteObject(await DeploymentLock.BreakAsync(Deployment, node, permit, Reason, cancellation));
+            WriteObject(await DeploymentLock.BreakAsync(Deployment, node, permit, Reason, Messages(), cancellation));
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
 
@@ -14,6 +15,9 @@ namespace ZabbixDR.Commands.Runs;
 /// <para>A service that the run had started may have died since, for example in a reboot. The command first starts such
 /// services again, with a warning for each. It does not start a service whose unit a run has blocked, or a Patroni that
 /// could become a second primary.</para>
+/// <para>It refuses a run that was abandoned (RunAbandoned), or that a later run or a new primary has overtaken
+/// (RunOvertaken). It works out again what the run loses, and stops if that has grown (LossHasGrown). If a node of the
+/// run is lost, Get-DrScenario tells whether the run can continue with -Fenced.</para>
 /// <para>It also works from another management host, because the nodes keep the plan. There it changes only nodes that
 /// have a copy of this plan themselves (PlanUnconfirmed). So one node that somebody has taken over cannot decide what
 /// happens on the others.</para>
@@ -35,7 +39,7 @@ namespace ZabbixDR.Commands.Runs;
 /// </example>
 /// <seealso cref="GetDrRunCommand"/>
 /// <seealso cref="UndoDrRunCommand"/>
-/// <seealso cref="RemoveDrLockCommand"/>
+/// <seealso cref="StopDrRunCommand"/>
 /// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsLifecycle.Resume, "DrRun", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrRun), typeof(PgPointInTimeRestore))]
@@ -48,9 +52,26 @@ public sealed class ResumeDrRunCommand : RunCmdlet
     [ValidateNotNullOrEmpty]
     public string Id { get; set; } = "";
 
+    /// <summary>
+    /// Lost sites, or nodes by name. You have made sure that they stay off or disconnected. The run skips their steps.
+    /// </summary>
+    [Parameter]
+    [TargetName(TargetKind.Site)]
+    [ArgumentCompleter(typeof(SiteCompleter))]
+    [ValidateNotNullOrEmpty]
+    public string[] Fenced { get; set; } = [];
+
+    /// <summary>Resumes the run even if it now loses more than you agreed to when it began.</summary>
+    [Parameter]
+    public SwitchParameter AcceptLoss { get; set; }
+
     /// <inheritdoc/>
     protected override bool TakesOneInput => true;
 
     /// <inheritdoc/>
-    protected override Task ProcessAsync(CancellationToken cancellation) => ResumeRunAsync(Id, cancellation);
+    protected override async Task ProcessAsync(CancellationToken cancellation)
+    {
+        var off = await FencedNames.RequireOffAsync(Deployment, Fenced, cancellation);
+        await ResumeRunAsync(new(Id) { Fenced = off, AcceptsLoss = AcceptLoss }, cancellation);
+    }
 }

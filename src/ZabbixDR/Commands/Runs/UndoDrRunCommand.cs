@@ -1,5 +1,6 @@
 using System.Management.Automation;
 using ZabbixDR.Completers;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Runs.Plans;
 using ZabbixDR.Pipeline.Cmdlets;
 using ZabbixDR.Pipeline.Parameters;
@@ -31,6 +32,8 @@ namespace ZabbixDR.Commands.Runs;
 /// <para>After Restore-PgPointInTime: until the run begins to start Patroni on the recovered data, it deletes the copy,
 /// puts the old data back if it was moved, and starts Patroni, first on the former primary, and Zabbix. After -InPlace,
 /// a standby becomes the leader, since it has the old data. Later, no rollback is possible (NothingToGoBackTo).</para>
+/// <para>If the old primary is lost, name it with -Fenced. The standby with the newest data then takes over, without a
+/// restore. A run that a later run or a new primary has overtaken is refused (RunOvertaken).</para>
 /// </remarks>
 /// <example>
 /// <code>Undo-DrRun 20261122T031500Z-1f3a -WhatIf</code>
@@ -49,7 +52,7 @@ namespace ZabbixDR.Commands.Runs;
 /// </example>
 /// <seealso cref="GetDrRunCommand"/>
 /// <seealso cref="ResumeDrRunCommand"/>
-/// <seealso cref="RemoveDrLockCommand"/>
+/// <seealso cref="StopDrRunCommand"/>
 /// <seealso href="about_ZabbixDR_Recovery"/>
 [Cmdlet(VerbsCommon.Undo, "DrRun", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(DrRun))]
@@ -62,13 +65,23 @@ public sealed class UndoDrRunCommand : RunCmdlet
     [ValidateNotNullOrEmpty]
     public string Id { get; set; } = "";
 
+    /// <summary>
+    /// Lost sites, or nodes by name. You have made sure that they stay off or disconnected. The undo leaves them out.
+    /// </summary>
+    [Parameter]
+    [TargetName(TargetKind.Site)]
+    [ArgumentCompleter(typeof(SiteCompleter))]
+    [ValidateNotNullOrEmpty]
+    public string[] Fenced { get; set; } = [];
+
     /// <inheritdoc/>
     protected override bool TakesOneInput => true;
 
     /// <inheritdoc/>
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
-        var plan = await UndoPlan.MakeAsync(Deployment, Id, cancellation);
+        var off = await FencedNames.RequireOffAsync(Deployment, Fenced, cancellation);
+        var plan = await UndoPlan.MakeAsync(Deployment, new(Id) { Fenced = off is [] ? null : off }, cancellation);
         await RunPlanAsync(plan, details: null, cancellation);
     }
 }

@@ -41,10 +41,10 @@ public abstract class RunCmdlet : ArchiveCmdlet
     }
 
     /// <summary>Shows the remaining steps of a run, asks, and runs them. Writes the result.</summary>
-    /// <param name="run">The run's id.</param>
+    /// <param name="run">The run, and what the operator accepts.</param>
     /// <param name="cancellation">Stops the run.</param>
     /// <returns>False after a no, and with -WhatIf.</returns>
-    protected async Task<bool> ResumeRunAsync(string run, CancellationToken cancellation)
+    protected async Task<bool> ResumeRunAsync(ResumeRequest run, CancellationToken cancellation)
     {
         var rest = await ResumableRun.FindRestAsync(Deployment, run, cancellation);
         return AskToRun(rest) is { } permit && await FollowAsync(
@@ -78,7 +78,8 @@ public abstract class RunCmdlet : ArchiveCmdlet
         }
 
         var incomplete = result.Steps.Where(step => step.Status == DrStepStatus.Incomplete);
-        foreach (var finding in NameList.ByText(incomplete.Select(step => (step.Node, $"{step.Detail}."))))
+        var findings = incomplete.Select(step => ((string?)(step.Node ?? "the cluster"), $"{step.Detail}.")).Distinct();
+        foreach (var finding in NameList.ByText(findings))
         {
             WriteWarning($"A step is incomplete on {finding}");
         }

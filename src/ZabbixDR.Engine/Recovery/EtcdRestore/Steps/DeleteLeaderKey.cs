@@ -11,6 +11,8 @@ internal sealed record DeleteLeaderKey : RunStep
     public required string Member { get; init; }
     public required string Key { get; init; }
 
+    private string Asked => RunNodes.EtcdMember(Member);
+
     public static DeleteLeaderKey Plan(string member, string key, string primary) => new()
     {
         Id = "delete-leader-key",
@@ -29,11 +31,11 @@ internal sealed record DeleteLeaderKey : RunStep
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var leader = await Deployment.Etcd
-            .WithAsync(Member, etcd => EtcdKeys.ReadAsync(etcd, Key, linearizable: true, cancellation), cancellation)
+            .WithAsync(Asked, etcd => EtcdKeys.ReadAsync(etcd, Key, linearizable: true, cancellation), cancellation)
             .ConfigureAwait(false);
         return leader is null ? StepState.Done("it does not exist") : StepState.NotDone($"it names {leader}");
     }
 
     public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
-        Deployment.Etcd.WithAsync(Member, etcd => EtcdKeys.DeleteAsync(etcd, Key, cancellation), cancellation);
+        Deployment.Etcd.WithAsync(Asked, etcd => EtcdKeys.DeleteAsync(etcd, Key, cancellation), cancellation);
 }

@@ -10,6 +10,8 @@ internal sealed record VerifyEtcdGrants : RunStep
     public required string Member { get; init; }
     public required IReadOnlyList<string> Grants { get; init; }
 
+    private string Asked => RunNodes.EtcdMember(Member);
+
     public static VerifyEtcdGrants Plan(string member, IEnumerable<string> grants) => new()
     {
         Id = "verify-grants",
@@ -27,7 +29,7 @@ internal sealed record VerifyEtcdGrants : RunStep
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var (_, found) = await Deployment.Etcd
-            .WithAsync(Member, connection => EtcdUsers.ReadGrantsAsync(connection, cancellation), cancellation)
+            .WithAsync(Asked, connection => EtcdUsers.ReadGrantsAsync(connection, cancellation), cancellation)
             .ConfigureAwait(false);
         return new StepState(found.SequenceEqual(Grants), string.Join("; ", found.DefaultIfEmpty("no users")));
     }
@@ -36,7 +38,7 @@ internal sealed record VerifyEtcdGrants : RunStep
     {
         if (await LookAsync(cancellation).ConfigureAwait(false) is { IsDone: false } other)
         {
-            throw EtcdFreshErrors.EtcdGrantsDiffer(Member, other.Detail, string.Join("; ", Grants));
+            throw EtcdFreshErrors.EtcdGrantsDiffer(Asked, other.Detail, string.Join("; ", Grants));
         }
     }
 }

@@ -40,6 +40,16 @@ internal static partial class UndoneChanges
             known is null ? entry.Time > reached : !known.Contains(entry.RecordSet);
     }
 
+    /// <summary>Lists the audited changes after a time.</summary>
+    public static async Task<IReadOnlyList<string>> SinceAsync(
+        INode primary, PostgresSettings server, DateTimeOffset since, CancellationToken cancellation)
+    {
+        var schema = await ZabbixSchema.RequireAsync(primary, server, cancellation).ConfigureAwait(false);
+        var (entries, _) = await new AuditLog(primary, server, schema).OfUsersAsync(since, cancellation)
+            .ConfigureAwait(false);
+        return Describe(entries.Where(one => one.Entry.Time > since));
+    }
+
     /// <summary>Whether an entry is lost. Its time is rough, so near the target its transaction decides.</summary>
     internal static bool IsLost(ZabbixAuditEntry entry, RecoveryLoss loss) => entry.Time > loss.Since
         || (entry.Xid is { } own && loss.Transaction is { } first

@@ -50,6 +50,8 @@ internal sealed record EmptyDataDirectory : NodeStep
         };
     }
 
+    public override bool Displaces(string primary, string patroniUnit) => Node == primary;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is null
             ? StepState.NotDone($"{Data} holds the data of a restore that did not end")

@@ -23,6 +23,8 @@ internal sealed record SavePatroniConfiguration : NodeStep
     /// <summary>The other servers. Their copy counts if neither etcd nor the node has the configuration.</summary>
     public IReadOnlyList<string> Others { get; init; } = [];
 
+    private string Asked => RunNodes.EtcdMember(Member);
+
     /// <param name="node">The node.</param>
     /// <param name="member">The etcd member to read from.</param>
     /// <param name="key">The configuration's key in etcd.</param>
@@ -64,7 +66,7 @@ internal sealed record SavePatroniConfiguration : NodeStep
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
         var servers = Others.Select(RunNodes.Observe).Prepend(Seen);
-        var now = await LastConfiguration.FindAsync(Deployment, Member, servers, cancellation).ConfigureAwait(false);
+        var now = await LastConfiguration.FindAsync(Deployment, Asked, servers, cancellation).ConfigureAwait(false);
         if (now is not null)
         {
             await NodeFiles.WriteAsync(Changed, File, Encoding.UTF8.GetBytes(now.Json), s_secret, cancellation)

@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
-using ZabbixDR.Engine.Runs.Locks;
 
 namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
 
@@ -60,7 +59,7 @@ internal sealed record VerifyServersStopped : RunStep
         var (_, recovered) = timelines[0];
         foreach (var (name, timeline) in timelines.Skip(1).Where(other => other.Timeline >= recovered && recovered > 0))
         {
-            throw ServerHasLed(name, timeline, recovered);
+            throw ServerHasLed(name, $"its data is on timeline {timeline}, and the recovered data on {recovered}");
         }
 
         async Task<(string Name, int Timeline)> ReadAsync(KeyValuePair<string, IReadOnlyList<string>> one)
@@ -77,18 +76,22 @@ internal sealed record VerifyServersStopped : RunStep
     }
 
     /// <error>Another server was the primary during the run, and has newer data.</error>
-    private static DrException ServerHasLed(string node, int timeline, int recovered) => DrException.Of(
+    private static DrException ServerHasLed(string node, string evidence) => DrException.Of(
         DrErrorKind.Precondition,
         node,
         "Checking that no other server has been the primary meanwhile",
-        $"its data is on timeline {timeline}, and the recovered data is on timeline {recovered}",
-        "Somebody has started it, and it has the newest data now. "
-            + $"Abandon the run with {LockErrors.Abandon(null)}, delete "
-            + "zabbixdr-fence.conf of the stopped units, and start Patroni there first. Then plan the recovery again.");
+        evidence,
+        "Somebody has started it, and it has the newest data now.")
+        .EndingRun();
 
     // Returns false if the host may be off. One that is only slow may run a server, so its failure stops the step.
     private async Task<bool> RequireStoppedAsync(string name, string unit, CancellationToken cancellation)
     {
+        if (RunNodes.Unfenced([name]) is [])
+        {
+            return false;
+        }
+
         var node = RunNodes.Observe(name);
         var asking = ServerState.ReadAsync(Deployment.Postgres, node, cancellation);
         var reading = UnitFence.ReadWithUnitAsync(node, unit, cancellation);
@@ -101,6 +104,11 @@ internal sealed record VerifyServersStopped : RunStep
         var ((fence, report), server) = (await reading.ConfigureAwait(false), await asking.ConfigureAwait(false));
         var fenced = fence.Holds ? "in place" : "gone";
         var seen = $"{unit} is {report.ActiveState}, its fence is {fenced}, PostgreSQL {server.Evidence}";
+        if (server.IsWritable)
+        {
+            throw ServerHasLed(name, seen);
+        }
+
         return fence.Holds && report.IsDown && server.IsStopped ? true : throw ServerStartedMeanwhile(node, unit, seen);
     }
 

@@ -64,6 +64,8 @@ internal abstract record ExchangeFiles : NodeStep
     /// <summary>What is true once the files are exchanged.</summary>
     protected virtual string Outcome => $"the other files are kept, such as in {Folders[^1].Work(Run)}/{Kept}";
 
+    public override IEnumerable<string> ReplacesFiles() => Folders.SelectMany(folder => folder.Paths);
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is null
             ? StepState.NotDone("not all files are swapped")

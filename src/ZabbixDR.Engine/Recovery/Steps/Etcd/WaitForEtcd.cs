@@ -51,7 +51,7 @@ internal sealed record WaitForEtcd : RunStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        var looking = Members.Select(member => Deployment.Etcd.LookAsync(member, cancellation));
+        var looking = RunNodes.Unfenced(Members).Select(member => Deployment.Etcd.LookAsync(member, cancellation));
         var found = await Task.WhenAll(looking).ConfigureAwait(false);
         if (Array.Find(found, member => member.State != EtcdEndpointState.Healthy) is { } sick)
         {
@@ -75,7 +75,7 @@ internal sealed record WaitForEtcd : RunStep
         }
 
         var found = await Deployment.Etcd
-            .WithAsync(Members[0], connection => EtcdUsers.ReadAsync(connection, cancellation), cancellation)
+            .WithAsync(RunNodes.EtcdMember(Members[0]), etcd => EtcdUsers.ReadAsync(etcd, cancellation), cancellation)
             .ConfigureAwait(false);
         return found switch
         {

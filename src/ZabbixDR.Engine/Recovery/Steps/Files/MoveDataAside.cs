@@ -53,6 +53,8 @@ internal sealed record MoveDataAside : NodeStep
             Mark = mark,
         };
 
+    public override bool Displaces(string primary, string patroniUnit) => Node == primary && Unit == patroniUnit;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is null
             ? StepState.NotDone($"the old data, if any, is still {Member}")

@@ -52,6 +52,8 @@ internal sealed record PutDataBack : NodeStep
         };
     }
 
+    public override bool Displaces(string primary, string patroniUnit) => Node == primary && Unit == patroniUnit;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         await NodeFiles.StatAsync(Seen, Back, cancellation, user: null).ConfigureAwait(false) is null
             ? StepState.NotDone($"the old data is {Aside}")

@@ -1,4 +1,7 @@
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 
@@ -30,6 +33,16 @@ internal sealed record VerifyMembersFenced : RunStep
         Why = "A site that has started during the run can form the old cluster, with a second primary.",
         IsFinal = true,
     };
+
+    /// <summary>The first step of an undo without some nodes; none if they all answer, as new hosts do.</summary>
+    public static IEnumerable<DrPlanStep> BeforeUndo(
+        DeploymentSession deployment, RunHistory undone, RunLeftovers found) =>
+        Before(deployment, undone.Dropped.Intersect(found.Silent));
+
+    public static IEnumerable<DrPlanStep> Before(DeploymentSession deployment, IEnumerable<string> off) =>
+        FencedNodes.Members(deployment, off.Select(deployment.Nodes.Get)) is [_, ..] members
+            ? [Plan(members) with { Why = "A service there could still run, beside those that this run starts." }]
+            : [];
 
     public override IEnumerable<string> LeavesOut() => Members.Select(member => member.Name);
 

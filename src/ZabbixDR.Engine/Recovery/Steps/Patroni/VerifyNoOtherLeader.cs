@@ -47,7 +47,7 @@ internal sealed record VerifyNoOtherLeader : RunStep
     {
         var folder = DcsKeys.Folder(Deployment.Patroni.Settings);
         DrException? failure = null;
-        foreach (var voter in Voters)
+        foreach (var voter in Voters.Select(RunNodes.EtcdMember).Distinct())
         {
             (var values, failure) = await DrException.TryAsync(() => Deployment.Etcd.WithAsync(
                 voter, etcd => EtcdKeys.ReadFolderAsync(etcd, folder, cancellation, linearizable: true), cancellation))

@@ -10,6 +10,8 @@ internal sealed record VerifyPatroniConfiguration : RunStep
     public required string Member { get; init; }
     public required string Configuration { get; init; }
 
+    private string Asked => RunNodes.EtcdMember(Member);
+
     public static VerifyPatroniConfiguration Plan(string member, string key, ConfigurationToKeep configuration) => new()
     {
         Id = "verify-configuration",
@@ -26,7 +28,7 @@ internal sealed record VerifyPatroniConfiguration : RunStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        var found = await ConfigurationToKeep.ReadAsync(Deployment, Member, cancellation).ConfigureAwait(false);
+        var found = await ConfigurationToKeep.ReadAsync(Deployment, Asked, cancellation).ConfigureAwait(false);
         return found is not null
             && DynamicConfiguration.Normalize(found) is { } normal
             && DynamicConfiguration.Digest(normal) == Configuration

@@ -67,10 +67,12 @@ internal sealed record VerifyPrimaryUnchanged : RunStep
             Wrote = first.IsWritable,
         };
 
+    public override IReadOnlyList<string> AcceptedPrimaries() => [First];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
-        var found = await Task.WhenAll(Servers.Select(ReadAsync)).ConfigureAwait(false);
-        var first = Array.Find(found, server => server.Name == First).State.Status;
+        var found = await Task.WhenAll(RunNodes.Unfenced(Servers).Select(ReadAsync)).ConfigureAwait(false);
+        var first = Array.Find(found, server => server.Name == First).State?.Status;
         var others = found.Where(server => server.Name != First).Select(server => server.State.Status).ToList();
         var isDemoted = Wrote && first is { IsInRecovery: true };
         var isKept = others.TrueForAll(other => other is not { IsInRecovery: false })

@@ -6,8 +6,10 @@ using ZabbixDR.Engine.Patroni.Promotion;
 using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Waits;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 
@@ -111,6 +113,14 @@ internal sealed record WaitForPatroniLeader : RunStep
                 return true;
             }
 
+            // An abandoned run may have blocked them all. Only a later command can change that, and it needs the lock.
+            if (servers.Count == 0 && await AreAllBlockedAsync(cancellation).ConfigureAwait(false))
+            {
+                _end = "Patroni runs on no server. Get-DrScenario names the next command.";
+                messages?.Report(new OperationMessage(IsWarning: true, _end));
+                return true;
+            }
+
             if (!isTold && waited.Elapsed > s_usual)
             {
                 isTold = true;
@@ -119,6 +129,14 @@ internal sealed record WaitForPatroniLeader : RunStep
 
             return false;
         }
+    }
+
+    private async Task<bool> AreAllBlockedAsync(CancellationToken cancellation)
+    {
+        var unit = new NodePaths(Deployment.Topology, PlatformLayout.Debian).PatroniUnit;
+        var reading = ServerNames().Where(RunNodes.IsReached)
+            .Select(name => UnitFence.LookAsync(RunNodes.Observe(name), unit, cancellation));
+        return (await Task.WhenAll(reading).ConfigureAwait(false)).All(fence => fence.IsThere);
     }
 
     private IEnumerable<string> ServerNames() => Deployment.Nodes.With(NodeRole.Postgres).Select(node => node.Name);

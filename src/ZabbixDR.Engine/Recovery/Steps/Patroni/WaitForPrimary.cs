@@ -55,6 +55,8 @@ internal sealed record WaitForPrimary : NodeStep
 
     public override bool MakesPrimary() => true;
 
+    public override bool Displaces(string primary, string patroniUnit) => Node != primary;
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
         (await ReadAsync(cancellation).ConfigureAwait(false)).State;
 

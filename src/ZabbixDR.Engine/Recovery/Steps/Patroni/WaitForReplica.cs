@@ -53,6 +53,8 @@ internal sealed record WaitForReplica : NodeStep
 
     public override IEnumerable<AwaitedService> Awaits() => [new(Node!, NodeRole.Postgres)];
 
+    public override IReadOnlyList<string> AcceptedPrimaries() => [Primary];
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var node = Deployment.Nodes.Get(Primary);

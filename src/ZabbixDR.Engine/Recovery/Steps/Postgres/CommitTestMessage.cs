@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Prerequisites;
@@ -13,7 +14,7 @@ namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 /// </summary>
 internal sealed record CommitTestMessage : RunStep
 {
-    private string? _committed;
+    private StepState? _result;
 
     public required IReadOnlyList<string> Servers { get; init; }
     public required string User { get; init; }
@@ -40,19 +41,27 @@ internal sealed record CommitTestMessage : RunStep
     public override IEnumerable<Prerequisite> Needs() =>
         Servers.Select(server => new PsqlLoginNeeded(server) { IsOptional = true });
 
-    public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(
-        _committed is null ? StepState.NotDone("nothing was committed yet") : StepState.Done(_committed));
+    public override Task<StepState> LookAsync(CancellationToken cancellation) =>
+        Task.FromResult(_result ?? StepState.NotDone("nothing was committed yet"));
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
+        _result = RunNodes.Unfenced(Servers.Take(1)) is []
+            ? StepState.Incomplete($"the primary {Servers[0]} is fenced. Run Get-DrScenario")
+            : await StrictMode.FindBlockedCommitsAsync(Deployment, RunNodes, cancellation).ConfigureAwait(false);
+        if (_result is not null)
+        {
+            return;
+        }
+
         var command = Psql.Stored(User, Statement) with { TimeLimit = TimeLimit };
-        foreach (var server in Servers)
+        foreach (var server in RunNodes.Unfenced(Servers))
         {
             var node = RunNodes.Observe(server);
             if ((await ServerState.ReadAsync(Deployment.Postgres, node, cancellation).ConfigureAwait(false)).IsWritable)
             {
                 var committed = await RunNodes.Change(server).RunAsync(command, cancellation).ConfigureAwait(false);
-                _committed = $"{server} committed at {committed.Output.Trim()}";
+                _result = StepState.Done($"{server} committed at {committed.Output.Trim()}");
                 return;
             }
         }

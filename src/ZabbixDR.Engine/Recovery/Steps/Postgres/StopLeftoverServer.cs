@@ -17,6 +17,9 @@ internal sealed record StopLeftoverServer : NodeStep
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan s_limit = s_patience + TimeSpan.FromMinutes(3);
 
+    /// <summary>The fact with the last checkpoint of the stopped server. It shows later whether it has run.</summary>
+    public const string CheckpointFact = "stopped.checkpoint";
+
     public required string Data { get; init; }
     public required string Bin { get; init; }
     public required string User { get; init; }
@@ -44,10 +47,20 @@ internal sealed record StopLeftoverServer : NodeStep
 
     public override IEnumerable<Prerequisite> Needs() => [new ProgramNeeded(Node!, User, $"{Bin}/pg_ctl")];
 
-    public override async Task<StepState> LookAsync(CancellationToken cancellation) =>
-        await ServerProcesses.ListAsync(Seen, Data, cancellation).ConfigureAwait(false) is { Count: > 0 } processes
-            ? StepState.NotDone($"{processes.Count} processes run on {Data}, such as {processes[0]}")
-            : StepState.Done("none runs");
+    public override IReadOnlyList<string> AcceptedPrimaries() => [];
+
+    public override async Task<StepState> LookAsync(CancellationToken cancellation)
+    {
+        if (await ServerProcesses.ListAsync(Seen, Data, cancellation).ConfigureAwait(false) is [var first, ..] all)
+        {
+            return StepState.NotDone($"{all.Count} processes run on {Data}, such as {first}");
+        }
+
+        var stopped = StepState.Done("none runs");
+        return await ControlFile.ReadAsync(Seen, Bin, Data, User, cancellation).ConfigureAwait(false) is { } control
+            ? stopped with { Facts = new Dictionary<string, string> { [CheckpointFact] = $"{control.Checkpoint}" } }
+            : stopped;
+    }
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {

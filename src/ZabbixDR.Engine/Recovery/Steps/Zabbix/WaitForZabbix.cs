@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Cluster;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Waits;
 
@@ -57,6 +58,15 @@ internal sealed record WaitForZabbix : RunStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
+        var hosts = Deployment.Nodes.With(NodeRole.ZabbixServer).Select(node => node.Name);
+        var hopeless = RunNodes.Unfenced(hosts) is []
+            ? StepState.Incomplete("each Zabbix server is fenced")
+            : await StrictMode.FindBlockedCommitsAsync(Deployment, RunNodes, cancellation).ConfigureAwait(false);
+        if (hopeless is not null)
+        {
+            return hopeless;
+        }
+
         var (read, failure) = await DrException.TryAsync(() => ReadZabbixHaNodes.RunAsync(Deployment, cancellation))
             .ConfigureAwait(false);
         if (read is null)

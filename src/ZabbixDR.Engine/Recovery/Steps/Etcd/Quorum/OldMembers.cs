@@ -1,5 +1,7 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 
@@ -18,6 +20,12 @@ internal static class OldMembers
         why,
         "its data belongs to the old cluster, which was replaced.",
         "start it only if you abandon the new cluster").OrKill();
+
+    /// <summary>A blocked member must not start once another cluster has replaced its own.</summary>
+    public static LeftData? DataLeftBy(RunHistory history) =>
+        history.PastReturn is not null || !history.Plan.Steps.OfType<ForceNewCluster>().Any()
+            ? new(history, LeftDataKind.Outdated)
+            : null;
 
     // etcd reads its data when it starts, and a new member copies it over the network: one second per megabyte.
     public static TimeSpan Limit(long size) => TimeSpan.FromMinutes(10) + TimeSpan.FromSeconds(size >> 20);

@@ -1,12 +1,11 @@
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Figures;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;
 
-namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
+namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 
 /// <summary>Kills the frozen Patroni process and starts a new one, which takes over the running PostgreSQL.</summary>
 internal sealed record ReplacePatroni : NodeStep, IAffectsHealthCheck

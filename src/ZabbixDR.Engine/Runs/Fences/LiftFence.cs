@@ -1,8 +1,6 @@
 using ZabbixDR.Engine.Nodes;
-using ZabbixDR.Engine.Runs;
-using ZabbixDR.Engine.Runs.Fences;
 
-namespace ZabbixDR.Engine.Recovery.PointInTime.Steps;
+namespace ZabbixDR.Engine.Runs.Fences;
 
 /// <summary>Removes the fence of a service, and leaves its start to the user.</summary>
 internal sealed record LiftFence : NodeStep, ILiftsFence

@@ -1,0 +1,98 @@
+using ZabbixDR.Engine.Runs.Leftovers;
+
+namespace ZabbixDR.Engine.Observation;
+
+/// <summary>Decides where a block that a run has left may be lifted. The advice and the plan both ask here.</summary>
+/// <param name="state">The state, with its leftovers.</param>
+/// <param name="fenced">The nodes that are off, and stay so.</param>
+/// <param name="chosen">The server that the operator wants to lead, whatever the evidence is.</param>
+internal sealed class BlockRules(DeploymentState state, IEnumerable<string> fenced, string? chosen = null)
+{
+    /// <summary>The servers that could not be read. Each may have newer data, or accept writes.</summary>
+    public IReadOnlyList<string> UnreadServers =>
+        [.. state.Servers.Where(server => server.IsWriter is null).Select(server => server.Name)];
+
+    /// <summary>Whether the unit's start decides who becomes the primary.</summary>
+    public bool Leads(UnitBlock block) => block.Role == NodeRole.Postgres && state.Writers.Count == 0;
+
+    public bool IsFrozen(UnitBlock block) => block.Role == NodeRole.Postgres
+        && state.Leftovers.Servers.Any(server => server.Name == block.Node && server.Patroni is { IsFrozen: true });
+
+    /// <summary>Why the unit must stay blocked for now; null if it may start.</summary>
+    public string? FindObstacle(UnitBlock block) => block switch
+    {
+        { Data.Kind: LeftDataKind.HalfRebuilt } when block.Node != state.Primary?.Name => $"{block.Data}",
+        { Role: NodeRole.Etcd } => OfEtcd(block),
+        _ when state.Writers.Count > 1 => "more than one server accepts writes",
+        { Role: NodeRole.Postgres } => OfPatroni(block),
+        _ => state.Primary is null ? "there is no primary" : null,
+    };
+
+    /// <summary>What the start of these units loses; null for nothing.</summary>
+    public string? FindLoss(IReadOnlyCollection<UnitBlock> blocks)
+    {
+        if (blocks.FirstOrDefault(Leads) is not { } leader)
+        {
+            var followers = blocks.Where(block => block.Role == NodeRole.Postgres && block.Node != state.Primary?.Name)
+                .Select(block => block.Node).ToList();
+            return followers is []
+                ? null
+                : $"nothing that {state.Primary} has. Patroni discards what only {string.Join(", ", followers)} has";
+        }
+
+        var isProven = NewestData.Of(state) is { Doubt: null } newest && newest.Server.Name == leader.Node;
+        var others = isProven ? UnreadServers : [.. state.Servers.Select(one => one.Name).Except([leader.Node])];
+        var overwritten = state.Leftovers.Blocks.Where(block => block.Data is { Kind: LeftDataKind.HalfRestored });
+        var names = string.Join(", ", others.Union(overwritten.Select(block => block.Node)));
+        return names.Length == 0 ? null : $"not known: the commits of {names} that {leader.Node} lacks";
+    }
+
+    private string? OfEtcd(UnitBlock block)
+    {
+        if (state.Etcd.HasQuorum is not true)
+        {
+            return block.Data is not null || state.Leftovers.Find(block.Run) is null
+                ? "its data may be of a cluster that was replaced"
+                : null;
+        }
+
+        return state.Etcd.Members?.Any(one => one.Node == block.Node && one is { IsStarted: true, IsLearner: false })
+            is true ? null : "it is not a voter of the cluster that has the quorum";
+    }
+
+    private string? OfPatroni(UnitBlock block)
+    {
+        // A new Patroni without etcd would stop the writes that the frozen one leaves alone.
+        if (state.Etcd.HasQuorum is not true && (IsFrozen(block) || state.Primary is not null))
+        {
+            return "etcd has no quorum";
+        }
+
+        if (state.Primary is { } primary)
+        {
+            return primary.Name == block.Node || primary.IsProvenPrimary
+                ? null
+                : $"Patroni does not run the primary {primary}, so this standby could be promoted beside it";
+        }
+
+        if (block.Data is { Kind: > LeftDataKind.Moved })
+        {
+            return $"{block.Data}, and there is no primary to follow";
+        }
+
+        if (UnreadServers.Except(fenced).FirstOrDefault() is { } unread)
+        {
+            return $"{unread} does not answer, and may accept writes. If it stays off, name it with -Fenced";
+        }
+
+        return NewestData.Of(state) switch
+        {
+            _ when state.Leftovers.Servers.Any(one => one.Name == block.Node && one.Timeline == 0) =>
+                "it has no data that can be read, and there is no primary to follow",
+            _ when chosen is not null => chosen == block.Node ? null : $"{chosen} must lead first",
+            null => "it has another database than the cluster",
+            { Doubt: { } doubt } => $"it is not known who has the newest data: {doubt}",
+            { Server.Name: var newest } => newest == block.Node ? null : $"{newest} has the newest data, and must lead",
+        };
+    }
+}

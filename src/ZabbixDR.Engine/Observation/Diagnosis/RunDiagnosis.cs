@@ -1,0 +1,58 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Runs.Leftovers;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Observation.Diagnosis;
+
+/// <summary>Adds to a state what runs have left. Journals and control files are read only where they matter.</summary>
+internal static class RunDiagnosis
+{
+    public static async Task<RunLeftovers> ReadAsync(
+        DeploymentSession deployment, DeploymentState state, TimeSpan limit, CancellationToken cancellation)
+    {
+        // A node keeps the journal of every run, and a distant one needs long for them.
+        using var deadline = new Deadline(3 * limit, cancellation);
+        var (found, late) = await deadline.AskAsync(null, "Reading what runs have left", ReadNodesAsync)
+            .ConfigureAwait(false);
+        if (found is null)
+        {
+            return new RunLeftovers { Failures = [late!] };
+        }
+
+        var (tried, _) = await deadline
+            .AskAsync(null, "Planning the way on", stop => ReadLeftovers.AddTrialAsync(deployment, found, stop))
+            .ConfigureAwait(false);
+        return tried ?? found;
+
+        async Task<RunLeftovers> ReadNodesAsync(CancellationToken stop)
+        {
+            var nodes = deployment.Nodes.All.Where(node => state.Node(node.Name).State == NodeState.Reachable).ToList();
+            var read = await ReadLeftovers.LocksAndBlocksAsync(deployment, nodes, stop).ConfigureAwait(false);
+            var hasAny = read.Held is not null || read.Blocks.Count > 0;
+            read = hasAny ? await ReadLeftovers.AddRunsAsync(deployment, read, stop).ConfigureAwait(false) : read;
+            var etcd = new NodePaths(state.Topology, PlatformLayout.Debian).EtcdUnit;
+            read = read with { EtcdWithoutQuorum = state.Etcd.HasQuorum is false ? etcd : null };
+            return hasAny || state.Primary is null
+                ? await ReadLeftovers.AddServersAsync(deployment, read, stop).ConfigureAwait(false)
+                : read;
+        }
+    }
+
+    /// <summary>The disk alone misleads behind a block: it may have half of the data, or have it elsewhere.</summary>
+    public static DeploymentState With(DeploymentState state, RunLeftovers found)
+    {
+        var nodes = state.Nodes.Select(
+            node => node with { Services = [.. node.Services.Select(service => Correct(node.Name, service))] });
+        return new DeploymentState(state.Readings with { Leftovers = found, Nodes = [.. nodes] });
+
+        ServiceReading Correct(string node, ServiceReading service) => found.BlockOn(node, service.Role) switch
+        {
+            null => service,
+            { Data.Kind: >= LeftDataKind.HalfRestored } => service with { HasData = false },
+            { Data.Kind: LeftDataKind.Moved } => service with { HasData = true },
+
+            // A Patroni that a run has frozen must be replaced, and not be continued.
+            _ => service with { Suspended = null },
+        };
+    }
+}

@@ -1,0 +1,28 @@
+using ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
+using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Patroni;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
+
+namespace ZabbixDR.Engine.Recovery.EtcdRestore;
+
+/// <summary>How a restore of etcd goes on without a node. Patroni stays frozen until it has ended.</summary>
+internal static class InterruptedRestore
+{
+    /// <summary>Most members must be left, and each needs the first data of a fresh cluster.</summary>
+    public static bool CanDropNodes(RunHistory history) =>
+        HasMajority(history) && history.StepsLeft.OfType<CopySeed>().All(step => !history.Dropped.Contains(step.From));
+
+    public static bool HasMajority(RunHistory history)
+    {
+        var members = history.Plan.Steps.OfType<SwapMember>().ToList();
+        return history.Dropped is [] || members.Count(history.IsDropped) * 2 < members.Count;
+    }
+
+    /// <summary>The restored keys do not show which standby had every commit of a lost primary.</summary>
+    public static ResumeLoss? FindLoss(RunHistory history, RunLeftovers found) =>
+        history.Plan.Steps.OfType<ReplacePatroni>().FirstOrDefault(step => step.Leads)?.Node is { } primary
+            && found.Silent.Contains(primary)
+            ? new($"not known: the commits of {primary} that no standby has", ExceedsConsent: true)
+            : null;
+}

@@ -1,0 +1,141 @@
+using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Probes;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Runs.Fences;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Runs.Waits;
+using ZabbixDR.Engine.Topology;
+
+namespace ZabbixDR.Engine.Runs.Leftovers;
+
+/// <summary>Reads <see cref="RunLeftovers"/>. A node that fails is a part of the result, and never an error.</summary>
+internal static class ReadLeftovers
+{
+    /// <summary>Reads all but the trial. Fenced nodes are not asked: each would cost its time limit.</summary>
+    public static async Task<RunLeftovers> AllAsync(
+        DeploymentSession deployment, IEnumerable<string> fenced, CancellationToken cancellation)
+    {
+        var nodes = deployment.Nodes.All.ExceptBy(fenced, node => node.Name).ToList();
+        var found = await LocksAndBlocksAsync(deployment, nodes, cancellation).ConfigureAwait(false);
+        found = await AddRunsAsync(deployment, found, cancellation).ConfigureAwait(false);
+        return await AddServersAsync(deployment, found, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Asks some nodes. The others count as silent.</summary>
+    public static async Task<RunLeftovers> LocksAndBlocksAsync(
+        DeploymentSession deployment, IReadOnlyList<INode> nodes, CancellationToken cancellation)
+    {
+        // The units have the same names on each platform.
+        var paths = new NodePaths(deployment.Topology, PlatformLayout.Debian);
+        var (locks, blocks, failures) = (new List<DrLock>(), new List<UnitBlock?>(), new List<DrException>());
+        var silent = deployment.Nodes.All.Except(nodes).Select(node => node.Name).ToList();
+        var outcomes = nodes.ForEachAsync(ReadAsync, NodeFanOut.DefaultThrottleLimit, cancellation);
+        await foreach (var outcome in outcomes.ConfigureAwait(false))
+        {
+            if (outcome.Failure is { } failure)
+            {
+                failures.Add(failure);
+                silent.AddRange(failure.IsAway ? [outcome.Node.Name] : []);
+                continue;
+            }
+
+            locks.Add(outcome.Value.Lock);
+            blocks.AddRange(outcome.Value.Blocks);
+        }
+
+        return new RunLeftovers
+        {
+            Locks = locks,
+            Blocks = [.. blocks.OfType<UnitBlock>()],
+            Silent = silent,
+            Failures = failures,
+            PatroniUnit = paths.PatroniUnit,
+        };
+
+        async Task<(DrLock Lock, UnitBlock?[] Blocks)> ReadAsync(INode node, CancellationToken stop)
+        {
+            var held = NodeLock.ReadAsync(node, stop);
+            var units = Task.WhenAll(node.Definition.Roles.Where(role => paths.UnitOf(role) is not null)
+                .Select(role => UnitFence.ReadBlockAsync(node, role, paths.UnitOf(role)!, stop)));
+            await Task.WhenAll(held, units).ConfigureAwait(false);
+            return (await held.ConfigureAwait(false), await units.ConfigureAwait(false));
+        }
+    }
+
+    public static async Task<RunLeftovers> AddRunsAsync(
+        DeploymentSession deployment, RunLeftovers found, CancellationToken cancellation)
+    {
+        var nodes = deployment.Nodes.All.ExceptBy(found.Silent, node => node.Name);
+        var (runs, failures) = await KnownRuns.ReadAsync(deployment, cancellation, nodes).ConfigureAwait(false);
+        found = found with { Runs = runs, Failures = [.. found.Failures, .. failures] };
+        return found with { Blocks = [.. found.Blocks.Select(block => block with { Data = found.DataBehind(block) })] };
+    }
+
+    public static async Task<RunLeftovers> AddServersAsync(
+        DeploymentSession deployment, RunLeftovers found, CancellationToken cancellation)
+    {
+        var nodes = deployment.Topology.Postgres is null ? [] : deployment.Nodes.With(NodeRole.Postgres);
+        var reading = nodes.ExceptBy(found.Silent, node => node.Name).Select(ReadAsync);
+        return found with { Servers = await Task.WhenAll(reading).ConfigureAwait(false) };
+
+        async Task<ServerData> ReadAsync(INode node)
+        {
+            var server = DrException.TryAsync(() => deployment.Postgres.GetStatusAsync(node, cancellation));
+            var unit = DrException.TryAsync(() => UnitReport.ReadAsync(node, found.PatroniUnit, cancellation));
+            var control = DrException.TryAsync(() => ReadControlAsync(node));
+            await Task.WhenAll(server, unit, control).ConfigureAwait(false);
+            var (file, unread) = await control.ConfigureAwait(false);
+            return new ServerData(node.Name, (await server.ConfigureAwait(false)).Value, new(file, unread))
+            {
+                Patroni = (await unit.ConfigureAwait(false)).Value,
+            };
+        }
+
+        // The move is in the journal before it happens, and an undo may have reversed it.
+        async Task<ControlFile?> ReadControlAsync(INode node)
+        {
+            var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
+            var (paths, user) = (new NodePaths(deployment.Topology, platform), deployment.Topology.Postgres!.User);
+            var left = found.BlockOn(node.Name, NodeRole.Postgres)?.Data;
+            var data = left is { Kind: LeftDataKind.Moved, Path: { } aside }
+                && await NodeFiles.StatAsync(node, aside, cancellation).ConfigureAwait(false) is not null
+                    ? aside
+                    : paths.PostgresDataDirectory!;
+            return await ControlFile.ReadAsync(node, paths.PostgresBinDirectory!, data, user, cancellation)
+                .ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Works out the way on that advice would name: the loss of a resume, or else the undo.</summary>
+    public static async Task<RunLeftovers> AddTrialAsync(
+        DeploymentSession deployment, RunLeftovers found, CancellationToken cancellation)
+    {
+        // The profile Observe may not read what an undo needs. Its refusal would say nothing about the undo.
+        if (deployment.Topology.Postgres?.MonitorUser is not null
+            || found.Find(found.Held?.Run) is not { Plan.Request: RecoveryRequest request } run)
+        {
+            return found;
+        }
+
+        var options = new RunOptions(run, found);
+        if (options.Resume is not null)
+        {
+            var (loss, _) = await DrException
+                .TryAsync(() => request.ReadLossAsync(deployment, run, found, cancellation)).ConfigureAwait(false);
+            found = found with { Loss = loss };
+        }
+
+        if (options.Undo is null || options is { Resume: not null, KeepsFailing: false })
+        {
+            return found;
+        }
+
+        var undo = new UndoRequest(run.Plan.Id) { Fenced = options.MissingForUndo };
+        var planning = () => UndoPlan.MakeAsync(deployment, undo, found, RunIdentity.NewId(Clock.Now), cancellation);
+        return found with { Undo = await DrException.TryAsync(planning).ConfigureAwait(false) };
+    }
+}

@@ -1,0 +1,12 @@
+namespace ZabbixDR.Engine.Runs;
+
+/// <summary>The request to resume a run.</summary>
+/// <param name="Run">The run's id.</param>
+public sealed record ResumeRequest(string Run)
+{
+    /// <summary>The nodes that the operator has fenced, and that are proven to be off.</summary>
+    public IReadOnlyList<string> Fenced { get; init; } = [];
+
+    /// <summary>Whether the run may lose more than its operator agreed to when it began.</summary>
+    public bool AcceptsLoss { get; init; }
+}

@@ -1,0 +1,105 @@
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Leftovers;
+using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Plans;
+
+namespace ZabbixDR.Engine.Runs;
+
+/// <summary>The errors of a run that cannot be resumed or undone. <see cref="RunOptions"/> chooses them.</summary>
+internal static class RunRefusals
+{
+    private const string ByHand = "To undo it by hand, follow the Undo text of each step in the plan.";
+    private const string WayOn = "Nothing was changed. Get-DrScenario names the next command.";
+
+    /// <error>Another run rolls this run back, or has done so.</error>
+    public static DrException RunUndone(string run, string undo) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Checking the run {run}",
+        $"run {undo} undoes it, or has undone it",
+        $"See Get-DrRun {undo}. If that run stopped early, Get-DrScenario names the next command. "
+            + $"To start a new undo instead, first abandon that run: {LockErrors.Abandon(undo)}");
+
+    /// <error>The run ended before it changed anything in use, so there is nothing to resume.</error>
+    public static DrException RunNeverBegan(string run) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Resuming the run {run}",
+        "it ended before it changed anything in use",
+        "Start again with the original command. It makes a new plan from the current state.");
+
+    /// <error>The run has succeeded, so there is nothing to resume or to abandon.</error>
+    public static DrException RunHasSucceeded(string run) => DrException.Of(
+        DrErrorKind.Precondition, null, $"Checking the run {run}", "it has succeeded already", "Get-DrRun shows it.");
+
+    /// <error>An operator has abandoned the run, so it cannot be resumed.</error>
+    public static DrException RunAbandoned(JournalLine line) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Resuming the run {line.Run}",
+        $"{line.Operator} abandoned it at {line.At:u} ({line.Facts![JournalLine.AbandonedFact]})",
+        WayOn);
+
+    /// <error>A later run or a new primary has overtaken the run. Its steps could destroy newer data.</error>
+    public static DrException RunOvertaken(string run, Overtaking overtaking) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Checking the run {run}",
+        $"{overtaking.Evidence}, so its steps could destroy newer data",
+        WayOn);
+
+    /// <error>The deployment has changed during the run, so that the run can only be abandoned.</error>
+    public static DrException RunCannotContinue(string run, string why) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Checking the run {run}",
+        why,
+        $"It can be neither resumed nor undone. Abandon it: {LockErrors.Abandon(run)}. "
+            + $"Get-DrRun {run} shows its error, which says what to do afterwards.");
+
+    /// <error>A host of the run was replaced, and has nothing of what the run did there.</error>
+    public static DrException RunHostReplaced(string run, string node) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Resuming the run {run}",
+        $"{node} has neither its lock nor its journal, so it is a new host",
+        WayOn);
+
+    /// <error>A node that the run leaves out as fenced answers again.</error>
+    public static DrException FencedNodeIsBack(string run, string node) => DrException.Of(
+        DrErrorKind.Precondition, null, $"Resuming the run {run}", $"{node} was fenced for it, and is on again", WayOn);
+
+    /// <error>-Fenced names a node without which the run cannot reach its end.</error>
+    public static DrException RunNeedsNode(string run, IEnumerable<string> nodes, string advice) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Continuing the run {run}",
+        $"it cannot reach its end without {string.Join(", ", nodes)}",
+        advice);
+
+    /// <error>The resumed run would lose more than its operator has agreed to, and -AcceptLoss is missing.</error>
+    public static DrException LossHasGrown(string run, string loss, RunOptions options) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Resuming the run {run}",
+        $"it would lose more than was agreed to: {loss}",
+        $"Nothing was changed. To accept that, add -AcceptLoss. Otherwise run {options.Undo ?? options.Abandon}.");
+
+    /// <error>This kind of recovery cannot be rolled back.</error>
+    public static DrException UndoUnknown(RunHistory run) => DrException.Of(
+        DrErrorKind.InvalidInput,
+        null,
+        $"Planning the undo of run {run.Plan.Id}",
+        $"the runbook {run.Plan.Runbook} has no undo",
+        Finish(run) + ByHand);
+
+    /// <error>The run cannot be rolled back: its old data is gone, or it passed the point of no return.</error>
+    public static DrException NothingToGoBackTo(RunHistory undone, DrPlanStep begun) => DrException.Of(
+        DrErrorKind.Precondition,
+        begun.Node,
+        $"Planning the undo of run {undone.Plan.Id}",
+        $"it is past the point of no return ({begun.What}): later writes are in the new cluster only",
+        Finish(undone) + ((undone.Plan.Request as UndoableRequest)?.InsteadOfUndo(undone) ?? ByHand));
+
+    private static string Finish(RunHistory run) => run.HasSucceeded ? "" : "Get-DrScenario tells how to go on. ";
+}

@@ -1,0 +1,87 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Diagnosis;
+using ZabbixDR.Engine.Runs.Leftovers;
+
+namespace ZabbixDR.Engine.Status;
+
+/// <summary>A run has ended, and units that it has blocked cannot start.</summary>
+internal static class BlockedServices
+{
+    public static DrScenario? Judge(Situation now)
+    {
+        var (state, blocks) = (now.State, now.State.Leftovers.Blocks);
+        if (blocks.Count == 0)
+        {
+            return null;
+        }
+
+        var title = state.Primary is null
+            ? "The database has no primary: a run has left services blocked"
+            : $"A run has left services blocked; {state.Primary} serves";
+        var scenario = now.Scenario(title, "nothing: a blocked unit does not start", "nothing");
+        var rules = RulesFor(now);
+        var safe = blocks.Where(block => rules.FindObstacle(block) is null).ToList();
+        if (safe.Count == 0)
+        {
+            return OfEtcd(now, rules, scenario);
+        }
+
+        var off = safe.Exists(rules.Leads) ? rules.UnreadServers : [];
+        return safe.Exists(block => NodeDisks.FindFull(state, block.Node) is not null)
+            ? FullDisk.OnAnyNode(now)
+            : scenario with
+            {
+                Loses = rules.FindLoss(safe) ?? "nothing",
+                Decision = off is [] ? null : StoppedServers.DecideOn(off),
+                Next = NextCommand.Unblock(off),
+                Note = state.Primary is not null && safe.Exists(block => block.Role == NodeRole.Postgres)
+                    ? $"The server becomes a standby of {state.Primary}."
+                    : null,
+            };
+    }
+
+    /// <summary>Any rule may want a unit started. systemd refuses a blocked one, so its obstacle is named.</summary>
+    public static DrScenario WithoutBlockedStart(Situation now, DrScenario scenario)
+    {
+        string[][] starts = [["start"], ["restart"], ["start", "--no-block"], ["restart", "--no-block"]];
+        var blocked = now.State.Leftovers.Blocks.FirstOrDefault(block => starts.Any(
+            start => scenario.Next == NextCommand.Systemctl(now.State, block.Node, block.Unit, start)));
+        return blocked is null ? scenario : scenario with
+        {
+            Cause = $"{blocked}",
+            Decision = $"Correct this first: {RulesFor(now).FindObstacle(blocked) ?? "its run holds the lock"}.",
+            Next = "Get-DrStatus",
+        };
+    }
+
+    private static BlockRules RulesFor(Situation now) => new(now.State, now.Silent.Select(node => node.Name));
+
+    // Null where the usual rules lead on: they rebuild a new host, and bring back a member that was left out.
+    private static DrScenario? OfEtcd(Situation now, BlockRules rules, DrScenario scenario)
+    {
+        var (state, blocks) = (now.State, now.State.Leftovers.Blocks);
+        var old = blocks.Where(block => block is { Role: NodeRole.Etcd, Data: not { Kind: LeftDataKind.HalfRebuilt } })
+            .Select(block => block.Node).ToList();
+        if (state.Etcd.HasQuorum is not false)
+        {
+            return null;
+        }
+
+        if (LostQuorum.WithData(state) is [] && old.Find(node => state.Has(node, NodeRole.Etcd)) is { } survivor)
+        {
+            var off = state.Readings.Etcd.Select(member => member.Name).Where(node => !state.Answers(node)).ToList();
+            return scenario with
+            {
+                Title = "etcd has no quorum: its repair was abandoned",
+                Loses = state.Primary is null ? $"not known: {survivor} may name an earlier leader" : now.LossOfRepair,
+                Decision = off is [] ? null : $"Switch {string.Join(", ", off)} on again, or keep it off.",
+                Next = $"{NextCommand.RepairQuorum(off)} -Survivor {NextCommand.Names(survivor)}",
+            };
+        }
+
+        // Without a server that may start, no failover can repair etcd. A rebuild founds it anew.
+        var waitsForEtcd = blocks.Any(rules.IsFrozen) || old.Count > 0
+            || (now.Servers.Count == 0 && blocks.All(block => block.Data is not { Kind: LeftDataKind.HalfRebuilt }));
+        return waitsForEtcd ? LostQuorum.Judge(now) : null;
+    }
+}

@@ -1,0 +1,109 @@
+using ZabbixDR.Engine.Observation.Diagnosis;
+using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
+using ZabbixDR.Engine.Runs.Locks;
+using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Runs.Waits;
+
+namespace ZabbixDR.Engine.Status;
+
+/// <summary>A run holds the lock, which keeps every other recovery out.</summary>
+internal static class UnfinishedRun
+{
+    private const string NothingChanges = "nothing: the command changes no data";
+
+    public static DrScenario? Judge(Situation now)
+    {
+        var found = now.State.Leftovers;
+        var unread = now.State.Nodes.Select(node => node.Lock.Value)
+            .FirstOrDefault(one => one?.Run is not null && found.Locks.All(read => read.Node != one.Node));
+        if ((found.Held ?? unread) is not { Run: { } id } held)
+        {
+            return null;
+        }
+
+        var scenario = now.Scenario("A recovery is not finished", "nothing, if the run has stopped", NothingChanges);
+        scenario = scenario with
+        {
+            Since = held.Since,
+            Evidence = [$"run {id} of {held.Owner} holds the lock", .. scenario.Evidence],
+            Next = LockErrors.Abandon(id),
+        };
+        if (found.Find(id) is not { } run)
+        {
+            var failure = found.Failures.Count > 0 ? found.Failures[0] : null;
+            return scenario with
+            {
+                Cause = failure?.Finding ?? "neither the management host nor a node that answers has its journal",
+                Decision = $"Ask {held.Owner}, and continue on that host. Otherwise make sure that the run has ended.",
+                Next = failure is { IsLate: true } ? NextCommand.AskAgain : scenario.Next,
+            };
+        }
+
+        var options = new RunOptions(run, found);
+        var locked = string.Join(", ", found.Locks.Where(one => one.Run == id).Select(one => one.Node));
+        return !options.HasEnded ? WayOn(now, run, options, scenario) : scenario with
+        {
+            Title = $"A run that has ended still holds the lock on {locked}",
+            Cause = options.Obstacle,
+            Alone = "nothing: the lock keeps backups and recoveries out",
+        };
+    }
+
+    private static DrScenario WayOn(Situation now, RunHistory run, RunOptions options, DrScenario scenario)
+    {
+        var (state, found) = (now.State, now.State.Leftovers);
+        var missing = options.NoResume is null ? options.Missing : [];
+        if (missing.FirstOrDefault(state.Answers) is { } closed)
+        {
+            return scenario with
+            {
+                Cause = state.Node(closed).Reason,
+                Decision = $"The run needs {closed}, which is on. Get access to it over SSH, or switch it off.",
+                Next = $"Test-DrNode {NextCommand.Names(closed)}",
+            };
+        }
+
+        // A start of etcd needs no lock, and keeps all ways open.
+        if (options is { LacksQuorum: true, NoResume: null } && LostQuorum.HasMajorityOfData(now))
+        {
+            return LostQuorum.Judge(now)! with { Evidence = scenario.Evidence };
+        }
+
+        var full = state.Nodes.FirstOrDefault(node => NodeDisks.FindFull(state, node.Name) is not null)?.Name;
+        var isInVain = options.KeepsFailing && full is null && missing is [];
+        var resume = isInVain ? null : options.Resume;
+        var off = string.Join(", ", resume is null && options.Undo is not null ? options.MissingForUndo : missing);
+        return scenario with
+        {
+            Cause = Causes.Join(
+                options.Obstacle is { } why ? $"the run cannot be resumed: {why}" : null,
+                full is null ? null : Causes.OfDisk(state, full),
+                options.Obstacle is null ? options.LastFailure?.Detail : null),
+            Loses = (resume, options.Undo) switch
+            {
+                (not null, _) => PlanSummary.OfRest(run, found.Loss?.Text).Loses,
+                (_, not null) => found.Undo.Value is { } undo ? undo.Loses ?? "nothing that is in use" : "not known",
+                _ => NothingChanges,
+            },
+            Decision = Sentences(
+                run.Status == DrRunStatus.Unfinished ? "Make sure that the run is not working any more." : null,
+                off is "" ? null : $"Switch {off} on again and ask again, or make sure that it stays off.",
+                full is null ? null : Causes.RemedyOf(FaultKind.DiskFull, full),
+                isInVain ? "The same step has failed twice. End the run, unless you have corrected the cause." : null,
+                resume is not null && off is "" && options.LastFailure is not null ? "Correct the cause." : null,
+                resume is not null && found.Loss is { ExceedsConsent: true } ? "Accept the larger loss." : null),
+            Next = resume ?? options.Undo ?? options.Abandon,
+            Note = Sentences(
+                $"Ask {run.Lines[^1].Operator}. Get-DrRun {run.Plan.Id} shows its steps and its error.",
+                resume is not null && options.Undo is { } back ? $"To roll back instead: {back}." : null,
+                isInVain && options.Resume is { } again ? $"To try again: {again}." : null,
+                resume is null && run.PastReturn is null
+                    ? "Once the service is back, repeat the run's command if you still need it."
+                    : null),
+        };
+    }
+
+    private static string? Sentences(params string?[] all) =>
+        string.Join(' ', all.OfType<string>()) is { Length: > 0 } text ? text : null;
+}
