@@ -68,7 +68,7 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
 
     /// <summary>The silent nodes that the remaining steps work on or ask.</summary>
     public IReadOnlyList<string> Missing => field ??=
-        [.. found.Silent.Except(history.LeftOut).Where(node => history.StepsLeft.Any(step => Names(step, node)))];
+        [.. found.Silent.Except(history.LeftOut).Where(node => history.StepsLeft.Any(step => Needs(step, node)))];
 
     public IReadOnlyList<string> MissingForUndo =>
         [.. found.Silent.Except(history.LeftOut).Where(node => history.Plan.Steps.Any(step => step.Node == node))];
@@ -163,8 +163,10 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
     private static string? ErrorOf(JournalLine line) => line.Facts?.GetValueOrDefault(JournalLine.ErrorFact);
 
     // A step keeps each node that it uses in a property. The stored form finds them all, also those of future steps.
-    private static bool Names(DrPlanStep step, string node) =>
-        JsonSerializer.Serialize(step, RunJson.Line).Contains($"\"{node}\"", StringComparison.Ordinal);
+    private bool Needs(DrPlanStep step, string node) =>
+        JsonSerializer.Serialize(step, RunJson.Line).Contains($"\"{node}\"", StringComparison.Ordinal)
+        || (step is RunStep known && found.Topology is { } topology
+            && known.Misses(topology, one => found.Silent.Contains(one.Name)).Any(one => one.Name == node));
 
     // PowerShell would read a name such as 01 as a number.
     private static string Fenced(IReadOnlyList<string> nodes) => nodes is []

@@ -49,6 +49,9 @@ internal abstract record RunStep : DrPlanStep, IStepWork
     /// </summary>
     public virtual IReadOnlyList<string>? AcceptedPrimaries() => null;
 
+    /// <summary>Which silent nodes it would wait for in vain, apart from those that its properties name.</summary>
+    public virtual IEnumerable<DrTopologyNode> Misses(DrTopology topology, Func<DrTopologyNode, bool> isSilent) => [];
+
     /// <summary>Whether it would stop this primary, replace its data, or promote another server beside it.</summary>
     public virtual bool Displaces(string primary, string patroniUnit) => false;
 

@@ -26,7 +26,7 @@ internal static class StrayMember
         {
             // etcd allows one learner, so this one keeps every other member from returning.
             var isDown = !state.Answers(node) || state.Node(node).Service(NodeRole.Etcd) is { IsStopped: true };
-            return isDown ? "it is a learner that does not run" : null;
+            return isDown || state.Etcd.LeftOut.Count > 0 ? "it is a learner, and was never promoted" : null;
         }
 
         if (!state.Has(node, NodeRole.Etcd))

@@ -52,7 +52,7 @@ public sealed class FirstReleaseTests
         var run = Assert.Single((await KnownRuns.ListAsync(world.Session, CancellationToken.None)).Runs);
 
         var refusal = await Assert.ThrowsAsync<DrException>(
-            () => UndoPlan.MakeAsync(world.Session, run.Id, CancellationToken.None));
+            () => UndoPlan.MakeAsync(world.Session, new(run.Id), CancellationToken.None));
 
         Assert.Equal((status, "UndoUnknown"), (run.Status, refusal.Id));
         Assert.Contains("0.1.0+3cbae3c", refusal.Message, StringComparison.Ordinal);
@@ -66,7 +66,7 @@ public sealed class FirstReleaseTests
         var (journal, files) = (Assert.Single(world.Here.Read()), FilesOf(world));
 
         var refusal = await Assert.ThrowsAsync<DrException>(() => RunControl.ResumeAsync(
-            world.Session, journal.Name, s_permit, _ => { }, null, CancellationToken.None));
+            world.Session, new(journal.Name), s_permit, _ => { }, null, CancellationToken.None));
 
         Assert.Equal("PlanOutdated", refusal.Id);
         Assert.Equal([journal], world.Here.Read());

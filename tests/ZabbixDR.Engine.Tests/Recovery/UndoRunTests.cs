@@ -58,11 +58,11 @@ public sealed class UndoRunTests
         var undone = world.Journal(fromElsewhere: false)!;
         var undo = RunHistory.Begin(Undo("back", "one", []));
 
-        RunHistory.Relate([undone, undo]);
+        RunSuccession.Relate([undone, undo]);
         Assert.Equal((null, DrRunStatus.Unfinished), (undone.UndoneBy, undone.Describe().Status));
 
         await Executor(world, undo).RunAsync(null, CancellationToken.None);
-        RunHistory.Relate([undone, undo]);
+        RunSuccession.Relate([undone, undo]);
 
         Assert.Equal(
             ("back", DrRunStatus.Undone, "back"),

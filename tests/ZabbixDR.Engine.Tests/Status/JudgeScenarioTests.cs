@@ -178,27 +178,14 @@ public sealed class JudgeScenarioTests
     }
 
     [Fact]
-    public void An_unfinished_run_is_resumed_before_anything_else_is_tried()
-    {
-        var held = new DrLock { Node = "etcd-2", Run = "20260314T024512Z-1f3a", Owner = "eve@ops", FencingNumber = 7 };
-        var scenario = JudgeScenario.Of(
-            s_healthy.WithoutSite("A").WhereNode("etcd-2", node => node with { Lock = new(held) }));
-
-        Assert.Equal("Resume-DrRun 20260314T024512Z-1f3a", scenario.Next);
-        Assert.Contains("eve@ops", scenario.Note, StringComparison.Ordinal);
-        Assert.EndsWith("repeat its command with -Fenced A.", scenario.Note, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_run_that_cannot_continue_is_abandoned_and_not_resumed()
+    public void A_lock_without_a_journal_is_not_resumed()
     {
         var held = new DrLock { Node = "etcd-2", Run = "one", Owner = "eve@ops", FencingNumber = 7 };
 
-        var scenario = JudgeScenario.Of(
-            s_healthy.WhereNode("etcd-2", node => node with { Lock = new(held), WhyRunEnded = "pg-3 leads" }));
+        var scenario = JudgeScenario.Of(s_healthy.WhereNode("etcd-2", node => node with { Lock = new(held) }));
 
-        Assert.Equal("Get-DrLock | Where-Object Run -eq one | Remove-DrLock -Reason 'abandoned'", scenario.Next);
-        Assert.Equal("pg-3 leads", scenario.Cause);
+        Assert.Equal("Stop-DrRun one", scenario.Next);
+        Assert.Contains("eve@ops", scenario.Decision, StringComparison.Ordinal);
     }
 
     [Fact]

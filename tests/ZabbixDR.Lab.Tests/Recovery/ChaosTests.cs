@@ -25,6 +25,23 @@ public sealed class ChaosTests(LabFixture fixture, ITestOutputHelper output) : I
     }
 
     [PowerShellFact]
+    public async Task A_server_that_returns_after_a_second_recovery_does_not_revive_the_first()
+    {
+        var fault = SecondFault.Parse("stop-first/RestoreBackupSet/LostAndBack/pg-siteA") with
+        {
+            Typed =
+            [
+                "Get-DrLock -ErrorAction Ignore | Where-Object Run | Remove-DrLock -Reason 'pg-siteA is lost'",
+                $"{ChaosRecovery.PointInTime} -Fenced pg-siteA",
+            ],
+        };
+
+        await RunAsync(ChaosPlan.Of(fault), "Unblock-DrService");
+
+        Assert.DoesNotContain(_said, line => line.Contains("Resume-DrRun", StringComparison.Ordinal));
+    }
+
+    [PowerShellFact]
     [Trait("Category", "Campaign")]
     public Task A_paused_strict_cluster_fails_over_to_a_standby_that_its_tag_bars()
     {

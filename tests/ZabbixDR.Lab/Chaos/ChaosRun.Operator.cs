@@ -60,6 +60,14 @@ internal sealed partial class ChaosRun
             return true;
         }
 
+        if (Says("etcdctl member promote"))
+        {
+            const string Promote = "etcdctl member promote $(etcdctl member list | sed -n 's/,.*true$//p')";
+            var voter = lab.Plan.WithRole(LabPlan.EtcdRole).First(
+                host => !_off.Contains(host.Name) && !FaultCell.Matches($"{scenario["Title"]}", host.Name));
+            return (await lab.ExecAsync(voter.Name, "sh", "-c", Promote)).Succeeded;
+        }
+
         // Where the advice has a way on without a host, the operator takes it.
         if (_off.Count == 0 || !Says("Switch |Start its etcd hosts") || Says("stays? off|keep (it|the rest) off"))
             return false;

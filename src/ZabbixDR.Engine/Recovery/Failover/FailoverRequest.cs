@@ -48,6 +48,10 @@ public sealed record FailoverRequest(string To, IReadOnlyCollection<string> Fenc
     internal override LeftData? DataLeftOn(RunHistory history, string node, NodeRole role) =>
         OldMembers.DataLeftBy(history);
 
+    // Its hooks must still run if only a Zabbix server or another member of etcd is lost.
+    internal override bool CanDropNodes(RunHistory history) => history.Plan.Steps.OfType<PromoteSurvivor>()
+        .All(step => !step.Servers.Append(step.Voter).Intersect(history.Dropped).Any());
+
     // The lost primary may have been back, and have committed alone. The step would still request the promotion.
     internal override async Task<ResumeLoss?> ReadLossAsync(
         DeploymentSession deployment, RunHistory history, RunLeftovers found, CancellationToken cancellation)

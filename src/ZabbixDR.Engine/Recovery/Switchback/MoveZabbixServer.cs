@@ -45,6 +45,12 @@ internal sealed record MoveZabbixServer : RunStep
     private static string PauseText =>
         $"systemctl stop zabbix-server; sleep {s_stopped.TotalSeconds:0}; systemctl start zabbix-server";
 
+    public override IEnumerable<DrTopologyNode> Misses(DrTopology topology, Func<DrTopologyNode, bool> isSilent)
+    {
+        var servers = topology.NodesWith(NodeRole.ZabbixServer).Where(node => node.Site == Site).ToList();
+        return servers.All(isSilent) ? servers : [];
+    }
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         if (await FindPausesAsync(cancellation).ConfigureAwait(false) is [var paused, ..])

@@ -53,6 +53,7 @@ internal static class ReadLeftovers
             Blocks = [.. blocks.OfType<UnitBlock>()],
             Silent = silent,
             Failures = failures,
+            Topology = deployment.Topology,
             PatroniUnit = paths.PatroniUnit,
         };
 

@@ -24,6 +24,8 @@ internal sealed record RunLeftovers
     /// <summary>The failures of nodes and journals that could not be read.</summary>
     public IReadOnlyList<DrException> Failures { get; init; } = [];
 
+    public DrTopology? Topology { get; init; }
+
     public string PatroniUnit { get; init; } = "";
 
     /// <summary>etcd's unit, if etcd is known to have no quorum.</summary>

@@ -73,9 +73,12 @@ public sealed class PointInTimeUndoPlanTests
     private static PlanDraft Undo<TCrashed>(UndoFacts? facts = null, string leader = A)
     {
         var undone = PointInTimePlanTests.Draft(Healthy with { Leader = leader }).CrashedAt(step => step is TCrashed);
-        return PointInTimeUndoPlan.Draft(Session, facts ?? new(OldData.InPlace, 0, []), undone, "undo");
+        return PointInTimeUndoPlan.Draft(Session, facts ?? new(OldData.InPlace, 0, []), undone, new(), "undo");
     }
 
     private static PlanDraft UndoInPlace<TCrashed>(DeploymentState state, string? off = null) => InPlaceUndoPlan.Draft(
-        Session, PointInTimePlanTests.Draft(state, s_inPlace, off: off).CrashedAt(step => step is TCrashed), "undo");
+        Session,
+        PointInTimePlanTests.Draft(state, s_inPlace, off: off).CrashedAt(step => step is TCrashed),
+        new(),
+        "undo");
 }

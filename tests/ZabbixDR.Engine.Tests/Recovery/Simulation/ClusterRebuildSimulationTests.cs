@@ -36,11 +36,13 @@ public sealed class ClusterRebuildSimulationTests : PlanSimulation
         return world;
     }
 
-    private protected override Task<DrPlan> PlanAsync(SimulatedDeployment world)
+    private protected override Task<DrPlan> PlanAsync(SimulatedDeployment world) => Task.FromResult(Plan(world, Run));
+
+    internal static DrPlan Plan(SimulatedDeployment world, string run)
     {
         var nodes = world.Session.Nodes;
-        var servers = nodes.With(NodeRole.Postgres).Select(node => SimulatedPlans.Server(node, Run)).ToList();
-        var members = nodes.With(NodeRole.Etcd).Select(node => SimulatedPlans.Member(node, Run)).ToList();
+        var servers = nodes.With(NodeRole.Postgres).Select(node => SimulatedPlans.Server(node, run)).ToList();
+        var members = nodes.With(NodeRole.Etcd).Select(node => SimulatedPlans.Member(node, run)).ToList();
         var zabbix = SimulatedPlans.Zabbix(world);
         var path = new RecoveryPath(SimulatedPlans.Set, 1, "", NeedsMoreWal: false);
         var facts = new ClusterToRestore(path, "", servers[0], servers[1..], members)
@@ -60,9 +62,8 @@ public sealed class ClusterRebuildSimulationTests : PlanSimulation
 
         // The simulated database has no roles.
         var steps = Array.FindAll(
-            ClusterRestorePlan.Steps(world.Session, Run, facts), step => step is not SetServicePasswords);
-        return Task.FromResult(
-            SimulatedPlans.Plan(world.Session, Run, new ClusterRestoreRequest(null, null), "Rebuild all", steps));
+            ClusterRestorePlan.Steps(world.Session, run, facts), step => step is not SetServicePasswords);
+        return SimulatedPlans.Plan(world.Session, run, new ClusterRestoreRequest(null, null), "Rebuild all", steps);
     }
 
     private protected override void Verify(SimulatedDeployment world)

@@ -1,7 +1,6 @@
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
 using ZabbixDR.Engine.Runs.Fences;
-using ZabbixDR.Engine.Runs.Journals;
 
 namespace ZabbixDR.Engine.Tests.Recovery.Simulation;
 
@@ -84,11 +83,9 @@ public sealed class DeadServiceSimulationTests
         await runs.LiveAsync(plan, int.MaxValue, "StepFailed");
 
         var refusal = await Assert.ThrowsAsync<DrException>(() => runs.PlanUndoAsync(plan));
-        var lines = await Task.WhenAll(_world.Session.Nodes.All.Where(node => node is not UnseenNode)
-            .Select(node => RunJournals.ReadLastOnAsync(node, plan.Id, CancellationToken.None)));
 
         Assert.Equal("RunCannotContinue", refusal.Id);
-        Assert.Matches("pg-a has become the primary", string.Concat(lines.Select(line => line?.WhyRunEnded)));
+        Assert.Matches("pg-a has become the primary", refusal.Message);
     }
 
     private async Task ResumeAsync(DrPlanStep[] done, Action meanwhile)

@@ -16,6 +16,8 @@ internal sealed class FastClock : TimeProvider
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
+    public void Skip(TimeSpan time) => Interlocked.Add(ref _skipped, time.Ticks);
+
     public override long GetTimestamp() => Interlocked.Read(ref _skipped);
 
     public override DateTimeOffset GetUtcNow() => System.GetUtcNow().AddTicks(GetTimestamp());

@@ -70,7 +70,9 @@ public sealed class ForeignTimelineSimulationTests : PlanSimulation
         return world;
     }
 
-    private protected override Task<DrPlan> PlanAsync(SimulatedDeployment world)
+    private protected override Task<DrPlan> PlanAsync(SimulatedDeployment world) => PlanRemovalAsync(world);
+
+    internal static Task<DrPlan> PlanRemovalAsync(SimulatedDeployment world)
     {
         var session = world.Session;
         var servers = session.Nodes.With(NodeRole.Postgres)
@@ -87,7 +89,7 @@ public sealed class ForeignTimelineSimulationTests : PlanSimulation
         Assert.DoesNotContain(world.Nodes, node => node.Files.Has(Fetched));
     }
 
-    private static void AddTimeline(SimulatedDeployment world)
+    internal static void AddTimeline(SimulatedDeployment world)
     {
         world.Repository.Files.UnionWith(
             [History, SimulatedRepository.Segment(2, 3), SimulatedRepository.Segment(2, 4)]);

@@ -40,8 +40,8 @@ internal sealed class Lifetime(Random random)
         _untilLate = LateAfter ?? random.Next(UntilLate);
     }
 
-    /// <summary>The next point is this life's last.</summary>
-    public void End() => _left = 0;
+    /// <summary>The next point, or one after some more, is this life's last.</summary>
+    public void End(int after = 0) => _left = after;
 
     /// <summary>A point.</summary>
     public void Point()

@@ -18,6 +18,14 @@ internal static class SimulatedChanges
             return SimulatedLooks.Ok();
         }
 
+        if ((program, arguments) is ("systemctl", ["stop", "--", .. var patterns]))
+        {
+            var units = node.Works.Keys.Where(
+                unit => patterns.Any(pattern => unit.StartsWith(pattern.TrimEnd('*'), StringComparison.Ordinal)));
+            units.ToList().ForEach(unit => SimulatedSystemctl.Run(node, ["stop", "--no-block", "--", unit]));
+            return SimulatedLooks.Ok();
+        }
+
         if (program != "sh" || arguments is not ["-c", var script, var zeroth, .. var given])
         {
             throw new UnknownToSimulationException(
@@ -91,6 +99,10 @@ internal static class SimulatedChanges
                     && argument.EndsWith(".jsonl", StringComparison.Ordinal)))
         {
             RequireIntent(node, number, program, arguments);
+            if (node.IsDiskFull && program is "sh" or "tar")
+            {
+                return new CommandResult(1, "", "No space left on device\n");
+            }
         }
 
         switch (program, arguments)

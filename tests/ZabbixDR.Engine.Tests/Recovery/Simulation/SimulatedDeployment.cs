@@ -50,6 +50,15 @@ internal sealed class SimulatedDeployment
     /// <summary>Whether servers' nodes are started anew while they are kept off.</summary>
     public bool RestartsFenced { get; init; }
 
+    /// <summary>
+    /// Whether hosts are lost during a run. They come back with whatever they had, and start it. So only the outcome
+    /// counts for the order of starts.
+    /// </summary>
+    public bool HasSecondFault { get; init; }
+
+    /// <summary>Whether a recovery may restore over the data in use.</summary>
+    public bool MayOverwrite { get; set; }
+
     public Lifetime Life { get; }
 
     public SimulatedJournals Here { get; }
@@ -85,7 +94,9 @@ internal sealed class SimulatedDeployment
         foreach (var node in names.Select(Node))
         {
             _old.RemoveAll(node.Files.Data.Contains);
+            _used.RemoveWhere(node.Files.Data.Contains);
             _kept.RemoveAll(node.Files.Clusters.Contains);
+            SimulatedHosts.Wipe(node);
             SimulatedHosts.Install(node);
             _kept.AddRange(node.Files.Clusters);
         }
@@ -124,6 +135,7 @@ internal sealed class SimulatedDeployment
                 IsFresh = isFresh,
             };
             state.Keys[SimulatedPatroni.ConfigurationKey] = SimulatedPatroni.Configuration;
+            state.Keys[SimulatedPatroni.Initialize] = "7";
             if (!isFresh)
             {
                 state.Keys[SimulatedPatroni.Leader] = With(NodeRole.Postgres).Last().Name;
@@ -189,6 +201,7 @@ internal sealed class SimulatedDeployment
     /// <summary>A node is off for a while, and its PostgreSQL with it.</summary>
     public void GoDown(SimulatedNode node)
     {
+        Zabbix.Stopped(node);
         if (node.Units.ContainsKey(SimulatedPatroni.Unit))
         {
             Patroni.GoDown(node);
@@ -224,12 +237,12 @@ internal sealed class SimulatedDeployment
     public void Changed()
     {
         Patroni.GoOn();
-        if (Etcd.AllServing is { Count: > 1 } serving)
+        if (!HasSecondFault && Etcd.AllServing is { Count: > 1 } serving)
         {
             Violate($"{string.Join(" and ", serving.Select(state => state.Cluster))} serve at once");
         }
 
-        foreach (var kept in _kept)
+        foreach (var kept in MayOverwrite ? [] : _kept)
         {
             if (With(NodeRole.Postgres).SelectMany(node => node.Files.Clusters).Count(data => data == kept)
                 is not 1 and var copies)
@@ -274,6 +287,7 @@ internal sealed class SimulatedDeployment
     {
         var state = new EtcdState("old", Etcd.Members.Select(node => node.Name));
         state.Keys[SimulatedPatroni.Leader] = With(NodeRole.Postgres).First().Name;
+        state.Keys[SimulatedPatroni.Initialize] = "7";
         state.Keys[SimulatedPatroni.ConfigurationKey] = SimulatedPatroni.Configuration;
         foreach (var node in Etcd.Members)
         {

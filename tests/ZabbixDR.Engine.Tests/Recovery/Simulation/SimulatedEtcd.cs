@@ -31,8 +31,8 @@ internal sealed class SimulatedEtcd(IReadOnlyList<SimulatedNode> members, Action
             .Where(state => !state.IsOfPackage && Voters(state).Count() > state.Voters.Count / 2),
     ];
 
-    /// <summary>The state of the cluster that has a majority; null where none has.</summary>
-    public EtcdState? Serving => AllServing is [var first, ..] ? first : null;
+    /// <summary>The cluster that has a majority; null where none has. Patroni stays with the one it knows.</summary>
+    public EtcdState? Serving => field = AllServing is [var first, ..] all ? all.Contains(field) ? field : first : null;
 
     public static EtcdState? Running(SimulatedNode node) =>
         node.Units[Unit].IsActive ? node.Files.Find(Member)?.Data?.State : null;
@@ -62,6 +62,13 @@ internal sealed class SimulatedEtcd(IReadOnlyList<SimulatedNode> members, Action
         if (node.Units[Unit].IsForced)
         {
             Force(node, data);
+        }
+
+        if (node.Deployment.HasSecondFault)
+        {
+            // A member that was removed learns that from its peers, and ends.
+            node.Units[Unit].IsActive = data.State.Voters.Union(data.State.Learners).Contains(node.Name);
+            return;
         }
 
         if (members.SelectMany(member => member.Files.Data)

@@ -74,7 +74,10 @@ internal sealed class SimulatedEtcdCalls(SimulatedEtcd etcd, SimulatedNode node,
 
     private EtcdState Own(bool serving)
     {
-        var own = SimulatedEtcd.Running(node) ?? throw Failure(StatusCode.Unavailable, "nothing listens there");
+        // The etcd of a package listens only on localhost.
+        var own = SimulatedEtcd.Running(node) is { IsOfPackage: false } running
+            ? running
+            : throw Failure(StatusCode.Unavailable, "nothing listens there");
         return !serving || etcd.AllServing.Contains(own)
             ? own
             : throw Failure(StatusCode.Unavailable, "etcdserver: no leader");
@@ -84,6 +87,7 @@ internal sealed class SimulatedEtcdCalls(SimulatedEtcd etcd, SimulatedNode node,
     {
         var own = Own(serving: request is not (StatusRequest or MemberListRequest { Linearizable: false }));
         var header = new ResponseHeader { MemberId = own.IdOf(node.Name), Revision = own.Revision };
+        header.ClusterId = (uint)own.Cluster.Split(" of ")[0].GetHashCode(StringComparison.Ordinal);
         return request switch
         {
             StatusRequest => Describe(own, header),

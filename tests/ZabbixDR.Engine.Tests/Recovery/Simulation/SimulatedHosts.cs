@@ -30,6 +30,15 @@ internal static class SimulatedHosts
         }
     }
 
+    /// <summary>Removes what runs have written on the lost host.</summary>
+    public static void Wipe(SimulatedNode node)
+    {
+        var moved = node.Files.All.Select(file => file.Key).Where(path =>
+            path.StartsWith($"{SimulatedPostgres.Directory}.", StringComparison.Ordinal)
+                || path.StartsWith($"{SimulatedEtcd.Member}.", StringComparison.Ordinal));
+        moved.Concat(["/var/lib/zabbixdr", "/etc/systemd/system"]).ToList().ForEach(node.Files.Remove);
+    }
+
     /// <summary>Each service runs, and will start at the next boot.</summary>
     public static void RequireInService(SimulatedDeployment world) => Assert.All(
         world.Nodes.SelectMany(node => node.Units.Values),

@@ -34,6 +34,14 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
     /// <summary>Whether the restored firewall refuses new connections of the management host.</summary>
     public bool FirewallLocksOut { get; set; }
 
+    public bool IsOff { get; private set; }
+
+    /// <summary>Whether the file system of its data is full. That of the journals is another one.</summary>
+    public bool IsDiskFull { get; set; }
+
+    public DrException Silence => DrException.Of(
+        DrErrorKind.Unreachable, Name, "Connecting", "nothing answers", "Check it.", id: "NodeUnreachable");
+
     /// <summary>This boot's id, as the kernel tells it.</summary>
     public string BootId => $"boot-{_boots}";
 
@@ -88,6 +96,13 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
     /// </summary>
     public void Restart()
     {
+        PowerOff();
+        PowerOn();
+    }
+
+    public void PowerOff()
+    {
+        IsOff = true;
         _boots++;
         deployment.Forget(this);
         foreach (var work in Works.Values)
@@ -103,6 +118,11 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
         }
 
         deployment.GoDown(this);
+    }
+
+    public void PowerOn()
+    {
+        IsOff = false;
         SimulatedSystemctl.Reload(this);
         foreach (var unit in Units.Values.Where(
             unit => unit.IsEnabled && (!unit.IsFenced || deployment.Broken == Breakage.FenceOfUnitIgnored)))
@@ -115,6 +135,12 @@ internal sealed class SimulatedNode(DrTopologyNode definition, SimulatedDeployme
     {
         lock (deployment.Life.Gate)
         {
+            if (IsOff)
+            {
+                deployment.Life.Point();
+                throw Silence;
+            }
+
             if (command.Use == ChannelUse.NewConnection)
             {
                 SimulatedSettings.Connect(this);

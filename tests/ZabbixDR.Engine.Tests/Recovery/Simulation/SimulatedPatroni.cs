@@ -20,6 +20,8 @@ internal sealed class SimulatedPatroni(
     public const string Unit = "patroni.service";
     public const string Leader = "/service/zabbix-cluster/leader";
 
+    public const string Initialize = "/service/zabbix-cluster/initialize";
+
     /// <summary>The key of what a person has set, and that.</summary>
     public const string ConfigurationKey = "/service/zabbix-cluster/config";
     public const string Configuration = """{"synchronous_mode":true,"ttl":20}""";
@@ -69,6 +71,11 @@ internal sealed class SimulatedPatroni(
 
         foreach (var node in nodes.Where(Works))
         {
+            if (_down.Contains(node.Name) && _primaries.Count == 0 && postgres.WaitsForPrimary(node))
+            {
+                continue;
+            }
+
             if (_down.Remove(node.Name))
             {
                 postgres.StartUnderPatroni(node, nodes.FirstOrDefault(other => _primaries.Contains(other.Name)));
@@ -143,6 +150,7 @@ internal sealed class SimulatedPatroni(
             }
 
             state.Keys[Leader] = node.Name;
+            state.Keys[Initialize] = "7";
             Promote(node);
         }
     }

@@ -16,6 +16,7 @@ using ZabbixDR.Engine.Recovery.Steps.Configuration;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Recovery.Steps.Etcd.Quorum;
 using ZabbixDR.Engine.Recovery.Steps.Ids;
+using ZabbixDR.Engine.Recovery.Steps.Passwords;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Systemd;
@@ -41,6 +42,9 @@ internal static class SimulatedPlans
 
     /// <summary>The backup set that is restored.</summary>
     public static PgBackRestBackup Set { get; } = DrillSamples.Set("20261130-020000F", DateTimeOffset.UnixEpoch);
+
+    public static PointInTimeRequest PointInTime { get; } =
+        new(RecoveryTarget.To(DateTimeOffset.UnixEpoch, exclusive: false), Set.Label, null, null, null);
 
     /// <summary>The restore of etcd.</summary>
     public static DrPlan Restore(SimulatedDeployment world, string run)
@@ -158,30 +162,31 @@ internal static class SimulatedPlans
     public static DrPlan Recovery(SimulatedDeployment world, string run) => Recovery(world, run, keepsHistory: false);
 
     /// <inheritdoc cref="Recovery(SimulatedDeployment, string)"/>
-    public static DrPlan Recovery(SimulatedDeployment world, string run, bool keepsHistory)
+    public static DrPlan Recovery(SimulatedDeployment world, string run, bool keepsHistory) =>
+        Recovery(world, run, PointInTime with { KeepHistory = keepsHistory });
+
+    /// <summary>A recovery on the hosts that are on. With a named node, there is no primary.</summary>
+    public static DrPlan Recovery(SimulatedDeployment world, string run, PointInTimeRequest request)
     {
         var session = world.Session;
-        ServerToRecover[] servers = [.. session.Nodes.With(NodeRole.Postgres).Select(node => Server(node, run))];
-        var request = new PointInTimeRequest(
-            RecoveryTarget.To(DateTimeOffset.UnixEpoch, exclusive: false), Set.Label, null, null, null)
-        {
-            KeepHistory = keepsHistory,
-        };
+        var off = session.Nodes.All.Where(node => world.Node(node.Name).IsOff).ToList();
+        var servers = session.Nodes.With(NodeRole.Postgres).Except(off).Select(node => Server(node, run)).ToArray();
         var found = new PointInTimeRecovery(
             request,
             new RecoveryPath(Set, 1, "", NeedsMoreWal: false),
             servers,
-            servers[0],
-            servers[0],
-            "etcd-1",
+            request.Node is null ? servers[0] : null,
+            servers.First(server => (request.Node ?? server.Node.Name) == server.Node.Name),
+            session.Nodes.With(NodeRole.Etcd).Except(off).First().Name,
             new ConfigurationToKeep("etcd", SimulatedPatroni.Configuration),
-            Zabbix(world));
-        var steps = PointInTimePlan.Steps(session, found)
+            [.. Zabbix(world).Where(server => !off.Contains(server.Node))]);
+        var steps = PointInTimePlan.Steps(session, found with { Off = off })
             .Where(step => step is not (VerifyTargetReachable
                 or TakeFullBackup
                 or SavePasswords
                 or CarryPasswordsOver
-                or ConfirmExchange))
+                or ConfirmExchange
+                or SaveDataInUse or ExamineRecoveredData or SetServicePasswords))
             .ToList();
         return Plan(session, run, request, "Recover PostgreSQL", world.Broken switch
         {

@@ -11,6 +11,9 @@ internal sealed class PostgresData(string name)
 
     public int Timeline { get; set; } = 1;
 
+    /// <summary>The rows of the outside writer. A backup has none of them.</summary>
+    public HashSet<int> Rows { get; set; } = [];
+
     /// <summary>
     /// It is a set that was restored, and is not recovered yet: who starts it replays, to the target or to
     /// the end of the archive.
@@ -25,6 +28,8 @@ internal sealed class PostgresData(string name)
 
     /// <summary>Its server was stopped in order.</summary>
     public bool IsAtRest { get; set; }
+
+    public bool IsStandby { get; set; }
 
     public string Describe() =>
         $"{Name}, timeline {Timeline.ToString(CultureInfo.InvariantCulture)}"
@@ -160,12 +165,17 @@ internal sealed class SimulatedPostgres(Action<string> violate)
     /// <summary>pg_controldata.</summary>
     public static CommandResult Control(SimulatedNode node, string data)
     {
-        var cluster = node.Files.Find(data)?.Cluster;
+        if (node.Files.Find(data)?.Cluster is not { } cluster)
+        {
+            return new CommandResult(1, "", "pg_controldata: error: could not open file\n");
+        }
+
+        var state = cluster.IsStandby ? "shut down in recovery" : "in production";
         return SimulatedLooks.Ok(
             $"""
-            Database cluster state:               {(cluster is { IsAtRest: true } ? "shut down" : "in production")}
-            Latest checkpoint location:           0/1
-            Latest checkpoint's TimeLineID:       {cluster?.Timeline ?? 0}
+            Database cluster state:               {(cluster.IsAtRest ? "shut down" : state)}
+            Latest checkpoint location:           0/{cluster.Rows.Count + 1:X}
+            Latest checkpoint's TimeLineID:       {cluster.Timeline}
             Minimum recovery ending location:     0/0
             Min recovery ending loc's timeline:   0
             Bytes per WAL segment:                16777216
@@ -201,10 +211,15 @@ internal sealed class SimulatedPostgres(Action<string> violate)
         }
     }
 
+    /// <summary>Neither an empty directory nor the data from before an archived recovery starts by itself.</summary>
+    public bool WaitsForPrimary(SimulatedNode node) =>
+        node.Deployment.HasSecondFault && (In(node) is null || (_hasLed && In(node) is { IsRecovered: false }));
+
     /// <summary>A server takes the lead.</summary>
     public void Promote(SimulatedNode node)
     {
         var data = In(node);
+        data?.IsStandby = false;
         if (_hasLed && data is not { IsRecovered: true })
         {
             violate($"{node.Name} leads with the data that was left");
@@ -223,12 +238,14 @@ internal sealed class SimulatedPostgres(Action<string> violate)
         if (In(node) is { } data && In(primary) is { } leading)
         {
             (data.Timeline, data.IsRecovered) = (leading.Timeline, leading.IsRecovered);
+            (data.Rows, data.IsStandby, leading.IsStandby) = ([.. leading.Rows], true, false);
         }
     }
 
     private void BuildReplica(SimulatedNode node, PostgresData primary)
     {
-        if (node.Deployment.Repository.NewestTimeline is var timeline && timeline != primary.Timeline)
+        var timeline = node.Deployment.Repository.NewestTimeline;
+        if (timeline != primary.Timeline && !node.Deployment.HasSecondFault)
         {
             violate($"{node.Name} was built from a backup of timeline {timeline}");
         }
@@ -238,7 +255,7 @@ internal sealed class SimulatedPostgres(Action<string> violate)
 
     private void Restore(SimulatedNode node, string data)
     {
-        if (node.Files.Find(data)?.Cluster is { IsRestored: false } other)
+        if (node.Files.Find(data)?.Cluster is { IsRestored: false } other && !node.Deployment.MayOverwrite)
         {
             violate($"the set was restored on {node.Name} over the data {other.Name}");
         }

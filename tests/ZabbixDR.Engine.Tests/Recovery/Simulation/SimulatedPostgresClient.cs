@@ -49,7 +49,9 @@ internal sealed class SimulatedPostgresClient(SimulatedDeployment world)
             return Runs(node)
                 ? Task.FromResult(answer())
                 : Task.FromException<T>(
-                    PostgresErrors.PostgresNotRunning(node, "/var/run/postgresql", new IOException()));
+                    world.Node(node.Name) is { IsOff: true } off
+                        ? off.Silence
+                        : PostgresErrors.PostgresNotRunning(node, "/var/run/postgresql", new IOException()));
         }
     }
 

@@ -69,7 +69,7 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
             }
 
             return HasJournal(plan)
-                ? await RunControl.ResumeAsync(world.Session, plan.Id, s_permit, _ => { }, null, patience.Token)
+                ? await RunControl.ResumeAsync(world.Session, new(plan.Id), s_permit, _ => { }, null, patience.Token)
                 : await RunControl.BeginAsync(world.Session, plan, s_permit, _ => { }, null, patience.Token);
         }
         catch (Exception) when (world.Life.IsDead)
@@ -121,7 +121,7 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
         world.Life.Begin(int.MaxValue);
         try
         {
-            return await UndoPlan.MakeAsync(world.Session, plan.Id, CancellationToken.None);
+            return await UndoPlan.MakeAsync(world.Session, new(plan.Id), CancellationToken.None);
         }
         catch (DrException unknown) when (unknown.Id is "RunNotFound" or "NothingToGoBackTo")
         {
@@ -135,7 +135,7 @@ internal sealed class SimulatedRuns(SimulatedDeployment world)
         world.Life.Begin(int.MaxValue);
         foreach (var node in world.Session.Nodes.All.Where(node => node is not UnseenNode))
         {
-            await DeploymentLock.BreakAsync(world.Session, node, s_permit, "a test", CancellationToken.None);
+            await DeploymentLock.BreakAsync(world.Session, node, s_permit, "a test", null, CancellationToken.None);
         }
     }
 

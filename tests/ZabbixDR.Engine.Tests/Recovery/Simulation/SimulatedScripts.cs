@@ -18,6 +18,7 @@ internal static class SimulatedScripts
     public const string CarryHistory = "carry-history.sh";
     public const string Copy = "CopyMember.Script";
     public const string CopyTimeline = "copy-timeline.sh";
+    public const string EmptyData = "EmptyDataDirectory.Script";
     public const string Fence = "FencedNode.Check";
     public const string FollowLinks = "ServerToRecover.FollowScript";
     public const string ForgetUnit = "UnitForget.Script";

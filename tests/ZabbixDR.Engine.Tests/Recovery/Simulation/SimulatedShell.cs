@@ -30,6 +30,7 @@ internal sealed class SimulatedShell(SimulatedNode node)
         SimulatedScripts.ForgetUnit => Do(() => Files.Remove(given[0])),
         SimulatedScripts.SeedAsOwner => Run(SimulatedScripts.NameOf(given[0]), given[1..], input),
         SimulatedScripts.MakeSeed => MakeSeed(given[0], given[1]),
+        SimulatedScripts.EmptyData => EmptyData(given[0], given[1], given[2]),
         SimulatedScripts.RemoveFiles => RemoveFiles(given),
         SimulatedScripts.MakeFolder => Do(() => Files.MakeDirectory(given[0], given[1])),
         // The simulated disks have no reflinks.
@@ -87,6 +88,13 @@ internal sealed class SimulatedShell(SimulatedNode node)
         }
 
         return SimulatedLooks.Ok();
+    }
+
+    private CommandResult EmptyData(string data, string user, string mark)
+    {
+        Do(() => Files.Remove(data));
+        Files.MakeDirectory(data, user);
+        return Do(() => Files.Write(mark, ""));
     }
 
     private CommandResult RestartService(string unit, string mark)

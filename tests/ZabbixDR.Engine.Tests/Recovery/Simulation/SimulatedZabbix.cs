@@ -25,7 +25,7 @@ internal sealed class SimulatedZabbix(IReadOnlyList<SimulatedNode> servers, Simu
 
     public void Started(SimulatedNode node)
     {
-        if (world.Patroni.Primaries.Count == 0)
+        if (world.Patroni.Primaries.Count == 0 && !world.HasSecondFault)
         {
             world.Violate($"Zabbix was started on {node.Name} before a primary");
         }

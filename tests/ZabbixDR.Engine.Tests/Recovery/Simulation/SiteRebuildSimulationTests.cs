@@ -78,7 +78,7 @@ public sealed class SiteRebuildSimulationTests : PlanSimulation
         var site = new SiteToRebuild(hosts)
         {
             Voters = ["etcd-1", "etcd-3"],
-            LostMembers = [LostMember(world)],
+            LostMembers = [AdvisedPlans.Listed(world.Etcd.Serving!, "etcd-2")],
             InitialCluster = "etcd-1=https://etcd-1:2380,etcd-3=https://etcd-3:2380",
             JoinLimit = TimeSpan.FromMinutes(10),
             Primary = nodes.Get("pg-a"),
@@ -101,16 +101,4 @@ public sealed class SiteRebuildSimulationTests : PlanSimulation
         Assert.True(SimulatedSettings.AreInEffect(world.Node("pg-b")));
         SimulatedHosts.RequireInService(world);
     }
-
-    private static EtcdMember LostMember(SimulatedDeployment world) => new()
-    {
-        Id = $"{world.Etcd.Serving!.IdOf("etcd-2"):x}",
-        Name = "etcd-2",
-        Node = "etcd-2",
-        IsLearner = false,
-        IsStarted = true,
-        PeerUrls = [],
-        ClientUrls = [],
-        AnsweredBy = "etcd-1",
-    };
 }

@@ -44,7 +44,7 @@ internal sealed record PutConfigurationBack : NodeStep
     private async Task<(string Voter, bool HasKey)> AskAsync(CancellationToken cancellation)
     {
         DrException? failure = null;
-        foreach (var voter in Voters)
+        foreach (var voter in Voters.Select(RunNodes.EtcdMember).Distinct())
         {
             (var found, failure) = await DrException
                 .TryAsync(() => ConfigurationToKeep.InEtcdAsync(Deployment, voter, cancellation)).ConfigureAwait(false);

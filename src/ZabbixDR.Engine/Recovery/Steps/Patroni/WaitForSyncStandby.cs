@@ -22,6 +22,12 @@ internal sealed record WaitForSyncStandby : RunStep
         TimeLimit = TimeSpan.FromMinutes(30),
     };
 
+    public override IEnumerable<DrTopologyNode> Misses(DrTopology topology, Func<DrTopologyNode, bool> isSilent)
+    {
+        var servers = topology.NodesWith(NodeRole.Postgres).ToList();
+        return servers.Count(node => !isSilent(node)) < 2 ? servers.Where(isSilent) : [];
+    }
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var cluster = await Deployment.Patroni.GetClusterAsync(cancellation).ConfigureAwait(false);

@@ -56,6 +56,12 @@ internal sealed record WaitForZabbix : RunStep
     public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
         this.UntilDoneAsync(s_pause, cancellation);
 
+    public override IEnumerable<DrTopologyNode> Misses(DrTopology topology, Func<DrTopologyNode, bool> isSilent)
+    {
+        var servers = topology.NodesWith(NodeRole.ZabbixServer).ToList();
+        return servers.All(isSilent) ? servers : [];
+    }
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         var hosts = Deployment.Nodes.With(NodeRole.ZabbixServer).Select(node => node.Name);
