@@ -197,9 +197,5 @@ public sealed class FindPgRecoveryTargetCommand : DeploymentCmdlet
         using var progress = Progress("Looking for transactions in the archived WAL");
         var found = await FindTransactions.RunAsync(Deployment, search, progress, Messages(), cancellation);
         WriteObject(found, enumerateCollection: true);
-        if (found.Count == 0 && Table is not null && !All && !IncludeDiscovery)
-        {
-            Say("Only drops, truncations and deletions were searched. Add -All to find updates and inserts too.");
-        }
     }
 }

@@ -81,7 +81,7 @@ internal static class PointInTimeErrors
         null,
         Tried,
         $"no server takes writes ({string.Join("; ", servers)}), so the server to recover is not known",
-        $"Name one of these with -Node: the last primary, if it is among them and its disk is intact. {NothingChanged}");
+        $"Name one of these with -Node: the last primary, if it is listed and its disk is intact. {NothingChanged}");
 
     /// <error>Patroni is paused, and the recovery needs it to act.</error>
     public static DrException ClusterPaused() => DrException.Of(

@@ -26,6 +26,12 @@ internal sealed class TransactionFilter(TransactionSearch search)
             messages?.Report(new OperationMessage(IsWarning: false, notice) { IsNotice = true });
         }
 
+        if (!byTable[true].Any() && search is { Table: not null, All: false })
+        {
+            const string Hint = "Only drops, truncations and deletions were searched. -All finds other changes too.";
+            messages?.Report(new OperationMessage(IsWarning: false, Hint) { IsNotice = true });
+        }
+
         return [.. byTable[true]];
     }
 

@@ -48,7 +48,19 @@ public sealed class ZabbixTransactionTests
         new TransactionFilter(s_search with { Table = name => name == table })
             .ByChanges([Transaction(7, 0, "hosts:1"), Transaction(8, 1, "items:9 hosts:2")], messages);
 
-        Assert.Equal(expected, messages.SingleOrDefault(message => message.IsNotice && !message.IsWarning)?.Text);
+        Assert.Equal(expected, messages.Find(message => message.IsNotice && !message.IsWarning)?.Text);
+    }
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    public void A_search_for_a_table_without_deletions_points_to_All(bool all, int hints)
+    {
+        var messages = new Collected<OperationMessage>();
+
+        new TransactionFilter(s_search with { Table = name => name == "dbversion", All = all }).ByChanges([], messages);
+
+        Assert.Equal(hints, messages.Count(one => one.IsNotice && one.Text.Contains("-All", StringComparison.Ordinal)));
     }
 
     [Fact]
