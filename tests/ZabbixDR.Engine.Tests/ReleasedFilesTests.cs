@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using ZabbixDR.Engine.Checks;
 using ZabbixDR.Engine.Checks.Management;
+using ZabbixDR.Engine.Compatibility;
 using ZabbixDR.Engine.Configuration.Archive;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Recovery.Copy.Drill;
@@ -90,6 +91,16 @@ public sealed class ReleasedFilesTests
             var required = properties.Where(one => one.IsRequired).Select(one => one.Name);
             Assert.Empty(required.Except(entry.Value).Except(released[nameof(DrPlanStep)]));
         });
+    }
+
+    [ProgramFact("ssh-keygen")]
+    public async Task The_signature_of_an_approved_plan_is_still_valid()
+    {
+        var saved = SavedPlan.Read(PathOf("1.0.0/approval/EtcdRestore.json"));
+        var approval = Assert.Single(saved.Approvals);
+        var message = PlanApproval.Message(saved.Content, approval.At);
+
+        Assert.Null(await SshKeygen.VerifyAsync(PathOf("1.0.0/approval/allowed_signers"), approval, message, default));
     }
 
     [Theory]

@@ -28,7 +28,7 @@ public sealed class ForeignTimelinePlanTests
     [Fact]
     public void The_result_does_not_say_that_nothing_is_lost()
     {
-        var file = Path.Combine(AppContext.BaseDirectory, "Released", "fe3f6fba", "finished", "ForeignTimeline.jsonl");
+        var file = Path.Combine(AppContext.BaseDirectory, "Released", "1.0.0", "finished", "ForeignTimeline.jsonl");
 
         var run = RunHistory.Merge([(RunHistory.Here, JournalLine.ReadAll(File.ReadAllText(file)))])!.Describe();
 
