@@ -3,7 +3,6 @@ using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
-using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Documents;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
