@@ -60,12 +60,17 @@ internal static class LostPart
             };
         }
 
+        var isLeftOut = now.State.Etcd.LeftOut.Any(member => member.Name == node.Name);
         return !now.Silent.Contains(node) ? scenario : scenario with
         {
             Title = $"{node} does not answer",
             Since = now.LastLifeOfSilent,
-            Alone = $"when {node} is on again, it joins by itself",
-            Decision = "Switch the host on, or replace it.",
+            Alone = isLeftOut
+                ? $"nothing: a recovery has left {node} out of etcd"
+                : $"when {node} is on again, it joins by itself, unless a run has blocked its services",
+            Decision = isLeftOut && now.State.Etcd.IsOldMajorityAway
+                ? "Switch the old members on one at a time, and stop etcd on each before the next. Or replace them."
+                : "Switch the host on, or replace it.",
             Note = $"On a new host, run {NextCommand.Rebuild(now.State, [node])}.",
         };
     }

@@ -24,7 +24,7 @@ namespace ZabbixDR.Commands.Recovery;
 /// <para>Start the nodes that were left out as "The site comes back" in site-lost.md says (see
 /// about_ZabbixDR_Recovery). Then run the command again. It adds these nodes and touches no other.</para>
 /// <para>If the run is interrupted or fails, resume it with Resume-DrRun. This is not possible if a node was lost
-/// during the run: then abandon the run with Remove-DrLock, and run the command again.</para>
+/// during the run: then abandon the run with Stop-DrRun, and run the command again.</para>
 /// <para>etcd may have its settings in variables, flags or a YAML file, and a WAL directory of its own. Its
 /// configuration is not changed.</para>
 /// </remarks>

@@ -40,8 +40,10 @@ internal sealed class Lifetime(Random random)
         _untilLate = LateAfter ?? random.Next(UntilLate);
     }
 
-    /// <summary>The next point, or one after some more, is this life's last.</summary>
-    public void End(int after = 0) => _left = after;
+    /// <summary>The next point is this life's last.</summary>
+    public void End() => _left = 0;
+
+    public void EndAfter(int points) => _left = points;
 
     /// <summary>A point.</summary>
     public void Point()

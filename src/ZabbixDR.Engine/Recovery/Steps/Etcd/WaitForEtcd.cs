@@ -51,6 +51,36 @@ internal sealed record WaitForEtcd : RunStep
 
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
+        var health = await ReadHealthAsync(cancellation).ConfigureAwait(false);
+        return health.IsDone && await FindFencedAsync(cancellation).ConfigureAwait(false) is [var fenced, ..]
+            ? StepState.NotDone($"etcd still lists {fenced.Node}, which is fenced")
+            : health;
+    }
+
+    // A new cluster stays at version 3.0 until each member has answered (decideClusterVersion in etcd), and Patroni
+    // cannot use it. So a fenced member is removed.
+    public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
+    {
+        await Poll.UpTo(s_pause).UntilAsync(() => ReadHealthAsync(cancellation), health => health.IsDone, cancellation)
+            .ConfigureAwait(false);
+        foreach (var member in await FindFencedAsync(cancellation).ConfigureAwait(false))
+        {
+            await RemoveLostMember.Plan(member, RunNodes.Unfenced(Members)).In(Deployment, RunNodes)
+                .DoAsync(messages, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<List<EtcdMember>> FindFencedAsync(CancellationToken cancellation)
+    {
+        var left = RunNodes.Unfenced(Members);
+        var listed = left.Count == Members.Count
+            ? []
+            : await Deployment.Etcd.ListMembersAsync(left[0], cancellation).ConfigureAwait(false);
+        return [.. listed.Where(member => Members.Except(left).Contains(member.Node))];
+    }
+
+    private async Task<StepState> ReadHealthAsync(CancellationToken cancellation)
+    {
         var looking = RunNodes.Unfenced(Members).Select(member => Deployment.Etcd.LookAsync(member, cancellation));
         var found = await Task.WhenAll(looking).ConfigureAwait(false);
         if (Array.Find(found, member => member.State != EtcdEndpointState.Healthy) is { } sick)
@@ -63,9 +93,6 @@ internal sealed record WaitForEtcd : RunStep
         var users = await UsersAsync(cancellation).ConfigureAwait(false);
         return StepState.Done($"{found.Length} healthy, leader {leader}, revision {revision}{users}");
     }
-
-    public override Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation) =>
-        this.UntilDoneAsync(s_pause, cancellation);
 
     private async Task<string> UsersAsync(CancellationToken cancellation)
     {

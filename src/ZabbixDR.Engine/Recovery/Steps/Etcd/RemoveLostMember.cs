@@ -1,10 +1,9 @@
 using System.Globalization;
 using ZabbixDR.Engine.Etcd.Members;
 using ZabbixDR.Engine.Etcd.Transport;
-using ZabbixDR.Engine.Recovery.Steps.Etcd;
 using ZabbixDR.Engine.Runs;
 
-namespace ZabbixDR.Engine.Recovery.Site;
+namespace ZabbixDR.Engine.Recovery.Steps.Etcd;
 
 /// <summary>Removes a lost member from etcd's cluster.</summary>
 internal sealed record RemoveLostMember : RunStep
