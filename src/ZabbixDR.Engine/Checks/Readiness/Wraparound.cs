@@ -16,9 +16,6 @@ internal sealed class Wraparound : Check<IReadOnlyList<DatabaseAge>?>
 
     private const string Expected = "an age below 1000 million";
 
-    private const string Remedy = "End what holds back VACUUM: an old transaction (pg_stat_activity), a prepared one "
-        + "(pg_prepared_xacts), or a slot's xmin (pg_replication_slots). Then run VACUUM in that database.";
-
     public override string Id => "cluster.wraparound";
 
     public override string Title => "Transaction ids and multixact ids are far from wraparound";
@@ -38,15 +35,19 @@ internal sealed class Wraparound : Check<IReadOnlyList<DatabaseAge>?>
             return [Unexamined.Primary(state, Expected)];
         }
 
-        var (database, kind, age) = facts.Select(one => (one.Database, Kind: "transaction id", Age: one.Transactions))
-            .Concat(facts.Select(one => (one.Database, Kind: "multixact", Age: one.Multixacts))).MaxBy(one => one.Age);
-        var (node, actual) = (state.Primary!.Name, $"{kind} age {age} in database {database}");
-        var finding = $"{actual}: PostgreSQL refuses writes after {(int.MaxValue - age) / 1_000_000} million more";
-        return age switch
+        var oldest = facts.MaxBy(one => one.Age)!;
+        var (node, actual) = (state.Primary!.Name, $"{oldest}");
+        var finding = oldest.Left(state.Topology.Postgres!.Version) switch
+        {
+            <= 0 => $"{actual}: PostgreSQL refuses writes",
+            < 1_000_000 and var left => $"{actual}: PostgreSQL refuses writes after {left} more",
+            var left => $"{actual}: PostgreSQL refuses writes after {left / 1_000_000} million more",
+        };
+        return oldest.Age switch
         {
             < WarnAge => [Verdict.Pass(node, Expected, actual)],
-            < FailAge => [Verdict.Warn(node, Expected, actual, finding, Remedy)],
-            _ => [Verdict.Fail(node, Expected, actual, finding, Remedy)],
+            < FailAge => [Verdict.Warn(node, Expected, actual, finding, DatabaseAge.Remedy)],
+            _ => [Verdict.Fail(node, Expected, actual, finding, DatabaseAge.Remedy)],
         };
     }
 

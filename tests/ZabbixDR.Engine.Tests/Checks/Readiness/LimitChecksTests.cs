@@ -27,7 +27,8 @@ public sealed class LimitChecksTests
 
     [Theory]
     [InlineData(200_000_000, 5, CheckStatus.Pass, "transaction id age 200000000 in database template0")]
-    [InlineData(1_000_000_000, 5, CheckStatus.Warn, "refuses writes after 1147 million more")]
+    [InlineData(1_000_000_000, 5, CheckStatus.Warn, "refuses writes after 1144 million more")]
+    [InlineData(2_144_483_646, 5, CheckStatus.Fail, "refuses writes after 1 more")]
     [InlineData(5, 1_600_000_000, CheckStatus.Fail, "multixact age 1600000000 in database template0")]
     public void The_oldest_database_decides_about_wraparound(long ids, long multixacts, CheckStatus status, string text)
     {
@@ -37,6 +38,12 @@ public sealed class LimitChecksTests
         Assert.Equal(status, row.Status);
         Assert.Contains(text, row.Finding, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void PostgreSQL_refuses_writes_three_million_ids_before_the_wraparound() => Assert.EndsWith(
+        "PostgreSQL refuses writes",
+        Assert.Single(new Wraparound().Rows(s_healthy, [new("zabbix", 2_145_385_765, 5)])).Finding,
+        StringComparison.Ordinal);
 
     [Theory]
     [InlineData("", CheckStatus.Warn)]
