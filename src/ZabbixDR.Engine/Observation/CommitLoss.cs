@@ -115,7 +115,10 @@ internal sealed record CommitLoss(bool? IsPossible, string Why)
 
         if (keys.Sync is not { } sync)
         {
-            return new(true, "replication was asynchronous");
+            // The key is also absent after "patronictl remove", and in a new etcd.
+            return state.Patroni?.SynchronousMode is PatroniSynchronousMode.Off && keys.SystemIdentifier is not null
+                ? new(true, "replication was asynchronous")
+                : new(null, $"etcd has no record of whether {next} was the primary or synchronous");
         }
 
         string[] names = sync.Quorum == 0 ? [member] : [.. left.Select(state.MemberName)];

@@ -40,6 +40,12 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
     /// <summary>The file systems of its services. Only <see cref="Diagnosis.ReadDiagnosis"/> reads them.</summary>
     public Fact<IReadOnlyList<DiskSpace>> Disks { get; init; }
 
+    /// <summary>Only <see cref="Diagnosis.ReadDiagnosis"/> reads them.</summary>
+    public IReadOnlyList<Diagnosis.StopFile> StopFiles { get; init; } = [];
+
+    /// <summary>Only <see cref="Diagnosis.ReadDiagnosis"/> reads them, on the primary.</summary>
+    public Diagnosis.WriteBlocks? WriteBlocks { get; init; }
+
     /// <summary>Whether the host is new: a service that does not answer has no data or no configuration.</summary>
     public bool IsBare => Services.Any(service => IsBareFor(service.Role));
 

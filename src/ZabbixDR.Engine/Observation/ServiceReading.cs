@@ -54,6 +54,9 @@ internal sealed record ServiceReading(NodeRole Role, string Unit, string ActiveS
     /// <summary>Why other hosts cannot connect to its port; null if that is not known.</summary>
     public string? ClosedPort { get; init; }
 
+    /// <summary>Read for a running Patroni whose server neither leads nor follows; null if it is not known.</summary>
+    public Diagnosis.ServerProgress? Progress { get; init; }
+
     public bool IsStopped => ActiveState is "inactive" or "failed";
 
     /// <summary>Whether systemd has just restarted it by itself.</summary>

@@ -76,6 +76,8 @@ internal static class Causes
             + "that of the user, and the server's access rules must admit this host.",
         FaultKind.Passphrase => $"Set the repository's passphrase (repoN-cipher-pass) for pgBackRest on {node}.",
         FaultKind.Program => $"Install the missing program or library on {node}, in the version of the other hosts.",
+        FaultKind.SchemaNewer => ZabbixServerLog.SchemaNewerRemedy,
+        FaultKind.SchemaOlder => ZabbixServerLog.SchemaOlderRemedy,
         FaultKind.FileAccess => $"Correct the owner and the mode of the path that the error names on {node}, and check "
             + "that its file system is writable. A data directory of PostgreSQL needs the mode 0700 or 0750.",
         FaultKind.PortInUse => $"End the other process that listens on this port: ss -ltnp on {node} names it.",

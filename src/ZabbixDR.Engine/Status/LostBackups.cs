@@ -28,7 +28,10 @@ internal static class LostBackups
                 Decision = Replace(now.State),
                 Next = Diagnose,
             }
-            : OfOtherDatabase(now);
+            : Stopped(now) ?? OfOtherDatabase(now);
+
+    private static DrScenario? Stopped(Situation now) =>
+        StoppedPgBackRest.Before(now.State, now.Scenario("", "nothing", Loss));
 
     /// <summary>
     /// The stanza has not followed a major upgrade, or the return from one. This comes before the standbys: Patroni
@@ -138,10 +141,13 @@ internal static class LostBackups
     }
 
     private static string ArchiverRemedy(DeploymentState state, ServerReading primary) =>
-        state.Node(primary.Name).Service(NodeRole.Postgres)?.Error.Value?.Kind switch
+        state.Node(primary.Name).Service(NodeRole.Postgres)?.Error.Value switch
         {
-            FaultKind.DiskFull => "Free disk space in the repository, or enlarge it. Never delete files in pg_wal.",
-            var kind => Causes.RemedyOf(kind, primary.Name) ?? "Correct the cause.",
+            { Kind: FaultKind.DiskFull } =>
+                "Free disk space in the repository, or enlarge it. Never delete files in pg_wal.",
+            { Line: var line } when line.Contains("stop file exists", StringComparison.Ordinal) =>
+                "Run pgbackrest start where it is still stopped. PostgreSQL then tries again within a minute.",
+            var error => Causes.RemedyOf(error?.Kind, primary.Name) ?? "Correct the cause.",
         };
 
     private static string? NameCause(DeploymentState state, ServerReading primary, DrException? unread) =>

@@ -39,8 +39,8 @@ internal static class LostPrimary
         scenario = scenario with { Loses = candidate.Loss.Text, Cause = Causes.OfAll(now.State, NodeRole.Postgres) };
         return Forgotten(now, scenario) ?? LostQuorum.Alarm(now, scenario)
             ?? WaitsForArchive(now, candidate, scenario) ?? LeaderDoesNotStart(now, candidate, scenario)
-            ?? NotStarting(now, candidate, scenario) ?? FirstOfAll(now, candidate, scenario)
-            ?? Promotion(now, candidate, scenario);
+            ?? NeverStarts(now, candidate, scenario) ?? NotStarting(now, candidate, scenario)
+            ?? FirstOfAll(now, candidate, scenario) ?? Promotion(now, candidate, scenario);
     }
 
     /// <summary>What must happen before any command can promote the successor; null if nothing must.</summary>
@@ -101,7 +101,7 @@ internal static class LostPrimary
         }
 
         var isToCome = now.FailoverDue is { } due ? due > now.State.At : now.IsLeaderSilent;
-        if (obstacle is null or { Kind: ObstacleKind.NotRunning } && isToCome)
+        if (obstacle is null && isToCome)
         {
             var when = now.FailoverDue is null
                 ? "when the leader lock expires"
@@ -117,11 +117,13 @@ internal static class LostPrimary
 
         if (obstacle is { Kind: ObstacleKind.NotRunning })
         {
-            return scenario with
+            var other = FailoverCandidate.Among(now.State, [.. Reachable(now).Where(one => one != next)]);
+            var cause = Causes.Join($"Patroni cannot promote {next}, since {obstacle.Reason}", scenario.Cause);
+            return StartingServer.Advise(now.State, next, scenario with { Cause = cause }) with
             {
-                Alone = $"nothing yet: Patroni cannot promote {next}, since {obstacle.Reason}",
-                Decision = $"Wait if it has just started. Otherwise read the logs of Patroni and PostgreSQL on {next}.",
-                Next = NextCommand.Watch,
+                Note = other is null || other.Has(ObstacleKind.NotRunning) || other.Has(ObstacleKind.Faulty)
+                    ? NoteOn(candidate)
+                    : $"To go on without {next}, run {NextCommand.Failover(other, [])}. It loses {other.Loss.Text}.",
             };
         }
 
@@ -189,6 +191,40 @@ internal static class LostPrimary
             });
     }
 
+    private static IEnumerable<ServerReading> Reachable(Situation now) =>
+        now.Servers.Where(one => one.Node.Site != now.CutOffSite);
+
+    // The server with every commit stays the candidate while it starts. If it never will, another one must lead.
+    private static DrScenario? NeverStarts(Situation now, FailoverCandidate candidate, DrScenario scenario)
+    {
+        var (state, broken) = (now.State, candidate.Next);
+        if (StartingServer.WhyNever(state, broken) is not { } why
+            || Causes.RemedyOf(state, broken.Name, NodeRole.Postgres) is not null)
+        {
+            return null;
+        }
+
+        scenario = scenario with { Cause = Causes.Join(why, scenario.Cause) };
+        var intact = Reachable(now).Where(one => StartingServer.WhyNever(state, one) is null);
+        if (FailoverCandidate.Among(state, [.. intact]) is { } other)
+        {
+            var title = $"{scenario.Title}: PostgreSQL on {broken} cannot start";
+            scenario = scenario with { Title = title, Loses = other.Loss.Text };
+            scenario = NotStarting(now, other, scenario) ?? FirstOfAll(now, other, scenario)
+                ?? Promotion(now, other, scenario);
+        }
+        else
+        {
+            scenario = Restore(now, broken, scenario);
+        }
+
+        return scenario with
+        {
+            Note = ($"If files of {broken} were only moved, put them back instead. Do not run pg_resetwal: it can "
+                + $"leave the data inconsistent, and no standby or backup can follow it. {scenario.Note}").TrimEnd(),
+        };
+    }
+
     // After a power cut, PostgreSQL recovers first.
     private static DrScenario? NotStarting(Situation now, FailoverCandidate candidate, DrScenario scenario)
     {
@@ -207,28 +243,29 @@ internal static class LostPrimary
             return LostService.Of(now, curable.Name, NodeRole.Postgres, scenario with { Title = title });
         }
 
-        if (!services.TrueForAll(one => one?.Error.Value is { NeedsNewData: true }))
+        if (now.Servers.All(one => StartingServer.WhyNever(state, one) is not null
+            || state.Node(one.Name).Service(NodeRole.Postgres)?.Error.Value is { NeedsNewData: true }))
         {
-            var isUnread = services.Exists(one => one?.Error.Value is { IsUnread: true });
-            return scenario with
-            {
-                Alone = isUnread
-                    ? "not known"
-                    : "after a crash, PostgreSQL replays its WAL first, and then Patroni chooses a primary",
-                Decision = isUnread
-                    ? "Read the lines in Cause. Wait only if they say that PostgreSQL is still starting."
-                    : $"If it does not get further, correct the cause. PostgreSQL's log on {next} has it.",
-                Next = NextCommand.Watch,
-                Note = "Only if the data of every server is damaged, run "
-                    + $"{NextCommand.RecoverLatest(next.Name, now.Fenced)}.",
-            };
+            return Restore(now, next, scenario);
         }
 
+        var restore = NextCommand.RecoverLatest(next.Name, now.Fenced);
+        scenario = StartingServer.Advise(state, next, scenario) with
+        {
+            Note = $"Only if the data of every server is damaged, run {restore}.",
+        };
+        return services.Exists(one => one?.Error.Value is { IsUnread: true }) && !StartingServer.IsMoving(state, next)
+            ? scenario with { Alone = "not known", Decision = "Read the lines in Cause, and correct what they name." }
+            : scenario;
+    }
+
+    private static DrScenario Restore(Situation now, ServerReading next, DrScenario scenario)
+    {
         var silent = now.SilentServers;
         var other = silent.Count == 0
             ? "If it says that a timeline 'is not a child' of its history, use Remove-PgForeignTimeline."
             : $"If {silent[0]} served last and can be started, start it instead: it has the newest data.";
-        return scenario with
+        scenario = scenario with
         {
             Scenario = now.LostSites.Count > 0 ? scenario.Scenario : FailureScenario.DatabaseCorruption,
             Title = now.LostSites.Count > 0
@@ -239,5 +276,6 @@ internal static class LostPrimary
                 + $"restore. {other}",
             Next = NextCommand.RecoverLatest(next.Name, now.Fenced),
         };
+        return StoppedPgBackRest.Before(now.State, scenario) ?? scenario;
     }
 }

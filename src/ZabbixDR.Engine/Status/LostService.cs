@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Runs.Waits;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -114,12 +115,17 @@ internal static class LostService
             },
 
             // Its log may still have the errors of its start, which another restart would only repeat.
-            _ when remedy is not null && service.Age < s_starting && service.Restarts == 0 =>
-                Joining(node, scenario) with { Decision = $"If it does not: {remedy}" },
+            { Restarts: 0, Error.Value: not { Kind: FaultKind.SchemaNewer or FaultKind.SchemaOlder } }
+                when remedy is not null && service.Age < s_starting => Joining(node, scenario) with
+                {
+                    Alone = $"nothing, unless the cause is corrected already: {node} has just started",
+                    Decision = $"If it does not join: {remedy}",
+                },
             _ when remedy is not null => scenario with { Decision = remedy, Next = again },
             _ when failure?.Kind is DrErrorKind.Authentication or DrErrorKind.Permission =>
                 scenario with { Decision = failure.Remedy, Next = isServing ? again : "Test-DrTopology" },
-            _ when IsNew(state.Node(node), service) => Joining(node, scenario),
+            { Error.Value: not ({ IsPermanent: true } or { NeedsNewData: true }) }
+                when IsNew(state.Node(node), service) => Joining(node, scenario),
             { ActiveState: "active" } when failure is { IsLate: true } => scenario with
             {
                 Title = $"{scenario.Title}: its answer is late",
@@ -149,9 +155,10 @@ internal static class LostService
     private static bool IsNew(NodeReading node, ServiceReading? service) => node.Uptime < s_joining
         || (service is { IsStopped: false, Restarts: <= UsualRestarts } && service.Age < s_joining);
 
-    private static DrScenario Joining(string node, DrScenario scenario) => scenario with
+    /// <summary>A start is no evidence that it will succeed. So this promises nothing, and sets a limit.</summary>
+    public static DrScenario Joining(string node, DrScenario scenario) => scenario with
     {
-        Alone = $"{node} has just started, and joins by itself within about a minute",
+        Alone = $"not known yet: {node} has just started, and should join within about a minute",
         Decision = scenario.Cause is null ? scenario.Decision : "If it does not, correct the cause.",
         Next = NextCommand.Watch,
     };

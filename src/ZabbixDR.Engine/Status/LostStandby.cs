@@ -35,11 +35,27 @@ internal static class LostStandby
             return scenario with { Decision = $"Repair its network link to the ports of {state.Primary} and of etcd." };
         }
 
-        // Patroni may still rewind a server that has just started. It does not repair one.
-        var isNew = LostService.IsNew(state, server.Name, NodeRole.Postgres);
-        return (isNew && KindOf(state, server) != FaultKind.DataDamaged) || member.State == PatroniState.CreatingReplica
-            ? scenario with { Alone = $"{server} is starting, and joins by itself" }
-            : Stuck(now, server, scenario);
+        // PostgreSQL is stopped during pg_rewind, which can take long.
+        if (member.State == PatroniState.CreatingReplica
+            || (member.State == PatroniState.Stopped && StartingServer.IsMoving(state, server)))
+        {
+            return StartingServer.Advise(state, server, scenario);
+        }
+
+        // Patroni may still rewind a server that has just started. It does not repair one, or repeat a failed rewind.
+        var service = state.Node(server.Name).Service(NodeRole.Postgres);
+        var mayHeal = LostService.IsNew(state, server.Name, NodeRole.Postgres)
+            && service is not ({ Error.Value.Kind: FaultKind.DataDamaged } or { Progress.HasRewindFailed: true });
+        if (mayHeal && service?.Error.Value is { NeedsNewData: true })
+        {
+            return scenario with
+            {
+                Alone = $"nothing, unless Patroni rewinds {server} or the archive has the WAL that it lacks",
+                Decision = "Ask again in a minute. If the error is still there, the standby needs a rebuild.",
+            };
+        }
+
+        return mayHeal ? StartingServer.Advise(state, server, scenario) : Stuck(now, server, scenario);
     }
 
     /// <summary>Completes a scenario with the rebuild of a standby, or with what must come before it.</summary>
@@ -137,20 +153,11 @@ internal static class LostStandby
             return Rebuild(now, server, scenario with { Cause = Causes.Join(scenario.Cause, divergence) });
         }
 
-        var service = state.Node(server.Name).Service(NodeRole.Postgres);
-        return scenario with
+        return StartingServer.Advise(state, server, scenario) with
         {
-            Alone = "if it is replaying WAL, it follows when it has caught up",
-            Decision = scenario.Cause is null
-                ? $"Read PostgreSQL's log on {server}: no cause is known."
-                : "Correct the cause. If it is a connection, check the port, and the service at its other end.",
-            Next = service is null ? NextCommand.Watch : NextCommand.Log(state, server.Name, service),
             Note = $"Only if its data is damaged, or if WAL that it needs is gone, run {reset}.",
         };
     }
-
-    private static FaultKind? KindOf(DeploymentState state, ServerReading server) =>
-        state.Node(server.Name).Service(NodeRole.Postgres)?.Error.Value?.Kind;
 
     private static DrScenario Of(Situation now, string title) => now.Scenario(title, "nothing", now.LossNow());
 }

@@ -32,7 +32,8 @@ internal static class LostZabbix
             state.Node(one.Name).Service(NodeRole.ZabbixServer) is { } unit
             && !state.Zabbix.IsUnconfigured(one.Name)
             && (now.Silent.Count == 0 || !isReconnecting || unit.IsStopped));
-        var scenario = OfPooler(now, state.Primary!, isUsed: true) ?? (server is null ? null : OfServer(now, server));
+        var scenario = OfPooler(now, state.Primary!, isUsed: true) ?? RefusedWork.Judge(now, lacksValues: true)
+            ?? (server is null ? null : OfServer(now, server));
         return scenario is null ? null : scenario with
         {
             Scenario = now.LostSites.Count > 0 ? FailureScenario.SiteLoss : FailureScenario.ServerFailure,
@@ -57,6 +58,13 @@ internal static class LostZabbix
         if (pooler is not null || state.Readings.Zabbix.Count == 0)
         {
             return pooler;
+        }
+
+        var lacksValues = state.Readings.Collection.Unknown is not null
+            || (state.Readings.Collection.Value?.NewestAge > s_refused && !StoresNumbersElsewhere(state));
+        if (RefusedWork.Judge(now, lacksValues) is { } refused)
+        {
+            return refused;
         }
 
         if (primary.HaNodes.Unknown is { Kind: DrErrorKind.Timeout } late)
@@ -203,7 +211,7 @@ internal static class LostZabbix
 
     // A server that has not shut down cleanly leaves its row in ha_node. Until that is older than the failover delay,
     // the next start takes it for a duplicate node and fails (ha_manager.c). So no start is advised until then.
-    private static string? StartRefusal(DeploymentState state, string node) =>
+    public static string? StartRefusal(DeploymentState state, string node) =>
         state.Zabbix.ReportOf(node) is { Status: not ZabbixHaStatus.Stopped } report
         && state.Zabbix.FailoverDelay - report.Age is { Ticks: > 0 } left
             ? $"Zabbix refuses a start on {node} for another {Math.Ceiling(left.TotalSeconds):0} s, until its last "
@@ -254,9 +262,8 @@ internal static class LostZabbix
             Scenario = FailureScenario.ServerFailure,
             Since = state.At - age,
             Cause = node is null ? null : Causes.Of(state, node, NodeRole.ZabbixServer),
-            Decision = "Wait a minute if it has just taken over. Otherwise look for a lock on the history tables in "
-                + "pg_stat_activity, and for a missing partition. If there is neither, a history syncer may hang on a "
-                + "dead database connection. Close that connection first: a restart of Zabbix would hang too.",
+            Decision = "If it has been active for more than a minute, a history syncer may hang on a dead database "
+                + "connection. Close that connection first: a restart of Zabbix would hang too.",
             Next = service is null ? "Get-ZabbixHaNode" : NextCommand.Log(state, node!, service),
         };
     }

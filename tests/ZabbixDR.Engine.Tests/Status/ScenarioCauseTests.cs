@@ -81,8 +81,8 @@ public sealed class ScenarioCauseTests
         var damaged = JudgeScenario.Of(lost.Logging(B, "PANIC:  could not locate a valid checkpoint record"));
 
         Assert.Equal("ssh pg-siteB.example sudo systemctl reload patroni", setting.Next);
-        Assert.Equal("Get-DrStatus -Watch", JudgeScenario.Of(lost.Logging(B, "LOG:  redo starts at 0/3000")).Next);
-        Assert.Equal("Get-DrStatus -Watch", JudgeScenario.Of(lost.Logging(B, "FATAL:  lock file is empty")).Next);
+        Assert.Matches("journalctl", JudgeScenario.Of(lost.Logging(B, "LOG:  redo starts at 0/3000")).Next);
+        Assert.Matches("journalctl", JudgeScenario.Of(lost.Logging(B, "FATAL:  lock file is empty")).Next);
         Assert.StartsWith("Restore-PgPointInTime -Latest", damaged.Next, StringComparison.Ordinal);
     }
 
@@ -251,6 +251,28 @@ public sealed class ScenarioCauseTests
 
         Assert.Contains("zbx-siteB logs: [Z3001]", scenario.Cause, StringComparison.Ordinal);
         Assert.Contains("refused login", scenario.Decision, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(A)]
+    [InlineData(B)]
+    public void A_stopped_pgBackRest_is_started_on_any_host(string node)
+    {
+        var file = new StopFile("/tmp/pgbackrest/all.stop", "postgres", ["pgbackrest", "start"]);
+
+        var scenario = JudgeScenario.Of(s_healthy.WhereNode(node, one => one with { StopFiles = [file] }));
+
+        Assert.Equal($"pgBackRest is stopped on {node}", scenario.Title);
+        Assert.Equal($"ssh {node}.example sudo -u postgres pgbackrest start", scenario.Next);
+    }
+
+    [Fact]
+    public void Without_the_keys_of_Patroni_the_loss_is_not_known()
+    {
+        var state = s_healthy.Without(A)
+            .Where(all => all with { Etcd = [.. all.Etcd.Select(one => one with { Keys = new(new()) })] });
+
+        Assert.StartsWith("not known", JudgeScenario.Of(state).Loses, StringComparison.Ordinal);
     }
 
     [Fact]

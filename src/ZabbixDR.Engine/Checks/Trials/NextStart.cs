@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Files;
@@ -8,6 +7,7 @@ using ZabbixDR.Engine.Nodes.Files;
 using ZabbixDR.Engine.Nodes.Secrets;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Postgres;
 
 namespace ZabbixDR.Engine.Checks.Trials;
@@ -202,9 +202,8 @@ internal sealed partial record NextStart(IReadOnlyList<string> Faults)
     private static async Task<List<string>> StopFilesAsync(
         DeploymentSession deployment, INode node, CancellationToken stop)
     {
-        var files = await StopFile.FindAsync(deployment, node, "archive-push", stop).ConfigureAwait(false);
-        return files.ConvertAll(
-            file => $"the stop file {file.Path} blocks archiving and backups until you run {file.Start}");
+        var files = await StopFile.ReadAsync(deployment, node, stop).ConfigureAwait(false);
+        return [.. files.Select(file => $"{file}")];
     }
 
     private static Task<CommandResult> RunAsync(

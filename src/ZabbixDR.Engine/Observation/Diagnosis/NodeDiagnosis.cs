@@ -9,7 +9,7 @@ using ZabbixDR.Engine.Runs.Waits;
 namespace ZabbixDR.Engine.Observation.Diagnosis;
 
 /// <summary>Reads a node's disk space, its pooler, and the last error of each service that does not work.</summary>
-internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode node, Deadline deadline)
+internal sealed class NodeDiagnosis(DeploymentSession deployment, DeploymentState state, INode node, Deadline deadline)
 {
     // A service that runs and keeps failing logs that again and again. An older error must not decide the remedy.
     private static readonly TimeSpan s_recent = TimeSpan.FromMinutes(1);
@@ -22,7 +22,7 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
     public static Task<NodeReading> ReadAsync(
         DeploymentSession deployment, DeploymentState state, NodeReading reading, Deadline deadline) =>
         reading.State == NodeState.Reachable
-            ? new NodeDiagnosis(state, deployment.Nodes, deployment.Nodes.Get(reading.Name), deadline)
+            ? new NodeDiagnosis(deployment, state, deployment.Nodes.Get(reading.Name), deadline)
                 .ReadAsync(reading)
             : Task.FromResult(reading);
 
@@ -33,6 +33,7 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
             node.Name, "Reading the disk space", stop => NodeDisks.ReadAsync(state.Topology, node, folders, stop));
         var suspended = deadline.AskAsync(node.Name, "Listing processes", stop => ListSuspendedAsync(reading, stop));
         var pooler = ReadPoolerAsync();
+        var (stopFiles, blocks) = (ReadStopFilesAsync(), ReadBlocksAsync());
         var services = await Task.WhenAll(reading.Services.Select(DiagnoseAsync)).ConfigureAwait(false);
         var processes = (await suspended.ConfigureAwait(false)).Value;
         var (unit, unread) = await pooler.ConfigureAwait(false);
@@ -41,10 +42,41 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
             Disks = await disks.ConfigureAwait(false),
             Services = [.. services.Select(WithSuspended)],
             Pooler = new(unit is null ? null : WithSuspended(unit), unread),
+            StopFiles = (await stopFiles.ConfigureAwait(false)).Value ?? [],
+            WriteBlocks = (await blocks.ConfigureAwait(false)).Value,
         };
 
         ServiceReading WithSuspended(ServiceReading service) =>
             service with { Suspended = processes?[service.Unit].FirstOrDefault() };
+    }
+
+    private Task<Fact<IReadOnlyList<StopFile>>> ReadStopFilesAsync() =>
+        state.Topology is { PgBackRest: not null, Postgres.MonitorUser: null }
+        && node.Definition.Roles.Any(role => role is NodeRole.Postgres or NodeRole.Repository)
+            ? deadline.AskAsync(node.Name, "Listing stop files", stop => StopFile.ReadAsync(deployment, node, stop))
+            : Task.FromResult<Fact<IReadOnlyList<StopFile>>>(default);
+
+    private Task<Fact<WriteBlocks>> ReadBlocksAsync() =>
+        state.Primary is { Facts.Value: not null } primary && primary.Name == node.Name
+            ? deadline.AskAsync(
+                node.Name, WriteBlocks.Tried, stop => WriteBlocks.ReadAsync(deployment.Postgres, state, node, stop))
+            : Task.FromResult<Fact<WriteBlocks>>(default);
+
+    // The watch takes seconds. A standby that only lacks a primary must not delay the advice by them.
+    private async Task<ServiceReading> WithProgressAsync(ServiceReading patroni)
+    {
+        var server = state.Servers.FirstOrDefault(one => one.Name == node.Name);
+        if (server is not { IsWriter: not true, Patroni.Status: not null } || state.IsFollowing(server)
+            || (state.Primary is null && server.Facts.Value is not null)
+            || state.Topology.Postgres!.MonitorUser is not null)
+        {
+            return patroni;
+        }
+
+        var (progress, _) = await deadline
+            .AskAsync(node.Name, "Watching PostgreSQL", stop => ServerProgress.ReadAsync(state, node, patroni, stop))
+            .ConfigureAwait(false);
+        return patroni with { Progress = progress };
     }
 
     private async Task<ServiceReading> DiagnoseAsync(ServiceReading service)
@@ -71,6 +103,11 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
         if (service is { Role: NodeRole.Etcd, Error.Value.Kind: FaultKind.Certificate })
         {
             service = await WithCertificateFaultAsync(service).ConfigureAwait(false);
+        }
+
+        if (service.Role == NodeRole.Postgres)
+        {
+            service = await WithProgressAsync(service).ConfigureAwait(false);
         }
 
         return service with { ClosedPort = await port.ConfigureAwait(false) };
@@ -184,7 +221,7 @@ internal sealed class NodeDiagnosis(DeploymentState state, NodeSet nodes, INode 
         [
             .. state.Nodes.Where(other => other.State == NodeState.Reachable && isClient(other))
                 .Where(other => other.Node.Roles.Any(role => role is NodeRole.Postgres or NodeRole.ZabbixServer))
-                .Select(other => nodes.Get(other.Name)),
+                .Select(other => deployment.Nodes.Get(other.Name)),
         ];
         var (why, _) = await deadline.AskAsync(node.Name, "Trying its port", AskAsync).ConfigureAwait(false);
         return why is "" ? null : why;

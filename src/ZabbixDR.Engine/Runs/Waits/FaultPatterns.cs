@@ -12,6 +12,8 @@ internal static partial class FaultPatterns
         _ when Certificate().IsMatch(line) => FaultKind.Certificate,
         _ when LoginRefused().IsMatch(line) => FaultKind.LoginRefused,
         _ when Passphrase().IsMatch(line) => FaultKind.Passphrase,
+        _ when SchemaNewer().IsMatch(line) => FaultKind.SchemaNewer,
+        _ when SchemaOlder().IsMatch(line) => FaultKind.SchemaOlder,
         _ when Program().IsMatch(line) => FaultKind.Program,
         _ when FileAccess().IsMatch(line) => FaultKind.FileAccess,
         _ when PortInUse().IsMatch(line) => FaultKind.PortInUse,
@@ -53,6 +55,13 @@ internal static partial class FaultPatterns
     [GeneratedRegex("unable to load info file.*(CryptoError|outside of section)")]
     private static partial Regex Passphrase();
 
+    // src/libs/zbxdbupgrade/dbupgrade.c. An older schema is upgraded, so only a newer one does not match.
+    [GeneratedRegex("does not match Zabbix database")]
+    private static partial Regex SchemaNewer();
+
+    [GeneratedRegex("database upgrade (failed|in HA mode)")]
+    private static partial Regex SchemaOlder();
+
     [GeneratedRegex(
         @"Failed at step EXEC|to locate executable|command not found|: not found$|FileNotFoundError.*/bin/"
         + "|FileNotFoundError.*'(postgres|pg_\\w+)'|ModuleNotFoundError|ImportError|error while loading shared"
@@ -93,7 +102,8 @@ internal static partial class FaultPatterns
     private static partial Regex WalRemoved();
 
     [GeneratedRegex(
-        "forked off|is not a child of this server|is not in this server's history|does not contain minimum recovery")]
+        "forked off|is not a child of this server|is not in this server's history|does not contain minimum recovery"
+        + "|of the primary is behind recovery timeline")]
     private static partial Regex Diverged();
 
     [GeneratedRegex(

@@ -24,6 +24,9 @@ internal sealed partial record ServiceError(string Line, bool IsPermanent)
     /// <summary>Whether it only shows lines in a language or format that is not understood, and says so.</summary>
     public bool IsUnread { get; private init; }
 
+    /// <summary>What PostgreSQL has refused a Zabbix server lately. The line may be only its effect.</summary>
+    public LoggedRefusal? Refusal { get; init; }
+
     public FaultKind Kind => IsUnread ? FaultKind.Unknown : FaultPatterns.KindOf(Line);
 
     /// <summary>Whether it names a cause, and not only an effect.</summary>

@@ -10,6 +10,14 @@ internal static partial class ZabbixServerLog
         + "hosts needs PGTARGETSESSIONATTRS=read-write in the server's unit. A load balancer must ask Patroni's "
         + "/primary, and default_transaction_read_only must be off.";
 
+    public const string SchemaNewerRemedy = "The database's schema is newer than Zabbix's packages. Install the "
+        + "version that has upgraded it, or recover the database to before that upgrade: see zabbix-upgrade.md.";
+
+    public const string SchemaOlderRemedy = "The database's schema is older than Zabbix's packages. Start a single "
+        + "server without HANodeName to upgrade it. To go back, or if the upgrade has failed, see zabbix-upgrade.md.";
+
+    private const string Start = "Starting Zabbix Server";
+
     private const string OtherPassword = "The recovered database may have another password for this role: correct "
         + "DBPassword, or set it with ALTER ROLE … PASSWORD ….";
 
@@ -22,14 +30,29 @@ internal static partial class ZabbixServerLog
     public static ServiceError? ErrorIn(string log, bool isRestarting = false)
     {
         // libpq reports each host of DBHost on a line of its own. Other further lines have statements and values.
-        var lines = NextHost().Replace(log, "; ").Split('\n').Select(line => Statement().Replace(line, ""))
+        var lines = Hint().Replace(NextHost().Replace(log, "; "), " ").Split('\n')
+            .Select(line => Statement().Replace(line, ""))
             .Where(line => Time().IsMatch(line) && !OfMonitoredHost().IsMatch(line)).ToList();
         var errors = lines[(lines.FindLastIndex(Recovered().IsMatch) + 1)..].FindAll(Error().IsMatch);
 
+        // A server that exits on a refusal may start as a standby, or fail as a duplicate node, before the next one.
+        var over = lines.FindLastIndex(
+            line => Recovered().IsMatch(line) && !(isRestarting && line.Contains(Start, StringComparison.Ordinal)));
+        var refusal = LoggedRefusal.In([.. lines.Skip(over + 1).Select(line => (line, TimeOf(line)))]);
+
         // While a server exits, its other processes log the effects.
         var found = errors.FindLast(Exit().IsMatch) ?? (isRestarting ? RecentCrash(lines) : null)
-            ?? errors.LastOrDefault();
-        return found is null ? null : ServiceError.Of(found, Permanent().IsMatch(found));
+            ?? errors.LastOrDefault() ?? refusal?.Line;
+        if (found is null)
+        {
+            return null;
+        }
+
+        // A server of another version also asks for columns that the schema does not have.
+        var error = ServiceError.Of(found, Permanent().IsMatch(found));
+        return Exit().IsMatch(found) || error.Kind is FaultKind.SchemaNewer or FaultKind.SchemaOlder
+            ? error
+            : error with { Refusal = refusal };
     }
 
     /// <summary>Whether a server that had already reported to the database has ended with this error.</summary>
@@ -43,6 +66,9 @@ internal static partial class ZabbixServerLog
     /// <summary>What to do about an error after a recovery.</summary>
     public static string RemedyFor(ServiceError error, PoolerSettings? pooler) => error switch
     {
+        { Refusal: { } refusal } when refusal.Line == error.Line => refusal.Kind.Remedy,
+        { Refusal: { } refusal } => $"Before that: {refusal.Line}. {refusal.Kind.Remedy}",
+        { Kind: FaultKind.SchemaNewer } => SchemaNewerRemedy,
         { Kind: FaultKind.LoginRefused } when pooler is null => OtherPassword,
         { Kind: FaultKind.LoginRefused } =>
             $"{OtherPassword} If PgBouncer's auth_file has a hash, then copy rolpassword from pg_authid into that file "
@@ -83,7 +109,11 @@ internal static partial class ZabbixServerLog
     [GeneratedRegex(@"\n((\t| {8}).*\n)*?\t?(?=connection to server )")]
     private static partial Regex NextHost();
 
-    [GeneratedRegex(@"Starting Zabbix Server|database connection re-established|Got signal \[signal:15")]
+    // libpq prints the position and the detail between an error and its hint (pqBuildErrorMessage3).
+    [GeneratedRegex(@"\n(?<=\[Z300\d\] .*\n)((LINE \d+: .*|[\t ]*\^|\t?DETAIL:  .*)\n)*\t?(?=HINT:  )")]
+    private static partial Regex Hint();
+
+    [GeneratedRegex(Start + @"|database connection re-established|Got signal \[signal:15")]
     private static partial Regex Recovered();
 
     // These are about one monitored object, and quote its values.

@@ -1,5 +1,6 @@
-using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Observation.Diagnosis;
 using ZabbixDR.Engine.Runs.Prerequisites;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
@@ -11,7 +12,7 @@ internal sealed record PgBackRestStartNeeded(string Node) : Prerequisite(Node)
     {
         // A backup may work although its settings cannot be read here. So only a file that is found refuses the run.
         var node = deployment.Nodes.Get(Node!);
-        var (files, _) = await DrException.TryAsync(() => StopFile.FindAsync(deployment, node, "backup", cancellation))
+        var (files, _) = await DrException.TryAsync(() => StopFile.ReadAsync(deployment, node, cancellation))
             .ConfigureAwait(false);
         if (files is [_, ..])
         {

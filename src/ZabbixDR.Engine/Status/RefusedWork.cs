@@ -1,0 +1,150 @@
+using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Diagnosis;
+using ZabbixDR.Engine.Postgres;
+using ZabbixDR.Engine.Runs.Waits;
+
+namespace ZabbixDR.Engine.Status;
+
+/// <summary>The primary runs, but refuses Zabbix's work. No repair of Zabbix cures that.</summary>
+internal static class RefusedWork
+{
+    private const string NoFailover = "A failover does not help: each standby has the same fault.";
+
+    /// <param name="now">A situation with a primary.</param>
+    /// <param name="lacksValues">Whether Zabbix's values have stopped arriving, or cannot be read.</param>
+    public static DrScenario? Judge(Situation now, bool lacksValues)
+    {
+        var state = now.State;
+        var blocks = state.Node(state.Primary!.Name).WriteBlocks;
+
+        // A healthy Zabbix also meets an error or a lock now and then.
+        var isDown = lacksValues || state.Zabbix.Active is null;
+        var logging = state.Nodes.FirstOrDefault(node => RefusalOf(node) is { } refusal
+            && (isDown || refusal.IsLasting || state.Zabbix.Unreported.Any(one => one.Name == node.Name)));
+        return Wraparound(now, blocks?.Ages ?? [], logging) ?? ReadOnly(now, blocks?.ReadOnly)
+            ?? Locked(now, isDown ? blocks?.Lock : null) ?? Logged(now, logging);
+    }
+
+    private static DrScenario? Wraparound(Situation now, IEnumerable<DatabaseAge> ages, NodeReading? logging)
+    {
+        // template0 accepts no connection, so only autovacuum reaches it.
+        const string Closed = "template0";
+        var postgres = now.State.Topology.Postgres!;
+        if (ages.Where(one => one.Left(postgres.Version) <= 0).MinBy(one => one.Database == Closed) is not { } old)
+        {
+            return null;
+        }
+
+        // psql takes a name with = or : for a connection string.
+        var database = old.Database.AsSpan().ContainsAny('=', ':')
+            ? Psql.Connection(postgres, old.Database)
+            : old.Database;
+        return Of(now, RefusalKind.Wraparound.Why) with
+        {
+            Cause = Causes.Join($"it accepts no writes at the {old}", Quote(logging)),
+            Alone = "nothing, unless autovacuum can finish",
+            Decision = DatabaseAge.Remedy,
+            Next = old.Database == Closed ? "Test-DrReadiness cluster.wraparound" : Sql(now, database, "VACUUM"),
+            Note = $"{NoFailover} If VACUUM fails on a damaged table, that table must go first. Only single-user mode "
+                + "can drop it now: stop Patroni on every server, the standbys first, and use postgres --single.",
+        };
+    }
+
+    private static DrScenario? ReadOnly(Situation now, ReadOnlySetting? setting)
+    {
+        const string Name = "default_transaction_read_only";
+        if (setting is null)
+        {
+            return null;
+        }
+
+        var logged = now.State.Nodes
+            .Where(node => node.Service(NodeRole.ZabbixServer)?.Error.Value?.Kind == FaultKind.ReadOnly)
+            .Select(node => Causes.Of(node.Name, node.Service(NodeRole.ZabbixServer)!)).FirstOrDefault();
+        var (reset, database) = ($"ALTER {setting.Target} RESET {Name}", Psql.MaintenanceDatabase);
+        return Of(now, "it is set to read-only") with
+        {
+            Cause = Causes.Join($"{Name} is on {setting.Place}", logged),
+            Decision = "Make sure that the work for which it was set is over."
+                + (setting.Target is "" ? " Then remove it from Patroni's configuration, or from that file." : ""),
+            Next = setting.Target switch
+            {
+                "" => "Get-PatroniConfiguration",
+                "SYSTEM" => Sql(now, database, reset, "SELECT pg_reload_conf()"),
+                _ => Sql(now, database, $"SET {Name} = off", reset),
+            },
+            Note = setting.Target is "" or "SYSTEM" ? null : NoFailover,
+        };
+    }
+
+    private static DrScenario? Locked(Situation now, LockHolder? holder)
+    {
+        if (holder is null)
+        {
+            return null;
+        }
+
+        var waits = $"a statement has waited {Ages.Text(holder.Wait)} for a lock of";
+        return holder.Process == 0
+            ? Of(now, "a prepared transaction holds a lock") with
+            {
+                Cause = $"{waits} a prepared transaction",
+                Decision = "End it in its database, with COMMIT PREPARED or ROLLBACK PREPARED.",
+                Next = Sql(now, Psql.MaintenanceDatabase, "TABLE pg_prepared_xacts"),
+                Note = NoFailover,
+            }
+            : Of(now, "another session holds a lock") with
+            {
+                Cause = $"{waits} process {holder.Process} ({holder.Session})",
+                Alone = "nothing until that transaction ends",
+                Loses = "what that session has not committed",
+                Decision = "See in pg_stat_activity what it does. Let it finish if it must, as an upgrade of Zabbix.",
+                Next = Sql(now, Psql.MaintenanceDatabase, $"SELECT pg_terminate_backend({holder.Process})"),
+            };
+    }
+
+    private static DrScenario? Logged(Situation now, NodeReading? node)
+    {
+        if (node is null)
+        {
+            return null;
+        }
+
+        var (state, kind) = (now.State, RefusalOf(node)!.Kind);
+        if (kind == RefusalKind.Damage && PageDamage.IsOn(state, state.Primary!))
+        {
+            var damage = DamagedPages.Evaluate(now)!;
+            return damage with { Cause = Causes.Join(damage.Cause, Quote(node)) };
+        }
+
+        // A server that has given up keeps the error as its last word, also after the repair.
+        return Of(now, kind.Why) with
+        {
+            Cause = Quote(node),
+            Decision = kind.Remedy,
+            Next = node.Service(NodeRole.ZabbixServer)!.IsStopped && LostZabbix.StartRefusal(state, node.Name) is null
+                ? NextCommand.Systemctl(state, node.Name, "start", NodeRole.ZabbixServer)
+                : NextCommand.AskAgain,
+            Note = $"{(kind.IsReplicated ? $"{NoFailover} " : "")}After the repair, the logged error counts for up to "
+                + "two more minutes.",
+        };
+    }
+
+    private static LoggedRefusal? RefusalOf(NodeReading node) =>
+        node.Service(NodeRole.ZabbixServer)?.Error.Value?.Refusal;
+
+    private static string? Quote(NodeReading? node) =>
+        node is null ? null : $"{node.Service(NodeRole.ZabbixServer)!.Unit} on {node} logs: {RefusalOf(node)!.Line}";
+
+    private static string Sql(Situation now, string database, params string[] statements)
+    {
+        var postgres = now.State.Topology.Postgres!;
+        string[] words = ["-u", postgres.User, .. new Psql(postgres, statements).ByHand, "-d", database];
+        return NextCommand.Sudo(now.State, now.State.Primary!.Name, words);
+    }
+
+    private static DrScenario Of(Situation now, string why) => now.Scenario(
+        $"PostgreSQL on {now.State.Primary} refuses Zabbix's work: {why}",
+        "nothing",
+        "what Zabbix cannot store until the repair");
+}
