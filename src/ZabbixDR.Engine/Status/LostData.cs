@@ -6,7 +6,10 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>No PostgreSQL server with data answers. Only backups, or hosts that are off, have the database.</summary>
 internal static class LostData
 {
-    public static DrScenario? Judge(Situation now)
+    public static DrScenario? Judge(Situation now) =>
+        FindRestore(now) is { } restore ? StoppedPgBackRest.Before(now.State, restore) ?? restore : null;
+
+    private static DrScenario? FindRestore(Situation now)
     {
         var state = now.State;
         if (state.Servers.Count == 0 || now.Servers.Count > 0 || state.Primary is not null)
@@ -35,7 +38,10 @@ internal static class LostData
         }
 
         // etcd still has Patroni's keys, so only the database is recovered.
-        var unconfigured = state.Servers.Except(configured).Except(configured is [] ? [] : silent).ToList();
+        var isAnyOn = silent.Count < state.Servers.Count;
+        var off = $"Switch on what still has its disks, and keep the rest off: {string.Join(", ", now.Silent)}.";
+        scenario = isAnyOn && fenced.Count > 0 ? scenario with { Decision = off } : scenario;
+        var unconfigured = state.Servers.Except(configured).Except(isAnyOn ? silent : []).ToList();
         if (unconfigured.Count > 0)
         {
             var names = NextCommand.Names(unconfigured.Select(server => server.Name));
@@ -45,9 +51,6 @@ internal static class LostData
         return scenario with
         {
             Title = outdated is null ? scenario.Title : "No PostgreSQL server has data that may lead",
-            Decision = fenced is []
-                ? null
-                : $"Switch on what still has its disks, and keep the rest off: {string.Join(", ", now.Silent)}.",
             Next = NextCommand.RecoverLatest(configured[0].Name, fenced),
             Note = outdated is null
                 ? scenario.Note

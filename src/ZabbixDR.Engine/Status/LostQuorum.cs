@@ -171,10 +171,12 @@ internal static class LostQuorum
     public static bool HasMajorityOfData(Situation now) =>
         WithData(now.State).Count * 2 > (now.State.Etcd.Voters ?? now.State.Readings.Etcd.Count);
 
-    /// <summary>The members that answer, and whose data may start.</summary>
+    /// <summary>The voters that answer, and whose data may start.</summary>
     public static List<NodeReading> WithData(DeploymentState state) =>
     [
-        .. state.Readings.Etcd.Select(member => state.Node(member.Name))
+        .. state.Readings.Etcd.Where(member => member.Endpoint.IsLearner is not true)
+            .Where(member => state.Etcd.Members?.Any(one => one.Node == member.Name && one.IsLearner) is not true)
+            .Select(member => state.Node(member.Name))
             .Where(node => state.Has(node.Name, NodeRole.Etcd) && !IsDamaged(node))
             .Where(node => state.Leftovers.BlockOn(node.Name, NodeRole.Etcd) is null),
     ];

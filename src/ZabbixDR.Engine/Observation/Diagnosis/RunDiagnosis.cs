@@ -47,6 +47,8 @@ internal static class RunDiagnosis
 
         ServiceReading Correct(string node, ServiceReading service) => found.BlockOn(node, service.Role) switch
         {
+            null when service.Role == NodeRole.Postgres && WaitsForData(state, found, node) =>
+                service with { HasData = false, IsConfigured = true },
             null => service,
             { Data.Kind: >= LeftDataKind.HalfRestored } => service with { HasData = false },
             { Data.Kind: LeftDataKind.Moved } => service with { HasData = true },
@@ -55,4 +57,10 @@ internal static class RunDiagnosis
             _ => service with { Suspended = null },
         };
     }
+
+    // A rebuild has started this Patroni on an empty directory, and the primary that it would copy is gone.
+    private static bool WaitsForData(DeploymentState state, RunLeftovers found, string node) =>
+        state.Writers.Count == 0
+        && state.Server(node).Patroni.Status is { Role: "uninitialized", State: "stopped" }
+        && found.Servers.Any(server => server.Name == node && server is { Status: null, Control: (null, null) });
 }

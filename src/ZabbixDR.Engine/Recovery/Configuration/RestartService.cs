@@ -62,6 +62,13 @@ internal sealed record RestartService : NodeStep
 
     public override IEnumerable<string> LeavesRunning() => [Unit];
 
+    public override IEnumerable<DrTopologyNode> Misses(DrTopology topology, Func<DrTopologyNode, bool> isSilent)
+    {
+        var members = topology.NodesWith(NodeRole.Etcd).ToList();
+        var others = members.Count(member => member.Name != Node && !isSilent(member));
+        return Kind == ServiceKind.Etcd && others * 2 <= members.Count ? members.Where(isSilent) : [];
+    }
+
     public override async Task<StepState> LookAsync(CancellationToken cancellation)
     {
         if (await NodeFiles.StatAsync(Seen, Mark, cancellation, user: null).ConfigureAwait(false) is null)

@@ -117,6 +117,13 @@ internal sealed class SimulatedEtcd(IReadOnlyList<SimulatedNode> members, Action
             return;
         }
 
+        // A cluster that has lost its quorum meanwhile gives the new member no data.
+        if (joins && node.Deployment.HasSecondFault)
+        {
+            node.Units[Unit].IsActive = false;
+            return;
+        }
+
         if (HasVariable(node, "ETCD_INITIAL_CLUSTER_STATE=new"))
         {
             _founded ??= new("founded", members.Select(member => member.Name)) { Users = [], RequiresLogin = false };

@@ -104,6 +104,8 @@ internal sealed class SimulatedEtcdCalls(SimulatedEtcd etcd, SimulatedNode node,
             RangeRequest read => Read(own, header, read),
             PutRequest put => Put(own, header, put),
             DeleteRangeRequest delete => Delete(own, header, delete.Key.ToStringUtf8()),
+            TxnRequest { Success: [{ RequestDeleteRange.Key: var key }] } =>
+                new TxnResponse { Succeeded = Delete(own, header, key.ToStringUtf8()).Deleted > 0 },
             MemberAddRequest add => Add(own, header, new Uri(add.PeerURLs[0]).Host),
             MemberPromoteRequest promote => Promote(own, header, promote.ID),
             _ => throw Unknown(request.GetType().Name),

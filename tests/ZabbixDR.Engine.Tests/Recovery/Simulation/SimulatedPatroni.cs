@@ -151,6 +151,11 @@ internal sealed class SimulatedPatroni(
 
             state.Keys[Leader] = node.Name;
             state.Keys[Initialize] = "7";
+            if (node.Deployment.HasSecondFault)
+            {
+                state.Keys.TryAdd(ConfigurationKey, Configuration);
+            }
+
             Promote(node);
         }
     }

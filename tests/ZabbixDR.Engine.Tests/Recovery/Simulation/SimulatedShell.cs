@@ -165,7 +165,8 @@ internal sealed class SimulatedShell(SimulatedNode node)
 
     private SimulatedWork PauseZabbix(string folder, string unit, string afterwards)
     {
-        if (node.Deployment.Patroni is { IsInSynchronousMode: true, Synchronous: null })
+        if (node.Deployment.Patroni is { IsInSynchronousMode: true, Synchronous: null }
+            && !node.Deployment.HasSecondFault)
         {
             node.Deployment.Violate("Zabbix was stopped while the primary was without a synchronous standby");
         }

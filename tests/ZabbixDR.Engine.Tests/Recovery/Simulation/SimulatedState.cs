@@ -49,7 +49,7 @@ internal sealed class SimulatedState(SimulatedDeployment world)
         var service = new ServiceReading(role, unit.Name, unit.ActiveState, TimeSpan.FromHours(1))
         {
             HasData = !IsNew(node),
-            IsConfigured = !IsNew(node) || unit.IsFenced || (role == NodeRole.Postgres && unit.IsEnabled),
+            IsConfigured = !IsNew(node) || unit.IsFenced || (role == NodeRole.Postgres && unit.IsActive),
             Error = role == NodeRole.Postgres && IsStuck(node) ? new(ServiceError.In([NotAChild])) : default,
             Suspended = unit.IsFrozen ? "patroni" : null,
         };

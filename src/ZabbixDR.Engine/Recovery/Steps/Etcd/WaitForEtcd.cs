@@ -73,9 +73,13 @@ internal sealed record WaitForEtcd : RunStep
     private async Task<List<EtcdMember>> FindFencedAsync(CancellationToken cancellation)
     {
         var left = RunNodes.Unfenced(Members);
-        var listed = left.Count == Members.Count
-            ? []
-            : await Deployment.Etcd.ListMembersAsync(left[0], cancellation).ConfigureAwait(false);
+        if (left.Count == Members.Count)
+        {
+            return [];
+        }
+
+        var view = await Deployment.Etcd.ViewAsync(left[0], null, cancellation).ConfigureAwait(false);
+        var listed = view.Members.Value ?? throw view.Members.Unknown!;
         return [.. listed.Where(member => Members.Except(left).Contains(member.Node))];
     }
 
