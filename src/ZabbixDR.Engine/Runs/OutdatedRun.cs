@@ -6,7 +6,7 @@ namespace ZabbixDR.Engine.Runs;
 /// <summary>Refuses a run whose journal has steps without a type. This version can read it, but not do them.</summary>
 internal static class OutdatedRun
 {
-    public static bool IsOne(DrPlan plan) => plan.Steps.Any(step => step is not RunStep);
+    public static bool IsOne(DrPlan plan) => plan.Steps.Any(step => step.GetType() == typeof(DrPlanStep));
 
     private static string Finding(DrPlan plan) =>
         $"version {plan.ModuleVersion} of the module began it, with steps that this version cannot do. "

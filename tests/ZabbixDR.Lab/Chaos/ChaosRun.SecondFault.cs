@@ -87,7 +87,9 @@ internal sealed partial class ChaosRun
             await Task.Delay(100, cancellation);
         }
 
-        await (_fullDisk is null ? KillAsync(fault.Node) : OnDiskAsync("fill_disk 0"));
+        // A restore frees space too, so the disk is kept full for a while.
+        const string Fill = "for _ in {1..40}; do fill_disk 0; sleep 0.3; done";
+        await (_fullDisk is null ? KillAsync(fault.Node) : OnDiskAsync(Fill));
         say($"  {fault.Node}: {fault.Kind}");
         if (await Task.WhenAny(running, Task.Delay(s_untilInterrupt, cancellation)) != running)
         {

@@ -57,6 +57,7 @@ public sealed class StopDrRunCommand : DeploymentCmdlet
             WriteObject(abandoned);
         }
 
-        SayLast(string.Join('\n', [.. run.Left, "Get-DrScenario names the next command."]));
+        const string Next = "Follow Get-DrScenario. Then Test-DrReadiness shows what the run has not done any more.";
+        SayLast(string.Join('\n', [.. run.Left, Next]));
     }
 }
