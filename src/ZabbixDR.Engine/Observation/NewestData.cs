@@ -14,20 +14,26 @@ internal sealed record NewestData(ServerData Server, string? Doubt)
     public static NewestData? Of(DeploymentState state)
     {
         var found = state.Leftovers;
-        var ranked = Rank(found.Servers
-            .Where(one => one.Status is not null || one.Control.Value is not null || one.Control.Unknown is not null)
+        var servers = found.Servers
             .Where(one => found.BlockOn(one.Name, NodeRole.Postgres)?.Data is not { Kind: > LeftDataKind.Moved })
-            .Where(one => state.Keys?.SystemIdentifier is not { } own || (DatabaseOf(one) ?? own) == own)
-            .OrderBy(one => !HasLedLast(state, one))).ToList();
-        return ranked is [var first, .. var others]
-            ? new(first, others.Select(other => Compare(state, first, other)).FirstOrDefault(why => why is not null))
-            : null;
+            .ToLookup(one => HasData(state, one));
+        if (Rank(servers[true], one => HasEveryCommit(state, one)).ToList() is not [var first, .. var others])
+        {
+            return null;
+        }
+
+        // A data directory may look empty only because its disk is not mounted.
+        var unseen = servers[false].Where(_ => !HasEveryCommit(state, first))
+            .Select(one => $"{one.Name} shows no data of this database, and may have had newer");
+        var doubts = others.Select(other => Compare(state, first, other)).Concat(unseen);
+        return new(first, doubts.FirstOrDefault(why => why is not null));
     }
 
     /// <summary>The newest first. No standby has more of a timeline than the primary that wrote it.</summary>
-    public static IEnumerable<ServerData> Rank(IEnumerable<ServerData> servers) => servers
+    public static IEnumerable<ServerData> Rank(
+        IEnumerable<ServerData> servers, Func<ServerData, bool>? hasEveryCommit = null) => servers
         .OrderByDescending(one => one.IsWriter).ThenByDescending(one => one.Timeline).ThenByDescending(WasPrimary)
-        .ThenByDescending(Position);
+        .ThenByDescending(one => hasEveryCommit?.Invoke(one)).ThenByDescending(Position);
 
     public static string Describe(ServerData server) => server.Control.Value is { } control
         ? $"{server.Name}: its data is on timeline {server.Timeline} at {Position(server)}, {control.State}"
@@ -53,12 +59,18 @@ internal sealed record NewestData(ServerData Server, string? Doubt)
                 : $"{first.Name} and {other.Name} have both been the primary";
         }
 
-        // After a crash, a standby may have much more WAL than its control file shows.
-        var isExact = other.Status is not null || other.Control.Value!.State == "shut down in recovery";
-        return isExact || WasPrimary(first) || HasLedLast(state, first) || other.Timeline < first.Timeline
+        // A standby's control file shows what it has replayed. It may have received much more.
+        return WasPrimary(first) || HasEveryCommit(state, first) || other.Timeline < first.Timeline
             ? null
-            : $"{other.Name} was not shut down cleanly, so the end of its WAL is not known";
+            : $"{other.Name} was a standby too, and the end of its WAL is not known";
     }
+
+    private static bool HasData(DeploymentState state, ServerData server) =>
+        server is not { Status: null, Control: (null, null) }
+        && (state.Keys?.SystemIdentifier is not { } own || (DatabaseOf(server) ?? own) == own);
+
+    private static bool HasEveryCommit(DeploymentState state, ServerData server) =>
+        HasLedLast(state, server) || (state.Keys?.Sync is { } sync && sync.AgainstPromotion([server.Name]) is null);
 
     private static bool HasLedLast(DeploymentState state, ServerData server) => string.Equals(
         state.Keys?.LastLeader ?? state.Keys?.LastPromoted, server.Name, StringComparison.OrdinalIgnoreCase);

@@ -11,6 +11,9 @@ namespace ZabbixDR.Engine.Runs;
 /// <summary>Ends a run for good: records that in its journal, and removes its lock from the nodes.</summary>
 public sealed class AbandonRun
 {
+    private const string NoRollback =
+        "It can never be resumed. Nothing is rolled back: a service that it has stopped stays stopped.";
+
     private readonly DeploymentSession _deployment;
     private readonly RunLeftovers _found;
     private readonly RunHistory? _history;
@@ -21,10 +24,10 @@ public sealed class AbandonRun
     /// <summary>The run's id.</summary>
     public string Id { get; }
 
-    /// <summary>The action, as the question shows it.</summary>
-    public string Action => IsOpen
-        ? $"Abandon \"{_history!.Plan.Title}\". It can never be resumed"
-        : $"Remove its lock from {NameList.Of(Locked.Select(held => held.Node).DefaultIfEmpty("no node"), 8)}";
+    /// <summary>What the question says.</summary>
+    public string Effect => string.Join('\n', IsOpen
+        ? [$"Abandons run {Id}: {_history!.Plan.Title}", NoRollback, .. Left]
+        : [$"Removes the lock of run {Id} from {LockedNames}."]);
 
     /// <summary>What the run leaves behind, one line each.</summary>
     public IEnumerable<string> Left =>
@@ -35,6 +38,8 @@ public sealed class AbandonRun
     ];
 
     private IEnumerable<DrLock> Locked => _found.Locks.Where(held => held.Run == Id);
+
+    private string LockedNames => NameList.Of(Locked.Select(held => held.Node).DefaultIfEmpty("no node"), 8);
 
     private bool IsOpen => _history is { Abandonment: null, HasSucceeded: false, UndoneBy: null };
 

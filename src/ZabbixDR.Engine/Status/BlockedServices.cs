@@ -40,9 +40,15 @@ internal static class BlockedServices
             };
     }
 
-    /// <summary>Any rule may want a unit started. systemd refuses a blocked one, so its obstacle is named.</summary>
+    /// <summary>Corrects the advice of rules that know nothing of blocks: a blocked unit does not start.</summary>
     public static DrScenario WithoutBlockedStart(Situation now, DrScenario scenario)
     {
+        // The watch would never show that a block can be lifted now.
+        if (scenario.Next == NextCommand.Watch && now.State.Leftovers.Blocks is [var first, ..])
+        {
+            return scenario with { Next = NextCommand.AskAgain, Note = $"{first}. {scenario.Note}".TrimEnd() };
+        }
+
         string[][] starts = [["start"], ["restart"], ["start", "--no-block"], ["restart", "--no-block"]];
         var blocked = now.State.Leftovers.Blocks.FirstOrDefault(block => starts.Any(
             start => scenario.Next == NextCommand.Systemctl(now.State, block.Node, block.Unit, start)));

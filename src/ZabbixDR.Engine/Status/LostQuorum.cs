@@ -42,6 +42,16 @@ internal static class LostQuorum
         }
 
         var off = string.Join(", ", silent.Union(now.SilentServers.Select(node => node.Name)));
+        if (kept.Count == 0 && off.Length > 0)
+        {
+            return scenario with
+            {
+                Decision = $"Switch on what still has its disks, and replace the rest: {off}.",
+                Next = "Get-DrNode",
+                Note = "No member with data is left, and a new cluster needs all hosts of etcd and PostgreSQL.",
+            };
+        }
+
         return scenario with
         {
             Decision = off.Length == 0 ? null : $"Switch {off} on again, or make sure that they stay off.",

@@ -21,8 +21,11 @@ internal static class RefusedWork
         var isDown = lacksValues || state.Zabbix.Active is null;
         var logging = state.Nodes.FirstOrDefault(node => RefusalOf(node) is { } refusal
             && (isDown || refusal.IsLasting || state.Zabbix.Unreported.Any(one => one.Name == node.Name)));
+
+        // If no Zabbix server runs, the statement that waits for a lock is somebody else's.
+        var mayWait = isDown && state.Nodes.Any(node => node.Service(NodeRole.ZabbixServer) is { IsStopped: false });
         return Wraparound(now, blocks?.Ages ?? [], logging) ?? ReadOnly(now, blocks?.ReadOnly)
-            ?? Locked(now, isDown ? blocks?.Lock : null) ?? Logged(now, logging);
+            ?? Locked(now, mayWait ? blocks?.Lock : null) ?? Logged(now, logging);
     }
 
     private static DrScenario? Wraparound(Situation now, IEnumerable<DatabaseAge> ages, NodeReading? logging)

@@ -24,7 +24,7 @@ public sealed class RunFiguresTests
     public void An_undo_that_starts_stopped_services_does_not_claim_that_there_was_no_outage()
     {
         var lines = Measured(Journal("PointInTime"), ("primary.started", "09:00:00.0000000"));
-        lines[0] = lines[0] with { Plan = lines[0].Plan! with { Request = new UndoRequest("other") } };
+        lines[0] = lines[0] with { Plan = lines[0].Plan! with { Request = new UndoRequest("other"), Loses = null } };
 
         Assert.StartsWith("outage not measured; nothing lost", Describe(lines).Impact, StringComparison.Ordinal);
     }

@@ -178,6 +178,15 @@ public sealed class JudgeScenarioTests
     }
 
     [Fact]
+    public void Without_any_member_of_etcd_no_command_is_advised_that_needs_their_hosts()
+    {
+        var scenario = JudgeScenario.Of(s_healthy.Without("etcd-1", "etcd-2", "etcd-3"));
+
+        Assert.Equal("Get-DrNode", scenario.Next);
+        Assert.Contains("replace the rest", scenario.Decision, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_lock_without_a_journal_is_not_resumed()
     {
         var held = new DrLock { Node = "etcd-2", Run = "one", Owner = "eve@ops", FencingNumber = 7 };

@@ -89,7 +89,11 @@ public sealed class RefusedWorkTests
     {
         var blocks = new WriteBlocks([], new(6619, "role postgres, psql, active", TimeSpan.FromSeconds(28)), null);
 
-        Assert.Matches(@"pg_terminate_backend\(6619\)", Judge(s_down, blocks).Next);
+        var silent = s_down.WhereNode(A, node => node with { WriteBlocks = blocks })
+            .WithService("zbx-siteA", service => service with { ActiveState = "active" });
+
+        Assert.Matches(@"pg_terminate_backend\(6619\)", JudgeScenario.Of(silent).Next);
+        Assert.Matches("systemctl start", Judge(s_down, blocks).Next);
         Assert.True(Judge(s_healthy, blocks).IsHealthy);
     }
 

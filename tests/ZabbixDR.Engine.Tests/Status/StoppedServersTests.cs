@@ -16,7 +16,6 @@ public sealed class StoppedServersTests
     [Theory]
     [InlineData(Standby, 2, 90, "shut down", 2, 100, B)]
     [InlineData("in production", 2, 50, Standby, 2, 100, A)]
-    [InlineData(Standby, 2, 90, Standby, 2, 100, B)]
     [InlineData(Standby, 2, 200, "shut down", 3, 100, B)]
     public void The_server_with_the_newest_data_is_started_first(
         string stateA, int timelineA, long endA, string stateB, int timelineB, long endB, string first)
@@ -29,7 +28,7 @@ public sealed class StoppedServersTests
 
     [Theory]
     [InlineData("shut down", "shut down", 3, "have both been the primary")]
-    [InlineData("in archive recovery", Standby, 2, "the end of its WAL is not known")]
+    [InlineData(Standby, Standby, 2, "the end of its WAL is not known")]
     public void Without_proof_the_choice_is_a_decision(string stateA, string stateB, int timelineB, string doubt)
     {
         var scenario = Judge(Data(A, stateA, 2, 90), Data(B, stateB, timelineB, 100));
@@ -46,6 +45,12 @@ public sealed class StoppedServersTests
         Assert.Equal($"not known: {A} may have newer data", scenario.Loses);
         Assert.StartsWith($"Switch {A} on again", scenario.Decision, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_data_directory_that_looks_empty_may_have_had_newer_data() => Assert.StartsWith(
+        $"not known: {A} shows no data",
+        Judge(new(A, null, default), Data(B, Standby, 2, 100)).Loses,
+        StringComparison.Ordinal);
 
     private static ServerData Data(string name, string state, int timeline, long end) =>
         new(name, null, new(new ControlFile(state, timeline, new PgLsn(end), 0, default, 16 << 20)));

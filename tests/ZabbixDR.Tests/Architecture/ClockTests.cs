@@ -27,8 +27,8 @@ public sealed class ClockTests
         // The others pause once, race a timer against an answer, or retry a failed step (RunExecutor).
         string[] allowed =
         [
-            "Deadline", "Deadline", "PatroniClient", "Poll", "RunExecutor", "SeparateReads", "SilentHost",
-            "SilentHost", "SpareChannel", "StartServices", "UndoConfiguration", "UnitOutput",
+            "Deadline", "Deadline", "PatroniClient", "Poll", "RunExecutor", "SeparateReads", "ServerProgress",
+            "SilentHost", "SilentHost", "SpareChannel", "StartServices", "UndoConfiguration", "UnitOutput",
         ];
 
         var pausing = Staged.Engine.Calls

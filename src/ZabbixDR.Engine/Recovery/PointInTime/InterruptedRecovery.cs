@@ -68,19 +68,24 @@ internal sealed class InterruptedRecovery(RunHistory history)
     public async Task<ResumeLoss?> ReadLossAsync(
         DeploymentSession deployment, RunLeftovers found, CancellationToken cancellation)
     {
-        if (history.PastReturn is not null || found.Writers.FirstOrDefault() is not { } primary
+        // A primary that does not answer just now may have served all night, so the journal decides.
+        var isStopped = PointInTimeUndoPlan.Patronis(history).Any(one => one.Node == OldPrimary && history.IsDone(one));
+        if (history.PastReturn is not null
+            || (found.Writers.FirstOrDefault()?.Name ?? (isStopped ? null : OldPrimary)) is not { } primary
             || Plan.Request is PointInTimeRequest { Target.Kind: RecoveryTargetKind.Latest, Timeline: null })
         {
             return null;
         }
 
-        var (node, since) = (deployment.Nodes.Get(primary.Name), history.Lines.Max(line => line.At));
+        var (node, since) = (deployment.Nodes.Get(primary), history.Lines.Max(line => line.At));
         var reading = () => UndoneChanges.SinceAsync(node, deployment.Topology.Postgres!, since, cancellation);
         var (changes, _) = await DrException.TryAsync(reading).ConfigureAwait(false);
         var pause = Clock.Now > since ? Clock.Now - since : TimeSpan.Zero;
+        var age = since + pause - history.Lines.Min(line => line.At);
         var named = changes is [_, ..] ? $", in which {NameList.Of(changes, 5)}" : "";
         return new ResumeLoss(
-            $"{Plan.Loses}; and all that has followed, with the {Ages.Text(pause)} since the run's last step{named}",
+            $"at the start, {Plan.Loses}; now also the {Ages.Text(age)} since. The run has rested for "
+            + $"{Ages.Text(pause)}{named}",
             pause > s_agreedDelay || changes is [_, ..]);
     }
 

@@ -22,6 +22,7 @@ internal static class PointInTimeOutline
         {
             Loses = asks ? $"{plan.Loses}; and what follows until the cutover" : null,
             Down = (plan.First<FenceUnit>(), ServiceIsUp(plan)),
+            DowntimeAfterYes = $"from the cutover, without another question, {Until(request)}",
             Phases = Phases(plan, asks),
         };
     }

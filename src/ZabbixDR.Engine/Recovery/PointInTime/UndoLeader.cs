@@ -34,7 +34,8 @@ internal sealed record UndoLeader(string Name, string? Loses)
         var after = undone.Lines.FirstOrDefault(line => line.Step == stop.Id) is { } line
             ? $" before it was stopped at {line.At:u}"
             : "";
-        var gone = old ?? PointInTimeUndoPlan.Patronis(undone).FirstOrDefault(undone.IsDropped)?.Node;
+        var gone = old
+            ?? PointInTimeUndoPlan.Patronis(undone).FirstOrDefault(one => !intact.Contains(one.Node!))?.Node;
         var loses = $"not known: the commits of {gone} that {leader} had not received{after}";
         return new(leader, gone is null ? null : loses);
     }

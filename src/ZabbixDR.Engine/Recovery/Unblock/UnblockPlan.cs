@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
@@ -74,6 +75,7 @@ public static class UnblockPlan
         DrPlanStep[] steps =
         [
             .. VerifyMembersFenced.Before(deployment, off),
+            .. FreeLeaderKey(deployment, state, safe.FindAll(rules.IsFrozen)),
             .. PlanSteps.InParallel(safe.SelectMany(block => Steps(deployment, state, rules, block, run))),
         ];
         return new PlanDraft($"Unblock {string.Join(", ", safe.Select(one => $"{one.Unit} on {one.Node}"))}", steps)
@@ -83,6 +85,15 @@ public static class UnblockPlan
             ToDo = [.. kept.Select(text => $"{text}."), "Run Get-DrScenario: it shows whether the services come up."],
         };
     }
+
+    // The leader key of a restored snapshot may name another server. The primary's new Patroni would demote it.
+    private static IEnumerable<DrPlanStep> FreeLeaderKey(
+        DeploymentSession deployment, DeploymentState state, List<UnitBlock> frozen) =>
+        from block in frozen
+        where block.Node == state.Primary?.Name
+        where state.Leftovers.Servers.All(server => server.Patroni is { IsFrozen: true } or { IsDown: true })
+        let key = $"{DcsKeys.Folder(deployment.Patroni.Settings)}/leader"
+        select DeleteLeaderKey.Plan(state.Etcd.Healthy[0], key, block.Node);
 
     private static DrObservation Observe(UnitBlock block) => new(block.Node, $"{block}");
 

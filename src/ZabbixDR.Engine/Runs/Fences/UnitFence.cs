@@ -64,9 +64,24 @@ internal static class UnitFence
     public static async Task<UnitBlock?> ReadBlockAsync(
         INode node, NodeRole role, string unit, CancellationToken cancellation)
     {
-        var text = await NodeFiles.ReadTextAsync(node, PathFor(unit), cancellation, user: null).ConfigureAwait(false);
+        var path = PathFor(unit);
+        var (text, failure) = await ReadAsync(user: null).ConfigureAwait(false);
+        if (failure is not null)
+        {
+            // Under a strict umask, only root can enter the folder. systemd tells everybody which files it has read.
+            var shown = failure.Kind == DrErrorKind.Permission
+                ? await UnitProperties.ReadAsync(node, unit, "DropInPaths", cancellation).ConfigureAwait(false)
+                : throw failure;
+            text = shown["DropInPaths"].Contains(path, StringComparison.Ordinal)
+                ? (await ReadAsync("root").ConfigureAwait(false)).Value ?? ""
+                : null;
+        }
+
         var run = text?.Split(' ') is ["#", "Fenced", "by", "run", var id, ..] && SafeName.Is(id) ? id : null;
         return text is null ? null : new UnitBlock(node.Name, role, unit, run);
+
+        Task<(string? Value, DrException? Failure)> ReadAsync(string? user) =>
+            DrException.TryAsync(() => NodeFiles.ReadTextAsync(node, path, cancellation, user));
     }
 
     /// <summary>Reads the fence and its service at the same time.</summary>

@@ -112,14 +112,14 @@ internal static class RunJournals
         {
             var content = await NodeFiles.ReadAsync(node, file.Path, Largest, cancellation, user: null)
                 .ConfigureAwait(false);
-            var lines = Parse($"{node.Name}:{file.Path}", Encoding.UTF8.GetString(content));
+            var lines = Parse(file.Path, Encoding.UTF8.GetString(content), node.Name);
             read.Add((UnixPath.Stem(file.Path), lines));
         }
 
         return read;
     }
 
-    private static IReadOnlyList<JournalLine> Parse(string place, string text)
+    private static IReadOnlyList<JournalLine> Parse(string place, string text, string? node = null)
     {
         try
         {
@@ -127,7 +127,7 @@ internal static class RunJournals
         }
         catch (InvalidDataException error)
         {
-            throw JournalUnreadable(place, error);
+            throw JournalUnreadable(place, node, error);
         }
     }
 
@@ -141,9 +141,9 @@ internal static class RunJournals
         cause);
 
     /// <error>A journal cannot be read.</error>
-    private static DrException JournalUnreadable(string place, Exception cause) => DrException.Of(
+    private static DrException JournalUnreadable(string place, string? node, Exception cause) => DrException.Of(
         DrErrorKind.InvalidData,
-        null,
+        node,
         $"Reading the journal {place}",
         cause.Message,
         "Keep the file, but move it away. Then check the other copies of the run.",

@@ -89,9 +89,11 @@ public sealed class PlanSummary
         var estimate = (_whole with { Steps = down }).Expected is { } expected
             ? $"about {Ages.Text(expected)} {Measured}"
             : "not measured here yet";
+        var isAnswered = _whole.Steps.Any(step => step.Asks && !IsLeft(step));
         return down switch
         {
             [] => "no more: that part of the run is done",
+            _ when IsLeft(first) && isAnswered && outline.DowntimeAfterYes is { } text => $"{text}; {estimate}",
             _ when IsLeft(first) => $"{outline.Downtime}; {estimate}",
             _ => $"it has begun, and lasts until the run has continued; the rest: {estimate}",
         };

@@ -48,6 +48,6 @@ internal sealed partial record LoggedRefusal(RefusalKind Kind, string Line, bool
     // Zabbix retries after a deadlock and on a standby, and drops a value that it has already.
     [GeneratedRegex(
         "deadlock detected|read-only transaction|(during|with) recovery|current transaction is aborted"
-        + @"|\[Z3008\].*history|duplicate key.*history")]
+        + @"|\[Z3008\].*(history|trends)|duplicate key.*(history|trends)")]
     private static partial Regex Handled();
 }

@@ -46,7 +46,7 @@ public sealed class StopDrRunCommand : DeploymentCmdlet
     protected override async Task ProcessAsync(CancellationToken cancellation)
     {
         var run = await AbandonRun.FindAsync(Deployment, Id, cancellation);
-        if (AskToChange($"run {run.Id}", run.Action) is not { } permit)
+        if (AskToChange(run.Effect, "End the run?", $"End run {run.Id} for good") is not { } permit)
         {
             return;
         }

@@ -137,7 +137,7 @@ internal sealed class SimulatedOperator(SimulatedDeployment world)
             {
                 step = null;
                 fault!();
-                world.Life.EndAfter( Patience);
+                world.Life.EndAfter(Patience);
             }
         }
     };

@@ -1,7 +1,7 @@
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Runs;
 
-namespace ZabbixDR.Engine.Recovery.EtcdRestore.Steps;
+namespace ZabbixDR.Engine.Recovery.Steps.Patroni;
 
 /// <summary>
 /// Deletes Patroni's leader key from the restored data. It names the leader from the time of the snapshot.
