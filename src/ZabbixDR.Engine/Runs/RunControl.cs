@@ -149,6 +149,7 @@ public static class RunControl
         async Task<RunLeftovers> ObserveAsync(CancellationToken stop)
         {
             var found = await ReadLeftovers.AllAsync(deployment, fenced, stop).ConfigureAwait(false);
+            found = await ReadLeftovers.AddQuorumAsync(deployment, found, stop).ConfigureAwait(false);
             return await ReadLeftovers.AddTrialAsync(deployment, found, stop).ConfigureAwait(false);
         }
 

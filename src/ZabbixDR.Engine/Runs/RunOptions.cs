@@ -88,10 +88,11 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
     /// <summary>The last failure of a step that is still to do; null if there is none.</summary>
     public JournalLine? LastFailure => Failures.LastOrDefault();
 
-    /// <summary>Whether a resume has ended with the same error as the attempt before it.</summary>
+    /// <summary>Whether a resume has failed like the attempt before it, or is sure to.</summary>
     public bool KeepsFailing => LastFailure is { } last
-        && ErrorOf(last) is not (null or nameof(RunErrors.StepStopped))
-        && Failures.Count(line => line.Step == last.Step && ErrorOf(line) == ErrorOf(last)) > 1;
+        && ErrorOf(last) is { } error and not nameof(RunErrors.StepStopped)
+        && (Failures.Count(line => line.Step == last.Step && ErrorOf(line) == error) > 1
+            || history.StepsLeft.OfType<RunStep>().Any(step => step.Id == last.Step && step.FailsAgain(error, found)));
 
     /// <summary>Whether the run waits for a primary, which Patroni cannot make, and does not repair etcd.</summary>
     public bool LacksQuorum => found.EtcdWithoutQuorum is { } etcd
@@ -111,6 +112,8 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
                     : $"If you can bring {missing} back, do that, and ask Get-DrScenario. Otherwise keep it off.",
                 Resume switch
                 {
+                    null when this is { LacksQuorum: true, NoResume: null, Missing: [] } =>
+                        $"etcd has no quorum. If you can bring its members back, resume then: Resume-DrRun {Id}.",
                     null => $"The run cannot be resumed: {Obstacle}.",
                     _ when Missing is [] => $"Fix the cause, then resume with: {Resume}.",
                     _ => $"Resume without it: {Resume}.",

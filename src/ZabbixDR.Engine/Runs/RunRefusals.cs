@@ -85,6 +85,14 @@ internal static class RunRefusals
         $"it would lose more than was agreed to: {loss}",
         $"Nothing was changed. To accept that, add -AcceptLoss. Otherwise run {options.Undo ?? options.Abandon}.");
 
+    /// <error>The undo would wait for a primary, and etcd has no quorum.</error>
+    public static DrException UndoNeedsQuorum(string run) => DrException.Of(
+        DrErrorKind.Precondition,
+        null,
+        $"Planning the undo of run {run}",
+        "etcd has no quorum, so Patroni cannot make a primary",
+        WayOn);
+
     /// <error>This kind of recovery cannot be rolled back.</error>
     public static DrException UndoUnknown(RunHistory run) => DrException.Of(
         DrErrorKind.InvalidInput,

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using ZabbixDR.Engine.Deployment;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;
@@ -48,6 +49,9 @@ internal abstract record RunStep : DrPlanStep, IStepWork
     /// The servers that may be the primary up to this step. Empty: any server. Null: a later step decides.
     /// </summary>
     public virtual IReadOnlyList<string>? AcceptedPrimaries() => null;
+
+    /// <summary>Whether a repeat would end with the error of this id again.</summary>
+    public virtual bool FailsAgain(string error, RunLeftovers found) => false;
 
     /// <summary>Which silent nodes it would wait for in vain, apart from those that its properties name.</summary>
     public virtual IEnumerable<DrTopologyNode> Misses(DrTopology topology, Func<DrTopologyNode, bool> isSilent) => [];

@@ -1,6 +1,9 @@
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Diagnosis;
+using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
+using ZabbixDR.Engine.Runs.Plans;
 
 namespace ZabbixDR.Engine.Status;
 
@@ -19,6 +22,11 @@ internal static class BlockedServices
             ? "The database has no primary: a run has left services blocked"
             : $"A run has left services blocked; {state.Primary} serves";
         var scenario = now.Scenario(title, "nothing: a blocked unit does not start", "nothing");
+        if (state.Etcd.HasQuorum is false && MixedEtcd(now, scenario) is { } mixed)
+        {
+            return mixed;
+        }
+
         var rules = RulesFor(now);
         var safe = blocks.Where(block => rules.FindObstacle(block) is null).ToList();
         if (safe.Count == 0)
@@ -52,6 +60,12 @@ internal static class BlockedServices
         string[][] starts = [["start"], ["restart"], ["start", "--no-block"], ["restart", "--no-block"]];
         var blocked = now.State.Leftovers.Blocks.FirstOrDefault(block => starts.Any(
             start => scenario.Next == NextCommand.Systemctl(now.State, block.Node, block.Unit, start)));
+        if (blocked is { Data.Kind: LeftDataKind.HalfRebuilt } && now.State.Primary is not null)
+        {
+            var rebuild = NextCommand.Rebuild(now.State, [now.State.Node(blocked.Node)]);
+            return scenario with { Cause = $"{blocked}", Decision = null, Next = rebuild };
+        }
+
         return blocked is null ? scenario : scenario with
         {
             Cause = $"{blocked}",
@@ -61,6 +75,41 @@ internal static class BlockedServices
     }
 
     private static BlockRules RulesFor(Situation now) => new(now.State, now.Silent.Select(node => node.Name));
+
+    // Members of two clusters refuse each other, so their start would never bring a quorum.
+    private static DrScenario? MixedEtcd(Situation now, DrScenario scenario)
+    {
+        var (state, found) = (now.State, now.State.Leftovers);
+        var (mixed, arguments) = (
+            from block in found.Blocks
+            let owner = found.Find(block.Run)
+            where owner is not null
+            from run in found.Runs
+            where run == owner || run.Plan.Id == owner.Plan.Undoes || RunSuccession.IsAfter(run, owner)
+            let repeat = (run.Plan.Request as RecoveryRequest)?.RepeatIfEtcdIsMixed(run, state.Answers)
+            where repeat is not null
+            select (run, repeat)).FirstOrDefault();
+        if (mixed is null)
+        {
+            return null;
+        }
+
+        var (options, undo) = (new RunOptions(mixed, found), $"Undo-DrRun {mixed.Plan.Id}");
+        var off = options.MissingForUndo;
+        var isUndone = mixed.UndoneBy is not null && options.NoUndo is null;
+        return scenario with
+        {
+            Title = "etcd has no quorum: its restore was abandoned",
+            Cause = $"run {mixed.Plan.Id} has left the members with the data of different clusters",
+            Loses = state.Primary is null ? "not known: the command shows it before it asks" : "nothing in PostgreSQL",
+            Decision = off is [] ? null : $"Switch {string.Join(", ", off)} on again, or replace it.",
+            Next = off is not [] ? "Get-DrNode" : isUndone ? undo : $"Restore-EtcdSnapshot {arguments}",
+            Note = options.NoUndo is not null
+                ? null
+                : $"If each member still has its old data, this puts it back: {undo}"
+                    + (off is [] ? "" : $" -Fenced {NextCommand.Names(off)}"),
+        };
+    }
 
     // Null where the usual rules lead on: they rebuild a new host, and bring back a member that was left out.
     private static DrScenario? OfEtcd(Situation now, BlockRules rules, DrScenario scenario)

@@ -11,10 +11,19 @@ internal static class StrayMember
         var listed = state.Etcd.HasQuorum is true ? state.Etcd.Members ?? [] : [];
         var (member, cause) = listed.Where(one => one.Node is not null && !state.Etcd.Healthy.Contains(one.Node))
             .Select(one => (one, Cause: FindCause(state, one))).FirstOrDefault(found => found.Cause is not null);
-        return cause is null ? null : now.Scenario($"etcd on {member.Node} cannot join", "nothing", "nothing") with
+
+        // A learner has no name before its first start, and its peer URL need not have the topology's address.
+        if (cause is null && state.Etcd.LeftOut.Count > 0
+            && listed.FirstOrDefault(one => one is { Node: null, IsLearner: true, IsStarted: false }) is { } unnamed)
+        {
+            (member, cause) = (unnamed, "it is a learner, and was never started");
+        }
+
+        var place = member?.Node ?? string.Join(", ", member?.PeerUrls ?? []);
+        return member is null ? null : now.Scenario($"etcd on {place} cannot join", "nothing", "nothing") with
         {
             Cause = cause,
-            Next = $"Remove-EtcdMember {NextCommand.Names(member.Node!)}",
+            Next = $"Remove-EtcdMember {NextCommand.Names(member.Node ?? member.Id)}",
             Note = "The next command adds it again, with a copy of the others' data. Its own is moved aside.",
         };
     }

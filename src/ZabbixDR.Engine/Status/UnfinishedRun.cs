@@ -90,7 +90,7 @@ internal static class UnfinishedRun
                 run.Status == DrRunStatus.Unfinished ? "Make sure that the run is not working any more." : null,
                 off is "" ? null : $"Switch {off} on again and ask again, or make sure that it stays off.",
                 full is null ? null : Causes.RemedyOf(FaultKind.DiskFull, full),
-                isInVain ? "The same step has failed twice. End the run, unless you have corrected the cause." : null,
+                isInVain ? "The same step would fail again. End the run, unless you have corrected the cause." : null,
                 resume is not null && off is "" && options.LastFailure is not null ? "Correct the cause." : null,
                 resume is not null && found.Loss is { ExceedsConsent: true } ? "Accept the larger loss." : null),
             Next = resume ?? options.Undo ?? options.Abandon,

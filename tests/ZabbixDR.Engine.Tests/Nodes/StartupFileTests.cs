@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using ZabbixDR.Engine.Deployment;
-using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Local;
 using ZabbixDR.Engine.Nodes.Processes;
 using ZabbixDR.Engine.Nodes.Streams;

@@ -72,11 +72,12 @@ internal sealed partial class ChaosRun
         if (_off.Count == 0 || !Says("Switch |Start its etcd hosts") || Says("stays? off|keep (it|the rest) off"))
             return false;
 
-        var isOnlyLoss = _off.Count == 1 && fault.Recovery.Replaced is [];
+        var isOnlyLoss = fault.Recovery is { Off: null, Replaced: [] };
         if (isOnlyLoss && await witness.ServingAsync(s_slack) is null) Find($"no service without {fault.Node}");
         foreach (var host in _off.Order(StringComparer.Ordinal))
         {
-            var isNew = host == fault.Node && fault.Kind == SecondFaultKind.LostForGood;
+            var isLost = host == fault.Node || lab.Plan.Host(host).Site == fault.Node;
+            var isNew = isLost && fault.Kind == SecondFaultKind.LostForGood;
             say($"  {host} is {(isNew ? "replaced" : "back")}");
             await (isNew ? lab.ReplaceAsync(host, cancellation) : lab.StartAsync(host, cancellation));
             if (Says("stop etcd on each") && lab.Plan.Host(host).Has(LabPlan.EtcdRole))

@@ -34,7 +34,7 @@ internal sealed partial class ChaosRun
         foreach (var command in fault.Typed)
         {
             if (!await TypeAsync(command, witness)) Find($"{command} has failed");
-            _rows.MayBeLost = rows.Count;
+            if (fault.Kind != SecondFaultKind.Abandoned) _rows.MayBeLost = rows.Count;
         }
 
         await OperateAsync(fault, rows, witness);
@@ -56,7 +56,8 @@ internal sealed partial class ChaosRun
             await lab.WaitHealthyAsync(cancellation: cancellation);
         }
 
-        if (recovery.Off is { } site) (await shell.TypeAsync($"Invoke-DrSwitchback {site}")).OrThrow();
+        if ((recovery.Off ?? fault.Node) is SecondFault.Etcd3Site and var site)
+            (await shell.TypeAsync($"Invoke-DrSwitchback {site}")).OrThrow();
         (await shell.TypeAsync(BackUp)).OrThrow();
         var leader = await lab.LeaderAsync(cancellation);
         _rows.Archived = rows.Count;
@@ -66,11 +67,11 @@ internal sealed partial class ChaosRun
         await Wait.UntilAsync(
             "the archiver",
             s_patience,
-            async _ => await lab.QueryAsync(leader, "postgres", archived) == "t" ? null : segment,
+            async stop => await lab.QueryAsync(leader, "postgres", archived, stop) == "t" ? null : segment,
             cancellation);
 
         await Task.WhenAll(recovery.Stopped.Select(host => lab.ExecCheckedAsync(host, "systemctl", "stop", "etcd")));
-        await Task.WhenAll(lab.Hosts.Where(host => host.Site == recovery.Off).Select(host => KillAsync(host.Name)));
+        if (recovery.Off is { } off) await KillAsync(off);
         await Task.WhenAll(recovery.Replaced.Select(one => lab.KillAsync(one, cancellation)));
         foreach (var replaced in recovery.Replaced) await lab.ReplaceAsync(replaced, cancellation);
         if (recovery.Replaced is [_]) await witness.ServingAsync(s_patience);
@@ -89,9 +90,10 @@ internal sealed partial class ChaosRun
 
         // A restore frees space too, so the disk is kept full for a while.
         const string Fill = "for _ in {1..40}; do fill_disk 0; sleep 0.3; done";
-        await (_fullDisk is null ? KillAsync(fault.Node) : OnDiskAsync(Fill));
+        var isAbandoned = fault.Kind == SecondFaultKind.Abandoned;
+        if (!isAbandoned) await (_fullDisk is null ? KillAsync(fault.Node) : OnDiskAsync(Fill));
         say($"  {fault.Node}: {fault.Kind}");
-        if (await Task.WhenAny(running, Task.Delay(s_untilInterrupt, cancellation)) != running)
+        if (isAbandoned || await Task.WhenAny(running, Task.Delay(s_untilInterrupt, cancellation)) != running)
         {
             say("  The operator ends the command, and opens a new shell.");
             await shell.DisposeAsync();
@@ -121,10 +123,10 @@ internal sealed partial class ChaosRun
         foreach (var (host, script) in work) await lab.ExecCheckedAsync(host, "sh", "-ec", script);
     }
 
-    private Task KillAsync(string host)
+    private Task KillAsync(string hostOrSite)
     {
-        _off.Add(host);
-        return lab.KillAsync(host, cancellation);
+        _off.UnionWith(from one in lab.Hosts where one.Name == hostOrSite || one.Site == hostOrSite select one.Name);
+        return lab.KillAsync(hostOrSite, cancellation);
     }
 
     private Task<string[]> OnDiskAsync(string script) => _fullDisk!.CallAsync(script, [_fullDisk.Host], cancellation);

@@ -8,9 +8,9 @@ internal sealed record SecondFault(ChaosRecovery Recovery, string Phase, SecondF
     private static readonly LabPlan s_lab = new("chaos", Generation.Default, Etcd3Site);
 
     /// <summary>What the operator types after the fault, before the first advice.</summary>
-    public string[] Typed { get; init; } = [];
+    public string[] Typed { get; init; } = Kind == SecondFaultKind.Abandoned ? ["Stop-DrRun"] : [];
 
-    public bool IsByHand => Kind > SecondFaultKind.DiskFull;
+    public bool IsByHand => Kind >= SecondFaultKind.Paused;
 
     public static SecondFault Draw(int seed)
     {
@@ -28,12 +28,12 @@ internal sealed record SecondFault(ChaosRecovery Recovery, string Phase, SecondF
         T OneOf<T>(IEnumerable<T> values) => values.ElementAt(random.Next(values.Count()));
     }
 
-    /// <summary>Reads a case in the form of <see cref="ToString"/>.</summary>
+    /// <summary>Reads a case in the form of <see cref="ToString"/>. A site may stand for the node.</summary>
     public static SecondFault Parse(string text) =>
         text.Split('/') is [var name, var phase, var fault, var node]
         && ChaosRecovery.All.FirstOrDefault(one => one.Name == name) is { } recovery
         && Enum.TryParse<SecondFaultKind>(fault, out var kind)
-            ? new(recovery, phase, kind, s_lab.Host(node).Name)
+            ? new(recovery, phase, kind, s_lab.Hosts.Any(host => host.Site == node) ? node : s_lab.Host(node).Name)
             : throw new LabException($"'{text}' is not a case such as {Draw(1)}");
 
     public override string ToString() => $"{Recovery.Name}/{Phase}/{Kind}/{Node}";
@@ -44,6 +44,7 @@ internal enum SecondFaultKind
     LostForGood,
     LostAndBack,
     DiskFull,
+    Abandoned,
     Paused,
     ClusterRemoved,
     StandbyPromoted,

@@ -41,6 +41,7 @@ internal sealed class LockFree : Check<(IReadOnlyList<NodeAnswer<DrLock>> Locks,
 
         var silent = nodes.Select(node => node.Name).Where(name => locks.All(one => one.Value?.Node != name));
         var found = await ReadLeftovers.AllAsync(deployment, silent, cancellation).ConfigureAwait(false);
+        found = await ReadLeftovers.AddQuorumAsync(deployment, found, cancellation).ConfigureAwait(false);
         return (locks, await ReadLeftovers.AddTrialAsync(deployment, found, cancellation).ConfigureAwait(false));
     }
 

@@ -1,6 +1,5 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Runs.Leftovers;
-using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation.Diagnosis;
 
@@ -30,8 +29,7 @@ internal static class RunDiagnosis
             var read = await ReadLeftovers.LocksAndBlocksAsync(deployment, nodes, stop).ConfigureAwait(false);
             var hasAny = read.Held is not null || read.Blocks.Count > 0;
             read = hasAny ? await ReadLeftovers.AddRunsAsync(deployment, read, stop).ConfigureAwait(false) : read;
-            var etcd = new NodePaths(state.Topology, PlatformLayout.Debian).EtcdUnit;
-            read = read with { EtcdWithoutQuorum = state.Etcd.HasQuorum is false ? etcd : null };
+            read = state.Etcd.HasQuorum is false ? read.WithoutQuorum() : read;
             return hasAny || state.Primary is null
                 ? await ReadLeftovers.AddServersAsync(deployment, read, stop).ConfigureAwait(false)
                 : read;

@@ -30,4 +30,7 @@ public sealed record EtcdFreshRequest(string? Snapshot, bool Force) : UndoableRe
     internal override Task<ResumeLoss?> ReadLossAsync(
         DeploymentSession deployment, RunHistory history, RunLeftovers found, CancellationToken cancellation) =>
         Task.FromResult(InterruptedRestore.FindLoss(history, found));
+
+    internal override string? RepeatIfEtcdIsMixed(RunHistory history, Func<string, bool> answers) =>
+        InterruptedRestore.RepeatIfMixed(history, answers, Snapshot, Force, isFresh: true);
 }

@@ -32,4 +32,7 @@ public sealed record EtcdRestoreRequest(string Snapshot, bool Force) : UndoableR
     internal override Task<ResumeLoss?> ReadLossAsync(
         DeploymentSession deployment, RunHistory history, RunLeftovers found, CancellationToken cancellation) =>
         Task.FromResult(InterruptedRestore.FindLoss(history, found));
+
+    internal override string? RepeatIfEtcdIsMixed(RunHistory history, Func<string, bool> answers) =>
+        InterruptedRestore.RepeatIfMixed(history, answers, Snapshot, Force, isFresh: false);
 }

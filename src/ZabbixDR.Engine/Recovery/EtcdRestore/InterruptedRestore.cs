@@ -25,4 +25,20 @@ internal static class InterruptedRestore
             && found.Silent.Contains(primary)
             ? new($"not known: the commits of {primary} that no standby has", ExceedsConsent: true)
             : null;
+
+    /// <inheritdoc cref="Runs.Plans.RecoveryRequest.RepeatIfEtcdIsMixed"/>
+    public static string? RepeatIfMixed(
+        RunHistory history, Func<string, bool> answers, string? snapshot, bool force, bool isFresh)
+    {
+        var path = snapshot is null ? "" : $"'{snapshot.Replace("'", "''", StringComparison.Ordinal)}'";
+        var switches = (isFresh ? " -Fresh" : "") + (force ? " -Force" : "");
+        return IsMixed(history, answers) ? (path + switches).Trim() : null;
+    }
+
+    private static bool IsMixed(RunHistory history, Func<string, bool> answers)
+    {
+        var swaps = history.Plan.Steps.OfType<SwapMember>().Where(swap => answers(swap.Node!)).ToList();
+        return swaps.Count > 1 && swaps.Exists(history.HasBegun)
+            && (history.UndoneBy is not null || !swaps.TrueForAll(history.IsDone));
+    }
 }

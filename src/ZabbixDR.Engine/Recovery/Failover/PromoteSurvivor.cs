@@ -4,6 +4,7 @@ using ZabbixDR.Engine.Postgres;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Recovery.Steps.Postgres;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Locks;
 using ZabbixDR.Engine.Runs.Prerequisites;
 using ZabbixDR.Engine.Runs.Waits;
@@ -112,6 +113,10 @@ internal sealed record PromoteSurvivor : RunStep
         Servers.Select(name => new AwaitedService(name, NodeRole.Postgres, HasAlternative: true) { IsPromoted = true });
 
     public override IReadOnlyList<string> AcceptedPrimaries() => Servers;
+
+    // Patroni has refused the server, and only a plan with -Force may overrule it.
+    public override bool FailsAgain(string error, RunLeftovers found) =>
+        error == nameof(FailoverErrors.SurvivorNotPromoted) && !MayLackCommits && !found.Writers.Any();
 
     public override Task<StepState> LookAsync(CancellationToken cancellation) => Task.FromResult(
         _committed is null ? StepState.NotDone("nothing was committed yet") : StepState.Done(_committed));

@@ -139,7 +139,8 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
             return Ambiguous(
                 $"the cluster's current timeline is unknown ({windows.WhyUnknown}), and several are possible: "
                     + Names(others),
-                "Specify the right one with -TargetTimeline.");
+                "Specify the right one with -TargetTimeline. Do not choose by these times: an old primary that "
+                    + "returns archives its last WAL late. After a failover, the cluster is on the higher timeline.");
         }
 
         if (windows.Read.Cluster.Primary?.Timeline is { } own && windows.Spans.LastOrDefault(

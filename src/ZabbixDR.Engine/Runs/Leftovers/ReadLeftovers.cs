@@ -111,6 +111,19 @@ internal static class ReadLeftovers
         }
     }
 
+    /// <summary>For a caller without a reading of etcd. A member with a closed port may be part of a quorum.</summary>
+    public static async Task<RunLeftovers> AddQuorumAsync(
+        DeploymentSession deployment, RunLeftovers found, CancellationToken cancellation)
+    {
+        var members = deployment.Topology.Etcd is null ? [] : deployment.Nodes.With(NodeRole.Etcd);
+        var answers = await Task.WhenAll(members.ExceptBy(found.Silent, node => node.Name)
+            .Select(node => DrException.TryAsync(() => deployment.Etcd.LookAsync(node.Name, cancellation))))
+            .ConfigureAwait(false);
+        var isLost = members.Count > 0 && !answers.Any(one => one.Value?.State == EtcdEndpointState.Healthy)
+            && answers.Count(one => one.Value?.HasLeader is not false) * 2 <= members.Count;
+        return isLost ? found.WithoutQuorum() : found;
+    }
+
     /// <summary>Works out the way on that advice would name: the loss of a resume, or else the undo.</summary>
     public static async Task<RunLeftovers> AddTrialAsync(
         DeploymentSession deployment, RunLeftovers found, CancellationToken cancellation)

@@ -1,5 +1,6 @@
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Plans;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Runs.Leftovers;
 
@@ -44,6 +45,9 @@ internal sealed record RunLeftovers
         .OrderBy(held => Find(held.Run)?.Status is DrRunStatus.Failed or DrRunStatus.Unfinished).FirstOrDefault();
 
     public RunHistory? Find(string? run) => Runs.FirstOrDefault(history => history.Plan.Id == run);
+
+    public RunLeftovers WithoutQuorum() =>
+        this with { EtcdWithoutQuorum = new NodePaths(Topology!, PlatformLayout.Debian).EtcdUnit };
 
     public bool IsLockedBy(string run) => Locks.Any(held => held.Run == run);
 

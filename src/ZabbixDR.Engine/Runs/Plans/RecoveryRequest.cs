@@ -64,4 +64,10 @@ public abstract record RecoveryRequest : DrPlanRequest
     internal virtual Task<ResumeLoss?> ReadLossAsync(
         DeploymentSession deployment, RunHistory history, RunLeftovers found, CancellationToken cancellation) =>
         Task.FromResult<ResumeLoss?>(null);
+
+    /// <summary>
+    /// The arguments of Restore-EtcdSnapshot that repeat the run, if it has left these members with the data of
+    /// different clusters; null otherwise.
+    /// </summary>
+    internal virtual string? RepeatIfEtcdIsMixed(RunHistory history, Func<string, bool> answers) => null;
 }

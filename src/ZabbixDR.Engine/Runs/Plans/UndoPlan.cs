@@ -37,6 +37,12 @@ public static class UndoPlan
         }
 
         options.RequireNodesOf(plan.Steps);
+        if (options.LacksQuorum && !found.Writers.Any()
+            && plan.Steps.OfType<RunStep>().Any(step => step.AcceptedPrimaries() is [_, ..]))
+        {
+            throw RunRefusals.UndoNeedsQuorum(request.Run);
+        }
+
         history.RequireKnownTo(plan.Steps.Select(step => step.Node).OfType<string>());
         return plan with { Request = request };
     }

@@ -1,3 +1,4 @@
+using ZabbixDR.Engine.Recovery.Steps.Zabbix;
 using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Journals;
 
@@ -124,6 +125,34 @@ public sealed class EndedRunSimulationTests
 
         Assert.Equal("Undo-DrRun one", scenario.Next);
         Assert.Contains("To try again: Resume-DrRun one.", scenario.Note);
+    }
+
+    [Fact]
+    public async Task Without_a_quorum_an_undo_is_neither_advised_nor_begun()
+    {
+        var world = SimulatedOperator.CreateWorld(0);
+        var user = new SimulatedOperator(world);
+        var plan = SimulatedPlans.Recovery(world, "one", SimulatedPlans.PointInTime with { StopFirst = true });
+        List<string> lost = ["pg-a", "etcd-1", "etcd-3"];
+
+        var error = await user.StartAsync(plan, "restore-pg-a", () => lost.ForEach(one => world.Node(one).PowerOff()));
+
+        Assert.DoesNotContain("Undo-DrRun", error!.Remedy);
+        Assert.Equal("UndoNeedsQuorum", (await user.TypeAsync("Undo-DrRun one -Fenced pg-a,etcd-1,etcd-3"))?.Id);
+        Assert.Equal("Stop-DrRun one", (await user.AskAsync()).Next);
+    }
+
+    [Fact]
+    public async Task A_later_run_does_not_wait_for_Zabbix_servers_that_are_blocked()
+    {
+        var (world, user) = await LoseServerInRestoreAsync();
+        await user.TypeAsync("Stop-DrRun one");
+        await user.TypeAsync("Unblock-DrService -Fenced pg-a");
+        await user.AskAsync();
+        var failover = SimulatedPlans.Failover(world, "two") with { Steps = [WaitForZabbix.Plan()] };
+
+        Assert.Null(await user.StartAsync(failover));
+        Assert.Equal("Unblock-DrService", (await user.AskAsync()).Next);
     }
 
     // Not async: the clock of the new deployment must stay in effect for the caller.

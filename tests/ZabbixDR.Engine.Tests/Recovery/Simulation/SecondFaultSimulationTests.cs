@@ -35,6 +35,41 @@ public sealed class SecondFaultSimulationTests
     public Task The_advice_leads_back_to_service_from_each_phase_node_and_fault(string recovery) =>
         RunAsync(recovery, 1);
 
+    [Theory]
+    [MemberData(nameof(Recoveries))]
+    [Trait("Category", "Campaign")]
+    public async Task The_advice_leads_back_to_service_from_each_step_at_which_a_run_is_abandoned(string recovery)
+    {
+        var plan = await PrepareAsync(SimulatedOperator.CreateWorld(0), recovery);
+        var failures = await Task.WhenAll(plan.Steps.Select(step => AbandonAsync(recovery, step.Id)));
+
+        Assert.True(failures.All(failure => failure is null), string.Join('\n', failures.OfType<string>()));
+    }
+
+    [Theory]
+    [InlineData("etcd-restore", "swap-etcd-2", "Restore-EtcdSnapshot '/")]
+    [InlineData("etcd-fresh", "swap-etcd-2", "Restore-EtcdSnapshot -Fresh")]
+    [InlineData("quorum", "join-etcd-1", "Remove-EtcdMember")]
+    [InlineData("cluster", "services-pg-a", "Restore-DrSite -Node zbx-1")]
+    public async Task What_an_abandoned_run_has_half_done_is_done_again(string recovery, string step, string next) =>
+        Assert.Null(await AbandonAsync(recovery, step, $"PS> {next}"));
+
+    private static async Task<string?> AbandonAsync(string recovery, string step, string typed = "")
+    {
+        var world = SimulatedOperator.CreateWorld(0);
+        var user = new SimulatedOperator(world);
+        var failure = await Record.ExceptionAsync(async () =>
+        {
+            var plan = await PrepareAsync(world, recovery);
+            await user.StartAsync(plan, step, () => world.Life.EndAfter(1));
+            await user.AskAsync();
+            await user.TypeAsync($"Stop-DrRun {plan.Id}");
+            await user.FollowAdviceAsync();
+            Assert.Contains(user.Transcript, line => line.StartsWith(typed, StringComparison.Ordinal));
+        });
+        return failure is null ? null : $"{step}: {failure.Message}\n  {string.Join("\n  ", user.Transcript)}";
+    }
+
     private static async Task RunAsync(string recovery, int step)
     {
         var sample = SimulatedOperator.CreateWorld(0);
@@ -83,6 +118,8 @@ public sealed class SecondFaultSimulationTests
             case "etcd-restore":
                 return SimulatedPlans.Restore(world, Run);
             case "etcd-fresh":
+                world.Node("pg-a").Files.Write(
+                    $"{SimulatedPostgres.Directory}/patroni.dynamic.json", SimulatedPatroni.Configuration);
                 return SimulatedPlans.Fresh(world, Run);
             case "quorum" or "failover":
                 world.LoseQuorum();

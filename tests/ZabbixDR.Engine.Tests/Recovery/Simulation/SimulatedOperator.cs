@@ -92,7 +92,9 @@ internal sealed class SimulatedOperator(SimulatedDeployment world)
             case ["Stop-DrRun", var id]:
                 await (await AbandonRun.FindAsync(session, id, stop)).RunAsync(s_permit, "a test", true, null, stop);
                 break;
-            case ["Remove-EtcdMember", var member]:
+            case ["Remove-EtcdMember", var nameOrId]:
+                var member = world.Etcd.Serving!.Learners
+                    .FirstOrDefault(one => $"{world.Etcd.Serving.IdOf(one):x}" == nameOrId.Trim('\''), nameOrId);
                 world.Etcd.Serving!.Remove(world.Etcd.Serving.IdOf(member));
                 world.Node(member).Units[SimulatedEtcd.Unit].IsActive = false;
                 break;
@@ -112,6 +114,8 @@ internal sealed class SimulatedOperator(SimulatedDeployment world)
             "Unblock-DrService" =>
                 await UnblockPlan.MakeAsync(session, new(Of("-Node"), Of("-Fenced"), words.Contains("-Force")), stop),
             "Restore-DrSite" => AdvisedPlans.Rebuild(world, run, Of(words[^2])),
+            "Restore-EtcdSnapshot" =>
+                words[1] == "-Fresh" ? SimulatedPlans.Fresh(world, run) : SimulatedPlans.Restore(world, run),
             "Restore-DrCluster" => ClusterRebuildSimulationTests.Plan(world, run),
             "Repair-EtcdQuorum" => AdvisedPlans.Repair(world, run, Of("-Survivor").FirstOrDefault()),
             "Restore-PgPointInTime" =>
@@ -136,8 +140,8 @@ internal sealed class SimulatedOperator(SimulatedDeployment world)
             if (result.Step == step)
             {
                 step = null;
-                fault!();
                 world.Life.EndAfter(Patience);
+                fault!();
             }
         }
     };
@@ -164,9 +168,9 @@ internal sealed class SimulatedOperator(SimulatedDeployment world)
         }
 
         NeededLostHost |= world.Patroni.Primaries.Count == 0 || world.Zabbix.Active is null;
-        var lost = world.Nodes.Single(node => node.IsOff);
-        world.ReplaceHosts(Replaces ? [lost.Name] : []);
-        lost.PowerOn();
+        var lost = world.Nodes.Where(node => node.IsOff).ToList();
+        world.ReplaceHosts(lost.Where(_ => Replaces).Select(node => node.Name));
+        lost.ForEach(node => node.PowerOn());
         return true;
     }
 

@@ -1,7 +1,9 @@
 using ZabbixDR.Engine.Cluster;
 using ZabbixDR.Engine.Recovery.Steps.Patroni;
 using ZabbixDR.Engine.Runs;
+using ZabbixDR.Engine.Runs.Fences;
 using ZabbixDR.Engine.Runs.Waits;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Zabbix;
 
@@ -16,6 +18,8 @@ internal sealed record WaitForZabbix : RunStep
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+
+    private bool _mayStart;
 
     /// <summary>The servers that must report; empty if one active server is enough.</summary>
     public IReadOnlyList<StartedZabbix> Servers { get; init; } = [];
@@ -85,8 +89,26 @@ internal sealed record WaitForZabbix : RunStep
             ? running.Exists(node => node.Status == ZabbixHaStatus.Active)
             : Servers.All(server => running.Exists(
                 node => node.Name == server.HaName && node.LastAccess > server.LastReport));
+        if (!isDone && Servers.Count == 0 && await FindBlocksAsync(cancellation).ConfigureAwait(false) is { } blocks)
+        {
+            return StepState.Incomplete($"{blocks}. Unblock-DrService starts it");
+        }
+
         var seen = (isDone ? running : read.Nodes).Select(Describe).DefaultIfEmpty("no server has reported");
         return new StepState(isDone, string.Join("; ", seen));
+    }
+
+    // An abandoned run may have left each server blocked, and its block cannot be lifted while this run has the lock.
+    private async Task<string?> FindBlocksAsync(CancellationToken cancellation)
+    {
+        const NodeRole Role = NodeRole.ZabbixServer;
+        var unit = new NodePaths(Deployment.Topology, PlatformLayout.Debian).UnitOf(Role)!;
+        var hosts = Deployment.Nodes.With(Role).Where(node => !_mayStart && RunNodes.IsReached(node.Name));
+        var blocks = await Task.WhenAll(
+            hosts.Select(node => DrException.TryAsync(() => UnitFence.ReadBlockAsync(node, Role, unit, cancellation))))
+            .ConfigureAwait(false);
+        _mayStart = blocks is [] || blocks.Any(block => block.Value is null);
+        return _mayStart ? null : string.Join("; ", blocks.Select(block => block.Value));
     }
 
     private static string Describe(ZabbixHaNode node)
