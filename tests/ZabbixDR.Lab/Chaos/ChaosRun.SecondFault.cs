@@ -70,6 +70,9 @@ internal sealed partial class ChaosRun
             async stop => await lab.QueryAsync(leader, "postgres", archived, stop) == "t" ? null : segment,
             cancellation);
 
+        // Until the next commit, the standby seems to lag by the rest of the segment, and a failover needs -Force.
+        for (var next = rows.Count + 3; rows.Count < next;) await Task.Delay(100, cancellation);
+
         await Task.WhenAll(recovery.Stopped.Select(host => lab.ExecCheckedAsync(host, "systemctl", "stop", "etcd")));
         if (recovery.Off is { } off) await KillAsync(off);
         await Task.WhenAll(recovery.Replaced.Select(one => lab.KillAsync(one, cancellation)));

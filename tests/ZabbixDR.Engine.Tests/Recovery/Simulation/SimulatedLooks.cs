@@ -25,8 +25,8 @@ internal static class SimulatedLooks
         (program, arguments) switch
         {
             ("true", []) => Ok(),
-        ("sh", ["-c", var script, _, .. var doors]) when script.Contains("/dev/tcp", StringComparison.Ordinal) =>
-            Ok(string.Join('\n', doors.Where(door => !node.Deployment.Node(door.Split('.')[0]).IsOff))),
+            ("sh", ["-c", var script, _, .. var doors]) when script.Contains("/dev/tcp", StringComparison.Ordinal) =>
+                Ok(string.Join('\n', doors.Where(door => !node.Deployment.Node(door.Split('.')[0]).IsOff))),
             ("journalctl", [.., $"_SYSTEMD_UNIT={SimulatedSettings.LoadBalancer}"]) => Ok("cannot bind socket\n"),
             ("journalctl", _) => Ok(),
             ("cat", ["/etc/os-release"]) => Ok("ID=debian\nPRETTY_NAME=\"Debian\"\n"),
