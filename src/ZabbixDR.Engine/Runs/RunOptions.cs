@@ -60,9 +60,10 @@ internal sealed class RunOptions(RunHistory history, RunLeftovers found)
         : $"Resume-DrRun {Id}{Fenced(Missing)}{(found.Loss is { ExceedsConsent: true } ? " -AcceptLoss" : "")}";
 
     /// <summary>The command that undoes the run; null if none would work, or if the run has ended.</summary>
-    public string? Undo => HasEnded || NoUndo is not null || LacksQuorum || found.Undo.Unknown is not null
-        ? null
-        : $"Undo-DrRun {Id}{Fenced(MissingForUndo)}";
+    public string? Undo => HasEnded || LacksQuorum || found.Undo.Unknown is not null ? null : Rollback;
+
+    /// <summary>The command that undoes the run, even an abandoned one; null if Undo-DrRun refuses.</summary>
+    public string? Rollback => NoUndo is null ? $"Undo-DrRun {Id}{Fenced(MissingForUndo)}" : null;
 
     public string Abandon => LockErrors.Abandon(Id);
 

@@ -89,14 +89,16 @@ internal static class BlockedServices
             let repeat = (run.Plan.Request as RecoveryRequest)?.RepeatIfEtcdIsMixed(run, state.Answers)
             where repeat is not null
             select (run, repeat)).FirstOrDefault();
-        if (mixed is null)
+
+        // A restore blocks every Patroni. If one is free, etcd has served since, and only a returning host is blocked.
+        if (mixed is null || now.Servers.Any(server => found.BlockOn(server.Name, NodeRole.Postgres) is null))
         {
             return null;
         }
 
-        var (options, undo) = (new RunOptions(mixed, found), $"Undo-DrRun {mixed.Plan.Id}");
-        var off = options.MissingForUndo;
-        var isUndone = mixed.UndoneBy is not null && options.NoUndo is null;
+        var options = new RunOptions(mixed, found);
+        var (off, undo) = (options.MissingForUndo, options.Rollback);
+        var isUndone = mixed.UndoneBy is not null && undo is not null;
         return scenario with
         {
             Title = "etcd has no quorum: its restore was abandoned",
@@ -104,10 +106,7 @@ internal static class BlockedServices
             Loses = state.Primary is null ? "not known: the command shows it before it asks" : "nothing in PostgreSQL",
             Decision = off is [] ? null : $"Switch {string.Join(", ", off)} on again, or replace it.",
             Next = off is not [] ? "Get-DrNode" : isUndone ? undo : $"Restore-EtcdSnapshot {arguments}",
-            Note = options.NoUndo is not null
-                ? null
-                : $"If each member still has its old data, this puts it back: {undo}"
-                    + (off is [] ? "" : $" -Fenced {NextCommand.Names(off)}"),
+            Note = undo is null ? null : $"If each member still has its old data, this puts it back: {undo}",
         };
     }
 
