@@ -36,7 +36,7 @@ internal static class LostQuorum
         {
             return scenario with
             {
-                Decision = $"Wait for an election, or check the network between {string.Join(" and ", kept)}.",
+                Decision = $"An election takes seconds. Check the network between {string.Join(" and ", kept)}.",
                 Next = "Test-EtcdEndpoint",
             };
         }
