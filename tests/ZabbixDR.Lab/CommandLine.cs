@@ -40,7 +40,7 @@ internal static class CommandLine
             Up(), Down(), Status(), Reset(),
             Kill(), Start(), ReplaceCommand.Create(Name), Certify(),
             Cut(), Heal(), Delay(), Hang(), Resume(), StartEdge(),
-            StorageCommands.S3(Name), StorageCommands.Nfs(Name),
+            StorageCommands.S3(Name), StorageCommands.Nfs(Name), StorageCommands.Tls(Name),
             Exec(), Logs(), Shell(), DemoRun(), TestCommand.Create(GenerationName, NamedGeneration, TestLab),
             Chaos(), MatrixCommand.Create(Name),
             CaptureCommand.Create(TestLab), DelayProcess(), Session(),

@@ -32,6 +32,17 @@ internal static class StorageCommands
         return command;
     }
 
+    public static Command Tls(Option<string> name)
+    {
+        var command = new Command("tls", "Moves the repository to the Zabbix host of site A, behind pgBackRest's TLS.");
+        command.SetAction(async (parsed, cancellation) =>
+        {
+            var topology = await new TlsRepository(TwoSiteLab.Open(parsed.GetValue(name)!)).StartAsync(cancellation);
+            Console.WriteLine($"Topology with this repository host: {topology}");
+        });
+        return command;
+    }
+
     public static Command Nfs(Option<string> name)
     {
         var selinux = new Option<bool>("--selinux") { Description = "The guests boot with SELinux enforcing." };

@@ -60,6 +60,10 @@ internal sealed class CertificateAuthority : IDisposable
         return Issue($"CN={name}", until, names.Build(), new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2"));
     }
 
+    /// <summary>For a server and client that is known by its CN alone.</summary>
+    public CertificatePair IssueByName(string name) =>
+        Issue($"CN={name}", _now + Validity, null, new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2"));
+
     public CertificatePair IssueClient(string subject, TimeSpan? life = null) =>
         Issue(subject, _now + (life ?? Validity), null, new Oid("1.3.6.1.5.5.7.3.2"));
 

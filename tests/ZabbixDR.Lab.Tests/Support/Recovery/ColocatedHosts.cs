@@ -25,7 +25,7 @@ internal sealed class ColocatedHosts(TwoSiteLab lab)
         if systemctl -q is-active etcd; then
             export ETCDCTL_ENDPOINTS=https://127.0.0.1:2379
             etcdctl member list | sed 's/^/member: /'
-            etcdctl get --print-value-only /service/zabbix-cluster/config | sed 's/^/dynamic: /'
+            etcdctl get --print-value-only /percona_lab/zabbix-cluster/config | sed 's/^/dynamic: /'
         fi
         """;
 

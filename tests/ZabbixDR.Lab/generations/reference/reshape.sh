@@ -23,3 +23,12 @@ usermod --shell /sbin/nologin --home /home/etcd etcd
 # PGDG's package runs PgBouncer as a user of its own.
 useradd --system pgbouncer
 sed -i 's/^User=.*/User=pgbouncer/' usr/lib/systemd/system/pgbouncer.service
+
+# A login as hardening baselines leave it. rocky9's script adds bash as sh, and a .bashrc that prints. sudo sets TMOUT
+# and the umask again.
+echo 'Authorized use only. All activity is logged.' >etc/issue.net
+echo 'Banner /etc/issue.net' >etc/ssh/sshd_config.d/banner.conf
+sed -i '1i [[ $- == *i* ]] || declare -rx TMOUT=3; umask 077' etc/bash.bashrc
+echo 'TMOUT=3' >>etc/environment
+install -m 0440 /dev/null etc/sudoers.d/hardening
+printf '%s\n' 'Defaults umask=0077' 'Defaults env_file=/etc/environment' >etc/sudoers.d/hardening

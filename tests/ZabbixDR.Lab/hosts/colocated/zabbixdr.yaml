@@ -26,7 +26,7 @@ pooler:
 
 patroni:
   scope: zabbix-cluster
-  namespace: /service
+  namespace: percona_lab
   rest:
     via: direct
     caFile: patroni/ca.crt
