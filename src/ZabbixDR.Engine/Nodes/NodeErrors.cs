@@ -94,7 +94,8 @@ internal static partial class NodeErrors
             node,
             Running(command),
             $"the connection broke before the result was known{(cause is null ? "" : $" ({cause.Message})")}",
-            "Check that the host is up. It is not known how far the command got.",
+            "Check that the host is up. If it is, see whether sshd's ChannelTimeout or a firewall ends idle sessions. "
+            + "It is not known how far the command got.",
             cause);
         return Ssh.SshTransport.IsChannelRefused(cause) ? lost.AfterConnecting() : lost;
     }

@@ -30,6 +30,7 @@ internal sealed class LocalTransport : INodeTransport
             throw LocalNodeNotLinux(_node);
         }
 
+        arguments = [.. PlainEnvironment.Prefix, .. arguments];
         var start = new ProcessStartInfo(arguments[0])
         {
             RedirectStandardInput = true,

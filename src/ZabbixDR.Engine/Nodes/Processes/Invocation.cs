@@ -7,8 +7,6 @@ namespace ZabbixDR.Engine.Nodes.Processes;
 /// <param name="Opening">What to write to standard input first.</param>
 internal sealed record Invocation(IReadOnlyList<string> Vector, ReadOnlyMemory<byte> Opening)
 {
-    private static readonly string[] Fixed = ["env", "LC_ALL=C", "TZ=UTC"];
-
     // pgBackRest may start an ssh. On a terminal, that would ask for a password, and wait for ever.
     private static readonly string[] Unasked = ["env", "SSH_ASKPASS_REQUIRE=force", "SSH_ASKPASS=/bin/false"];
 
@@ -25,28 +23,28 @@ internal sealed record Invocation(IReadOnlyList<string> Vector, ReadOnlyMemory<b
         var isAnswered = become?.ObservingProgram is not null && question is not null;
         IReadOnlyList<string> program =
             isAnswered ? [become!.ObservingProgram!, question!] : [command.Program, .. command.Arguments];
-        IReadOnlyList<string> sudo = become?.Vector ?? [];
+        // The sudo rules for observers name the exact program, which clears its environment itself.
+        IReadOnlyList<string> sudo =
+            [.. become?.Vector ?? [], .. become is null || isAnswered ? [] : PlainEnvironment.Prefix];
         var hasLifeline = command.Input is null && !isConversation;
         var onTerminal = become is not null && (isConversation || needsTerminal);
         if (become?.Password is not null || command.Environment.Count > 0)
         {
             var secrets = new StdinSecrets(become?.Password, command.Environment);
             var reader = secrets.Attach(hasLifeline ? Lifeline.Attach(program) : program, become?.Next);
-            return new Invocation(Place([.. Fixed, .. sudo, .. reader]), secrets.Opening);
+            return new Invocation(Place([.. sudo, .. reader]), secrets.Opening);
         }
 
         IReadOnlyList<string> vector = (hasLifeline, become, command) switch
         {
             (false, _, _) => Place([.. sudo, .. program]),
 
-            // The sudo rules for observers name the exact command, so nothing can be put between sudo and the command.
             (true, not null, ObservingCommand) =>
                 TerminalLifeline.Attach([.. sudo, .. isAnswered ? [] : Unasked, .. program]),
             _ => Place([.. sudo, .. Lifeline.Attach(program)]),
         };
 
-        // Without sudo, the lifeline itself sets the variables: one program less to start.
-        return new Invocation(hasLifeline && become is null ? vector : [.. Fixed, .. vector], default);
+        return new Invocation(vector, default);
 
         IReadOnlyList<string> Place(IReadOnlyList<string> arguments) =>
             onTerminal ? TerminalLifeline.RunOnTerminal(arguments) : arguments;

@@ -11,10 +11,7 @@ internal static class Lifeline
 {
     private static readonly string s_script = NodeScript.Read("lifeline.sh");
 
-    /// <summary>
-    /// The vector that runs <paramref name="arguments"/> with <c>LC_ALL=C</c> and <c>TZ=UTC</c>, for as long as
-    /// standard input stays open.
-    /// </summary>
+    /// <summary>The vector that runs <paramref name="arguments"/> for as long as standard input stays open.</summary>
     public static IReadOnlyList<string> Attach(IReadOnlyList<string> arguments) =>
         ["sh", "-c", s_script, "zabbixdr", .. arguments];
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using ZabbixDR.Engine.Time;
 
 namespace ZabbixDR.Engine.Nodes.Processes;
 
@@ -6,6 +7,14 @@ namespace ZabbixDR.Engine.Nodes.Processes;
 internal static class ProcessPipes
 {
     private const int ErrorTail = 64 * 1024;
+
+    /// <summary>
+    /// sshd's ChannelTimeout closes a channel without data, and keep-alives do not count. So a running command gets an
+    /// empty line this often, where nobody uses its input.
+    /// </summary>
+    public static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(2);
+
+    private static readonly byte[] s_emptyLine = [(byte)'\n'];
 
     // If one stream is not read any more, the program blocks until its time limit, and the other stream does not end.
     public static async Task OrAbortAsync(Task reading, INodeProcess process)
@@ -63,8 +72,18 @@ internal static class ProcessPipes
     private static async Task FeedAsync(
         INodeProcess process, ReadOnlyMemory<byte> opening, Stream? input, CancellationToken cancellation)
     {
-        if (!await TryWriteAsync(process, opening, cancellation).ConfigureAwait(false) || input is null)
+        if (!await TryWriteAsync(process, opening, cancellation).ConfigureAwait(false))
         {
+            return;
+        }
+
+        if (input is null)
+        {
+            do
+            {
+                await Clock.DelayAsync(Heartbeat, cancellation).ConfigureAwait(false);
+            }
+            while (await TryWriteAsync(process, s_emptyLine, cancellation).ConfigureAwait(false));
             return;
         }
 

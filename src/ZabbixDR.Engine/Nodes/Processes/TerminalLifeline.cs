@@ -12,16 +12,13 @@ namespace ZabbixDR.Engine.Nodes.Processes;
 /// </remarks>
 internal static class TerminalLifeline
 {
-    /// <summary>
-    /// Runs a shell's first argument, a command line that begins with sudo, on a terminal of its own. Its outputs go to
-    /// the descriptors 4 and 5.
-    /// </summary>
-    public const string OnTerminal =
-        """exec script -qec "exec $1 </dev/null >&4 2>&5 4>&- 5>&-" /dev/null >/dev/null 2>&1""";
+    // script(1) ends with 0 when it is terminated, in spite of -e. So the command's success travels as another code.
+    private const string Encoding = "e=$?; case $e in 0) exit 250 ;; 250) exit 1 ;; esac; exit $e";
+    private const string Decoding = "\"$@\"; e=$?; case $e in 250) exit 0 ;; 0) exit 143 ;; esac; exit $e";
 
     private const string Script =
-        $"""
-        command -v script >/dev/null || exec sh -c "exec $1 </dev/null"
+        """
+        command -v script >/dev/null || exec sh -c "$1" </dev/null
         exec 3<&0 4>&1 5>&2 </dev/null
         ( (trap '' HUP INT TERM
         while read -r line; do :; done
@@ -29,17 +26,17 @@ internal static class TerminalLifeline
         [ -e /proc/$$ ] || exit
         kill -s TERM $$; sleep 5; kill -s KILL $$) <&3 >/dev/null 2>&1 3<&- 4>&- 5>&- &)
         export SHELL=/bin/sh
-        {OnTerminal} 3<&-
+        exec script -qec "{ $1; } </dev/null >&4 2>&5 4>&- 5>&-" /dev/null >/dev/null 2>&1 3<&-
         """;
 
     // For a program that reads the caller's input and ends with it. Some hosts allow sudo only on a terminal
     // (requiretty).
     private const string ConversationScript =
         """
-        command -v script >/dev/null || exec sh -c "exec $1"
+        command -v script >/dev/null || exec sh -c "$1"
         exec 3<&0 4>&1 5>&2
         export SHELL=/bin/sh
-        exec script -qec "exec $1 <&3 >&4 2>&5 3<&- 4>&- 5>&-" /dev/null </dev/null >/dev/null 2>&1
+        exec script -qec "{ $1; } <&3 >&4 2>&5 3<&- 4>&- 5>&-" /dev/null </dev/null >/dev/null 2>&1
         """;
 
     /// <summary>
@@ -47,12 +44,16 @@ internal static class TerminalLifeline
     /// standard input.
     /// </summary>
     public static IReadOnlyList<string> RunOnTerminal(IReadOnlyList<string> arguments) =>
-        ["sh", "-c", ConversationScript, "zabbixdr", ShellQuoting.Quote(arguments)];
+        Through(ConversationScript, arguments);
 
     /// <summary>
     /// The vector that runs <paramref name="arguments"/>, which begin with sudo, for as long as standard input stays
     /// open.
     /// </summary>
-    public static IReadOnlyList<string> Attach(IReadOnlyList<string> arguments) =>
-        ["sh", "-c", Script, "zabbixdr", ShellQuoting.Quote(arguments)];
+    public static IReadOnlyList<string> Attach(IReadOnlyList<string> arguments) => Through(Script, arguments);
+
+    private static string[] Through(string script, IReadOnlyList<string> arguments) =>
+    [
+        "sh", "-c", Decoding, "zabbixdr", "sh", "-c", script, "zabbixdr", $"{ShellQuoting.Quote(arguments)}; {Encoding}",
+    ];
 }

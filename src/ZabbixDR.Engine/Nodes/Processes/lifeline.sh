@@ -1,6 +1,7 @@
 # shellcheck shell=dash
 # Runs a command until it ends or standard input closes.
-export LC_ALL=C TZ=UTC
+# In bash, TMOUT would end the `read` below as if the input had closed.
+unset TMOUT
 command -v "$1" >/dev/null || { echo "$1: not found" >&2; exit 127; }
 exec 3<&0 </dev/null
 # The watcher is a child of init, not of the command. It waits with the shell's builtin `read`: no extra process. It

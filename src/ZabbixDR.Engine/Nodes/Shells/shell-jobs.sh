@@ -1,6 +1,5 @@
 # shellcheck shell=dash
 # The first input of a shell that runs many commands at once. Each request defines `job`, and starts `run ID`.
-export LC_ALL=C TZ=UTC
 # pgBackRest may start an ssh. On sudo's terminal, that would ask for a password, and wait for ever.
 export SSH_ASKPASS_REQUIRE=force SSH_ASKPASS=/bin/false
 exec 3>&1

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
+using ZabbixDR.Engine.Nodes.Files;
+using ZabbixDR.Engine.Nodes.Processes;
 
 namespace ZabbixDR.Engine.Nodes.Ssh;
 
@@ -18,6 +20,8 @@ internal sealed class StartLine
 
     // The full path, since a login shell may have an alias for sh, or another PATH.
     private const string Reader = """exec /bin/sh -c 'eval "$(printf %b "$@")"' zabbixdr""";
+
+    private static readonly string s_preparation = $"{PlainEnvironment.Script}\n{NodeScript.Read("own-streams.sh")}";
 
     /// <summary>Creates the line with a new mark.</summary>
     /// <param name="arguments">The program and its arguments.</param>
@@ -42,11 +46,11 @@ internal sealed class StartLine
     public bool FitsInPacket => Encoding.UTF8.GetByteCount(Text) <= LongestLine;
 
     // The script contains the mark in two halves: a login shell with `set -v` or `set -x` prints this line, which must
-    // not look like the mark. The script resets the folder and umask of the login. If the connection is already closed,
-    // `echo` fails and the command does not run.
+    // not look like the mark. If the connection is already closed, `echo` fails and the command does not run. Where the
+    // login has joined both outputs, warnings would become a part of the answer.
     private static string Script(string mark, IReadOnlyList<string> arguments) =>
-        $"m={mark[..16]}; m=${{m}}{mark[16..]}; echo ${{m}}2 >&2; echo ${{m}}1 || exit;"
-        + $" cd /; umask 022; exec {ShellQuoting.Quote(arguments)}";
+        $"{s_preparation}\nm={mark[..16]}; m=${{m}}{mark[16..]}; echo ${{m}}2 >&2; echo ${{m}}1 || exit;"
+        + $" [ /dev/fd/1 -ef /dev/fd/2 ] && exec 2>/dev/null; cd /; exec {ShellQuoting.Quote(arguments)}";
 
     private static string Words(string script)
     {

@@ -31,6 +31,37 @@ public sealed class StartLineTests : IDisposable
         await HandsOnAsync("bash", ".bashrc", "exec 2>&1; echo both");
     }
 
+    [ProgramFact("bash", "bash")]
+    public async Task No_variable_function_or_job_of_the_login_changes_the_answer()
+    {
+        string[] startups =
+        [
+            "declare -rx TMOUT=1", "export BLOCK_SIZE=human-readable QUOTING_STYLE=c", "set -x; export SHELLOPTS",
+            "ls() { echo no; }; export -f ls", "(sleep 0.5; echo late) &", "export CDPATH=/",
+        ];
+        foreach (var startup in startups)
+        {
+            await File.WriteAllTextAsync(Path.Combine(_home, ".bashrc"), startup + "\n");
+            var line = new StartLine(["bash", "--norc", "-c", "cd etc; ls -d /; echo ${TMOUT-none}"]);
+
+            var (output, error, _) = await RunAsync(
+                "bash", ["-c", line.Text.Replace("exec /bin/sh", "exec -a sh bash", StringComparison.Ordinal)], line);
+
+            Assert.Equal((startup, "/\nnone\n", ""), (startup, await ReadAsync(output), await ReadAsync(error)));
+        }
+    }
+
+    [Fact]
+    public async Task A_login_that_takes_the_input_away_runs_no_command()
+    {
+        var line = new StartLine(["cat"]);
+
+        var (output, error, exitCode) = await RunAsync("sh", ["-c", $"exec </dev/null; {line.Text}"], line);
+
+        Assert.Equal((false, 1), (await output.Begun, exitCode));
+        Assert.Contains("standard input", error.Preamble, StringComparison.Ordinal);
+    }
+
     [ProgramFact("dash", "dash")]
     public Task Dash_does() => HandsOnAsync("dash", null, "");
 
@@ -54,7 +85,7 @@ public sealed class StartLineTests : IDisposable
     }
 
     [Theory]
-    [InlineData('a', 67_000, true)]
+    [InlineData('a', 66_000, true)]
     [InlineData('a', 69_000, false)]
     [InlineData('é', 35_000, false)]
     [InlineData('!', 14_000, false)]
@@ -92,7 +123,7 @@ public sealed class StartLineTests : IDisposable
         var fields = (await ReadAsync(output)).Split('\0');
         Assert.Equal((true, 7), (await output.Begun, exitCode));
         Assert.Equal(arguments, fields[..^1]);
-        Assert.Equal("/ 0022", fields[^1].Replace("error", "", StringComparison.Ordinal));
+        Assert.Equal("/ 0022", fields[^1]);
         Assert.Equal(startup.Contains("2>&1", StringComparison.Ordinal) ? "" : "error", await ReadAsync(error));
     }
 
