@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Etcd;
 using ZabbixDR.Engine.Patroni.Config;
+using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Observation;
 
@@ -25,9 +26,6 @@ internal static class PatroniEtcdLogin
             : Task.FromResult<string?>(null);
 
     // The user may be limited to its prefix. An outdated topology would then get a refusal from a healthy etcd.
-    private static string FolderOf(PatroniFile file, PatroniSettings settings)
-    {
-        var path = $"{file.Namespace ?? "service"}/{file.Scope ?? settings.Scope}";
-        return $"/{string.Join('/', path.Split('/', StringSplitOptions.RemoveEmptyEntries))}";
-    }
+    private static string FolderOf(PatroniFile file, PatroniSettings settings) =>
+        PatroniFolder.Of(file.Namespace, file.Scope ?? settings.Scope);
 }

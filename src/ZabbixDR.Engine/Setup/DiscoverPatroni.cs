@@ -76,7 +76,7 @@ internal sealed partial class DiscoverPatroni(DiscoveredDeployment found, Patron
             ?? patroni.Text(Rest, "auth")?.Split(':')[0];
         return defaults with
         {
-            Namespace = patroni.File.Namespace ?? defaults.Namespace,
+            Namespace = PatroniFolder.OfNamespace(patroni.File.Namespace),
             ConfigFile = patroni.Path,
             RestPort = patroni.File.RestPort ?? defaults.RestPort,
             RestUser = login,

@@ -51,7 +51,7 @@ internal static partial class PatroniSettingsOfNode
         static Setting Set(string key, Agreement subject, string expected, string? value) =>
             Setting.OfKey(key, subject, expected, value) with { IsTolerated = value is null };
 
-        static string Prefix(string? text) => $"/{(text ?? "service").Trim('/')}".TrimEnd('/');
+        static string Prefix(string? text) => PatroniFolder.OfNamespace(text);
     }
 
     /// <summary>The passwords. The function gives a secret of the topology, or null if it is not known.</summary>
