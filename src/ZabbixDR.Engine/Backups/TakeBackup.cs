@@ -121,7 +121,16 @@ public sealed class TakeBackup
         var client = _deployment.PgBackRest.AtMost(_request.TimeLimit);
         var changing = await _deployment.Nodes.ChangingAsync(Node, permit, cancellation).ConfigureAwait(false);
         var node = await SharedNode.OfAsync(changing, cancellation).ConfigureAwait(false);
-        var label = await client.WorkOn(node).BackUpAsync(WithoutExpiry, progress, messages, cancellation)
+        var dead = await BackupConnections
+            .FindDeadAsync(_deployment, Node, Node.Name == _primary.Node.Name, messages, cancellation)
+            .ConfigureAwait(false);
+        foreach (var (server, failure, _) in dead)
+        {
+            messages?.Report(new(IsWarning: true, $"This backup does not wait for {server.Host}: {failure}"));
+        }
+
+        var request = WithoutExpiry with { SkippedServers = [.. dead.Select(one => one.Server.Number)] };
+        var label = await client.WorkOn(node).BackUpAsync(request, progress, messages, cancellation)
             .ConfigureAwait(false);
         progress?.Report(new OperationProgress($"Reading back {label}", 1));
         var backup = await client.ProveAsync(node, label, _request.Repository, cancellation).ConfigureAwait(false);

@@ -18,6 +18,7 @@ public static class ReadinessChecks
         new RestoreProven(),
         new LockFree(),
         new BackupExists(),
+        new RepositoryHostConnections(),
         new BackupAge(),
         new FullBackupAge(),
         new BackupPageErrors(),

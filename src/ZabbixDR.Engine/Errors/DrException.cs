@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Runtime.CompilerServices;
 
 namespace ZabbixDR.Engine;
@@ -55,6 +56,10 @@ public sealed class DrException : Exception
     /// <summary>Whether a time limit has ended, also one to connect to a service.</summary>
     internal bool IsLate =>
         Kind == DrErrorKind.Timeout || InnerException is TimeoutException or DrException { IsLate: true };
+
+    /// <summary>Whether the same question may get an answer later. 55P03 is PostgreSQL's lock_timeout.</summary>
+    internal bool IsUnanswered => IsLate || Kind is DrErrorKind.Unreachable or DrErrorKind.Busy
+        || InnerException is DbException { SqlState: "55P03" };
 
     /// <summary>Whether this machine or a jump host has failed, before the node itself was tried.</summary>
     internal bool IsOfRoute { get; private set; }
@@ -140,6 +145,17 @@ public sealed class DrException : Exception
         {
             return (null, failure);
         }
+    }
+
+    /// <summary>
+    /// Reads something that may be missing, damaged or forbidden, and is then null. A late or lost answer proves none
+    /// of that, so it is thrown.
+    /// </summary>
+    internal static async Task<T?> UnlessAbsentAsync<T>(Func<Task<T>> read)
+        where T : class?
+    {
+        var (value, failure) = await TryAsync(read).ConfigureAwait(false);
+        return failure is { IsUnanswered: true } ? throw failure : value;
     }
 
     private DrException Copy(string? node, string message, string remedy) =>

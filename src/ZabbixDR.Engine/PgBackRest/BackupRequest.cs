@@ -33,6 +33,9 @@ public sealed record BackupRequest(PgBackRestBackupType Type, int? Repository, T
     /// <summary>True to read all files from the primary, even if the configuration has backup-standby.</summary>
     public bool IsFromPrimary { get; init; }
 
+    /// <summary>The servers that pgBackRest must not wait for, by the N of their options pgN-*.</summary>
+    internal IReadOnlyList<int> SkippedServers { get; init; } = [];
+
     /// <summary>
     /// The run that makes the backup, written to the set as <see cref="RunAnnotation"/> (pgBackRest 2.41); null for
     /// none.

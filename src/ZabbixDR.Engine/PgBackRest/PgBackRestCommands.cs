@@ -40,7 +40,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     /// <summary>
     /// Whether pgBackRest also reads the included files if <see cref="ConfigFile"/> is set. Without it, it always does.
     /// </summary>
-    private bool IncludesFolder { get; init; }
+    public bool IncludesFolder { get; init; }
 
     /// <summary>Takes a backup.</summary>
     public ChangingCommand Backup(BackupRequest request) => new(
@@ -52,6 +52,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
             $"--type={Name(request.Type)}",
             .. request.KeepsAll ? s_keepAll : [],
             .. request.IsFromPrimary ? s_fromPrimary : [],
+            .. request.SkippedServers.SelectMany(ServerEntry.Skipping),
             .. request.Run is { } run ? new[] { $"--annotation={BackupRequest.RunAnnotation}={run}" } : [],
             "--log-level-console=detail",
             "--log-level-stderr=off",
@@ -184,9 +185,30 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         return Change(archiveTimeout + TimeSpan.FromMinutes(1), [$"--stanza={Stanza}", timeout, .. Quiet, "check"]);
     }
 
+    /// <summary>
+    /// Connects to one server as a backup does. <c>check</c> takes no lock, and would switch a WAL segment only after it
+    /// has read the repositories. So it gets a first repository that cannot exist, and always ends with an error.
+    /// </summary>
+    /// <param name="text">The configuration.</param>
+    /// <param name="server">The number of the server in it.</param>
+    /// <param name="options">Further options.</param>
+    public ObservingCommand TryServer(ConfigurationText text, int server, string[] options)
+    {
+        var repository = $"repo{PgBackRestFile.Parse($"{text}", Stanza).Repositories.Min()}";
+        var others = ServerEntry.In(text, Stanza).Select(entry => entry.Number).Where(number => number != server);
+        string[] arguments =
+        [
+            $"--stanza={Stanza}", "--log-level-console=off", "--log-level-stderr=warn", "--log-level-file=off",
+            "--io-timeout=3", "--no-archive-check", $"--reset-{repository}-host", $"--{repository}-type=posix",
+            $"--{repository}-path={ServerConnection.NoRepository}", .. others.SelectMany(ServerEntry.Skipping),
+            .. options, "check",
+        ];
+        return Query(null, arguments, TimeSpan.FromSeconds(20)) with { Title = $"pgbackrest check for pg{server}" };
+    }
+
     /// <summary>Lists the stanzas of a repository: the folders under <c>backup</c>.</summary>
     public ObservingCommand Stanzas(int? repository) =>
-        Query(Question("stanzas", repository), [.. Repository(repository), .. Quiet, "repo-ls", "backup"]);
+        Query(Question("stanzas", repository), [.. Files(repository), .. Quiet, "repo-ls", "backup"]);
 
     /// <summary>Asks the archive for a file that it never has, as a promotion does. The exit code is then 1.</summary>
     public ObservingCommand ProbeArchive(int repository) =>
@@ -205,13 +227,13 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     public ObservingCommand ListArchive(int repository, TimeSpan timeLimit) =>
         Query(
             Question("archive", Stanza, repository),
-            [.. Repository(repository), "--recurse", "--output=json", .. Quiet, "repo-ls", $"archive/{Stanza}"],
+            [.. Files(repository), "--recurse", "--output=json", .. Quiet, "repo-ls", $"archive/{Stanza}"],
             timeLimit);
 
     /// <summary>Lists the manifests and info files of the stanza's sets in a repository.</summary>
     public ObservingCommand ListManifests(int repository, TimeSpan timeLimit)
     {
-        string[] options = [.. Repository(repository), "--recurse", ManifestFilter, "--output=json", .. Quiet];
+        string[] options = [.. Files(repository), "--recurse", ManifestFilter, "--output=json", .. Quiet];
         return Query(Question("manifests", Stanza, repository), [.. options, "repo-ls", $"backup/{Stanza}"], timeLimit);
     }
 
@@ -222,7 +244,8 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     public ObservingCommand ReadSetLine(int repository, string label) => new(
         "sh",
         "-c",
-        $"{CommandLine([.. Config, .. Quiet])} --repo=\"$1\" repo-get \"$3\" | grep -F -m 1 -e \"$2=\"",
+        $"{CommandLine([.. Config, .. Files(null), .. Quiet])} --repo=\"$1\" repo-get \"$3\""
+        + " | grep -F -m 1 -e \"$2=\"",
         "sh",
         repository.ToString(CultureInfo.InvariantCulture),
         label,
@@ -239,7 +262,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     public ObservingCommand ReadHistory(int repository, string archive, int timeline) =>
         Query(
             Question("history", Stanza, repository, archive, $"{timeline:X8}"),
-            [.. Repository(repository), .. Quiet, "repo-get", $"archive/{Stanza}/{archive}/{timeline:X8}.history"]);
+            [.. Files(repository), .. Quiet, "repo-get", $"archive/{Stanza}/{archive}/{timeline:X8}.history"]);
 
     /// <summary>
     /// Searches a WAL segment of the archive. WAL contains all data of the database, so the node reads the segment and
@@ -327,7 +350,7 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
     public ObservingCommand ListSegments(int repository, string archive, string folder) =>
         Query(
             null,
-            [.. Repository(repository), "--output=json", .. Quiet, "repo-ls", $"archive/{Stanza}/{archive}/{folder}"]);
+            [.. Files(repository), "--output=json", .. Quiet, "repo-ls", $"archive/{Stanza}/{archive}/{folder}"]);
 
     // Standard output carries only the answer, standard error the warnings and errors.
     private static string[] Quiet => ["--log-level-console=off", "--log-level-stderr=warn", ShortWait];
@@ -339,6 +362,10 @@ internal sealed record PgBackRestCommands(string Stanza, string User, string? Co
         (_, false) => [$"--config={ConfigFile}"],
         _ => [$"--config={ConfigFile}", $"--config-include-path={PgBackRestSources.Folder}"],
     };
+
+    // The commands on files work without a stanza. But then they miss the options of its section, and a TLS server that
+    // grants only this stanza refuses them.
+    private string[] Files(int? repository) => [$"--stanza={Stanza}", .. Repository(repository)];
 
     private string[] Expiry(ExpireRequest request) =>
     [

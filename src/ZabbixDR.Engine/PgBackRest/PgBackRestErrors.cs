@@ -19,8 +19,12 @@ internal static partial class PgBackRestErrors
         "The passphrase in the node's pgBackRest configuration (repoN-cipher-pass) is not the one of the repository.";
 
     private const string CheckCertificates =
-        "TLS to the repository fails. Check that the file of repoN-storage-ca-file is on the node, "
-        + "and that it has the CA of the server's certificate.";
+        "TLS to the repository fails. Check that the file of repoN-storage-ca-file or repoN-host-ca-file is on the "
+        + "node, that it has the CA of the server's certificate, and that this certificate has the server's name.";
+
+    private const string CheckGrant =
+        "pgBackRest's TLS server does not grant this. On that host, tls-server-auth must have the CN of the client's "
+        + "certificate with the stanza, or with * to list all stanzas. Restart the server after a change.";
 
     private const string MountAgain =
         "The file server has replaced the export. Run Dismount-PgBackRestRepository, then Mount-PgBackRestRepository.";
@@ -40,6 +44,7 @@ internal static partial class PgBackRestErrors
         _ when Has(text, "[13] Permission denied") => FileAccessRefused(node, command, code, text),
         FailureExplainer.LockNotAcquired when Has(text, "Permission denied") =>
             FileAccessRefused(node, command, code, text),
+        27 or 56 when ServerConnection.IsBrokenIn(text) => ServerConnectionFailed(node, Running(command), text),
         _ when IsOfTls(text) => RepositoryTlsFailed(node, command, code, text),
         27 or 56 when Has(text, "DbConnectError") => DatabaseNotReached(node, command, code, text),
         27 or 56 when Has(text, "primary") => NotOnPrimary(node, command, code, text),
@@ -124,6 +129,7 @@ internal static partial class PgBackRestErrors
     {
         var (kind, remedy) = message switch
         {
+            _ when IsNotGranted(message) => (DrErrorKind.Permission, CheckGrant),
             _ when IsOfTls(message) => (DrErrorKind.Remote, CheckCertificates),
             _ when Has(message, "Stale file handle") => (DrErrorKind.Remote, MountAgain),
             _ when IsUndeciphered(message) => (DrErrorKind.Authentication, CheckPassphrase),
@@ -286,7 +292,33 @@ internal static partial class PgBackRestErrors
     private static DrException PgBackRestFailed(string node, NodeCommand command, int code, string text) =>
         DrException.Of(
             DrErrorKind.Remote, node, Running(command), Back(code, text),
-            "The message is from pgBackRest. Its log on the node has more details, by default in /var/log/pgbackrest.");
+            IsNotGranted(text)
+                ? CheckGrant
+                : "The message is from pgBackRest. Its log on the node has more details, by default in "
+                  + "/var/log/pgbackrest.");
+
+    /// <error>pgBackRest cannot connect from one host to a PostgreSQL host, over TLS or SSH.</error>
+    public static DrException ServerConnectionFailed(string node, string tried, string text) =>
+        DrException.Of(DrErrorKind.Precondition, node, tried, Printable(text), ConnectionRemedy(text));
+
+    /// <summary>What cures pgBackRest's warning that it cannot use a server.</summary>
+    public static string ConnectionRemedy(string text) => text switch
+    {
+        _ when IsNotGranted(text) => CheckGrant,
+        _ when IsOfTls(text) || Has(text, "CryptoError") || Has(text, "TLS error") =>
+            "pgN-host must be a name in the server's certificate. Check also the CA and the dates of the certificates "
+            + "on both hosts, and restart pgBackRest's server after a change.",
+        _ when Has(text, "HostConnectError") =>
+            "On the PostgreSQL host, enable and start the unit that runs pgbackrest server. If it runs, check "
+            + "pgN-host, tls-server-address and the firewall (port 8432 by default).",
+        _ when Has(text, "for greeting key") => "Install the same version of pgBackRest on both hosts.",
+        _ when Has(text, "raised from remote") =>
+            "Check pgN-path, pgN-port and pgN-socket-path, and pgBackRest's configuration on the PostgreSQL host.",
+        _ => "Over SSH, pgBackRest's user must log in as pgN-host-user without a question, and that login must print "
+            + "nothing. For TLS, set pgN-host-type and the certificates. Check also the firewall.",
+    };
+
+    private static bool IsNotGranted(string text) => Has(text, "tls protocol") && Has(text, "access denied");
 
     /// <summary>
     /// Whether files are missing that every repository has. Then its storage is missing, or another storage is mounted.

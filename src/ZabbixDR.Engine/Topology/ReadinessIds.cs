@@ -13,6 +13,7 @@ internal static class ReadinessIds
         // What loses data.
         "topology.current",
         "repository.shared", "cluster.checksum-failures", "backup.page-errors", "cluster.collation",
+        "backup.connections",
         "stanza.status", "archiver.status", "stanza.wal", "archiver.room", "backup.exists", "backup.full-age",
         "backup.age", "recovery.window", "schedule.verify",
 

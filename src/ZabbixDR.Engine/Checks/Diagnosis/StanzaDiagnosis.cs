@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Backups;
+using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Observation;
@@ -16,6 +17,7 @@ namespace ZabbixDR.Engine.Checks.Diagnosis;
 /// <check id="stanza.configuration-missing">The node has no pgBackRest configuration.</check>
 /// <check id="stanza.configuration-refused">pgBackRest rejects its configuration.</check>
 /// <check id="stanza.configuration-unreadable">pgBackRest's configuration cannot be read.</check>
+/// <check id="stanza.connection-failed">pgBackRest on a repository host cannot connect to a server.</check>
 /// <check id="stanza.damaged">The stanza has no readable backup.info.</check>
 /// <check id="stanza.data-directory-differs">pg1-path is not the data directory of the server.</check>
 /// <check id="stanza.denied">Access to the stanza in the repository is denied.</check>
@@ -56,7 +58,18 @@ internal sealed class StanzaDiagnosis : ICheck
             context.Servers,
             async (node, stop) => [await CheckNodeAsync(context, node, stop).ConfigureAwait(false)],
             cancellation).ConfigureAwait(false);
-        return [.. ofNodes, .. await CheckRepositoriesAsync(context, cancellation).ConfigureAwait(false)];
+        var ofHosts = await CheckConnectionsAsync(context, cancellation).ConfigureAwait(false);
+        return [.. ofNodes, .. ofHosts, .. await CheckRepositoriesAsync(context, cancellation).ConfigureAwait(false)];
+    }
+
+    private async Task<IEnumerable<DrCheck>> CheckConnectionsAsync(CheckContext context, CancellationToken cancellation)
+    {
+        var check = new RepositoryHostConnections();
+        var results = check.NotApplicable(context.Deployment.Topology) is null
+            ? await check.RunAsync(context, cancellation).ConfigureAwait(false)
+            : [];
+        return results.Where(one => one.Status != CheckStatus.Pass)
+            .Select(one => one with { Id = one.Status == CheckStatus.Error ? Id : $"{Id}.connection-failed" });
     }
 
     private async Task<DrCheck> CheckNodeAsync(CheckContext context, INode node, CancellationToken cancellation)

@@ -30,7 +30,8 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         "recovery.data-directory", "recovery.etcd-quorum", "recovery.failover", "repository.protection",
         "cluster.rewind", "patroni.login", "patroni.replica-method", "etcd.certificate", "cluster.logins",
         "patroni.connections", "etcd.peers", "service.certificates", "service.programs", "service.configuration",
-        "zabbix.load-balancer", .. s_partlyOwn,
+        "zabbix.load-balancer",
+        "backup.connections", .. s_partlyOwn,
     ];
 
     /// <summary>The ids of the checks in a record.</summary>

@@ -118,14 +118,15 @@ internal sealed class ClusterLogins : LoginCheck
     {
         var config = await PgBackRestOnNode.ReadAsync(deployment, node, cancellation).ConfigureAwait(false);
         var (stanza, postgres) = (deployment.PgBackRest.Stanza, state.Topology.Postgres!);
-        var options = PgBackRestServers.Options(config.Text, stanza);
+        var servers = await BackupConnections.FindServersAsync(deployment, node, config.Text, cancellation)
+            .ConfigureAwait(false);
         var trials =
-            from name in options.Keys
-            where name.Split('-') is [_, "path"]
-            let prefix = name.Split('-')[0]
-            let host = Option(prefix, "host")
-            where host is not null || node.Definition.Roles.Contains(NodeRole.Postgres)
-            let server = host is null ? state.Server(node.Name) : PgBackRestServers.At(state, host)
+            from one in servers
+            let prefix = $"pg{one.Entry.Number}"
+            let host = one.Entry.Host
+            where host is not null || one.Node is not null
+            let server = state.Servers.FirstOrDefault(
+                own => one.Node is null ? state.Node(own.Name).IsCalled(host!) : own.Name == one.Node.Name)
             select server is null
                 ? Task.FromResult(Trial(host!) with { Down = $"{prefix}-host names no server of the topology file" })
                 : TryAsync(prefix, server, isRemote: host is not null);
@@ -134,7 +135,7 @@ internal sealed class ClusterLogins : LoginCheck
             ? results
             : [Trial(node.Name) with { Result = new(LoginOutcome.Refused, $"[{stanza}] has no pg1-path") }];
 
-        string? Option(string prefix, string name) => options.GetValueOrDefault($"{prefix}-{name}");
+        string? Option(string prefix, string name) => config.Text.Find(stanza, $"{prefix}-{name}");
 
         LoginTrial Trial(string server) => new(
             $"pgBackRest's login to PostgreSQL on {server}",

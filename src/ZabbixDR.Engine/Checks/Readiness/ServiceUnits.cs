@@ -1,7 +1,10 @@
+using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Checks.Trials;
+using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
@@ -22,8 +25,9 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
 
     public override string Title => "Each service starts after a reboot";
 
-    public override string Tries => "Asks systemd on each node whether the units of Patroni, etcd, PgBouncer and the "
-        + "Zabbix server can be loaded, and are enabled. With several Zabbix servers, reads their restart policy.";
+    public override string Tries => "Asks systemd on each node whether the units of Patroni, etcd, PgBouncer, "
+        + "pgBackRest's TLS server and the Zabbix server can be loaded, and are enabled. "
+        + "With several Zabbix servers, reads their restart policy.";
 
     public override StateParts Parts => StateParts.Nodes;
 
@@ -38,10 +42,15 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
         var topology = state.Topology;
         var paths = new NodePaths(topology, PlatformLayout.Debian);
         var haUnit = topology.NodesWith(NodeRole.ZabbixServer).Skip(1).Any() ? paths.ZabbixServerUnit : null;
-        var nodes = context.Deployment.Nodes.All.Where(node => UnitsOf(node).Length > 0);
+        var nodes = context.Deployment.Nodes.All.Where(node => UnitsOf(node).Length > 0 || MayServe(node));
         return NodeTrials.OnEachAsync<UnitEnablement[]>(state, nodes, "the units", async node =>
         {
-            var units = UnitsOf(node);
+            string[] units = [.. UnitsOf(node), .. await TlsServerAsync(node).ConfigureAwait(false)];
+            if (units.Length == 0)
+            {
+                return [];
+            }
+
             var shown = await UnitProperties.ReadAsync(node, units, "LoadState,UnitFileState,Restart", cancellation)
                 .ConfigureAwait(false);
             return [.. units.Zip(shown, (unit, own) => new UnitEnablement(unit, own["LoadState"], own["UnitFileState"])
@@ -49,6 +58,20 @@ internal sealed class ServiceUnits : Check<NodeFact<UnitEnablement[]>[]>
                 HaRestart = unit == haUnit ? own["Restart"] : null,
             })];
         });
+
+        bool MayServe(INode node) => RepositoryHost.Works(topology, node.Definition)
+            && topology.Nodes.Any(one => RepositoryHost.IsHost(topology, one));
+
+        async Task<string[]> TlsServerAsync(INode node)
+        {
+            var own = !MayServe(node) ? null : await DrException
+                .UnlessAbsentAsync(() => PgBackRestOnNode.ReadAsync(context.Deployment, node, cancellation))
+                .ConfigureAwait(false);
+            return own?.Text.Options.Any(option => option.Name == "tls-server-auth") is true
+                && await TlsServerUnits.FindAsync(node, cancellation).ConfigureAwait(false) is { } unit
+                ? [unit["Id"]]
+                : [];
+        }
 
         // The units have the same names on each platform.
         string[] UnitsOf(INode node) =>

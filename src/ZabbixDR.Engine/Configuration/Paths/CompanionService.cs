@@ -23,6 +23,7 @@ internal sealed record CompanionService(string Unit, string? Settings = null)
         new("chronyd.service"),
         new("cron.service"),
         new("crond.service"),
+        new("pgbackrest.service"),
         new(PoolerUnit(topology), "/etc/pgbouncer"),
         new("haproxy.service", "/etc/haproxy"),
         new("php*fpm.service"),

@@ -77,6 +77,15 @@ internal sealed class ConfigurationReader(PgBackRestCommands commands, INode nod
         return [.. document.Repo.Select(TrialOf)];
     }
 
+    /// <summary>The same node with a configuration file that is not in use yet.</summary>
+    public ConfigurationReader With(string configFile, bool withIncluded) =>
+        new(commands with { ConfigFile = configFile, IncludesFolder = withIncluded }, node);
+
+    /// <inheritdoc cref="ServerConnection.TryAsync"/>
+    public Task<ServerConnection> TryServerAsync(
+        ConfigurationText text, ServerEntry server, CancellationToken cancellation, params string[] options) =>
+        ServerConnection.TryAsync(node, commands.TryServer(text, server.Number, options), server, cancellation);
+
     private RepositoryTrial TrialOf(InfoDocument.RepositoryPart repository)
     {
         var (name, stanza) = (node.Name, commands.Stanza);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ZabbixDR.Engine.PgBackRest.Config;
 
 namespace ZabbixDR.Engine.PgBackRest.Output;
 
@@ -17,6 +18,7 @@ internal sealed partial class BackupConsole
     private readonly IProgress<OperationMessage>? _messages;
     private ConsoleLine? _open;
     private string? _repositoryWarning;
+    private string _serverWarnings = "";
     private DateTimeOffset? _copyingSince;
     private long _files;
     private double _bytes;
@@ -35,6 +37,8 @@ internal sealed partial class BackupConsole
 
     /// <summary>The error that ended the command, with its hints; null if there was none.</summary>
     public string? Error { get; private set; }
+
+    public string? LastWarning { get; private set; }
 
     /// <summary>The error in pgBackRest's standard error; the whole text if it contains no error line.</summary>
     public static string ErrorIn(string standardError)
@@ -76,8 +80,15 @@ internal sealed partial class BackupConsole
     /// <summary>Completes the last message. Call this after the last line.</summary>
     public void Finish()
     {
+        if (_open is { Level: "WARN" } && ServerEntry.IsSkippedIn(_open.Text))
+        {
+            _open = null;
+        }
+
         if (_open is { Level: "WARN" })
         {
+            LastWarning = _open.Text.Split('\n')[0].TrimEnd();
+            _serverWarnings += ServerConnection.IsBrokenIn(LastWarning) ? $"{LastWarning}. " : "";
             _repositoryWarning = UnreadRepository().IsMatch(_open.Text) ? _open.Text : _repositoryWarning;
             _messages?.Report(new OperationMessage(true, PgBackRestErrors.Printable(_open.Text)));
         }
@@ -85,7 +96,8 @@ internal sealed partial class BackupConsole
         {
             // If pgBackRest cannot read a repository, it only warns, and then reports the backup set as invalid
             // (src/command/restore/restore.c).
-            var text = _open.Text;
+            // Likewise, the reason why it finds no database is only in a warning.
+            var text = _open.Code is 27 or 56 ? _serverWarnings + _open.Text : _open.Text;
             var isAboutSet = text.Contains("backup set", StringComparison.Ordinal);
             Error ??= isAboutSet && _repositoryWarning is not null
                 ? $"{_repositoryWarning}{Environment.NewLine}{text}"

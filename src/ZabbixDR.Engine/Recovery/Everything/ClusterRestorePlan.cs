@@ -131,6 +131,7 @@ public static class ClusterRestorePlan
                 .. facts.SystemSettings.Select(host => ApplySystemSettings.OnNewHost(host.Node, host.Settings, run)),
                 .. facts.Members.SelectMany(DataOnNewHost.MoveAside),
                 .. Start(node => !node.Definition.Roles.Contains(NodeRole.Postgres)),
+                .. StartTlsServers(),
                 .. facts.Members.Select(member => JoinMember.Found(member, cluster)),
                 .. facts.Replicas.Prepend(target).SelectMany(server => ClearData(server, facts, postgres.User)),
             ]),
@@ -188,7 +189,14 @@ public static class ClusterRestorePlan
 
         // The unit of a pooler may require that of Patroni.
         IEnumerable<DrPlanStep?> Start(Func<INode, bool> isNow) => facts.Services.Where(host => isNow(host.Node))
-            .Select(host => StartServices.Plan(host.Node, host.Units, run));
+            .Select(host => StartServices.Plan(host.Node, [.. host.Units.Where(unit => !IsTlsServer(unit))], run));
+
+        // The restore and the backup connect to pgBackRest on other hosts, also on those of the replicas.
+        IEnumerable<DrPlanStep?> StartTlsServers() => facts.Services
+            .Select(host => StartServices.Plan(host.Node, [.. host.Units.Where(IsTlsServer)], run))
+            .Select(step => step is null ? null : step with { Id = $"pgbackrest-{step.Node}" });
+
+        static bool IsTlsServer(string unit) => unit.Contains("backrest", StringComparison.OrdinalIgnoreCase);
     }
 
     private static IEnumerable<string> LeftOfEtcd(ClusterToRestore facts)

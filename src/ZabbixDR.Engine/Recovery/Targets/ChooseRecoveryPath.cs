@@ -164,9 +164,13 @@ internal sealed class ChooseRecoveryPath(RecoveryWindows windows, RecoverySearch
             "Take a full backup, or archive the file from the primary, as PostgreSQL's user: pgbackrest "
                 + $"--stanza={earlier.Stanza} archive-push DATA/pg_wal/{timeline:X8}.history. {OtherTimeline}");
 
-    private RecoveryVerdict NoSet() => Refused(search.Set is null
-        ? "there is no backup set with all the WAL that it needs"
-        : $"the backup set {search.Set} does not exist, or WAL that it needs is missing");
+    private RecoveryVerdict NoSet() => (windows.Failures, search.Set) switch
+    {
+        ([{ Kind: not DrErrorKind.NotFound }, ..], _) =>
+            Refused("a repository could not be read, so it is not known whether it has a backup"),
+        (_, null) => Refused("there is no backup set with all the WAL that it needs"),
+        _ => Refused($"the backup set {search.Set} does not exist, or WAL that it needs is missing"),
+    };
 
     private static string Names(IEnumerable<PgRecoveryWindow> windows) =>
         string.Join(", ", windows.GroupBy(window => window.Timeline).OrderBy(timeline => timeline.Key).Select(Name));

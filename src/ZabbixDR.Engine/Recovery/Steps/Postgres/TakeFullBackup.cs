@@ -1,6 +1,8 @@
+using ZabbixDR.Engine.Backups;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Units;
 using ZabbixDR.Engine.PgBackRest;
+using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.PgBackRest.Output;
 using ZabbixDR.Engine.PgBackRest.Repository;
 using ZabbixDR.Engine.Runs;
@@ -72,7 +74,10 @@ internal sealed record TakeFullBackup : UnitStep
         var reading = await NodeUnits.FindAsync(Seen, WorkUnit, cancellation).ConfigureAwait(false);
         if (reading.State == UnitState.Running)
         {
-            return StepState.NotDone("it runs");
+            var warning = Read(await NodeUnits.OutputAsync(Seen, WorkUnit, cancellation).ConfigureAwait(false))
+                .LastWarning;
+            return StepState.NotDone(
+                warning is null ? "it runs" : $"it runs, and has warned: {PgBackRestErrors.Printable(warning)}");
         }
 
         // The unit's files are deleted once the set is verified. After that, only the repository shows that the step is
@@ -87,7 +92,9 @@ internal sealed record TakeFullBackup : UnitStep
 
     public override async Task DoAsync(IProgress<OperationMessage>? messages, CancellationToken cancellation)
     {
-        string[] arguments = [.. Command.Skip(1)];
+        var dead = await BackupConnections.FindDeadAsync(Deployment, Seen, Node == Primary, messages, cancellation)
+            .ConfigureAwait(false);
+        string[] arguments = [.. dead.SelectMany(one => ServerEntry.Skipping(one.Server.Number)), .. Command.Skip(1)];
         var request = new UnitRequest(WorkUnit, Command[0], arguments) { User = User };
         var (end, said) = await FollowAsync(request, cancellation).ConfigureAwait(false);
         var console = Read(said);
@@ -162,6 +169,7 @@ internal sealed record TakeFullBackup : UnitStep
             ? " Somebody ran pgbackrest stop. On that host, run as pgBackRest's user: "
                 + $"pgbackrest start; pgbackrest start --stanza={Deployment.PgBackRest.Stanza}."
             : "";
+        start += ServerConnection.IsBrokenIn(said) ? $" {PgBackRestErrors.ConnectionRemedy(said)}" : "";
         var exitCode = end.ExitCode is { } code ? $", exit code {code}" : "";
         return DrException.Of(
             DrErrorKind.Remote,

@@ -20,7 +20,7 @@ internal sealed record StartServices : NodeStep
 
     public required IReadOnlyList<string> Units { get; init; }
 
-    private string Mark => $"{RunJournals.NodeFolder}/{Run}.services";
+    private string Mark => $"{RunJournals.NodeFolder}/{Run}.{Id.Split('-')[0]}";
 
     /// <summary>Plans the step; null if there is no unit. A firewall is left out: it needs a rollback.</summary>
     public static StartServices? Plan(INode node, IReadOnlyList<string> services, string run) =>
