@@ -23,6 +23,7 @@ public sealed class InstallPgBackRestConfiguration
     private readonly NodeFile? _file;
     private readonly ConfigurationText? _old;
     private readonly bool _hasIncluded;
+    private readonly string _included;
     private readonly ConfigurationText _new;
 
     private InstallPgBackRestConfiguration(
@@ -33,6 +34,7 @@ public sealed class InstallPgBackRestConfiguration
         _file = file;
         _old = old;
         _hasIncluded = sources.Included.Count > 0;
+        _included = sources.Elsewhere;
         _new = @new;
         Node = node;
         Path = sources.Path;
@@ -264,6 +266,10 @@ public sealed class InstallPgBackRestConfiguration
                     : RepositoryUnproven(failed.Failure);
             }
 
+            await new ConnectionsOfNewFile(_deployment, Node, path, _hasIncluded).RequireAsync(
+                ConfigurationText.Parse($"{_old}{_included}"),
+                ConfigurationText.Parse($"{_new}{_included}"),
+                cancellation).ConfigureAwait(false);
             return trials;
         }
         catch (DrException failure) when (force && failure.Id != nameof(RepositoryNotOpened))

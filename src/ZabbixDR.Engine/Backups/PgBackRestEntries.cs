@@ -56,7 +56,7 @@ internal static class PgBackRestEntries
             servers.Add(new ConfigurationPlace.Server(other.Definition, user, directory));
         }
 
-        return new ConfigurationPlace(
+        var place = new ConfigurationPlace(
             RepositoryHost.ReachedBy(topology, node.Definition),
             [
                 .. from repository in topology.PgBackRest!.Repositories
@@ -66,6 +66,56 @@ internal static class PgBackRestEntries
                    select new ConfigurationPlace.HostedRepository(repository, host.Definition, user),
             ],
             servers);
+        var own = place.Hosted.Count == 0 && !others.Any() ? null : await DrException
+            .UnlessAbsentAsync(() => PgBackRestOnNode.ReadAsync(deployment, node, cancellation)).ConfigureAwait(false);
+        return own is null ? place : await AsKnownAsync(deployment, node, place, own.Text, cancellation)
+            .ConfigureAwait(false);
+    }
+
+    // A certificate or a known_hosts line has one name of a host, and a server's other options have its number. So the
+    // names and numbers of the file stay, where they mean the right machines.
+    private static async Task<ConfigurationPlace> AsKnownAsync(
+        DeploymentSession deployment,
+        INode node,
+        ConfigurationPlace place,
+        ConfigurationText text,
+        CancellationToken cancellation)
+    {
+        var known = await BackupConnections.FindServersAsync(deployment, node, text, cancellation)
+            .ConfigureAwait(false);
+        var isHost = RepositoryHost.IsHost(deployment.Topology, node.Definition);
+        return place with
+        {
+            Hosted = await Task.WhenAll(place.Hosted.Select(OfHostAsync)).ConfigureAwait(false),
+            Servers = isHost ? Numbered(place.Servers, EntryOf) : place.Servers,
+        };
+
+        ServerEntry? EntryOf(ConfigurationPlace.Server server) =>
+            Array.Find(known, one => one.Node?.Name == (server.Host?.Name ?? node.Name)).Entry;
+
+        async Task<ConfigurationPlace.HostedRepository> OfHostAsync(ConfigurationPlace.HostedRepository hosted)
+        {
+            var (stanza, option) = (deployment.PgBackRest.Stanza, $"repo{hosted.Repository.Number}-host");
+            var name = text.InEffect(stanza, null, option);
+            var meant = name is null ? null : await HostNames
+                .FindAsync(node, name, [deployment.Nodes.Get(hosted.Host.Name)], cancellation).ConfigureAwait(false);
+            var type = text.InEffect(stanza, null, $"{option}-type");
+            return hosted with { KnownAs = meant is null ? null : name, UsesTls = type == "tls" };
+        }
+    }
+
+    /// <summary>A new server takes the first free number. pgBackRest needs a pg1: without one, all start anew.</summary>
+    internal static List<ConfigurationPlace.Server> Numbered(
+        IReadOnlyList<ConfigurationPlace.Server> servers, Func<ConfigurationPlace.Server, ServerEntry?> entryOf)
+    {
+        var taken = servers.Select(server => entryOf(server)?.Number ?? 0);
+        var free = new Queue<int>(Enumerable.Range(1, servers.Count).Except(taken));
+        var numbered = servers.Select(server => server with
+        {
+            KnownAs = entryOf(server)?.Host,
+            Number = entryOf(server)?.Number ?? free.Dequeue(),
+        }).OrderBy(server => server.Number).ToList();
+        return numbered is [{ Number: 1 }, ..] ? numbered : numbered.ConvertAll(one => one with { Number = null });
     }
 
     // Without postgres.dataDirectory in the topology, the directory depends on the node's distribution.

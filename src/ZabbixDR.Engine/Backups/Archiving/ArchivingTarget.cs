@@ -30,7 +30,8 @@ internal sealed partial record ArchivingTarget(string Stanza, TimeSpan? Timeout)
 
     private string Option => ShellQuoting.Quote([$"--stanza={Stanza}"]);
 
-    public bool IsPush(string? command) => Runs(PlainPush(command), "archive-push", "%p");
+    public bool IsPush(string? command) =>
+        Runs(FullPath().Replace(PlainPush(command) ?? "", "%p"), "archive-push", "%p");
 
     /// <summary>Whether an archive_command also has the form that the number of repositories needs.</summary>
     public bool IsWantedPush(string? command) =>
@@ -41,7 +42,8 @@ internal sealed partial record ArchivingTarget(string Stanza, TimeSpan? Timeout)
     {
         var plain = IsPush(command) ? PlainPush(command)! : $"pgbackrest {Option} archive-push \"%p\"";
         return Repositories.Count > 1
-            ? ArchiveCommand.For(PushArguments().Replace(plain, "").Trim(), Stanza, Repositories)
+            ? ArchiveCommand.For(
+                PushArguments().Replace(FullPath().Replace(plain, "%p"), "").Trim(), Stanza, Repositories)
             : plain;
     }
 
@@ -91,6 +93,10 @@ internal sealed partial record ArchivingTarget(string Stanza, TimeSpan? Timeout)
         var call = RestoreCommand.ProgramIn(command) is { } own ? $"{own} archive-get %f %p" : command;
         return Runs(call, "archive-get", "%f", "%p") ? Arguments().Replace(call!, "").Trim() : $"pgbackrest {Option}";
     }
+
+    // pgBackRest takes a segment by its full path too.
+    [GeneratedRegex(@"(?<= [""']?)(/[^ ""']*/)?pg_wal/%f")]
+    private static partial Regex FullPath();
 
     private static string? PlainPush(string? command) =>
         ArchiveCommand.ProgramIn(command) is { } own ? $"{own} archive-push \"%p\"" : command;

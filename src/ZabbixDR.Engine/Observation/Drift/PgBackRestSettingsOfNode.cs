@@ -75,7 +75,8 @@ internal sealed class PgBackRestSettingsOfNode(DrTopology topology, DrTopologyNo
         {
             // Only the repository host knows the path. Another repository host knows nothing of this repository.
             var (stated, actual) = (topology.Nodes.First(one => one.Name == host).Address, file.RepositoryHost);
-            var mayBeAlias = actual is not null && (MayBeSame(actual, stated) || Label(actual) == Label(host));
+            stated = actual is not null && Label(actual) == Label(host) ? actual : stated;
+            var mayBeAlias = actual is not null && MayBeSame(actual, stated);
             return IsServer ? [Part("host", "repository.host", stated, actual) with { IsTolerated = mayBeAlias }] : [];
         }
 

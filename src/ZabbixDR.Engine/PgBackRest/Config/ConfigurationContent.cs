@@ -23,7 +23,8 @@ internal static class ConfigurationContent
         .. place.Own.SelectMany(repository => OfRepository(repository, secret)),
         .. place.Hosted.SelectMany(hosted => OfHosted(hosted, isOnly: settings.OtherRepositories.Count == 0, secret)),
         .. OfOptions(settings.Options, areSeveral: settings.OtherRepositories.Count > 0),
-        .. place.Servers.SelectMany((server, index) => OfServer(settings.Stanza, postgres, server, index + 1)),
+        .. place.Servers.SelectMany(
+            (server, index) => OfServer(settings.Stanza, postgres, server, server.Number ?? index + 1)),
     ];
 
     /// <summary>A new file with these options.</summary>
@@ -47,8 +48,11 @@ internal static class ConfigurationContent
         var (prefix, host) = ($"repo{hosted.Repository.Number}", hosted.Host);
         return
         [
-            new(Global, $"{prefix}-host", host.Address, $"nodes.{host.Name}.address", IsDefault: false),
-            new(Global, $"{prefix}-host-user", hosted.User, "pgbackrest.hostUser", IsDefault: false),
+            new(Global, $"{prefix}-host", hosted.KnownAs ?? host.Address, $"nodes.{host.Name}.address", false),
+            new(Global, $"{prefix}-host-user", hosted.User, "pgbackrest.hostUser", IsDefault: false)
+            {
+                IsImplied = hosted.UsesTls || hosted.User == "pgbackrest",
+            },
             .. isOnly ? [] : OfCipher(hosted.Repository, secret),
         ];
     }
@@ -76,7 +80,11 @@ internal static class ConfigurationContent
         ConfigurationEntry Option(string name, string value, string key) =>
             new(stanza, $"pg{number}-{name}", value, key, IsDefault: false);
         ConfigurationEntry[] remote = server is { Host: { } host, User: { } user }
-            ? [Option("host", host.Address, $"nodes.{host.Name}.address"), Option("host-user", user, "postgres.user")]
+            ?
+            [
+                Option("host", server.KnownAs ?? host.Address, $"nodes.{host.Name}.address"),
+                Option("host-user", user, "postgres.user") with { IsImplied = user == "postgres" },
+            ]
             : [];
         return
         [

@@ -22,11 +22,15 @@ internal sealed record ConfigurationEntry(string Section, string Name, string Va
 
     /// <summary>Whether the file's value is acceptable.</summary>
     /// <param name="value">The value in the file; null if the option is not set.</param>
-    public bool IsMetBy(string? value) => value == Value || (value is null ? IsImplied : IsDefault);
+    public bool IsMetBy(string? value) => value is null ? IsImplied : IsDefault || Meaning(value) == Meaning(Value);
 
     /// <summary>Whether the value must not be shown.</summary>
     public bool IsSecret => PgBackRestFile.IsSecret(Name);
 
     // The generated ToString of a record would print the secret.
     public override string ToString() => $"[{Section}] {Name}={(IsSecret ? "(secret)" : Value)}";
+
+    private string Meaning(string value) => !Name.EndsWith("-path", StringComparison.Ordinal)
+        ? value
+        : value[(value.StartsWith("/var/run/", StringComparison.Ordinal) ? "/var".Length : 0)..].TrimEnd('/');
 }

@@ -49,7 +49,8 @@ internal static class ConfigurationMerge
     {
         bool Has(string name) => host.Options.Any(option => option.Name == name);
         var isTypeOfHost = Stated(entries, Type) is null
-            && (host.InEffect(stanza, null, Type) is not null || Has("compress") || Has(Level));
+            && (host.InEffect(stanza, null, Type) is not null || Has("compress") || Has(Level)
+                || host.Stanzas.Contains(stanza));
         return entry is { IsDefault: true, Name: Type or Level } && isTypeOfHost
             && CompressionOf(host, stanza) != "zst";
     }

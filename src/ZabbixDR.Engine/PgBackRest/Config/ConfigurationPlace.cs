@@ -13,11 +13,25 @@ internal sealed record ConfigurationPlace(
     /// <param name="Repository">The repository.</param>
     /// <param name="Host">The repository host.</param>
     /// <param name="User">The user that pgBackRest runs as on that host.</param>
-    public sealed record HostedRepository(RepositorySettings Repository, DrTopologyNode Host, string User);
+    public sealed record HostedRepository(RepositorySettings Repository, DrTopologyNode Host, string User)
+    {
+        /// <summary>The name that the node's file has for that host; null for its address.</summary>
+        public string? KnownAs { get; init; }
+
+        /// <summary>With TLS, the server's own user counts, and repoN-host-user has no effect.</summary>
+        public bool UsesTls { get; init; }
+    }
 
     /// <summary>A PostgreSQL server.</summary>
     /// <param name="Host">The node that it runs on; null for this node.</param>
     /// <param name="User">The user that pgBackRest runs as on that node; null for this node.</param>
     /// <param name="DataDirectory">Its data directory.</param>
-    public sealed record Server(DrTopologyNode? Host, string? User, string DataDirectory);
+    public sealed record Server(DrTopologyNode? Host, string? User, string DataDirectory)
+    {
+        /// <summary>The name that the node's file has for that host; null for its address.</summary>
+        public string? KnownAs { get; init; }
+
+        /// <summary>Its number in the node's file; null for its position.</summary>
+        public int? Number { get; init; }
+    }
 }
