@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Net;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.PgBackRest;
 using ZabbixDR.Engine.PgBackRest.Config;
 using ZabbixDR.Engine.Topology;
 
@@ -46,8 +48,9 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
             var (file, name) = (PgBackRestFile.Parse(text, stanza, number), default(string));
             if (file.RepositoryHost is { } address)
             {
-                hostUser = file.RepositoryHostUser ?? hostUser;
-                (name, var hosted) = await ReadHostAsync(address, hostUser, cancellation).ConfigureAwait(false);
+                var usesTls = ConfigurationText.Parse(text).InEffect(stanza, null, $"repo{number}-host-type") == "tls";
+                (name, hostUser, var hosted) = await ReadHostAsync(
+                    address, file.RepositoryHostUser ?? hostUser, usesTls, cancellation).ConfigureAwait(false);
                 file = PgBackRestFile.Parse(hosted ?? text, stanza, number);
             }
 
@@ -77,17 +80,25 @@ internal sealed class DiscoverPgBackRest(DiscoveredDeployment found, PostgresSet
             .ConfigureAwait(false)).Whole;
 
     // Only the repository's host knows the path and the retention.
-    private async Task<(string Name, string? Text)> ReadHostAsync(
-        string address, string user, CancellationToken cancellation)
+    private async Task<(string Name, string User, string? Text)> ReadHostAsync(
+        string address, string user, bool usesTls, CancellationToken cancellation)
     {
-        var host = new DiscoveredHost("repository", address, NodeRole.Repository);
+        // Often only the hosts files of the nodes have its name.
+        var (answering, _) = await found.Ssh.FindAsync([address], _ => Task.FromResult(true), cancellation)
+            .ConfigureAwait(false);
+        var name = IPAddress.TryParse(address, out _) ? "repository" : address.Split('.')[0];
+        var host = new DiscoveredHost(name, answering?.Definition.Address ?? address, NodeRole.Repository);
+        var server = !usesTls || answering is null ? null : await found.OrWarnAsync(
+            "pgbackrest", "Check pgbackrest.hostUser.", () => TlsServerUnits.FindAsync(answering, cancellation))
+            .ConfigureAwait(false);
+        user = server?["User"] is [_, ..] own ? own : user;
         var reached = await found.AddAsync([host], cancellation).ConfigureAwait(false);
         var text = reached is not [var node] ? null : await found.OrWarnAsync(
             "pgbackrest",
             $"The repository on {address} could not be read; correct its path in the file.",
             () => ReadAsync(node, user, cancellation)).ConfigureAwait(false);
         var known = found.Hosts.First(one => one.Ip == found.Hosts[^1].Ip).Address;
-        return (DiscoveredLayout.Of(found.Hosts).Nodes.First(one => one.Address == known).Name, text);
+        return (DiscoveredLayout.Of(found.Hosts).Nodes.First(one => one.Address == known).Name, user, text);
     }
 
     private RepositorySettings Repository(PgBackRestFile file, int number, bool isOnly)

@@ -96,6 +96,12 @@ internal sealed class DiscoverZabbix(DiscoveredDeployment found, PostgresSetting
         }
 
         var database = node is null ? null : await VirtualAddressAsync(file, cancellation).ConfigureAwait(false);
+        if (database is not null)
+        {
+            found.Notes.TryAdd(
+                "nodes", "A load balancer on a host of its own has no backup until you add it here, with roles: [].");
+        }
+
         var host = new DiscoveredHost(name, node?.Definition.Address ?? server.Address, NodeRole.ZabbixServer);
         var reached = await found.AddAsync([host with { Database = database }], cancellation).ConfigureAwait(false);
         if (node is null && reached.Count > 0)

@@ -64,6 +64,9 @@ internal static class LostPart
         return !now.Silent.Contains(node) ? scenario : scenario with
         {
             Title = $"{node} does not answer",
+            Cause = new StorageOutcome(now.State, name => name != node.Name, null).OutOfReach is [_, ..] storage
+                ? $"{node} is a repository host. {storage}"
+                : null,
             Since = now.LastLifeOfSilent,
             Alone = isLeftOut
                 ? $"nothing: a recovery has left {node} out of etcd"

@@ -22,13 +22,14 @@ internal sealed class StorageOutcome(DeploymentState state, Func<string, bool> i
            select (one.Number, holder),
     ];
 
-    /// <summary>Warn if the backups may be lost too, and the topology does not show it.</summary>
-    public CheckStatus Status => Doubts.Any() ? CheckStatus.Warn : CheckStatus.Pass;
+    /// <summary>Warn if all backups are out of reach too, or may be.</summary>
+    public CheckStatus Status =>
+        Doubts.Any() || (_outlive[false].Any() && !_outlive[true].Any()) ? CheckStatus.Warn : CheckStatus.Pass;
 
     /// <summary>Sentences on the repositories that are lost too, or may be; empty if there is none.</summary>
     public string Text => string.Join(' ', Doubts.Prepend(OutOfReach).Where(text => text.Length > 0));
 
-    private string OutOfReach => (_outlive[false].Any(), _outlive.Count + _unshared.Count) switch
+    public string OutOfReach => (_outlive[false].Any(), _outlive.Count + _unshared.Count) switch
     {
         (false, _) => "",
         (_, 1) => "All backups are out of reach, and no WAL is archived.",

@@ -37,6 +37,11 @@ internal sealed class ClusterSyncStandby : StateCheck
             return Verdict.Fail(primary.Name, Expected, "commits do not wait", setting, TurnOn);
         }
 
+        if (state.Patroni?.SynchronousMode is null && primary.Facts.Value is { SynchronousStandbyNames: "" })
+        {
+            return Unexamined.Patroni(state, Expected);
+        }
+
         // A host that has just lost its power is still a standby for the primary.
         var standbys = AnsweringStandbys(state).FindAll(state.IsFollowing);
         var losses = standbys.Select(server => (server.Name, Loss: CommitLoss.Of(state, server, standbys))).ToList();

@@ -44,7 +44,7 @@ internal sealed class RestoreProven : Check<DrillRecords>
         if (last is null)
         {
             var finding = drills.Count == 0
-                ? "no restore of a backup has been verified yet"
+                ? "no node has the record of a drill; a rebuilt node has lost its own"
                 : "all drills restored an earlier database, as from before a major upgrade";
             return Verdict.Warn(null, expected, "none", finding, Remedy);
         }
