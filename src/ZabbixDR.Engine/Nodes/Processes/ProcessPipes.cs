@@ -1,5 +1,4 @@
 using System.Text;
-using ZabbixDR.Engine.Time;
 
 namespace ZabbixDR.Engine.Nodes.Processes;
 

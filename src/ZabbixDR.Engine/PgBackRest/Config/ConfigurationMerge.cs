@@ -37,6 +37,15 @@ internal static class ConfigurationMerge
             }
         }
 
+        // A server that has got another number must not stay under its old one: pgBackRest would find two primaries.
+        var moved = ServerEntry.In(text, stanza).Where(server => Stated(entries, $"pg{server.Number}-path") is null
+            && entries.Any(entry => entry.Section == stanza && entry.Value == server.Host));
+        foreach (var server in moved)
+        {
+            var options = text.Options.Where(option => option.Name.Split('-')[0] == $"pg{server.Number}").ToList();
+            options.ForEach(option => text.Remove(stanza, option.Name));
+        }
+
         return text;
     }
 
