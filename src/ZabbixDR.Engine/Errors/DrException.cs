@@ -64,6 +64,9 @@ public sealed class DrException : Exception
     /// <summary>Whether this machine or a jump host has failed, before the node itself was tried.</summary>
     internal bool IsOfRoute { get; private set; }
 
+    /// <summary>The address of the jump host that did not answer; null for any other failure.</summary>
+    internal string? DeadJumpHost { get; private set; }
+
     private bool WasConnected { get; set; }
 
     /// <summary>Creates the exception. The name of the calling method becomes the error's id.</summary>
@@ -97,8 +100,14 @@ public sealed class DrException : Exception
     /// <summary>The same failure, with the name of the node that it makes unreachable.</summary>
     internal DrException At(string node) => Copy(node, $"{node}: {Message}", Remedy);
 
+    /// <summary>The same failure as that of a node, though it did not happen there.</summary>
+    internal DrException For(string node) => Copy(node, Message, Remedy);
+
     /// <summary>The same failure with another sentence about what to do.</summary>
     internal DrException With(string remedy) => Copy(Node, $"{Message} {remedy}", $"{Remedy} {remedy}");
+
+    /// <summary>The same failure with another remedy in place of its own.</summary>
+    internal DrException WithOnly(string remedy) => Copy(Node, $"{Finding}. {remedy}", remedy);
 
     /// <summary>Sets <see cref="AdvisedCmdlets"/> of a new error.</summary>
     internal DrException Advising(params string[] cmdlets)
@@ -117,6 +126,12 @@ public sealed class DrException : Exception
     internal DrException OfRoute()
     {
         IsOfRoute = true;
+        return this;
+    }
+
+    internal DrException BehindJumpHost(string address, bool isReachedOtherwise = false)
+    {
+        (DeadJumpHost, IsOfRoute) = (address, !isReachedOtherwise);
         return this;
     }
 
@@ -166,6 +181,7 @@ public sealed class DrException : Exception
             EndsRun = EndsRun,
             WasConnected = WasConnected,
             IsOfRoute = IsOfRoute,
+            DeadJumpHost = DeadJumpHost,
             ProgramError = ProgramError,
         };
 }

@@ -48,7 +48,15 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
 
     public AnswerLimits Limits => new(_access.ConnectTimeout);
 
+    /// <inheritdoc cref="Ssh.SshTransport.Hops"/>
+    public IReadOnlyList<Ssh.SshTarget> Hops => (_transport as Ssh.SshTransport)?.Hops ?? [];
+
+    public PeerEvidence? Peers { get; set; }
+
     private string Name => Definition.Name;
+
+    /// <inheritdoc cref="INodeTransport.PrepareAsync"/>
+    public Task PrepareAsync(CancellationToken cancellation) => _transport.PrepareAsync(cancellation);
 
     public async Task<CommandResult> RunAsync(ObservingCommand command, CancellationToken cancellation)
     {
@@ -186,6 +194,7 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         NodeCommand command, ChannelUse use, Func<INodeProcess, CancellationToken, Task> drain,
         Func<bool> startAgain, CancellationToken cancellation)
     {
+        await PrepareAsync(cancellation).ConfigureAwait(false);
         command = command with { TimeLimit = Limits.Scale(command.TimeLimit) };
         using var limit = Clock.Limit(command.TimeLimit, cancellation);
         var start = command.Input is { CanSeek: true } input ? input.Position : 0;
@@ -253,11 +262,21 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
         }
     }
 
-    private Task<INodeProcess> StartAsync(
-        NodeCommand command, Invocation invocation, ChannelUse use, CancellationToken cancellation) =>
-        _transport.Fits(invocation.Vector)
-            ? _transport.StartAsync(invocation.Vector, use, cancellation)
-            : throw NodeErrors.CommandTooLong(Name, command);
+    private async Task<INodeProcess> StartAsync(
+        NodeCommand command, Invocation invocation, ChannelUse use, CancellationToken cancellation)
+    {
+        try
+        {
+            return _transport.Fits(invocation.Vector)
+                ? await _transport.StartAsync(invocation.Vector, use, cancellation).ConfigureAwait(false)
+                : throw NodeErrors.CommandTooLong(Name, command);
+        }
+        catch (DrException failure) when (failure.DeadJumpHost is not null && Peers is not null
+            && command is not ObservingCommand { IsForPeer: true })
+        {
+            throw await Peers.AddToAsync(this, failure, cancellation).ConfigureAwait(false);
+        }
+    }
 
     private CommandResult Judge(NodeCommand command, ProcessEnd end, string error)
     {
@@ -267,7 +286,9 @@ internal sealed class Node : IChangingNode, IAsyncDisposable
             return new CommandResult(code, "", error);
         }
 
-        throw NodeErrors.From(Name, command, end, error, _transport.LoginUser);
+        var failure = NodeErrors.From(Name, command, end, error, _transport.LoginUser);
+        var needsOperate = _transport.LoginUser == _observer && command is not ObservingCommand { Question: not null };
+        throw needsOperate ? NodeErrors.AsOfObserver(failure) : failure;
     }
 
     private RunAs? BecomeFor(NodeCommand command, CancellationToken cancellation)

@@ -41,6 +41,12 @@ internal static partial class NodeErrors
     /// <summary>True if sudo did not run the command because it had no terminal.</summary>
     public static bool IsTerminalMissing(DrException failure) => failure.Id == nameof(SudoNeedsTerminal);
 
+    /// <summary>For a command that the profile Observe is not meant to run. No sudo rule should allow it.</summary>
+    public static DrException AsOfObserver(DrException failure) => failure.Id == nameof(BecomeRefused)
+        ? failure.WithOnly("This needs the profile Operate. Connect with its topology file, which has no "
+            + "postgres.monitorUser.")
+        : failure;
+
     /// <summary>True if the node lacks sudo. That says nothing about the program that sudo was to run.</summary>
     public static bool IsSudoMissing(DrException failure) =>
         failure.Id == nameof(ProgramMissing) && MissingIn(failure.ProgramError ?? "") == "sudo";

@@ -23,6 +23,12 @@ public sealed class NodeSet : IAsyncDisposable
     internal NodeSet(DrTopology topology, Func<DrTopologyNode, IChangingNode> make)
     {
         _nodes = topology.Nodes.ToDictionary(node => node.Name, make, StringComparer.Ordinal);
+        var peers = new PeerEvidence(topology, _nodes.Values.OfType<Node>());
+        foreach (var node in _nodes.Values.OfType<Node>())
+        {
+            node.Peers = peers;
+        }
+
         _here = new(() => _nodes.Values.FirstOrDefault(node => node.Definition.IsLocal)
             ?? make(new DrTopologyNode(Environment.MachineName, "", "local", null, [])));
     }
@@ -65,6 +71,10 @@ public sealed class NodeSet : IAsyncDisposable
         await NodeIdentity.ProveAsync(node, cancellation).ConfigureAwait(false);
         return _here.IsValueCreated && node == _here.Value ? _here.Value : _nodes[node.Name];
     }
+
+    /// <inheritdoc cref="Node.PrepareAsync"/>
+    internal Task PrepareAsync(CancellationToken cancellation) =>
+        Task.WhenAll(_nodes.Values.OfType<Node>().Select(node => node.PrepareAsync(cancellation)));
 
     /// <inheritdoc cref="INode.CloseShells"/>
     public void CloseShells() => Created().ForEach(node => node.CloseShells());

@@ -21,4 +21,7 @@ public sealed record ObservingCommand : NodeCommand
 
     /// <summary>Whether one answer serves a whole look (<see cref="SharedReads"/>), as that of a file does.</summary>
     internal bool IsSteady { get; init; }
+
+    /// <summary>Whether it collects <see cref="PeerEvidence"/>, so that its own failure needs none.</summary>
+    internal bool IsForPeer { get; init; }
 }

@@ -25,4 +25,6 @@ public sealed class SessionAccess
 
     /// <summary>Reads the secrets that the topology refers to.</summary>
     public SecretReader Secrets => new(Vault);
+
+    internal Ssh.DecryptedKeys Keys { get; } = new();
 }

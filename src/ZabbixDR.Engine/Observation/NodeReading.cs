@@ -23,6 +23,9 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
     /// <summary>Whether the host is on, and the login has not ended in time.</summary>
     public bool IsLate { get; init; }
 
+    /// <inheritdoc cref="DrException.DeadJumpHost"/>
+    public string? DeadJumpHost { get; init; }
+
     /// <summary>The time since it started.</summary>
     public TimeSpan? Uptime { get; init; }
 
@@ -63,10 +66,12 @@ internal sealed record NodeReading(DrTopologyNode Node, NodeState State, string?
         if (seen is not { State: NodeState.Reachable })
         {
             var reason = seen?.Reason ?? failure!.Message;
+            var unread = failure ?? (await held.ConfigureAwait(false)).Unknown;
             return new NodeReading(node.Definition, seen?.State ?? NodeState.Unreachable, reason)
             {
                 IsOn = isOn,
-                IsLate = isOn && (failure ?? (await held.ConfigureAwait(false)).Unknown)?.Kind == DrErrorKind.Timeout,
+                IsLate = isOn && unread is { Kind: DrErrorKind.Timeout, DeadJumpHost: null },
+                DeadJumpHost = unread?.DeadJumpHost,
             };
         }
 

@@ -32,16 +32,17 @@ public static class ReadDeployment
     /// Reads the parts on which a change is decided. etcd, and the servers' roles if they are read without details,
     /// have the time limits of their clients instead of the short one.
     /// </summary>
-    internal static Task<DeploymentState> ForChangeAsync(
+    internal static async Task<DeploymentState> ForChangeAsync(
         DeploymentSession deployment, StateParts parts, CancellationToken cancellation)
     {
+        await deployment.Nodes.PrepareAsync(cancellation).ConfigureAwait(false);
         var areRolesAlone = parts.HasFlag(StateParts.ServerRoles) && !parts.HasFlag(StateParts.ServerDetails);
         var questions = new Questions(parts)
         {
             Etcd = parts.HasFlag(StateParts.Etcd) ? EtcdReading.ReadSettledAsync(deployment, cancellation) : null,
             Servers = areRolesAlone ? ReadServerRoles.RunAsync(deployment, parts, cancellation) : null,
         };
-        return ReadAsync(deployment, questions, deployment.Limits().Usual, cancellation);
+        return await ReadAsync(deployment, questions, deployment.Limits().Usual, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Reads the backups again with more time if they were late, which a busy node can cause too.</summary>
@@ -61,6 +62,8 @@ public static class ReadDeployment
     private static async Task<DeploymentState> ReadAsync(
         DeploymentSession deployment, Questions questions, TimeSpan timeLimit, CancellationToken cancellation)
     {
+        await deployment.Nodes.PrepareAsync(cancellation).ConfigureAwait(false);
+
         // On a slow host, the logins alone can take the first limit. So the longer one counts from its end.
         var more = timeLimit < deployment.Limits().Longer ? deployment.Limits().Longer : TimeSpan.Zero;
         using var deadline = new Deadline(timeLimit, timeLimit + more, cancellation);

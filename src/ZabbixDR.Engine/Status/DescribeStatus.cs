@@ -139,6 +139,6 @@ internal static class DescribeStatus
             .. servers.Where(server => server.Facts.Value is not null)
                 .Select(server => server.HaNodes.Unknown ?? server.Proxies.Unknown),
         ];
-        return failures.OfType<DrException>().Select(failure => failure.Message);
+        return failures.OfType<DrException>().Select(failure => failure.Message).Concat(LostJumpHost.Describe(state));
     }
 }

@@ -19,6 +19,7 @@ public static class JudgeScenario
     [
         NothingAnswers,
         SplitBrain.Judge,
+        LostJumpHost.Evaluate,
         UnlistedMember.Leads,
         UnfinishedRun.Judge,
         UnlistedMember.MayTakeOver,

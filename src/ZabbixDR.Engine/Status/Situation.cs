@@ -138,6 +138,7 @@ internal sealed class Situation
                 + (site.Silent.Count == site.All ? "" : $" ({string.Join(", ", site.Silent)})"));
         IEnumerable<string?> lines =
         [
+            .. LostJumpHost.Describe(State),
             .. sites,
             Bare.Count == 0 ? null : $"without data or configuration: {BareNames}",
             .. State.Leftovers.Blocks.Select(block => $"{block}"),

@@ -13,6 +13,9 @@ internal interface INodeTransport : IAsyncDisposable
     /// <summary>Whether a program and its arguments are short enough to be started this way.</summary>
     bool Fits(IReadOnlyList<string> arguments) => ExecLimit.Allows(arguments);
 
+    /// <summary>Does this machine's own work for a login, which must not count against a node's time limit.</summary>
+    Task PrepareAsync(CancellationToken cancellation) => Task.CompletedTask;
+
     /// <summary>Sets what frees a channel when the node admits no further one.</summary>
     void WhenFull(Action makeRoom)
     {

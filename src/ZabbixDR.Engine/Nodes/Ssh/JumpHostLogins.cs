@@ -21,7 +21,7 @@ internal static class JumpHostLogins
             // The logins that have waited share a failure, so that a dead jump host costs one time limit.
             if (host.Silence is { } shared && shared != earlier)
             {
-                throw shared.At(jump.Node);
+                throw shared.For(jump.Node);
             }
 
             try

@@ -70,6 +70,10 @@ internal sealed class ReconnectingSshClient : IAsyncDisposable
         _connecting.Release();
     }
 
+    /// <inheritdoc cref="SshConnection.FirstHop"/>
+    public SshClient FirstHopOf(SshClient client) =>
+        _connection is { } current && current.Client == client ? current.FirstHop : client;
+
     public async ValueTask DisposeAsync()
     {
         await _connecting.WaitAsync().ConfigureAwait(false);

@@ -68,6 +68,10 @@ internal sealed partial class SshConfigReader
                     match = line;
                     scope = IsMatchAll(line) ? Scope.Applies : Scope.Undecided;
                     break;
+                // A certificate only adds a way to log in, so one that cannot be resolved refuses no connection.
+                case "certificatefile" when scope is not (Scope.Ignored or Scope.Undecided):
+                    _found = _found with { CertificateFiles = [.. _found.CertificateFiles, Value(line)] };
+                    break;
                 case var _ when scope == Scope.Ignored || !Counts(line.Keyword):
                     break;
                 case var _ when scope == Scope.Undecided:

@@ -22,6 +22,9 @@ internal sealed class SshConnection : IDisposable
 
     public SshClient Client { get; }
 
+    /// <summary>The only client whose socket leaves this machine.</summary>
+    public SshClient FirstHop => _through?.FirstHop ?? Client;
+
     /// <summary>Connects hop by hop, each within its own time limit.</summary>
     /// <exception cref="DrException">One of <see cref="SshErrors"/>.</exception>
     public static async Task<SshConnection> OpenAsync(SshTarget target, CancellationToken cancellation)
@@ -81,7 +84,7 @@ internal sealed class SshConnection : IDisposable
         }
         catch (DrException failure) when (!isNodeTried)
         {
-            throw failure.OfRoute();
+            throw target.IsJump && failure.MayBeOff ? failure.BehindJumpHost(target.Address) : failure.OfRoute();
         }
     }
 

@@ -63,30 +63,33 @@ internal static class SshErrors
     /// <error>Other users than its owner can read or write the private SSH key.</error>
     public static DrException IdentityExposed(SshTarget target, string file) => DrException.Of(
         DrErrorKind.Precondition,
-        target.Node,
+        null,
         $"Reading the private key {file}",
         PrivateFile.Finding,
-        PrivateFile.Remedy(file));
+        PrivateFile.Remedy(file))
+        .For(target.Node);
 
     /// <error>The private SSH key is encrypted, and no passphrase is known.</error>
     public static DrException IdentityLocked(SshTarget target, string file) => DrException.Of(
         DrErrorKind.Authentication,
-        target.Node,
+        null,
         $"Reading the private key {file}",
         "it is encrypted, and no passphrase is known",
         "Set access.identityPassphrase in the topology file to the place of the passphrase"
-            + " (env:NAME, file:PATH or vault:NAME), or add the key to ssh-agent.");
+            + " (env:NAME, file:PATH or vault:NAME), or add the key to ssh-agent.")
+        .For(target.Node);
 
     /// <error>The passphrase of the private SSH key is wrong.</error>
     // Without the inner exception: a decoder's message about wrongly decrypted bytes does not help.
     public static DrException IdentityPassphraseWrong(
         SshTarget target, string file, SecretReference passphrase) => DrException.Of(
         DrErrorKind.Authentication,
-        target.Node,
+        null,
         $"Reading the private key {file}",
         $"the passphrase from {passphrase} is wrong",
         "Correct the passphrase there, or set access.identityPassphrase in the topology file to another place."
-            + " You can test a passphrase with ssh-keygen -y -f.");
+            + " You can test a passphrase with ssh-keygen -y -f.")
+        .For(target.Node);
 
     /// <error>A new host key could not be written to the known_hosts file.</error>
     public static DrException HostKeyNotRecorded(SshTarget target, string file, Exception cause) => DrException.Of(
@@ -137,12 +140,13 @@ internal static class SshErrors
     /// <error>The private SSH key cannot be read.</error>
     private static DrException IdentityUnusable(SshTarget target, Exception cause) => DrException.Of(
         DrErrorKind.Authentication,
-        target.Node,
+        null,
         $"Reading the private key {Keys(target)}",
         cause.Message,
         "Set access.identityFile in the topology file or IdentityFile in ssh_config to a readable OpenSSH or PEM key,"
             + " or add a key to ssh-agent.",
-        cause);
+        cause)
+        .For(target.Node);
 
     /// <error>The SSH agent did not sign the login.</error>
     private static DrException AgentRefused(SshTarget target, Exception cause) => DrException.Of(
@@ -203,23 +207,26 @@ internal static class SshErrors
             target.Node,
             $"Logging in as {target.User}{place} with {Credentials(target)}",
             cause.Message + skipped,
-            $"Check that the public key is in {target.User}'s authorized_keys there{password}.",
+            UserCertificate.FilesOf(target).FirstOrDefault() is { } certificate
+                ? $"See with ssh-keygen -Lf {ShellQuoting.Quote([certificate])} whether it is still valid, and has "
+                  + $"the principal {target.User}. The host must trust its CA, or have the key in authorized_keys."
+                : $"Check that the public key is in {target.User}'s authorized_keys there{password}.",
             cause);
     }
 
     /// <error>The node's SSH server did not answer in time.</error>
     private static DrException NodeTimedOut(SshTarget target, Exception cause) => DrException.Of(
         DrErrorKind.Timeout,
-        target.Node,
+        target.IsJump ? null : target.Node,
         $"Connecting to {target.Title}",
         $"no answer within {target.ConnectTimeout.TotalSeconds:0.#} s",
         "Check that the host is up, that the network does not drop packets, and that the SSH server does not hang.",
-        cause);
+        cause).For(target.Node);
 
     /// <error>The connection to the node's SSH server failed.</error>
     private static DrException NodeUnreachable(SshTarget target, Exception cause) => DrException.Of(
         DrErrorKind.Unreachable,
-        target.Node,
+        target.IsJump ? null : target.Node,
         $"Connecting to {target.Title}",
         IsNameUnresolved(cause) ? $"its name cannot be resolved ({cause.Message.TrimEnd('.')})" : cause.Message,
         cause switch
@@ -231,7 +238,7 @@ internal static class SshErrors
                 "Check the name and this machine's DNS servers, or add the name to its hosts file.",
             _ => "Check that the host is up and that its SSH server runs on that port.",
         },
-        cause);
+        cause).For(target.Node);
 
     // A DNS server may be lost with its site. .NET then says only "Resource temporarily unavailable" (EAI_AGAIN).
     private static bool IsNameUnresolved(Exception cause) => cause is SocketException
@@ -243,6 +250,7 @@ internal static class SshErrors
     {
         IEnumerable<string> all =
         [
+            .. UserCertificate.FilesOf(target),
             .. target.IdentityFiles,
             .. target.Agent is null ? [] : new[] { "the agent" },
             .. target.Password is null ? [] : new[] { "a password" },

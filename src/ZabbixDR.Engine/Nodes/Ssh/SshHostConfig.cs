@@ -15,6 +15,8 @@ internal sealed record SshHostConfig
     /// <summary>The private keys, in the order of their use. <c>none</c> counts as a missing file.</summary>
     public IReadOnlyList<SshConfigValue> IdentityFiles { get; init; } = [];
 
+    public IReadOnlyList<SshConfigValue> CertificateFiles { get; init; } = [];
+
     /// <summary>Whether to offer an agent's key only if a key file names it.</summary>
     public bool? IdentitiesOnly { get; init; }
 

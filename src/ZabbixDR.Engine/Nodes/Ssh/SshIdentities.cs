@@ -5,7 +5,7 @@ namespace ZabbixDR.Engine.Nodes.Ssh;
 /// <summary>
 /// The keys to offer to a host, in ssh's order (OpenSSH sshconnect2.c, pubkey_prepare): first the agent's keys that a
 /// key file names, then the agent's other keys unless IdentitiesOnly is set, then the key files whose key the agent
-/// does not have.
+/// does not have. Certificates from files come before all keys.
 /// </summary>
 internal sealed class SshIdentities
 {
@@ -36,6 +36,18 @@ internal sealed class SshIdentities
                 && Read(target, target.IdentityFiles[at], ref problem, cancellation) is { } key)
             {
                 keys.Add(key);
+            }
+        }
+
+        foreach (var file in keys.Count == 0 ? [] : UserCertificate.FilesOf(target).Reverse())
+        {
+            try
+            {
+                keys.Insert(0, UserCertificate.Load(file, keys));
+            }
+            catch (Exception error) when (error is FormatException or IOException or UnauthorizedAccessException)
+            {
+                problem = problem as DrException ?? error;
             }
         }
 

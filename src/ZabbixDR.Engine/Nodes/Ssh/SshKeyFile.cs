@@ -85,14 +85,8 @@ internal static class SshKeyFile
     private static PrivateKeyFile Decrypt(
         string file, byte[] content, SshTarget target, SecretReference passphrase, CancellationToken cancellation)
     {
-        var secret = target.Session.Secrets.Read(passphrase, $"the passphrase of {file}", cancellation);
-        try
-        {
-            return new PrivateKeyFile(new MemoryStream(content), secret.Reveal());
-        }
-        catch (Exception error) when (error is not OutOfMemoryException)
-        {
-            throw SshErrors.IdentityPassphraseWrong(target, file, passphrase);
-        }
+        var read = () => target.Session.Secrets.Read(passphrase, $"the passphrase of {file}", cancellation);
+        return target.Session.Keys.Open(content, read)
+            ?? throw SshErrors.IdentityPassphraseWrong(target, file, passphrase);
     }
 }

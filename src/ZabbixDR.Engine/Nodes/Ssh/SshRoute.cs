@@ -80,6 +80,7 @@ internal sealed class SshRoute
             Passphrase = _access.IdentityPassphrase,
             Agent = Agent(config.IdentityAgent, all),
             IdentitiesOnly = config.IdentitiesOnly ?? false,
+            CertificateFiles = [.. config.CertificateFiles.SelectMany(file => PathIfKnown(file, all))],
         };
     }
 
@@ -136,6 +137,18 @@ internal sealed class SshRoute
         _ when IsNone(value) => null,
         _ => SshTokens.ExpandPath(value, tokens),
     };
+
+    private static IReadOnlyList<string> PathIfKnown(SshConfigValue value, Dictionary<char, string> tokens)
+    {
+        try
+        {
+            return Paths([value], tokens);
+        }
+        catch (DrException)
+        {
+            return [];
+        }
+    }
 
     private static string? Variable(string name) =>
         Environment.GetEnvironmentVariable(name) is { Length: > 0 } set ? set : null;

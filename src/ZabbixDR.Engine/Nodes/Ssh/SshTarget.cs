@@ -31,6 +31,8 @@ internal sealed record SshTarget(
     /// <summary>Whether to offer an agent's key only if a key file names it.</summary>
     public bool IdentitiesOnly { get; init; }
 
+    public IReadOnlyList<string> CertificateFiles { get; init; } = [];
+
     /// <summary>The password; null if there is none for this user.</summary>
     public Secret? Password => User == Session.User ? Session.Password : null;
 
@@ -48,6 +50,9 @@ internal sealed record SshTarget(
 
     /// <summary>The host's name for messages.</summary>
     public string Title => $"{(IsJump ? "the jump host " : "")}{Address} port {Port}{Via}";
+
+    /// <summary>The jump hosts in their order, and this host last.</summary>
+    public IReadOnlyList<SshTarget> Hops => [.. Through?.Hops ?? [], this];
 
     private string Via => Through is null ? "" : $" through {Through.Address}";
 

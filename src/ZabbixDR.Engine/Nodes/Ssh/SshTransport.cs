@@ -28,6 +28,7 @@ internal sealed class SshTransport : INodeTransport
     private SshClient? _lastForCommands;
     private Action? _makeRoom;
     private int _current;
+    private volatile bool _isPrepared;
 
     /// <summary>
     /// Creates the transport. ssh_config is read for the first command, and again after an error in it.
@@ -48,17 +49,20 @@ internal sealed class SshTransport : INodeTransport
     public string LoginOutput => LoginText.FirstLines(_last?.Preamble ?? "");
 
     /// <summary>The address and port that ssh_config leads to; null behind a jump host, or if it is invalid.</summary>
-    public (string Address, int Port)? SshEndpoint
+    public (string Address, int Port)? SshEndpoint => Hops is [var direct] ? (direct.Address, direct.Port) : null;
+
+    /// <summary>The jump hosts and the node; none if ssh_config is invalid.</summary>
+    public IReadOnlyList<SshTarget> Hops
     {
         get
         {
             try
             {
-                return _target.Value is { Through: null } direct ? (direct.Address, direct.Port) : null;
+                return _target.Value.Hops;
             }
             catch (DrException)
             {
-                return null;
+                return [];
             }
         }
     }
@@ -72,11 +76,26 @@ internal sealed class SshTransport : INodeTransport
 
     public void WhenFull(Action makeRoom) => _makeRoom = makeRoom;
 
+    // A key that cannot be opened is reported by the login.
+    public async Task PrepareAsync(CancellationToken cancellation)
+    {
+        foreach (var hop in _isPrepared ? [] : Hops.Where(hop => hop.Passphrase is not null))
+        {
+            await SshIdentities.OfAsync(hop, cancellation).ConfigureAwait(false);
+        }
+
+        _isPrepared = true;
+    }
+
     public async Task ThrowIfSilentAsync()
     {
-        if (_lastForCommands is { } client && IsSilent(client))
+        if (_lastForCommands is { } client && IsSilent(_commands[_current].FirstHopOf(client)))
         {
-            throw await GiveUpAsync(_commands[_current], client).ConfigureAwait(false);
+            // Behind a jump host, the command's new connection finds out what has become of the node.
+            if (await GiveUpAsync(_commands[_current], client).ConfigureAwait(false) is { DeadJumpHost: null } failure)
+            {
+                throw failure;
+            }
         }
     }
 
@@ -189,7 +208,7 @@ internal sealed class SshTransport : INodeTransport
             // A host that was connected when it lost its power is given up as soon as one that was not.
             await ((Task)starting.WaitAsync(SilentHost.Limit, Clock.Provider, cancellation))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!starting.IsCompleted && !cancellation.IsCancellationRequested && IsSilent(client))
+            if (!starting.IsCompleted && !cancellation.IsCancellationRequested && IsSilent(line.FirstHopOf(client)))
             {
                 _ = AbandonAsync(line, client, starting);
                 throw await GiveUpAsync(line, client).ConfigureAwait(false);
@@ -216,8 +235,9 @@ internal sealed class SshTransport : INodeTransport
     private async Task<DrException> GiveUpAsync(ReconnectingSshClient line, SshClient client)
     {
         await line.LeaveAsync(client, CancellationToken.None).ConfigureAwait(false);
-        var silent = _target.Value with { ConnectTimeout = SilentHost.Limit };
-        return SshErrors.From(silent, new SshOperationTimeoutException());
+        var silent = Hops[0] with { ConnectTimeout = SilentHost.Limit };
+        var failure = SshErrors.From(silent, new SshOperationTimeoutException());
+        return silent.IsJump ? failure.BehindJumpHost(silent.Address) : failure;
     }
 
     // The caller has given up before SSH.NET: a host without power must not keep its connection for the next command.

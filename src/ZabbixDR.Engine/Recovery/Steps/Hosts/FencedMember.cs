@@ -1,6 +1,7 @@
 using System.Globalization;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Nodes;
+using ZabbixDR.Engine.Nodes.Probes;
 
 namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 
@@ -10,25 +11,6 @@ namespace ZabbixDR.Engine.Recovery.Steps.Hosts;
 internal sealed record FencedMember(string Name, IReadOnlyList<string> Doors)
 {
     private const int DefaultSshPort = 22;
-
-    // A reachable host answers within milliseconds, a host without power never. Bash opens the connections (bash(1),
-    // REDIRECTION, /dev/tcp). A name has its own limit: each DNS server that is lost with its site costs 5 s.
-    // Under sshd, bash -c reads .bashrc, which may print, wait or exit. --norc prevents that, and -p ignores BASH_ENV.
-    private const string Script =
-        """
-        timeout 60 bash --norc -p -c : || exit 3
-        found() { timeout $((limit * 6)) getent ahosts "$1" | sed -n 's/ *STREAM.*//p' | grep . || echo "$1"; }
-        for door; do
-            found "${door%:*}" | {
-                while read -r host; do
-                    timeout "$limit" bash --norc -p -c ': <>"/dev/tcp/$0/$1"' "$host" "${door##*:}" 2>/dev/null &&
-                        echo "$door" &
-                done
-                wait
-            } &
-        done
-        wait
-        """;
 
     /// <summary>Finds the member's ports, from the topology and, if it is known, from etcd's list of members.</summary>
     public static FencedMember Of(DrTopology topology, DrTopologyNode? node, EtcdMember? member)
@@ -59,11 +41,7 @@ internal sealed record FencedMember(string Name, IReadOnlyList<string> Doors)
         DeploymentSession deployment, IReadOnlyCollection<FencedMember> members, CancellationToken cancellation)
     {
         var doors = members.SelectMany(member => member.Doors).Distinct(StringComparer.Ordinal).ToList();
-        var limit = (int)deployment.Limits().Scale(TimeSpan.FromSeconds(2)).TotalSeconds;
-        var probe = new ObservingCommand("sh", ["-c", $"limit={limit}\n{Script}", "sh", .. doors])
-        {
-            Title = "a script that tries the ports of fenced hosts with bash and timeout",
-        };
+        var probe = PortProbe.Command(doors, deployment.Limits());
         (string, string)? answer = null;
         var others = deployment.Nodes.All.Where(node => members.All(member => member.Name != node.Name)).ToList();
         var probes = others.ForEachAsync(
