@@ -16,8 +16,6 @@ namespace ZabbixDR.Engine.Configuration;
 /// <summary>Writes the nodes' configuration files into an archive on this machine.</summary>
 public static class BackUpConfiguration
 {
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-
     /// <summary>
     /// Reads the configuration files of all nodes at once and writes them into one archive. Only the owner can read it,
     /// because it holds keys. A node or a path that cannot be read is a failure in the outcome; the archive still has
@@ -203,14 +201,7 @@ public static class BackUpConfiguration
     {
         try
         {
-            if (OperatingSystem.IsWindows())
-            {
-                Directory.CreateDirectory(directory);
-            }
-            else
-            {
-                Directory.CreateDirectory(directory, OwnerOnly);
-            }
+            PrivateFolder.Create(directory);
         }
         catch (Exception error) when (FileErrors.Knows(error))
         {

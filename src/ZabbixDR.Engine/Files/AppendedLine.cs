@@ -53,14 +53,9 @@ internal static partial class AppendedLine
             Access = FileAccess.ReadWrite,
             Share = FileShare.ReadWrite,
         };
-        var folder = Path.GetDirectoryName(file)!;
-        if (OperatingSystem.IsWindows())
+        PrivateFolder.Create(Path.GetDirectoryName(file)!);
+        if (!OperatingSystem.IsWindows())
         {
-            Directory.CreateDirectory(folder);
-        }
-        else
-        {
-            Directory.CreateDirectory(folder, OwnerOnly | UnixFileMode.UserExecute);
             options.UnixCreateMode = OwnerOnly;
         }
 

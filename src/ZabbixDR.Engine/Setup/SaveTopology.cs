@@ -49,12 +49,9 @@ public static class SaveTopology
 
     private static void WriteCompanions(TopologyDraft draft)
     {
-        const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
         foreach (var folder in draft.Folders.Concat(draft.Files.Keys.Select(file => Path.GetDirectoryName(file)!)))
         {
-            _ = OperatingSystem.IsWindows()
-                ? Directory.CreateDirectory(folder)
-                : Directory.CreateDirectory(folder, Private);
+            PrivateFolder.Create(folder);
         }
 
         foreach (var (path, text) in draft.Files.Where(file => !File.Exists(file.Key)))
