@@ -3,7 +3,8 @@ namespace ZabbixDR.Engine.Postgres;
 /// <summary>
 /// Runs code as the owner of some tables in the session of a superuser, who has no password for that role. Planning a
 /// query can run functions of the owner. After SET ROLE alone, they could take the superuser's role back; within a
-/// SECURITY DEFINER function they cannot. A standby cannot create this function.
+/// SECURITY DEFINER function they cannot. A standby cannot create this function. Creating it is the only write that an
+/// observing command may make, and it is rolled back.
 /// </summary>
 internal static class OwnerCall
 {
@@ -13,7 +14,7 @@ internal static class OwnerCall
     /// <param name="argument">The value of its <c>$1</c>, as SQL.</param>
     public static string Script(string role, string body, string argument = "NULL") =>
         $"""
-        BEGIN;
+        BEGIN READ WRITE;
         CREATE FUNCTION pg_temp.as_owner(text) RETURNS SETOF text LANGUAGE plpgsql SECURITY DEFINER
             AS {SqlText.Literal(body)};
         ALTER FUNCTION pg_temp.as_owner(text) OWNER TO {role};

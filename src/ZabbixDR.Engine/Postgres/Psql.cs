@@ -20,10 +20,13 @@ internal sealed partial record Psql(PostgresSettings Server, params string[] Sta
     /// </summary>
     public const string MaintenanceDatabase = "postgres";
 
+    private const string ReadWrite = "default_transaction_read_only=off";
+    private const string ReadOnly = "default_transaction_read_only=on";
+
     // The module has time limits of its own. A server refuses a login with a setting that it does not know.
     private static readonly (int Since, string Setting)[] s_settings =
     [
-        (0, "default_transaction_read_only=off"), (0, "statement_timeout=0"), (0, "lock_timeout=0"),
+        (0, ReadWrite), (0, "statement_timeout=0"), (0, "lock_timeout=0"),
         (14, "idle_session_timeout=0"), (17, "transaction_timeout=0"),
     ];
 
@@ -71,7 +74,21 @@ internal sealed partial record Psql(PostgresSettings Server, params string[] Sta
 
     /// <summary>The same for a query.</summary>
     public static ObservingCommand StoredQuery(string user, IEnumerable<string> arguments) =>
-        new(Program, [.. arguments]) { User = user };
+        new(Program, ForReading([.. arguments])) { User = user };
+
+    /// <summary>
+    /// An observing command passes no lock, and is repeated after a lost connection. So the server must refuse its
+    /// writes. The plans of early releases have a plain name in place of a connection string.
+    /// </summary>
+    public static string[] ForReading(string[] arguments) =>
+    [
+        .. arguments.Select((word, index) => (arguments.ElementAtOrDefault(index - 1), word.Contains('=')) switch
+        {
+            ("-d", true) => word.Replace(ReadWrite, ReadOnly, StringComparison.Ordinal),
+            ("-d", false) => $"dbname='{Escape(word)}' options='-c{ReadOnly}'",
+            _ => word,
+        }),
+    ];
 
     /// <summary>The arguments for another program's login. libpq-login.py depends on their order.</summary>
     public static string[] ArgumentsOf(PsqlLogin login, string query) =>
@@ -100,7 +117,7 @@ internal sealed partial record Psql(PostgresSettings Server, params string[] Sta
     public Psql WithScript(string title, string script, TimeSpan? limit = null) =>
         this with { Title = title, Script = script, TimeLimit = limit ?? TimeSpan.FromMinutes(5) };
 
-    public ObservingCommand ToObserving() => (ObservingCommand)Complete(new ObservingCommand(Program, Arguments));
+    public ObservingCommand ToObserving() => (ObservingCommand)Complete(StoredQuery(Server.User, Arguments));
 
     public ChangingCommand ToChanging() => (ChangingCommand)Complete(new ChangingCommand(Program, Arguments));
 

@@ -52,7 +52,7 @@ internal sealed record PsqlLogin(string Account, string? Host, int Port, string?
         string[] words =
         [
             .. Variables.ContainsKey(KeyPassword) ? new[] { "sh", "-c", WithKeyPassword, "zabbixdr" } : [],
-            .. client, .. Psql.ArgumentsOf(this, query),
+            .. client, .. Psql.ForReading(Psql.ArgumentsOf(this, query)),
         ];
 
         // A pooler lets a query wait for minutes while it cannot log in to its server.

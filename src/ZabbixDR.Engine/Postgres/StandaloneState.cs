@@ -21,7 +21,7 @@ internal sealed record StandaloneState(bool IsPaused, int? Timeline, DateTimeOff
     public static async Task<StandaloneState?> ReadAsync(
         StandaloneServer server, INode node, CancellationToken cancellation)
     {
-        var psql = Psql.OnCluster(server.Reached, Query).Arguments;
+        var psql = Psql.OnCluster(server.Reached, Query).ToObserving().Arguments;
         var command = new ObservingCommand("sh", ["-c", Script, "sh", server.DataDirectory, .. psql])
         {
             User = server.Settings.User,

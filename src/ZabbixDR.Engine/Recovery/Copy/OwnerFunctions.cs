@@ -9,8 +9,11 @@ internal static class OwnerFunctions
     /// <summary>Their query. It needs <see cref="Hypertables.Script"/>, and the variable tables.</summary>
     public static readonly string Query = EmbeddedText.Read("find-functions.sql");
 
-    /// <summary>Lists them. Its variable: tables, their names as JSON.</summary>
-    public static readonly string Script = Hypertables.Script + Query;
+    /// <summary>Makes a read-only session find also those that only a later write would run.</summary>
+    public const string BeforeWrite = "\\set before_write on\n";
+
+    /// <summary>Lists them before a write. Its variable: tables, their names as JSON.</summary>
+    public static readonly string Script = BeforeWrite + Hypertables.Script + Query;
 
     /// <summary>Ends a script if there are any. Its variable: tables, their names as JSON.</summary>
     public static readonly string Refusal = Hypertables.Script + EmbeddedText.Read("refuse-functions.sql")

@@ -4,7 +4,8 @@
 -- superuser are safe if all types are a superuser's too; others of PostgreSQL's own can run any SQL (query_to_xml).
 -- With session_replication_role = replica, the only triggers that run are those listed here.
 -- A transaction that only reads opens check constraints for constraint exclusion alone.
--- Variables of psql: tables, their names as JSON; those of list-hypertables.sql.
+-- Variables of psql: tables, their names as JSON; those of list-hypertables.sql; before_write, if a later
+-- transaction will write.
 WITH RECURSIVE tables (oid) AS (
     SELECT to_regclass(name)::oid FROM json_array_elements_text(:'tables') name
 
@@ -19,7 +20,8 @@ WITH RECURSIVE tables (oid) AS (
         FROM pg_index JOIN tables ON indrelid = tables.oid
     UNION ALL SELECT 'pg_constraint'::regclass, c.oid, conbin::text
         FROM pg_constraint c JOIN tables ON conrelid = tables.oid
-        WHERE current_setting('transaction_read_only') = 'off' OR current_setting('constraint_exclusion') <> 'off'
+        WHERE :{?before_write} OR current_setting('transaction_read_only') = 'off'
+            OR current_setting('constraint_exclusion') <> 'off'
     UNION ALL SELECT 'pg_statistic_ext'::regclass, s.oid, to_jsonb(s)->>'stxexprs'
         FROM pg_statistic_ext s JOIN tables ON stxrelid = tables.oid
     UNION ALL SELECT 'pg_attrdef'::regclass, d.oid, adbin::text

@@ -11,7 +11,8 @@ namespace ZabbixDR.Engine.Recovery.Table;
 /// <param name="ask">Runs a script with variables there, and returns its output.</param>
 internal sealed class TableCatalog(INode node, Func<string, (string Name, string Value)[], Task<string>> ask)
 {
-    private static readonly string s_find = Hypertables.Script + EmbeddedText.Read("find-table.sql")
+    private static readonly string s_find = OwnerFunctions.BeforeWrite + Hypertables.Script
+        + EmbeddedText.Read("find-table.sql")
         .Replace("@hypertable@", EmbeddedText.Read("find-hypertable.sql"), StringComparison.Ordinal)
         .Replace("@functions@", OwnerFunctions.Query, StringComparison.Ordinal);
 

@@ -66,7 +66,7 @@ internal sealed record RetentionJob(string Name, string Suspend, string Resume)
     public async Task<string?> SuspendAsync(QueriedServer copy, CancellationToken cancellation)
     {
         var (results, failure) = await QueriedServer.TryAsync(
-            () => copy.ForChange().AsOwnerAsync<JsonElement>(Owner!, Suspending, Suspend, cancellation))
+            () => new ChangedServer(copy).AsOwnerAsync<JsonElement>(Owner!, Suspending, Suspend, cancellation))
             .ConfigureAwait(false);
         return failure ?? results!.Failed.Values.FirstOrDefault();
     }

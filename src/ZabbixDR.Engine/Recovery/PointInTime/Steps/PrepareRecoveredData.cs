@@ -64,7 +64,7 @@ internal sealed record PrepareRecoveredData : StandaloneServerStep
             TrapPosition = await ReadTrapPositionAsync(notes, cancellation).ConfigureAwait(false),
         };
         var (changed, failure) = await QueriedServer.TryAsync(
-            () => Recovered.ForChange().OnZabbixAsync<Dictionary<string, long>>(s_parts, wishes, cancellation))
+            () => new ChangedServer(Recovered).OnZabbixAsync<Dictionary<string, long>>(s_parts, wishes, cancellation))
             .ConfigureAwait(false);
 
         // Without the change of ha_node, Zabbix only starts later.

@@ -65,7 +65,7 @@ internal sealed record IdCounters(
     /// <returns>What could not be advanced, each with the reason.</returns>
     public async Task<IReadOnlyList<string>> AdvanceAsync(QueriedServer copy, CancellationToken cancellation)
     {
-        var changed = copy.ForChange();
+        var changed = new ChangedServer(copy);
         var limits = Zabbix.ToDictionary(counter => counter.Key, counter => counter.Value + Margin);
         var (zabbix, zabbixFailure) = limits.Count == 0
             ? default
@@ -76,7 +76,7 @@ internal sealed record IdCounters(
         foreach (var (database, values) in Sequences.Where(database => databases.Contains(database.Key)))
         {
             var (_, failure) = await QueriedServer.TryAsync(
-                () => changed.ReadAsync<long[]>(database, SetSequences(values), cancellation)).ConfigureAwait(false);
+                () => changed.WriteAsync(database, SetSequences(values), cancellation)).ConfigureAwait(false);
             failures.Add(failure);
         }
 

@@ -7,8 +7,8 @@ using ZabbixDR.Engine.Zabbix;
 namespace ZabbixDR.Engine.Recovery.Steps.Postgres;
 
 /// <summary>
-/// The recovered server or the one in use, for the SQL of a step. A superuser reads only the catalog. All other tables
-/// are read and changed as their owner, whose functions may run.
+/// The recovered server or the one in use, for the queries of a step. A superuser reads only the catalog. All other tables
+/// are read as their owner, whose functions may run.
 /// </summary>
 /// <param name="Node">The server's node.</param>
 /// <param name="Settings">How the server is reached.</param>
@@ -23,11 +23,6 @@ internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settin
     private const string ShortWaits = "SET lock_timeout = '1s'; SET statement_timeout = '1min'; SET jit = off;\n";
 
     private static readonly string s_body = EmbeddedText.Read("run-parts.sql");
-
-    private bool IsChanged { get; init; }
-
-    /// <summary>The server for SQL that changes it. That runs under the run's lock, and is never repeated.</summary>
-    public QueriedServer ForChange() => this with { IsChanged = true };
 
     /// <summary>
     /// Does work whose failure must not prevent a recovery. Only a lost node or a lost lock is still an error.
@@ -48,7 +43,7 @@ internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settin
     /// <summary>Runs SQL on the catalog that returns JSON; null for no answer.</summary>
     public async Task<T?> ReadAsync<T>(string database, string query, CancellationToken cancellation)
         where T : class =>
-        Parse<T>(await RunAsync(database, null, query, cancellation).ConfigureAwait(false));
+        Parse<T>(await Call(database, query).ReadAsync(Node, cancellation).ConfigureAwait(false));
 
     /// <summary>Runs named statements on Zabbix's tables.</summary>
     /// <param name="parts">A query for the names and the statements. Each statement returns one JSON value.</param>
@@ -57,19 +52,28 @@ internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settin
     /// <exception cref="DrException"><c>ZabbixTablesMissing</c>, and those of psql.</exception>
     public async Task<PartResults<T>> OnZabbixAsync<T>(string parts, object? given, CancellationToken cancellation)
     {
+        var owner = await FindZabbixOwnerAsync(cancellation).ConfigureAwait(false);
+        return await AsOwnerAsync<T>(owner, parts, given, cancellation).ConfigureAwait(false);
+    }
+
+    /// <exception cref="DrException"><c>ZabbixTablesMissing</c>, and those of psql.</exception>
+    public async Task<TableOwner> FindZabbixOwnerAsync(CancellationToken cancellation)
+    {
         var database = Settings.Database;
-        var reader = this with { IsChanged = false };
         var schema = await ZabbixSchema
-            .FindAsync(statements => reader.RunAsync(database, null, string.Join(";\n", statements), cancellation))
+            .FindAsync(statements => Call(database, string.Join(";\n", statements)).ReadAsync(Node, cancellation))
             .ConfigureAwait(false);
         return schema is { Owner: { } owner }
-            ? await AsOwnerAsync<T>(new(database, owner, schema.Oid), parts, given, cancellation).ConfigureAwait(false)
+            ? new(database, owner, schema.Oid)
             : throw ZabbixContent.ZabbixTablesMissing(Node, database);
     }
 
-    /// <summary>Runs named statements as a role. On the server in use, they can only read.</summary>
+    /// <summary>Runs named queries as a role.</summary>
     public async Task<PartResults<T>> AsOwnerAsync<T>(
-        TableOwner owner, string parts, object? given, CancellationToken cancellation)
+        TableOwner owner, string parts, object? given, CancellationToken cancellation) =>
+        ParseParts<T>(await Call(owner, parts, given).ReadAsync(Node, cancellation).ConfigureAwait(false));
+
+    public Psql Call(TableOwner owner, string parts, object? given)
     {
         var settings = $"""
             SET zabbixdr.schema = {owner.Schema};
@@ -80,19 +84,14 @@ internal sealed record QueriedServer(IChangingNode Node, PostgresSettings Settin
             ? $"DO {SqlText.Literal(s_body)};\nSHOW zabbixdr.answer;"
             : OwnerCall.Script(
                 SqlText.Identifier(owner.Role), $"BEGIN {s_body}; RETURN NEXT current_setting('zabbixdr.answer'); END");
-        var answer = await RunAsync(owner.Database, IsCopy ? owner.Role : null, $"{settings}\n{script}", cancellation)
-            .ConfigureAwait(false);
-        return Parse<PartResults<T>>(answer) ?? throw QueryAnswerUnreadable();
+        return Call(owner.Database, $"{settings}\n{script}") with { Role = IsCopy ? owner.Role : null };
     }
 
-    private async Task<string> RunAsync(string database, string? role, string sql, CancellationToken cancellation)
-    {
-        var script = new Psql(Settings with { Database = database }) { Role = role }
-            .WithScript($"a query in database {database}", $"{ShortWaits}{sql}\n");
-        return IsChanged
-            ? (await script.RunAsync(Node, cancellation).ConfigureAwait(false)).Output.Trim()
-            : await script.ReadAsync(Node, cancellation).ConfigureAwait(false);
-    }
+    public Psql Call(string database, string sql) => new Psql(Settings with { Database = database })
+        .WithScript($"a query in database {database}", $"{ShortWaits}{sql}\n");
+
+    public PartResults<T> ParseParts<T>(string answer) =>
+        Parse<PartResults<T>>(answer) ?? throw QueryAnswerUnreadable();
 
     private T? Parse<T>(string answer)
         where T : class

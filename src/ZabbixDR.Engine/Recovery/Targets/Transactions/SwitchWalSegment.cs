@@ -35,6 +35,7 @@ internal static class SwitchWalSegment
             return $"archive_mode is off on {primary.Name}: see Enable-PgWalArchiving.";
         }
 
+        // A search has no permit for changes. A read-only session may switch the segment, and a repetition is harmless.
         // A change needs its own line in sudo's log. A command that is read line by line shares no shell.
         var change = Psql.OnCluster(deployment.Topology.Postgres!, "SELECT pg_walfile_name(pg_switch_wal())");
         var segment = "";
