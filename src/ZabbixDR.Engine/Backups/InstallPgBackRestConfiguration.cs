@@ -99,8 +99,8 @@ public sealed class InstallPgBackRestConfiguration
         var content = merge && sources.Main is { } main
             ? ConfigurationMerge.Of(main, sources.Elsewhere, settings.Stanza, wanted)
             : own.CarryOver(ConfigurationContent.Whole(entries), sources.Main ?? "", wanted);
-        var (variables, _) = await DrException
-            .TryAsync(() => PgBackRestEnvironment.FindConflictsAsync(deployment.Topology, node, wanted, cancellation))
+        var variables = await DrException
+            .UnlessAbsentAsync(() => PgBackRestEnvironment.FindConflictsAsync(deployment.Topology, node, wanted, cancellation))
             .ConfigureAwait(false);
         var after = ConfigurationText.Parse($"{content}{sources.Elsewhere}");
         var losses = new ConfigurationLosses(before, after, settings.Stanza);

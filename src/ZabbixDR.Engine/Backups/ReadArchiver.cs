@@ -28,7 +28,7 @@ public static class ReadArchiver
     /// </summary>
     internal static async Task<long?> PushQueueMaxAsync(DrTopology topology, INode node, CancellationToken cancellation)
     {
-        var (text, _) = await DrException.TryAsync(async () =>
+        var text = await DrException.UnlessAbsentAsync(async () =>
         {
             var platform = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
             if (topology.PgBackRest is null)

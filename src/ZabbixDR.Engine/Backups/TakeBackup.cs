@@ -174,8 +174,14 @@ public sealed class TakeBackup
         IProgress<OperationMessage>? messages,
         CancellationToken cancellation)
     {
-        var (configured, _) = await DrException.TryAsync(
+        var (configured, unread) = await DrException.TryAsync(
             () => PgBackRestOnNode.ReadAsync(_deployment, Node, cancellation)).ConfigureAwait(false);
+        if (unread is { Kind: not DrErrorKind.NotFound })
+        {
+            messages?.Report(new(true, $"Nothing was expired, since expire-auto could not be read. {unread.Message}"));
+            return;
+        }
+
         if (configured is { File.ExpiresAfterBackup: false })
         {
             return;

@@ -14,7 +14,7 @@ public static class WalLink
     /// <summary>The warning before a standby is rebuilt; null if its pg_wal is not known to be a link.</summary>
     public static async Task<string?> FindWarningAsync(DrTopology topology, INode node, CancellationToken cancellation)
     {
-        var (wal, _) = await DrException.TryAsync(async () =>
+        var wal = await DrException.UnlessAbsentAsync(async () =>
         {
             var layout = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
             var data = new NodePaths(topology, layout).PostgresDataDirectory;

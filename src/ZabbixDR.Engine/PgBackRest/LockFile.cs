@@ -40,7 +40,7 @@ internal static partial class LockFile
 
             // Newer versions keep the file with the content of the last holder (2.60).
             var command = PgBackRestCommands.DescribeProcess(process);
-            var (description, _) = await DrException.TryAsync(() => node.RunAsync(command, cancellation))
+            var description = await DrException.UnlessAbsentAsync(() => node.RunAsync(command, cancellation))
                 .ConfigureAwait(false);
             return description is null
                 ? $"{path} does not say who holds it: it names process {process}, which has ended"

@@ -42,14 +42,14 @@ internal static class RelationCatalog
                 return relations;
             }
 
-            var (hypertables, _) = await DrException.TryAsync(() => session.CopyAsync(
+            var hypertables = await DrException.UnlessAbsentAsync(() => session.CopyAsync(
                 Hypertables,
                 "id, schema_name, table_name, compressed_hypertable_id",
                 row => new Hypertable(row.Read<int>(), $"{row.Read<string>()}.{row.Read<string>()}", row.Read<int?>()),
                 cancellation)).ConfigureAwait(false);
 
             // Older versions lack the table or its second column, and need neither.
-            var (chunks, _) = await DrException.TryAsync(() => session.CopyAsync(
+            var chunks = await DrException.UnlessAbsentAsync(() => session.CopyAsync(
                 CompressionSettings,
                 "relid, compress_relid",
                 row => new Chunk((uint)row.Read<int>(), (uint?)row.Read<int?>()),

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Postgres;
 
@@ -38,8 +39,8 @@ internal static class ZabbixVersion
     }
 
     /// <summary>
-    /// Refuses to write to the tables of an unknown version. A version that cannot be read is not refused: that table
-    /// may be a part of the damage.
+    /// Refuses to write to the tables of an unknown version. A missing or damaged table is not refused: it may be a
+    /// part of what is to be repaired. Any other failure leaves the version unchecked, and is thrown.
     /// </summary>
     /// <param name="postgres">The client.</param>
     /// <param name="node">A server with the database.</param>
@@ -49,13 +50,24 @@ internal static class ZabbixVersion
     public static async Task RequireKnownAsync(
         PostgresClient postgres, INode node, string instead, CancellationToken cancellation)
     {
-        var (version, _) = await DrException.TryAsync(() => ReadAsync(postgres, node, cancellation))
+        var (version, failure) = await DrException.TryAsync(() => ReadAsync(postgres, node, cancellation))
             .ConfigureAwait(false);
+        if (failure is not null && !IsDamage(failure))
+        {
+            throw failure.With("The version of Zabbix's database could not be checked, so nothing was changed.");
+        }
+
         if (version is not null && !IsKnown(version))
         {
             throw ZabbixVersionUnknown(node, version, instead);
         }
     }
+
+    /// <summary>Whether the database, the table, its column or its file is missing, or a page is corrupt.</summary>
+    internal static bool IsDamage(DrException failure) => failure.InnerException is DbException
+    {
+        SqlState: "3D000" or "42P01" or "42703" or "58P01" or "XX001" or "XX002",
+    };
 
     /// <error>The command writes to Zabbix's tables, and does not know the schema of this version.</error>
     private static DrException ZabbixVersionUnknown(INode node, Version version, string instead) => DrException.Of(

@@ -79,14 +79,16 @@ internal sealed class InterruptedRecovery(RunHistory history)
 
         var (node, since) = (deployment.Nodes.Get(primary), history.Lines.Max(line => line.At));
         var reading = () => UndoneChanges.SinceAsync(node, deployment.Topology.Postgres!, since, cancellation);
-        var (changes, _) = await DrException.TryAsync(reading).ConfigureAwait(false);
+        var (changes, unread) = await DrException.TryAsync(reading).ConfigureAwait(false);
         var pause = Clock.Now > since ? Clock.Now - since : TimeSpan.Zero;
         var age = since + pause - history.Lines.Min(line => line.At);
         var named = changes is [_, ..] ? $", in which {NameList.Of(changes, 5)}" : "";
+        var isUnknown = unread is { IsUnanswered: true };
+        named = isUnknown ? $", and what was changed in Zabbix meanwhile is not known ({unread!.Finding})" : named;
         return new ResumeLoss(
             $"at the start, {Plan.Loses}; now also the {Ages.Text(age)} since. The run has rested for "
             + $"{Ages.Text(pause)}{named}",
-            pause > s_agreedDelay || changes is [_, ..]);
+            isUnknown || pause > s_agreedDelay || changes is [_, ..]);
     }
 
     private bool HasLed(ServerData server, RunLeftovers found)

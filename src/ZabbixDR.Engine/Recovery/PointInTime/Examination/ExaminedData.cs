@@ -34,12 +34,12 @@ internal sealed record ExaminedData(DataSurvey Then, DataSurvey? Now, string Dat
         await Task.WhenAll(inUse, surveying, finding, subscriptions, versions).ConfigureAwait(false);
         var (now, then) = (await inUse.ConfigureAwait(false), await surveying.ConfigureAwait(false));
         var (jobs, unread) = await finding.ConfigureAwait(false);
-        var installed = await versions.ConfigureAwait(false);
+        var (installed, untold) = await versions.ConfigureAwait(false);
         return new ExaminedData(then, now, copy.Settings.Database)
         {
             Jobs = jobs,
             Subscriptions = await subscriptions.ConfigureAwait(false) ?? [],
-            Unread = unread,
+            Unread = [.. unread, .. untold],
             Mismatch = SchemaMismatch.Find(then.Zabbix.Version, now?.Zabbix.Version, installed),
         };
     }

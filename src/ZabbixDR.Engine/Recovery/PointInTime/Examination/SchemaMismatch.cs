@@ -13,18 +13,22 @@ namespace ZabbixDR.Engine.Recovery.PointInTime.Examination;
 /// <param name="IsTotal">Whether no server fits.</param>
 internal sealed partial record SchemaMismatch(string Text, bool IsTotal)
 {
-    /// <summary>Asks the installed programs for their versions. One that does not tell is left out.</summary>
-    public static async Task<IReadOnlyList<(string Node, Version Version)>> ReadInstalledAsync(
+    /// <summary>Asks the installed programs for their versions.</summary>
+    /// <returns>The versions, and a text for each server that has not told its own.</returns>
+    public static async Task<((string Node, Version Version)[] Known, string[] Unread)> ReadInstalledAsync(
         IEnumerable<INode> servers, CancellationToken cancellation)
     {
         var command = new ObservingCommand("zabbix_server", "-V") { User = "root" };
         var answers = await Task.WhenAll(servers.Select(async node =>
         {
-            var (said, _) = await DrException.TryAsync(() => node.RunAsync(command, cancellation))
+            var (said, failure) = await DrException.TryAsync(() => node.RunAsync(command, cancellation))
                 .ConfigureAwait(false);
-            return (node.Name, Version: ParseRelease(said?.Output ?? ""));
+            var why = failure?.Finding ?? "zabbix_server -V names no release";
+            return (node.Name, Version: ParseRelease(said?.Output ?? ""), Why: why);
         })).ConfigureAwait(false);
-        return [.. answers.Where(one => one.Version is not null).Select(one => (one.Name, one.Version!))];
+        return (
+            [.. answers.Where(one => one.Version is not null).Select(one => (one.Name, one.Version!))],
+            [.. answers.Where(one => one.Version is null).Select(one => $"the Zabbix of {one.Name} ({one.Why})")]);
     }
 
     /// <summary>The major version in the output of -V; null for a prerelease, whose schema differs.</summary>

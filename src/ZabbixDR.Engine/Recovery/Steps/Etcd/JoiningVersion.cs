@@ -16,7 +16,7 @@ internal sealed record JoiningVersion(string Node, string? Installed)
         Task.WhenAll(joining.Select(async member =>
         {
             var command = new ObservingCommand(member.Config.Program, "--version");
-            var (said, _) = await DrException.TryAsync(() => member.Node.RunAsync(command, cancellation))
+            var said = await DrException.UnlessAbsentAsync(() => member.Node.RunAsync(command, cancellation))
                 .ConfigureAwait(false);
             return new JoiningVersion(member.Node.Name, said?.Output);
         }));

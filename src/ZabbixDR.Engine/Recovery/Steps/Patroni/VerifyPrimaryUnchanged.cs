@@ -109,11 +109,15 @@ internal sealed record VerifyPrimaryUnchanged : RunStep
     private async Task<bool> IsPausedAsync(CancellationToken cancellation)
     {
         var first = RunNodes.Observe(First);
-        var (status, _) = NeedsPatroni
+        var (status, failure) = NeedsPatroni
             ? await DrException.TryAsync(() => Deployment.Patroni.GetStatusAsync(first, cancellation))
                 .ConfigureAwait(false)
             : default;
-        return status?.Paused == true;
+        
+        // The run itself may have stopped this Patroni. One that is only late may be paused.
+        return failure is { Kind: DrErrorKind.Timeout } && RunNodes.Unfenced([First]) is not []
+            ? throw failure
+            : status?.Paused == true;
     }
 
     /// <error>Patroni was paused after the plan was made.</error>

@@ -12,7 +12,7 @@ internal sealed record PgBackRestStartNeeded(string Node) : Prerequisite(Node)
     {
         // A backup may work although its settings cannot be read here. So only a file that is found refuses the run.
         var node = deployment.Nodes.Get(Node!);
-        var (files, _) = await DrException.TryAsync(() => StopFile.ReadAsync(deployment, node, cancellation))
+        var files = await DrException.UnlessAbsentAsync(() => StopFile.ReadAsync(deployment, node, cancellation))
             .ConfigureAwait(false);
         if (files is [_, ..])
         {

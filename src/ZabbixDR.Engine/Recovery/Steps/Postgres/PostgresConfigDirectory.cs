@@ -12,7 +12,7 @@ internal static class PostgresConfigDirectory
     /// </summary>
     public static async Task<string?> FindAsync(DrTopology topology, INode node, CancellationToken cancellation)
     {
-        var (patroni, _) = await DrException.TryAsync(() => PatroniOnNode.ReadAsync(topology, node, cancellation))
+        var patroni = await DrException.UnlessAbsentAsync(() => PatroniOnNode.ReadAsync(topology, node, cancellation))
             .ConfigureAwait(false);
         return patroni?.Text("postgresql", "config_dir");
     }

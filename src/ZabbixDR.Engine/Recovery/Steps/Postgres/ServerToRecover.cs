@@ -124,7 +124,7 @@ internal sealed record ServerToRecover(
         };
 
         // A monitoring account may not follow it.
-        var (said, _) = await DrException.TryAsync(() => node.RunAsync(follow, cancellation)).ConfigureAwait(false);
+        var said = await DrException.UnlessAbsentAsync(() => node.RunAsync(follow, cancellation)).ConfigureAwait(false);
         var path = said?.Output.Trim() ?? data;
         return said?.ExitCode == Foreign ? throw PointInTimeErrors.DataDirectoryForeign(node, data, path, user) : path;
     }
