@@ -47,7 +47,7 @@ internal sealed class TopologyCurrent : Check<IReadOnlyList<NodeAnswer<NodeSetti
         cancellation);
 
     // No plan takes a repository's key from the topology: each uses the key that the hosts or the archive have.
-    private static DrCheck Of(Difference found) => found.Breaks(Agreement.Other | Agreement.RepositoryKeys)
+    internal static DrCheck Of(Difference found) => found.Breaks(Agreement.Other | Agreement.RepositoryKeys)
         ? Verdict.Warn(found.Node, found.Expected, found.Actual, found.Finding, found.Remedy)
         : Verdict.Fail(found.Node, found.Expected, found.Actual, found.Finding, found.Remedy);
 }

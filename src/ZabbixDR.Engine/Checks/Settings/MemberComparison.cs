@@ -1,12 +1,15 @@
 using System.Net;
 using System.Net.Sockets;
+using ZabbixDR.Engine.Checks.Readiness;
 using ZabbixDR.Engine.Deployment;
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Observation.Drift;
+using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Patroni.Config;
 
 namespace ZabbixDR.Engine.Checks.Settings;
 
-/// <summary>Compares the nodes in the topology file with the members that Patroni and etcd list.</summary>
+/// <summary>Reports <see cref="MemberDrift"/> with one result for each node and each unlisted member.</summary>
 /// <checks commands="Test-DrTopology">
 /// <check id="etcd.members">etcd's members and their addresses are those of the topology.</check>
 /// <check id="patroni.members">Patroni's members and their addresses are those of the topology.</check>
@@ -41,10 +44,12 @@ internal static class MemberComparison
         }
 
         // The cluster also has nodes that the DCS does not know. They have no host.
-        var listed = cluster.Members.Where(member => member.Host is not null).ToDictionary(
-            member => member.Name, member => (IReadOnlyList<string>)[member.Host!], StringComparer.Ordinal);
-        var nodes = state.Topology.NodesWith(NodeRole.Postgres);
-        return await CompareAsync(PatroniId, "Patroni", nodes, listed, cancellation).ConfigureAwait(false);
+        var listed = cluster.Members.Where(member => member.Host is not null)
+            .Select(member => new DcsMember(member.Name, member.Host, member.NoFailover));
+        var drift = new MemberDrift(state) { Reported = [.. listed] };
+        var nodes = state.Topology.NodesWith(NodeRole.Postgres)
+            .Select(node => (node, drift.MemberOn(node)?.Host is { } host ? new[] { host } : []));
+        return await ReportAsync(PatroniId, "Patroni", nodes, [.. drift.InPatroni], cancellation).ConfigureAwait(false);
     }
 
     private static async Task<IReadOnlyList<DrCheck>> EtcdAsync(DeploymentState state, CancellationToken cancellation)
@@ -61,51 +66,37 @@ internal static class MemberComparison
             return [Comparison.Unknown(EtcdId, null, failure)];
         }
 
-        var listed = members.Where(member => member.Name is { Length: > 0 })
-            .DistinctBy(NameOf).ToDictionary(NameOf, member => Hosts(member.ClientUrls), StringComparer.Ordinal);
-        return await CompareAsync(EtcdId, "etcd", nodes, listed, cancellation).ConfigureAwait(false);
+        var found = nodes.Select(node => (node, HostsOf(node)));
+        return await ReportAsync(EtcdId, "etcd", found, [.. state.Drift.Members.InEtcd], cancellation)
+            .ConfigureAwait(false);
 
-        // The only member on a node with several roles may have another name than that node.
-        string NameOf(EtcdMember member) =>
-            member is { Node: { } node, Mismatch: null } && members.Count(other => other.Node == node) == 1
-                ? node
-                : member.Name!;
-
-        static IReadOnlyList<string> Hosts(IEnumerable<Uri> urls) =>
-            [.. urls.Select(url => PatroniFile.HostAndPort(url.OriginalString).Host ?? url.OriginalString)];
+        string[] HostsOf(DrTopologyNode node) =>
+        [
+            .. members.Where(member => member.Node == node.Name).SelectMany(member => member.ClientUrls)
+                .Select(url => PatroniFile.HostAndPort(url.OriginalString).Host ?? url.OriginalString),
+        ];
     }
 
-    private static async Task<IReadOnlyList<DrCheck>> CompareAsync(
+    private static async Task<IReadOnlyList<DrCheck>> ReportAsync(
         string id,
         string system,
-        IEnumerable<DrTopologyNode> nodes,
-        Dictionary<string, IReadOnlyList<string>> listed,
+        IEnumerable<(DrTopologyNode Node, string[] Addresses)> nodes,
+        List<Difference> differences,
         CancellationToken cancellation)
     {
-        var known = nodes.ToList();
         var checks = new List<DrCheck>();
-        foreach (var node in known)
+        foreach (var (node, addresses) in nodes)
         {
-            checks.Add(listed.TryGetValue(node.Name, out var addresses)
+            // In readiness, other checks fail for a node without a member. Here, this one must.
+            var absence = differences.Find(one => one.Node == node.Name)?.Finding
+                ?? (addresses is [] ? $"{system} has no started member on {node.Name}" : null);
+            checks.Add(absence is null
                 ? await AddressAsync(id, system, node, addresses, cancellation).ConfigureAwait(false)
-                : Comparison.Fail(id, node.Name, node.Name, "absent", Missing(node.Name)));
+                : Comparison.Fail(id, node.Name, node.Name, "absent", absence));
         }
 
-        foreach (var (name, addresses) in listed.OrderBy(member => member.Key, StringComparer.Ordinal)
-            .Where(member => !known.Exists(node => node.Name == member.Key)))
-        {
-            var actual = $"{name} at {string.Join(", ", addresses)}";
-            var finding = $"{system} has a member {name}, but the topology file has no such node with this role";
-            checks.Add(Comparison.Fail(id, null, null, actual, finding));
-        }
-
-        return checks;
-
-        string Missing(string name)
-        {
-            var names = string.Join(", ", listed.Keys.Order(StringComparer.Ordinal));
-            return $"{system} has no member {name}; its members are {names}";
-        }
+        var unlisted = differences.Where(one => one.Node is null).Select(TopologyCurrent.Of);
+        return [.. checks, .. unlisted.Select(check => check with { Id = id, Expected = null })];
     }
 
     private static async Task<DrCheck> AddressAsync(

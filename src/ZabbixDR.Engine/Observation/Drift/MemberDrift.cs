@@ -10,21 +10,32 @@ internal sealed class MemberDrift(DeploymentState state)
     private const string ThenConnect = "Then run Connect-DrDeployment again.";
 
     /// <summary>The members of Patroni that run on no server of the topology.</summary>
-    public IReadOnlyList<DcsMember> Unlisted => UnlistedAmong(Keys?.Members ?? []);
+    public IReadOnlyList<DcsMember> Unlisted => UnlistedAmong(Registered);
 
     /// <summary>The names that the servers of the topology have in Patroni, as far as they are known.</summary>
     public IReadOnlyList<string> KnownNames =>
     [
         .. Servers.Select(node => OwnName(node) ?? node.Name)
-            .Union((Keys?.Members ?? []).Except(Unlisted).Select(member => member.Name)).Order(StringComparer.Ordinal),
+            .Union(Registered.Except(Unlisted).Select(member => member.Name)).Order(StringComparer.Ordinal),
     ];
 
     public IEnumerable<Difference> Differences =>
-        [.. Unlisted.Select(OfUnlisted), .. OfSnapshot(), .. OfEtcd(), .. Removed()];
+        [.. Unlisted.Select(OfUnlisted), .. OfSnapshot(), .. OfEtcd(), .. RemovedServers(), .. RemovedFromEtcd()];
+
+    public IEnumerable<Difference> InPatroni => [.. RemovedServers(), .. Unlisted.Select(OfUnlisted)];
+
+    public IEnumerable<Difference> InEtcd => [.. RemovedFromEtcd(), .. OfEtcd()];
+
+    /// <summary>Patroni's own list of members. It counts only if its keys in etcd were not read.</summary>
+    public IReadOnlyList<DcsMember> Reported { get; init; } = [];
+
+    private IReadOnlyList<DcsMember> Registered => Keys is { Members: [_, ..] members } ? members : Reported;
 
     private DcsKeys? Keys => state.WasRead(StateParts.Etcd) ? state.Keys : null;
 
     private IEnumerable<DrTopologyNode> Servers => state.Topology.NodesWith(NodeRole.Postgres);
+
+    public DcsMember? MemberOn(DrTopologyNode node) => Registered.FirstOrDefault(member => RunsOn(member, node));
 
     private List<DcsMember> UnlistedAmong(IReadOnlyList<DcsMember> members)
     {
@@ -53,8 +64,8 @@ internal sealed class MemberDrift(DeploymentState state)
 
     private Difference OfUnlisted(DcsMember member)
     {
-        var leads = Keys!.Leader == member.Name;
-        var isSuccessor = Keys.Sync is not { } sync
+        var leads = Keys?.Leader == member.Name;
+        var isSuccessor = Keys?.Sync is not { } sync
             || sync.Standbys.Append(sync.Leader).Contains(member.Name, StringComparer.OrdinalIgnoreCase);
         var subject = member switch
         {
@@ -104,22 +115,19 @@ internal sealed class MemberDrift(DeploymentState state)
         };
 
     // A server that was removed cannot be told from one that is down, which each plan deals with already.
-    private IEnumerable<Difference> Removed()
-    {
-        var servers = Keys is { Members: { Count: > 0 } members }
-            ? Servers.Where(node => !members.Any(member => RunsOn(member, node)))
-            : [];
-        var etcd = state.WasRead(StateParts.Etcd) ? state.Etcd.LeftOut : [];
-        return servers.Select(node => Of("Patroni", node.Name)).Concat(etcd.Select(one => Of("etcd", one.Name)));
+    private IEnumerable<Difference> RemovedServers() => Servers
+        .Where(node => Registered.Count > 0 && MemberOn(node) is null).Select(node => Removed("Patroni", node.Name));
 
-        static Difference Of(string system, string node) =>
-            new(Sides.TopologyAndCluster, Agreement.Other, node, $"member of {system}", node, Absent)
-            {
-                Finding = $"the topology file has {node}, but {system} has no such member",
-                Remedy = $"If it was retired, remove it from the topology file. {ThenConnect} "
-                    + "Otherwise Get-DrScenario tells how to bring it back.",
-            };
-    }
+    private IEnumerable<Difference> RemovedFromEtcd() =>
+        (state.WasRead(StateParts.Etcd) ? state.Etcd.LeftOut : []).Select(one => Removed("etcd", one.Name));
+
+    private static Difference Removed(string system, string node) =>
+        new(Sides.TopologyAndCluster, Agreement.Other, node, $"member of {system}", node, Absent)
+        {
+            Finding = $"the topology file has {node}, but {system} has no such member",
+            Remedy = $"If it was retired, remove it from the topology file. {ThenConnect} "
+                + "Otherwise Get-DrScenario tells how to bring it back.",
+        };
 
     private static string Add(string member, string role) =>
         $"Add {member} to nodes in the topology file, with the role {role}. {ThenConnect}";
