@@ -36,6 +36,7 @@ public sealed class EtcdCluster
         _members = [.. nodes.With(NodeRole.Etcd).Select(one => new EtcdTarget(one.Definition, settings, limit, secrets)
         {
             Wire = wire,
+            ObservedKey = topology.Postgres?.MonitorUser is null ? null : $"{_patroniFolder}/leader",
             Tunnel = isTunneled ? new EtcdTunnel(one, settings) : null,
         })];
         Membership = new EtcdMembership(_members, Find, SurveyAsync);

@@ -280,8 +280,11 @@ internal static class EtcdErrors
         target.Name,
         tried,
         cause.Status.Detail,
-        "Snapshots, changes of the members, and in some versions the status need etcd's role root: grant it to "
-        + $"{target.Settings.User ?? "the certificate's user"}, or name another user in etcd.user.",
+        target.ObservedKey is { } key
+            ? $"The profile Observe needs an etcd user that may read the prefix {key[..key.LastIndexOf('/')]}/. "
+              + "What etcd keeps for its role root needs the profile Operate."
+            : "Snapshots, changes of the members, and in some versions the status need etcd's role root: grant it to "
+              + $"{target.Settings.User ?? "the certificate's user"}, or name another user in etcd.user.",
         cause);
 
     /// <error>The etcd member did not answer in time.</error>

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Observation;
 
 namespace ZabbixDR.Engine.Checks.Management;
 
@@ -34,8 +35,15 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         "backup.connections", .. s_partlyOwn,
     ];
 
+    // The profile Observe does these itself, unless etcd refuses it.
+    private static readonly string[] s_ofEtcd =
+    [
+        "etcd.endpoints", "etcd.majority", "etcd.quota", "etcd.authority", "etcd.upgrade", "etcd.versions",
+        "cluster.standby", "cluster.sync-standby",
+    ];
+
     /// <summary>The ids of the checks in a record.</summary>
-    public static IReadOnlyList<string> Ids { get; } = [.. s_ofHost, .. s_privileged];
+    public static IReadOnlyList<string> Ids { get; } = [.. s_ofHost, .. s_privileged, .. s_ofEtcd];
 
     public string Id => check.Id;
 
@@ -46,10 +54,15 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
         Sections.OnlyObserves(topology) is not null && Ids.Contains(check.Id) ? new RecordedCheck(check) : check;
 
     // The management host's topology decides that.
-    public string? NotApplicable(DrTopology topology) => null;
+    public string? NotApplicable(DrTopology topology) => s_ofEtcd.Contains(Id) ? check.NotApplicable(topology) : null;
 
     public async Task<IReadOnlyList<DrCheck>> RunAsync(CheckContext context, CancellationToken cancellation)
     {
+        if (s_ofEtcd.Contains(Id))
+        {
+            return await UnlessRefusedAsync(context, cancellation).ConfigureAwait(false);
+        }
+
         var topology = context.Deployment.Topology;
         var (record, failure) = await DrException.TryAsync(() => context.RecordAsync(cancellation))
             .ConfigureAwait(false);
@@ -129,6 +142,35 @@ internal sealed class RecordedCheck(ICheck check) : ICheck
             ? [.. results, OtherSettings(record)]
             : results;
     }
+
+    private async Task<IReadOnlyList<DrCheck>> UnlessRefusedAsync(CheckContext context, CancellationToken cancellation)
+    {
+        var own = await check.RunAsync(context, cancellation).ConfigureAwait(false);
+        if (own.All(result => result.Status != CheckStatus.Error)
+            || !RefusesObserver(await context.StateAsync(StateParts.Etcd, cancellation).ConfigureAwait(false)))
+        {
+            return own;
+        }
+
+        var record = await context.RecordAsync(cancellation).ConfigureAwait(false);
+        var obstacle = WhyNot(record, Id, context.Now, context.Thresholds.RecordAge);
+        var rest = obstacle is null
+            ? Judge(record!, Id, context.Deployment.Topology, context.Now, context.Thresholds)
+            : own.Where(result => result.Status == CheckStatus.Error)
+                .Select(result => WithoutRecord(result, Verdict.Unknown(null, obstacle, Remedy)));
+        return [.. own.Where(result => result.Status is CheckStatus.Fail or CheckStatus.Warn), .. rest];
+    }
+
+    // A record must not hide a host that is silent now, nor a wrong password.
+    private static bool RefusesObserver(DeploymentState state) =>
+        state.Readings.Nodes.All(node => node.State == NodeState.Reachable)
+        && state.Readings.Etcd is [_, ..] members
+        && members.All(member => (member.Members.Unknown ?? member.Keys.Unknown)?.Id switch
+        {
+            "EtcdPermissionDenied" or "EtcdLoginMissing" => member.Endpoint.HasLeader is not false,
+            "EtcdHandshakeFailed" => state.Topology.Etcd!.CertFile is null,
+            _ => false,
+        });
 
     // A node's own result is Skipped where it would need a file with passwords.
     private static List<DrCheck> Filled(IReadOnlyList<DrCheck> own, IReadOnlyList<DrCheck> recorded) =>

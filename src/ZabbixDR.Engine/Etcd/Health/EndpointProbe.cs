@@ -34,7 +34,7 @@ internal static class EndpointProbe
         {
             connection = await EtcdConnection.ToAsync(target, cancellation).ConfigureAwait(false);
             found = found with { Endpoint = connection.Target.Endpoint };
-            found = Describe(found, await connection.StatusAsync(cancellation).ConfigureAwait(false));
+            found = await DescribeAsync(connection, found, cancellation).ConfigureAwait(false);
             found = found with { Quota = (await connection.MetricsAsync(cancellation).ConfigureAwait(false))?.Quota };
             found = found.State == EtcdEndpointState.Healthy && found.IsLearner is false
                 ? await ProveAsync(connection, found, cancellation).ConfigureAwait(false)
@@ -70,6 +70,36 @@ internal static class EndpointProbe
 
         found = found with { CertificateExpiresAt = connection?.CertificateExpiresAt, Elapsed = clock.Elapsed };
         return new EndpointFinding(found, failure);
+    }
+
+    // Some versions give their status only to the role root, which can change the cluster. The metrics and the header
+    // of a read tell an observer the same.
+    private static async Task<EtcdEndpoint> DescribeAsync(
+        EtcdConnection connection, EtcdEndpoint found, CancellationToken cancellation)
+    {
+        try
+        {
+            return Describe(found, await connection.StatusAsync(cancellation).ConfigureAwait(false));
+        }
+        catch (DrException denied) when (denied.Kind == DrErrorKind.Permission && connection.Target.ObservedKey != null)
+        {
+            if (await connection.MetricsAsync(cancellation).ConfigureAwait(false) is not { HasLeader: { } led } metrics)
+            {
+                throw;
+            }
+
+            var header = await connection.ReadHeaderAsync(linearizable: false, cancellation).ConfigureAwait(false);
+            return Describe(found, metrics) with
+            {
+                ClusterId = Id(header.ClusterId),
+                RaftTerm = header.RaftTerm,
+                HasLeader = led,
+                IsLeader = metrics.IsLeader,
+                IsLearner = metrics.IsLearner is true,
+                State = led ? EtcdEndpointState.Healthy : EtcdEndpointState.Unhealthy,
+                Reason = led ? null : $"{NoLeader} Start the missing members.",
+            };
+        }
     }
 
     private static EtcdEndpoint Describe(EtcdEndpoint found, StatusResponse status) => found with

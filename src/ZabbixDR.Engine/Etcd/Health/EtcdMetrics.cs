@@ -11,6 +11,8 @@ internal sealed record EtcdMetrics
     /// <summary>Whether it has a leader.</summary>
     public bool? HasLeader { get; private init; }
 
+    public bool? IsLeader { get; private init; }
+
     /// <summary>Whether it is a learner.</summary>
     public bool? IsLearner { get; private init; }
 
@@ -56,6 +58,7 @@ internal sealed record EtcdMetrics
     private EtcdMetrics With(string name, string value) => name switch
     {
         "etcd_server_has_leader" => this with { HasLeader = Number(value) > 0 },
+        "etcd_server_is_leader" => this with { IsLeader = Number(value) > 0 },
         "etcd_server_is_learner" => this with { IsLearner = Number(value) > 0 },
         "etcd_server_quota_backend_bytes" => this with { Quota = Number(value) },
         "etcd_mvcc_db_total_size_in_bytes" => this with { DbSize = Number(value) },

@@ -77,14 +77,19 @@ internal sealed class EtcdConnection : IDisposable
         _headers.Count > 0 || IsRootByCertificate ? Task.CompletedTask : AuthenticateAsync(cancellation);
 
     /// <summary>The revision after a linearizable read, which needs a quorum.</summary>
-    public async Task<long> ReadRevisionAsync(CancellationToken cancellation)
+    public async Task<long> ReadRevisionAsync(CancellationToken cancellation) =>
+        (await ReadHeaderAsync(linearizable: true, cancellation).ConfigureAwait(false)).Revision;
+
+    /// <summary>The header of a read: the ids of the cluster and the member, the term and the revision.</summary>
+    public async Task<ResponseHeader> ReadHeaderAsync(bool linearizable, CancellationToken cancellation)
     {
-        // The health probe of etcdctl reads this key. It need not exist.
-        var request = new RangeRequest { Key = Google.Protobuf.ByteString.CopyFromUtf8("health"), CountOnly = true };
+        // The health probe of etcdctl reads the key "health". It need not exist.
+        var key = Google.Protobuf.ByteString.CopyFromUtf8(Target.ObservedKey ?? "health");
+        var request = new RangeRequest { Key = key, CountOnly = true, Serializable = !linearizable };
         var answer = await KeysAsync(
             "Reading from etcd", (client, options) => client.RangeAsync(request, options), cancellation)
             .ConfigureAwait(false);
-        return answer.Header.Revision;
+        return answer.Header;
     }
 
     /// <summary>The members as this one has them.</summary>

@@ -20,6 +20,11 @@ internal sealed record EtcdTarget(
     /// <summary>The member's own TLS settings; null where the topology's count.</summary>
     public EtcdListener? Listener { get; init; }
 
+    /// <summary>
+    /// A key that the profile Observe may read; null for Operate, whose user must have the role root for recoveries.
+    /// </summary>
+    public string? ObservedKey { get; init; }
+
     public bool UsesTls => Settings.CaFile is not null || Listener?.ServerCertificate is not null;
 
     public Uri Endpoint => new UriBuilder(
