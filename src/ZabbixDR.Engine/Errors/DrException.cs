@@ -94,6 +94,12 @@ public sealed class DrException : Exception
         };
     }
 
+    /// <summary>Gives an id, and what was being done, to an exception that no part of the engine has expected.</summary>
+    public static DrException Unexpected(string tried, Exception cause) =>
+        cause is IOException or UnauthorizedAccessException
+        ? LocalOperationFailed(tried, cause)
+        : InternalError(null, cause, tried);
+
     /// <summary>The start of a message, up to what came back.</summary>
     internal static string Lead(string tried, string? node) => $"{tried}{(node is null ? "" : $" on {node}")} failed: ";
 
@@ -172,6 +178,24 @@ public sealed class DrException : Exception
         var (value, failure) = await TryAsync(read).ConfigureAwait(false);
         return failure is { IsUnanswered: true } ? throw failure : value;
     }
+
+    /// <error>ZabbixDR's own code failed. That says nothing about the node.</error>
+    internal static DrException InternalError(string? node, Exception cause, string? tried = null) => DrException.Of(
+        DrErrorKind.InvalidData,
+        node,
+        tried ?? "ZabbixDR's evaluation",
+        $"an internal error occurred ({cause.GetType().Name}: {cause.Message})",
+        "This is a defect in ZabbixDR, and no finding about the node. Report it with this text and the command.",
+        cause);
+
+    /// <error>The management host could not read or write a file, a pipe or a socket.</error>
+    private static DrException LocalOperationFailed(string tried, Exception cause) => DrException.Of(
+        DrErrorKind.Remote,
+        null,
+        tried,
+        cause.Message,
+        "Check the permissions and the free disk space on the management host.",
+        cause);
 
     private DrException Copy(string? node, string message, string remedy) =>
         new(Id, Kind, node, message, remedy, InnerException)

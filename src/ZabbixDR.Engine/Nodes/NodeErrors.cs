@@ -57,22 +57,14 @@ internal static partial class NodeErrors
 
     /// <summary>True for the exceptions that, raised for one node, must not end the work on the others.</summary>
     public static bool IsUnexpected(Exception error) =>
-        IsOfParser(error) || error is ArgumentException or IndexOutOfRangeException;
+        IsOfParser(error) || error is ArgumentException or IndexOutOfRangeException or KeyNotFoundException
+            or NullReferenceException or InvalidCastException || error.GetType() == typeof(InvalidOperationException);
 
     /// <summary>Only a parser's error proves that an answer is malformed. Any other one is the module's own.</summary>
     public static DrException Unexpected(string? node, Exception cause) =>
-        IsOfParser(cause) ? AnswerUnreadable(node, cause) : InternalError(node, cause);
+        IsOfParser(cause) ? AnswerUnreadable(node, cause) : DrException.InternalError(node, cause);
 
     private static bool IsOfParser(Exception error) => error is FormatException or OverflowException or JsonException;
-
-    /// <error>ZabbixDR's own code failed while it examined the deployment. That says nothing about the node.</error>
-    private static DrException InternalError(string? node, Exception cause) => DrException.Of(
-        DrErrorKind.InvalidData,
-        node,
-        "ZabbixDR's evaluation",
-        $"an internal error occurred ({cause.GetType().Name}: {cause.Message})",
-        "This is a defect in ZabbixDR, and no finding about the node. Report it with this text and the command.",
-        cause);
 
     /// <error>The output of a program on a node does not have the expected form.</error>
     public static DrException AnswerUnreadable(string? node, Exception cause) => DrException.Of(

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
+using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Runs.Journals;
 using ZabbixDR.Engine.Runs.Leftovers;
 using ZabbixDR.Engine.Runs.Locks;
@@ -231,11 +232,13 @@ internal sealed class RunExecutor
             var (status, state) = await watch.RunAsync(WorkAsync, cancellation).ConfigureAwait(false);
             await EndAsync(step, status, state, Worked()).ConfigureAwait(false);
         }
-        catch (Exception error) when (error is DrException or OperationCanceledException)
+        catch (Exception error) when (error is DrException or OperationCanceledException
+            || NodeErrors.IsUnexpected(error))
         {
             var failure = error switch
             {
                 DrException known => known,
+                not OperationCanceledException => DrException.InternalError(step.Node, error, step.What),
                 _ when cancellation.IsCancellationRequested => _errors.StepStopped(step, error),
                 _ => await TimeOutAsync(step, watch.Last, error).ConfigureAwait(false),
             };

@@ -214,6 +214,12 @@ public abstract partial class AsyncCmdlet : PSCmdlet, IDynamicParameters, IDispo
         {
             WriteError(ErrorRecords.From(failure));
         }
+        catch (Exception error) when (
+            error is not (IContainsErrorRecord or FlowControlException or HaltCommandException))
+        {
+            var activity = _progress?.Activity ?? $"Running {MyInvocation.MyCommand.Name}";
+            ThrowTerminatingError(ErrorRecords.From(DrException.Unexpected(activity, error)));
+        }
     }
 
     // If a Select-Object -First has ended the commands before this one, PowerShell does not call StopProcessing on

@@ -30,6 +30,8 @@ public sealed class PipelineProgress : IProgress<OperationProgress>, IDisposable
         _silent = cmdlet.Host?.Name == "ConsoleHost" && Console.IsOutputRedirected;
     }
 
+    internal string Activity => _activity;
+
     /// <inheritdoc/>
     public void Report(OperationProgress value)
     {
