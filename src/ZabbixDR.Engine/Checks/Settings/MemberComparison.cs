@@ -25,6 +25,11 @@ internal static class MemberComparison
         const StateParts Parts = StateParts.PatroniCluster | StateParts.Etcd;
         var state = await ReadDeployment.PartsAsync(deployment, Parts, deployment.Limits().Longer, cancellation)
             .ConfigureAwait(false);
+        return await OfAsync(state, cancellation).ConfigureAwait(false);
+    }
+
+    internal static async Task<IReadOnlyList<DrCheck>> OfAsync(DeploymentState state, CancellationToken cancellation)
+    {
         var checks = await Task.WhenAll(PatroniAsync(state, cancellation), EtcdAsync(state, cancellation))
             .ConfigureAwait(false);
         return [.. checks.SelectMany(some => some)];

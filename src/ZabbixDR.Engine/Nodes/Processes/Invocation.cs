@@ -46,7 +46,10 @@ internal sealed record Invocation(IReadOnlyList<string> Vector, ReadOnlyMemory<b
 
         return new Invocation(vector, default);
 
-        IReadOnlyList<string> Place(IReadOnlyList<string> arguments) =>
-            onTerminal ? TerminalLifeline.RunOnTerminal(arguments) : arguments;
+        IReadOnlyList<string> Place(IReadOnlyList<string> arguments)
+        {
+            var placed = onTerminal ? TerminalLifeline.RunOnTerminal(arguments) : arguments;
+            return command.Input is null ? placed : Heartbeat.Attach(placed);
+        }
     }
 }

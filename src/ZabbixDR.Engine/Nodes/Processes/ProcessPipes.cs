@@ -7,12 +7,6 @@ internal static class ProcessPipes
 {
     private const int ErrorTail = 64 * 1024;
 
-    /// <summary>
-    /// sshd's ChannelTimeout closes a channel without data, and keep-alives do not count. So a running command gets an
-    /// empty line this often, where nobody uses its input.
-    /// </summary>
-    public static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(2);
-
     private static readonly byte[] s_emptyLine = [(byte)'\n'];
 
     // If one stream is not read any more, the program blocks until its time limit, and the other stream does not end.
@@ -48,7 +42,8 @@ internal static class ProcessPipes
     public static string Tail(MemoryStream error)
     {
         var length = (int)Math.Min(error.Length, ErrorTail);
-        return SafeText.Of(Encoding.UTF8.GetString(error.GetBuffer(), (int)error.Length - length, length));
+        var text = Encoding.UTF8.GetString(error.GetBuffer(), (int)error.Length - length, length);
+        return SafeText.Of(Heartbeat.Remove(text));
     }
 
     // A program that has ended reads nothing more, and whoever writes its input may wait for its answer.
@@ -80,7 +75,7 @@ internal static class ProcessPipes
         {
             do
             {
-                await Clock.DelayAsync(Heartbeat, cancellation).ConfigureAwait(false);
+                await Clock.DelayAsync(Heartbeat.Interval, cancellation).ConfigureAwait(false);
             }
             while (await TryWriteAsync(process, s_emptyLine, cancellation).ConfigureAwait(false));
             return;

@@ -68,7 +68,7 @@ internal sealed class RemoteShell : IAsyncDisposable
             // A host that has lost its power closes nothing. Without the receipt, that would look like a slow command.
             Send(request);
             await job.Received.WaitAsync(SilentHost.Limit, Clock.Provider, cancellation).ConfigureAwait(false);
-            var pause = ProcessPipes.Heartbeat;
+            var pause = Heartbeat.Interval;
             using var heartbeat = Clock.Provider.CreateTimer(_ => Send("\n"), null, pause, pause);
             return await job.Ended.WaitAsync(cancellation).ConfigureAwait(false) is { ExitCode: null } ? null : job;
         }
