@@ -41,6 +41,8 @@ internal sealed class LabFolder(LabPlan plan)
 
     public string HostName(LabHost host) => plan.HostName(host.Name);
 
+    public bool IsHardened => plan.Generation.IsReference;
+
     /// <summary>Variables for programs started on the host: etcdctl, patronictl and psql need no options.</summary>
     public IEnumerable<KeyValuePair<string, string>> EnvironmentOf(LabHost host) => host.Roles.SelectMany(OfRole);
 

@@ -53,6 +53,46 @@ public sealed class LoginShellTests(EngineLabFixture fixture) : IAsyncLifetime
         await UseAsync(isNoisy: false);
     }
 
+    [Fact]
+    [Trait("Generation", "plain")]
+    public async Task No_idle_limit_of_sshd_ends_a_silent_command()
+    {
+        const string File = "/etc/ssh/sshd_config.d/idle.conf";
+        await fixture.ShellAsync(Host, $"echo 'ChannelTimeout session*=5s' >{File}; systemctl restart ssh");
+        try
+        {
+            await using var nodes = fixture.NewNodes();
+            var node = EngineLabFixture.Changing(nodes, Host);
+            string[] silent = ["-c", "sleep 7; echo whole"];
+
+            var results = await Task.WhenAll(
+                node.RunAsync(new ObservingCommand("sh", silent) { User = "root" }, default),
+                node.RunAsync(new ChangingCommand("sh", silent) { User = "root" }, default),
+                node.RunAsync(new ChangingCommand("sh", silent) { Input = new MemoryStream([1]) }, default));
+
+            Assert.All(results, result => Assert.Equal(("whole\n", ""), (result.Output, result.Error)));
+        }
+        finally
+        {
+            await fixture.ShellAsync(Host, $"rm {File}; systemctl restart ssh");
+        }
+    }
+
+    [Fact]
+    [Trait("Generation", "reference")]
+    public async Task A_hardened_login_neither_shortens_a_command_nor_hands_it_its_umask()
+    {
+        await using var nodes = fixture.NewNodes();
+        string[] script = ["-c", "sleep 4; umask; grep -c ' /tmp .*noexec' /proc/mounts"];
+        var command = new ObservingCommand("sh", script) { TimeLimit = TimeSpan.FromHours(1) };
+
+        var results = await Task.WhenAll(
+            nodes.Get(Host).RunAsync(command, default),
+            nodes.Get(Host).RunAsync(command with { User = "postgres" }, default));
+
+        Assert.All(results, result => Assert.Equal(["0022", "1"], result.Lines));
+    }
+
     private async Task UseAsync(bool isNoisy)
     {
         await using var nodes = fixture.NewNodes();

@@ -16,9 +16,13 @@ public sealed class ColocatedChainTests(LabFixture fixture) : RecoveryChain(fixt
 
     private ColocatedHosts Hosts => new(Lab);
 
+    private TlsRepository Repository => new(Lab);
+
     [Fact]
     public async Task Each_recovery_runs_unaided_after_discovery_and_every_confirmed_row_is_accounted_for()
     {
+        await Repository.StartAsync();
+
         // Patroni has Restart=no and no watchdog, which readiness rightly reports.
         var found = await AdoptAsync(
             $$"""
@@ -29,9 +33,10 @@ public sealed class ColocatedChainTests(LabFixture fixture) : RecoveryChain(fixt
 
             """);
         Assert.Equal(
-            Lab.Hosts.Select(host => (host.Site, host.Roles.Length)).Order(),
+            Lab.Hosts.Select(host => (host.Site, host.Roles.Length + (host.Name == Repository.Host ? 1 : 0))).Order(),
             found.Nodes.Select(node => (node.Site, node.Roles.Count)).Order());
         RequireNoFailure("Test-DrNode");
+        Run("Install-PgBackRestConfiguration -Merge; Invoke-PgBackRestBackup Diff; Backup-DrConfiguration");
 
         await RecoverToPointInTimeAsync();
         await RestoreEtcdAsync();
@@ -59,7 +64,12 @@ public sealed class ColocatedChainTests(LabFixture fixture) : RecoveryChain(fixt
     private async Task MoveEverythingAsync()
     {
         var layout = await Hosts.LayoutAsync();
-        await LoseEverythingAsync(PrepareAsync, async () => EditTopology(await Lab.ReplaceInNewNetworkAsync()));
+        await LoseEverythingAsync(PrepareAsync, async () =>
+        {
+            await Repository.SaveDiskAsync();
+            EditTopology(await Lab.ReplaceInNewNetworkAsync());
+            await Repository.PutDiskBackAsync();
+        });
         await RequireRebuiltAsync(layout);
 
         async Task<string> PrepareAsync(string rebuild)

@@ -17,6 +17,13 @@ internal sealed class PipelineHosts(TwoSiteLab lab) : IAsyncDisposable
     private const string Home = "/opt/gate/agent";
     private const string Modules = "/opt/gate/modules";
     private const string Rarely = "'*-02-29 00:00'";
+    private const string AddReader = """
+        etcdctl role add monitor
+        etcdctl role grant-permission monitor --prefix read /service/zabbix-cluster/
+        etcdctl user add monitor:reads
+        etcdctl user grant-role monitor monitor
+        """;
+
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
 
     // No timer fires during a test. The lab's disk is that of the machine, and trixie has no failsafe mode.
@@ -93,6 +100,8 @@ internal sealed class PipelineHosts(TwoSiteLab lab) : IAsyncDisposable
         {
             await lab.ExecCheckedAsync(Management, "rm", "-rf", "/etc/zabbixdr");
             await RemoveAsync(Record, "/opt/gate");
+            await lab.ExecAsync(
+                lab.Plan.FirstMember.Name, "sh", "-c", "etcdctl user delete monitor; etcdctl role delete monitor");
         }
     }
 
@@ -120,12 +129,16 @@ internal sealed class PipelineHosts(TwoSiteLab lab) : IAsyncDisposable
         await InstallPackageAsync(Agent);
         await CopyAsync(Agent, Path.Combine(AppContext.BaseDirectory, "Pester"), $"{Modules}/Pester");
         await lab.ExecCheckedAsync(Agent, "mkdir", Home);
-        foreach (var name in new[] { "id_ed25519", "known_hosts", "etcd", "etcd-root-password" })
+        foreach (var name in new[] { "id_ed25519", "known_hosts", "etcd" })
         {
             await CopyAsync(Agent, Path.Combine(lab.OperatorFolder, name), $"{Home}/{name}");
         }
 
+        await lab.ExecCheckedAsync(lab.Plan.FirstMember.Name, "sh", "-ec", AddReader);
+        await lab.ExecCheckedAsync(Agent, "sh", "-ec", $"cd {Home}; rm etcd/root.*; umask 077; echo reads >reader");
         var topology = (await File.ReadAllTextAsync(lab.TopologyFile))
+            .Replace("user: root", "user: monitor", StringComparison.Ordinal)
+            .Replace("etcd-root-password", "reader", StringComparison.Ordinal)
             .Replace("user: zabbixdr", $"user: {User}", StringComparison.Ordinal)
             .Replace("\npostgres:", $"\npostgres:\n  monitorUser: {User}", StringComparison.Ordinal);
         await File.WriteAllTextAsync(lab.HostFile(Agent, AgentTopology), topology + Settings);

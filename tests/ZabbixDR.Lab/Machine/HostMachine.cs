@@ -68,6 +68,7 @@ internal sealed class HostMachine(LabFolder folder, LabNetwork network, LabHost 
             $"--network-namespace-path=/run/netns/{network.NamespaceOf(host)}",
             $"--machine={network.NamespaceOf(host)}", $"--hostname={folder.HostName(host)}",
             "--resolv-conf=off", "--timezone=off", "--link-journal=no", "--console=pipe", "--capability=all",
+            .. folder.IsHardened ? ["--tmpfs=/tmp:mode=1777,nosuid,nodev,noexec"] : Array.Empty<string>(),
             .. sharedFolder is null ? Array.Empty<string>() : [$"--bind={sharedFolder}:/mnt/backup"],
         ];
         var boot = new ExternalCommand(["setsid", "--fork", "sh", LabHome.Description("hosts/boot-host.sh"), .. nspawn])

@@ -44,6 +44,13 @@ public sealed class SourceTests
         Assert.Equal([owner], files.Select(Path.GetFileName));
     }
 
+    // Only the first may leave the read-only session, and only the second may change something within it.
+    [Theory]
+    [InlineData("OwnerCall.cs", "READ WRITE")]
+    [InlineData("SwitchWalSegment.cs", @"pg_switch_wal[\s\S]*(ToObserving|\)\.ReadAsync)")]
+    public void Two_files_are_the_exceptions_to_read_only_calls(string owner, string pattern) =>
+        Only_one_file_names_the_options_of_a_program(owner, pattern);
+
     // The lines of a raw string are its text, which a break would change.
     private static IEnumerable<int> LongLines(IEnumerable<string> lines)
     {

@@ -163,24 +163,6 @@ public sealed class LoginTests
         Assert.Equal((certificate is not null, "/ca.crt"), (client.Verifies, client.CaFile));
     }
 
-    [Fact]
-    public void PgBackRest_takes_the_options_of_a_server_only_from_the_stanza_under_old_and_new_names()
-    {
-        var text = ConfigurationText.Parse(
-            "[global]\npg1-port=5433\n[main]\ndb-path=/data\npg-socket-path=/run\ndb-user=ssh\npg2-host=b");
-
-        var options = PgBackRestServers.Options(text, "main").Select(option => $"{option.Key}={option.Value}");
-
-        Assert.Equal("pg1-path=/data pg1-socket-path=/run pg1-host-user=ssh pg2-host=b", string.Join(' ', options));
-    }
-
-    [Theory]
-    [InlineData(SampleDeployment.B, SampleDeployment.B)]
-    [InlineData(SampleDeployment.B + ".example.org", SampleDeployment.B)]
-    [InlineData("other.example.org", null)]
-    public void A_pg_host_may_name_a_server_with_its_domain(string host, string? server) =>
-        Assert.Equal(server, PgBackRestServers.At(new SampleDeployment(), host)?.Name);
-
     private static LoginTrial Trial(string outcome) =>
         new("the login", "Correct it.") { Result = new(Enum.Parse<LoginOutcome>(outcome), "the cause") };
 

@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Checks.Readiness;
+using ZabbixDR.Engine.Checks.Settings;
 using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Patroni;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
@@ -39,6 +40,21 @@ public sealed class MemberDriftTests
         Assert.NotEmpty(PointInTimePlanTests.Draft(state).Steps);
         Assert.Equal(CheckStatus.Warn, Assert.Single(new TopologyCurrent().Rows(state, [])).Status);
         Assert.True(JudgeScenario.Of(state).IsHealthy);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Test_DrTopology_and_readiness_agree_on_an_unlisted_member(bool noFailover)
+    {
+        var state = With(Healthy, s_third with { NoFailover = noFailover });
+
+        var inReadiness = Assert.Single(new TopologyCurrent().Rows(state, []));
+        var inTopology = Assert.Single(await MemberComparison.OfAsync(state, default), one => one.Node is null);
+
+        Assert.Equal(
+            ("patroni.members", inReadiness.Status, inReadiness.Finding),
+            (inTopology.Id, inTopology.Status, inTopology.Finding));
     }
 
     [Fact]

@@ -18,6 +18,17 @@ public sealed class ErrorTests
         Check(run.SingleError, category);
     }
 
+    [Fact]
+    public void An_exception_of_the_runtime_has_an_id_and_says_what_was_being_done()
+    {
+        using var session = TestCmdlets.Open();
+
+        var error = session.Run("1 | Write-TestFailure NoSuchKind").SingleError;
+
+        Assert.StartsWith("InternalError,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.StartsWith("Running Write-TestFailure failed", error.Exception.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("NotFound", ErrorCategory.ObjectNotFound)]
     [InlineData("Unreachable", ErrorCategory.ConnectionError)]
