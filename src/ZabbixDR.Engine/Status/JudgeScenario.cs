@@ -19,7 +19,7 @@ public static class JudgeScenario
     [
         NothingAnswers,
         SplitBrain.Judge,
-        LostJumpHost.Evaluate,
+        LostJumpHost.HidesServer,
         UnlistedMember.Leads,
         UnfinishedRun.Judge,
         UnlistedMember.MayTakeOver,
@@ -50,6 +50,7 @@ public static class JudgeScenario
         LostQuorum.LeftOut,
         LostBackups.HoldUpStandby,
         NoFreeConnection,
+        LostJumpHost.Evaluate,
         LostPart.Judge,
         LostEtcdData.KeysMissing,
         LostZabbix.Evaluate,

@@ -5,9 +5,13 @@ namespace ZabbixDR.Engine.Status;
 /// <summary>A jump host does not answer, and the nodes behind it are not known to be off.</summary>
 internal static class LostJumpHost
 {
+    /// <summary>A server that cannot be asked may be the primary, so this comes before all advice.</summary>
+    public static DrScenario? HidesServer(Situation now) =>
+        Hidden(now).Exists(node => node.Node.Roles.Contains(NodeRole.Postgres)) ? Evaluate(now) : null;
+
     public static DrScenario? Evaluate(Situation now)
     {
-        var hidden = now.State.Nodes.Where(node => node.DeadJumpHost is not null).Except(now.Silent).ToList();
+        var hidden = Hidden(now);
         var title = $"The jump host {hidden.FirstOrDefault()?.DeadJumpHost} does not answer";
         return hidden.Count == 0 ? null : now.Scenario(title, "not known", "not known") with
         {
@@ -24,4 +28,7 @@ internal static class LostJumpHost
         where node.DeadJumpHost is not null
         group node.Name by node.DeadJumpHost into behind
         select $"the jump host {behind.Key} does not answer; behind it: {string.Join(", ", behind)}";
+
+    private static List<NodeReading> Hidden(Situation now) =>
+        [.. now.State.Nodes.Where(node => node.DeadJumpHost is not null).Except(now.Silent)];
 }

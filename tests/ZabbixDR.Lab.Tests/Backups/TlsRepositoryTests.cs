@@ -66,7 +66,7 @@ public sealed class TlsRepositoryTests(LabFixture fixture) : IAsyncLifetime
         const string Space = "/var/lib/postgresql/space";
         var leader = await Lab.LeaderAsync();
         var files = await ShellAsync(leader, "tar -C / -c etc/pgbackrest etc/ssl/certs/pg_ha | base64 -w 0");
-        await ShellAsync(Scratch, $"rm /etc/pgbackrest.conf; echo {files.Output} | base64 -d | tar -C / -x");
+        await ShellAsync(Scratch, $"echo {files.Output} | base64 -d | tar -C / -x");
         var text = await File.ReadAllTextAsync(_topology);
         await File.WriteAllTextAsync(_topology, text.Replace("roles: [zabbix-server]", "roles: [scratch]"));
         foreach (var server in Lab.Plan.WithRole(LabPlan.PostgresRole))

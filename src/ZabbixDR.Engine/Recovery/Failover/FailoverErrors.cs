@@ -91,4 +91,12 @@ internal static class FailoverErrors
             + $"and has the command with -Force. {WaitForPatroniLeader.WhyNoLeader}");
 
     public static string Tried(string site) => $"Planning the failover to site {site}";
+
+    /// <error>A jump host does not answer, and the server behind it may still be the primary.</error>
+    public static DrException PrimaryBehindJumpHost(string site, string server, string reason) => DrException.Of(
+        DrErrorKind.Precondition,
+        server,
+        Tried(site),
+        $"{server} may still accept writes. {reason}",
+        "Get access to it first, or switch it off. Nothing was changed.");
 }

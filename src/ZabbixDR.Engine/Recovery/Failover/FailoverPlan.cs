@@ -185,6 +185,13 @@ public static class FailoverPlan
         }
 
         var answering = state.Servers.Where(server => state.Answers(server.Name)).ToList();
+        var hidden = answering.Where(server => state.Keys is null || state.Keys.Leader == state.MemberName(server))
+            .Select(server => state.Node(server.Name)).FirstOrDefault(node => node.DeadJumpHost is not null);
+        if (hidden is not null)
+        {
+            throw FailoverErrors.PrimaryBehindJumpHost(site, hidden.Name, hidden.Reason!);
+        }
+
         if (!hasQuorum && answering.Find(server => server.Node.Site != site) is { } other)
         {
             throw FailoverErrors.SiteStillAnswers(site, other.Node);

@@ -29,7 +29,9 @@ internal static class SimulatedLooks
                 Ok(string.Join('\n', doors.Where(door => !node.Deployment.Node(door.Split('.')[0]).IsOff))),
             ("journalctl", [.., $"_SYSTEMD_UNIT={SimulatedSettings.LoadBalancer}"]) => Ok("cannot bind socket\n"),
             ("journalctl", _) => Ok(),
-            ("cat", ["/etc/os-release"]) => Ok("ID=debian\nPRETTY_NAME=\"Debian\"\n"),
+            ("sed" or "ls", [.., "--", var path]) when path.StartsWith("/etc/pgbackrest", StringComparison.Ordinal) =>
+            new CommandResult(2, "", $"{path}: No such file or directory"),
+        ("cat", ["/etc/os-release"]) => Ok("ID=debian\nPRETTY_NAME=\"Debian\"\n"),
             ("cat", ["--", _, _, .. var marks]) => Marks(node, marks),
             ("cat", ["--", var path]) => node.Files.Text(path) is { } text ? Ok(text) : Missing("cat", path),
             ("stat", [_, "--", var path]) => Stat(node, path),
