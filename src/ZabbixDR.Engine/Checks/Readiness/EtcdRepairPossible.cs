@@ -1,6 +1,7 @@
 using ZabbixDR.Engine.Nodes;
 using ZabbixDR.Engine.Nodes.Probes;
 using ZabbixDR.Engine.Recovery.Steps.Etcd;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 using ZabbixDR.Engine.Topology;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
@@ -16,7 +17,7 @@ internal sealed class EtcdRepairPossible : NodeCheck<Fact<string>>
 
     public override string Tries =>
         "Reads the settings and the data directory of each member as Repair-EtcdQuorum does, and measures the disk "
-        + "space for a copy.";
+        + "space for a copy. Runs the probe of -Fenced there.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingEtcd(topology);
 
@@ -30,7 +31,8 @@ internal sealed class EtcdRepairPossible : NodeCheck<Fact<string>>
             var layout = await NodePlatform.ReadAsync(node, cancellation).ConfigureAwait(false);
             var unit = new NodePaths(context.Deployment.Topology, layout).EtcdUnit;
             var member = await MemberToRejoin.ReadAsync(node, unit, run: "", cancellation).ConfigureAwait(false);
-            var size = await member.RequireRoomAsync(cancellation).ConfigureAwait(false);
+            await FencedMember.RehearseAsync(context.Deployment, node.Name.Equals, cancellation).ConfigureAwait(false);
+        var size = await member.RequireRoomAsync(cancellation).ConfigureAwait(false);
             return $"{ByteSize.ToText(size)}, settings in {member.Config.ConfigFile ?? unit}";
         }).ConfigureAwait(false);
 

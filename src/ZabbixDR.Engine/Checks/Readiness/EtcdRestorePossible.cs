@@ -1,4 +1,5 @@
 using ZabbixDR.Engine.Observation;
+using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.EtcdRestore;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
@@ -12,7 +13,8 @@ internal sealed class EtcdRestorePossible : Check<Fact<string>?>
 
     public override string Title => "etcd can be restored from its newest snapshot";
 
-    public override string Tries => "Makes the plan of Restore-EtcdSnapshot with the newest snapshot, for each member.";
+    public override string Tries => "Makes the plan of Restore-EtcdSnapshot with the newest snapshot, for each member, "
+        + "and tries the logins and programs that the steps need.";
 
     public override string? NotApplicable(DrTopology topology) => Sections.MissingSnapshots(topology);
 
@@ -32,9 +34,16 @@ internal sealed class EtcdRestorePossible : Check<Fact<string>?>
         }
 
         var request = new EtcdRestoreRequest(newest.FullName, Force: false);
-        var (plan, failure) = await DrException
-            .TryAsync(() => EtcdRestorePlan.MakeAsync(context.Deployment, state, request, cancellation))
-            .ConfigureAwait(false);
-        return new Fact<string>(plan is null ? null : newest.Name, failure);
+        return (Fact<string>)await DrException.TryAsync(async () =>
+        {
+            var deployment = context.Deployment;
+            var plan = await EtcdRestorePlan.MakeAsync(deployment, state, request, cancellation).ConfigureAwait(false);
+            if (Sections.OnlyObserves(deployment.Topology) is null)
+            {
+                await PlanPrerequisites.TryAsync(deployment, plan, null, cancellation).ConfigureAwait(false);
+            }
+
+            return newest.Name;
+        }).ConfigureAwait(false);
     }
 }

@@ -3,6 +3,7 @@ using ZabbixDR.Engine.Observation;
 using ZabbixDR.Engine.Observation.Drift;
 using ZabbixDR.Engine.Recovery;
 using ZabbixDR.Engine.Recovery.PointInTime;
+using ZabbixDR.Engine.Recovery.Steps.Hosts;
 
 namespace ZabbixDR.Engine.Checks.Readiness;
 
@@ -17,7 +18,7 @@ internal sealed class PointInTimePossible : Check<Fact<string>>
 
     public override string Tries =>
         "Makes the plan of Restore-PgPointInTime -Latest. With the profile Operate, it also tries the logins and "
-        + "programs that the steps need.";
+        + "programs that the steps need, and the probe of -Fenced.";
 
     public override string? NotApplicable(DrTopology topology) =>
         Sections.MissingPgBackRest(topology) ?? Sections.MissingEtcd(topology);
@@ -48,6 +49,8 @@ internal sealed class PointInTimePossible : Check<Fact<string>>
         if (Sections.OnlyObserves(deployment.Topology) is null)
         {
             await PlanPrerequisites.TryAsync(deployment, plan, null, cancellation).ConfigureAwait(false);
+            var isServer = (string node) => state.Servers.Any(server => server.Name == node);
+            await FencedMember.RehearseAsync(deployment, isServer, cancellation).ConfigureAwait(false);
         }
 
         return plan.Observed.First(fact => fact.Name == PointInTimePlan.SetObserved).Value;

@@ -35,10 +35,8 @@ public static class AssumedFailover
         var plan = Draft(deployment, state, repair, lost, run).ToPlan(deployment, run, request);
         await PlanPrerequisites.TryAsync(deployment, plan, null, cancellation).ConfigureAwait(false);
 
-        // The lost hosts are on, and sshd penalizes connections without a login. So the probe runs without ports.
-        var silent = deployment.Nodes.All.Where(node => !IsLeft(state, node.Name, lost) || !state.Answers(node.Name));
-        FencedMember[] off = [.. silent.Select(node => new FencedMember(node.Name, []))];
-        await FencedMember.FindAnswerAsync(deployment, off, cancellation).ConfigureAwait(false);
+        var survives = (string node) => IsLeft(state, node, lost) && state.Answers(node);
+        await FencedMember.RehearseAsync(deployment, survives, cancellation).ConfigureAwait(false);
         return plan;
     }
 

@@ -71,5 +71,17 @@ internal sealed record FencedMember(string Name, IReadOnlyList<string> Doors)
             : answer;
     }
 
+    /// <summary>
+    /// Runs the probe of -Fenced on a quiet day. All hosts are on, and sshd penalizes connections without a login. So
+    /// each node tries only a port of its own, on which nothing can listen.
+    /// </summary>
+    public static Task RehearseAsync(
+        DeploymentSession deployment, Func<string, bool> isAsked, CancellationToken cancellation)
+    {
+        var others = deployment.Nodes.All.Select(node => node.Name).Where(name => !isAsked(name)).Append("");
+        FencedMember[] members = [.. others.Select(name => new FencedMember(name, ["127.0.0.1:0"]))];
+        return FindAnswerAsync(deployment, members, cancellation);
+    }
+
     private static string Door(string host, int port) => string.Create(CultureInfo.InvariantCulture, $"{host}:{port}");
 }
